@@ -78,8 +78,8 @@ func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) 
 	return e.changeResale(ctx, &r, "resale", boxoffice.ActionGiveBack)
 }
 
-// TakeBack withdraws unsold tickets from resale and restores them to their booking, atomically, with new ids. It also works after
-// the sale has ended.
+// TakeBack withdraws unsold tickets from resale and restores them to their booking, atomically. They keep their ids. It also works
+// after the sale has ended.
 //
 // Errors: *SeatsUnavailableError while somebody holds one of the seats; *LimitError and *TicketsMissingError as for a claim;
 // ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, idempotency errors, and

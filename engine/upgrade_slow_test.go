@@ -213,6 +213,27 @@ func TestTicketsChangeBesideOldNodes(t *testing.T) {
 	}
 }
 
+// TestTakeBackAfterUpgrade: printed tickets that were listed for resale before the upgrade admit once they are taken back.
+func TestTakeBackAfterUpgrade(t *testing.T) {
+	t.Parallel()
+	ctx, m := t.Context(), newMembers(t, "a")
+	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
+	e := start(t, m.old(raftfsm.TicketsVersion-1))
+	id := book(t, e, claim(t, e, engine.HoldRequest{EventID: enginetest.Hall(t, e), SeatIDs: []string{"A-1", "A-2"}, Areas: pit(4)})).BookingID
+	printed := must(e.BookingByID(ctx, id))(t).Tickets
+	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-1"}, Areas: pit(2)}))(t)
+
+	e = reopen(t, e, m.old(0))
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.TicketsVersion) })
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, TicketIDs: []string{printed[3].TicketID}}))(t)
+	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, Areas: pit(1)}))(t)
+	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id}))(t)
+	wantRefusal(t, "the cancelled ticket", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: printed[3].TicketID})), engine.ErrTicketEnded)
+	for _, ticket := range slices.Delete(printed, 3, 4) {
+		must(e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.TicketID}))(t)
+	}
+}
+
 // changeInEveryWay sells tickets with types, a fee and a voucher, and changes them. It returns the tickets and the money after each
 // step, and the booking at the end.
 func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.Booking) {

@@ -66,7 +66,9 @@ func (w *world) takeBack() {
 	broken := n.broken(o.with(valid), append(o.with(valid), tickets...), restOfTables(o.with(valid, listed))...)
 	w.resell("take back", (*engine.Engine).TakeBack, o, s, why, append(broken, n.limits(o.holder, len(tickets))...), func() {
 		n.resale = without(n.resale, tickets)
-		w.issue(tickets, new(must(w.e.BookingByID(staff, o.bookingID))), false)
+		for _, t := range tickets {
+			t.state = valid
+		}
 		w.saw("take back", o, tickets...)
 	})
 }

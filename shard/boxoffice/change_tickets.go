@@ -112,7 +112,7 @@ func (c *ChangeTickets) After(o *Office, now int64, before ticket.List) ticket.L
 	case ActionExchange:
 		return before.Exchange(c.Changes, step)
 	case ActionTakeBack:
-		return o.read(c.Event).resale.restore(before, c.Resales, step)
+		return o.read(c.Event).resale.restore(before, c.Resales)
 	case ActionReissue:
 		return before.Reissue(c.Changes, now, step)
 	}

@@ -168,17 +168,17 @@ func (t *resale) areOpen(booking uint32, records []uint32) bool {
 }
 
 // restore returns a booking's tickets with those of some open records valid again.
-func (t *resale) restore(tickets ticket.List, records []uint32, step ticket.Step) ticket.List {
+func (t *resale) restore(tickets ticket.List, records []uint32) ticket.List {
 	var indexes []int
 	var others []ticket.Ticket
 	for _, n := range records {
 		if r := t.get(n); r.Ticket != 0 {
 			indexes = append(indexes, int(r.Ticket-1))
 		} else {
-			others = append(others, ticket.Ticket{Key: r.Seat, Code: r.Seat, Seat: r.Seat, Type: r.Type, Amount: r.Amount, Off: max(r.Off, 0)})
+			others = append(others, ticket.Ticket{Seat: r.Seat, Type: r.Type, Amount: r.Amount, Off: max(r.Off, 0)})
 		}
 	}
-	return tickets.Restore(indexes, others, step)
+	return tickets.Restore(indexes, others)
 }
 
 // withdraw marks open records as taken back. They are ascending.

@@ -98,19 +98,27 @@ func (l List) Reissue(changes []Change, now int64, step Step) List {
 	return l
 }
 
-// Restore returns the list with ended tickets valid again, under new codes. The tickets in others ended before the booking had
-// a list, and are appended.
-func (l List) Restore(indexes []int, others []Ticket, step Step) List {
-	l, indexes = slices.Clone(l), slices.Clone(indexes)
-	for _, t := range others {
-		if t.InArea() || l.Find(t.Key) >= 0 { // otherwise the key finds the name that the seat had
-			t.Key = codeOf(len(l), 0)
-		}
-		l, indexes = append(l, t), append(indexes, len(l))
-	}
+// Restore returns the list with tickets that were for resale valid again. They keep their codes, so that what the buyer has printed
+// still admits. The tickets in others were given back before the booking had a list. They have no codes yet, and are appended.
+func (l List) Restore(indexes []int, others []Ticket) List {
+	l = slices.Clone(l)
 	for _, i := range indexes {
 		l[i].Ended = false
-		l.renew(i, step)
+	}
+	keys := make(map[uint32]bool, len(l))
+	for _, t := range l {
+		keys[t.Key] = true
+	}
+	for _, t := range others {
+		t.Key = t.Seat
+		for t.InArea() && keys[t.Key] { // the positional commands give back the last places of an area
+			t.Key++
+		}
+		if keys[t.Key] {
+			t.Key = codeOf(len(l), 0)
+		}
+		t.Code, keys[t.Key] = t.Key, true
+		l = append(l, t)
 	}
 	return l
 }

@@ -29,7 +29,7 @@ func TestCodesNeverComeBack(t *testing.T) {
 			change := []Change{{Index: uint32(i), Seat: rapid.SampledFrom([]uint32{3, 4, 5, pit}).Draw(t, "seat"), Amount: 100}}
 			switch action := rapid.IntRange(0, 2).Draw(t, "action"); {
 			case l[i].Ended:
-				l = l.Restore([]int{i}, nil, step)
+				l, renewed = l.Restore([]int{i}, nil), false
 			case action == 0:
 				l, renewed = l.End(change), false
 			case action == 1:

@@ -29,7 +29,7 @@ type Ticket struct {
 	Type   string // empty: none
 	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
 	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
-	Ended  bool   // it was cancelled, or given back for resale
+	Ended  bool   // it was cancelled, or given back for resale. Only an unsold one can become valid again
 
 	// Codes before the issue Reissue were revoked at ReissuedAt, in unix ms, and those before Revoked even earlier. 0: none were.
 	Revoked    uint32

@@ -68,10 +68,11 @@ func TestEndedTicketsStayEnded(t *testing.T) {
 	h.move(b, pairs{"A-3": "A-1"}, nil)
 	h.want("after moving back", h.scan(b.Tickets[0]), engine.ErrTicketEnded)
 
-	resale := engine.ResaleRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[1].TicketID}}
-	must(h.e.GiveBack(t.Context(), resale))(h)
-	must(h.e.TakeBack(t.Context(), resale))(h)
-	h.want("after taking it back", h.scan(b.Tickets[1]), engine.ErrTicketEnded)
+	seller := h.buy(seats("A-5", "A-6"))
+	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: seller.BookingID, SeatIDs: []string{"A-5"}}))(h)
+	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: h.buy(seats("A-5")).BookingID}))(h)
+	h.move(seller, pairs{"A-6": "A-5"}, nil)
+	h.want("a resold ticket whose seat the booking has again", h.scan(seller.Tickets[0]), engine.ErrTicketEnded)
 
 	now := h.read(b).Tickets
 	first := engine.CheckinRequest{Ticket: now[0].TicketID, IdempotencyKey: "scan"}
@@ -84,6 +85,20 @@ func TestEndedTicketsStayEnded(t *testing.T) {
 	if again := must(h.e.CheckIn(t.Context(), first))(h); again.CheckinID != in.CheckinID {
 		t.Errorf("the retry of the first scan: %+v, want %+v", again, in)
 	}
+}
+
+// TestPrintedTicketsSurviveResale: a listing only suspends a ticket. Shops do not send it again when the buyer takes it back.
+func TestPrintedTicketsSurviveResale(t *testing.T) {
+	h := newHall(t)
+	b := h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Areas: pit(3)})
+	seat, cancelled, place := b.Tickets[0], b.Tickets[2], b.Tickets[3]
+	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, TicketIDs: []string{seat.TicketID, place.TicketID}}))(h)
+	h.want("while it is listed", h.scan(seat), engine.ErrTicketEnded)
+	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1)}))(h)
+	must(h.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(h)
+	h.want("the seat", h.scan(seat), nil)
+	h.want("the standing place", h.scan(place), nil)
+	h.want("the place that was cancelled meanwhile", h.scan(cancelled), engine.ErrTicketEnded)
 }
 
 func TestOfflineScanCountsForTheSuccessor(t *testing.T) {

@@ -125,8 +125,9 @@ tags:
     **Naming tickets.** Name a ticket by its seat or by its `ticket_id`. If you give only a number of places in an area, Usher takes
     unused tickets, starting with the last. It takes one that is checked in only if no other is left, and never for resale.
 
-    **New IDs.** A ticket gets a new `ticket_id` when it is moved, changes its type, is withdrawn from resale or is reissued. It keeps
-    its name and its check-in. The old ID never admits again, even if the booking gets the same seat back.
+    **New IDs.** A ticket gets a new `ticket_id` when it is moved, changes its type or is reissued. It keeps its name and its check-in.
+    The old ID never admits again, even if the booking gets the same seat back, and neither does that of a cancelled or resold
+    ticket. Listing a ticket for resale only suspends it: if the buyer withdraws it unsold, the same ID admits.
 
     **Prices.** After a move or a change of type, a ticket costs what it would cost if it were bought that way: its current price,
     with the fees and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
@@ -724,8 +725,8 @@ paths:
         | 402 [`payment_declined`](/docs/api/errors#payment_declined) | Nothing was changed. |
         | 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable) | One of the seats is taken. Nothing was changed. |
 
-        `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Single-seat rules and
-        the sale period do not apply. A multi-event booking cannot be moved.
+        `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Two tickets of a booking can
+        swap their seats. Single-seat rules and the sale period do not apply. A multi-event booking cannot be moved.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}

@@ -237,8 +237,8 @@ paths:
       summary: Withdraw tickets from resale
       description: |
         Restores one unsold seat or place, or all of them, to the booking. If someone is holding any of them, nothing changes and
-        the response is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable). The booking gets a new `hold_id`, and the
-        tickets get [new IDs](/docs/api/bookings#changing-tickets): send them to the buyer.
+        the response is 409 [`seats_unavailable`](/docs/api/errors#seats_unavailable). The booking gets a new `hold_id`, and its
+        original tickets are valid again.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {name: seat_id, in: query, description: Withdraw only this seat., schema: {type: string}}
