@@ -92,3 +92,15 @@ func TestWorkbookHasTypedCells(t *testing.T) {
 		}
 	}
 }
+
+// TestWorkbookKeepsTextThatLooksEscaped: Excel would show _x0020_ as a space.
+func TestWorkbookKeepsTextThatLooksEscaped(t *testing.T) {
+	var file bytes.Buffer
+	w := &workbook{sheet: &file}
+	if err := w.row([]any{"Order_x0020_x0049_D, book_x1"}); err != nil {
+		t.Fatal(err)
+	}
+	if want := ">Order_x005F_x0020_x005F_x0049_D, book_x1<"; !strings.Contains(file.String(), want) {
+		t.Errorf("%s is not in %s", want, &file)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
@@ -29,6 +30,9 @@ const (
 
 	maxCell = 32_767 // characters; Excel rejects a file with more
 )
+
+// looksEscaped matches the start of text such as _x0020_, which stands for a character unless its own underscore is escaped.
+var looksEscaped = regexp.MustCompile(`_x[0-9A-Fa-f]{4}`)
 
 // workbookParts are the files of the archive. The sheet's rows continue the last one.
 var workbookParts = [][2]string{
@@ -80,7 +84,8 @@ func (w *workbook) row(cells []any) error {
 			continue
 		}
 		w.buf.WriteString(` t="inlineStr"><is><t xml:space="preserve">`)
-		_ = xml.EscapeText(&w.buf, fmt.Appendf(nil, "%.*s", maxCell, cell)) // a buffer does not fail
+		text := looksEscaped.ReplaceAll(fmt.Appendf(nil, "%.*s", maxCell, cell), []byte("_x005F$0"))
+		_ = xml.EscapeText(&w.buf, text) // a buffer does not fail
 		w.buf.WriteString(`</t></is></c>`)
 	}
 	w.buf.WriteString(`</row>`)

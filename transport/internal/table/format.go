@@ -136,5 +136,5 @@ func (w *workbook) readStrings(part string) error {
 	})
 }
 
-// escaped replaces Excel's codes for characters that XML cannot contain.
-var escaped = strings.NewReplacer("_x000D_", " ", "_x000A_", " ", "_x0009_", " ")
+// escaped replaces Excel's codes for characters that XML cannot contain, and for an underscore that would start such a code.
+var escaped = strings.NewReplacer("_x000D_", " ", "_x000A_", " ", "_x0009_", " ", "_x005F_", "_")

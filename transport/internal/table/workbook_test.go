@@ -72,7 +72,7 @@ func text(t *Table) string {
 func TestCells(t *testing.T) {
 	const styles = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="000"/><numFmt numFmtId="165" formatCode="[$-407]d\. mmm"/><numFmt numFmtId="166" formatCode="&quot;day &quot;0"/></numFmts>
 		<cellXfs><xf numFmtId="0"/><xf numFmtId="16"/><xf numFmtId="11"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="166"/></cellXfs></styleSheet>`
-	const shared = `<sst><si><t>Großer  Saal </t></si><si><r><t>Row</t></r><r><rPr/><t xml:space="preserve"> A</t></r><rPh><t>pronounced</t></rPh></si><si/><si><t>a_x000D_b &amp; c</t></si></sst>`
+	const shared = `<sst><si><t>Großer  Saal </t></si><si><r><t>Row</t></r><r><rPr/><t xml:space="preserve"> A</t></r><rPh><t>pronounced</t></rPh></si><si/><si><t>a_x000D_b &amp; c_x005F_x0009_</t></si></sst>`
 	for cell, want := range map[string]string{
 		`<c r="A1"><v>7</v></c>`:                                   "7",
 		`<c r="A1"><v>1.0</v></c>`:                                 "1",
@@ -81,7 +81,7 @@ func TestCells(t *testing.T) {
 		`<c r="A1"><v>1.5E-2</v></c>`:                              "0.015",
 		`<c r="A1" t="s"><v>0</v></c>`:                             "Großer Saal",
 		`<c r="A1" t="s"><v>1</v></c>`:                             "Row A",
-		`<c r="A1" t="s"><v>3</v></c>`:                             "a b & c",
+		`<c r="A1" t="s"><v>3</v></c>`:                             "a b & c_x0009_",
 		`<c r="A1" t="str"><f>"A"&amp;1</f><v>A1</v></c>`:          "A1",
 		`<c r="A1"><f>SUM(B1:B2)</f><v>12</v></c>`:                 "12",
 		`<c r="A1" t="inlineStr"><is><t>in line</t></is></c>`:      "in line",
