@@ -119,7 +119,7 @@ var rights = []right{
 	{call: "GET /v1/bookings", about: "of a holder as NDJSON", ask: bookings("holder_id={holder}", "application/x-ndjson"), want: "401 401   200 403 200-   200 200 200 200   200- 200- 200-", only: "http"},
 	{call: "GET /v1/reservations", ask: holdsOf, want: "401 401   200 403 200-   200 200 200 200   200- 200- 200-"},
 	{call: "PATCH /v1/bookings/{booking_id}", ask: correction, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
-	{call: "POST /v1/bookings/import", ask: anImport, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
+	{call: "POST /v1/bookings/import", ask: anImport, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/import-file", ask: aBookingFile, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
 	{call: "GET /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "DELETE /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   403 403 403   403 200 200 200   403 404 404"},

@@ -85,7 +85,7 @@ http_only:
   status: 400
   title: This operation needs its own HTTP request
   group: Requests
-  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, importing bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either.'
+  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, importing a file of bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either.'
   do: 'Send it as a separate HTTP request.'
 upgrade_required:
   status: 426

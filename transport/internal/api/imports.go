@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/uploads"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
@@ -19,13 +17,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
+	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 // importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
 	importer := importer(backend.Method(a.Engine, "ImportBookings", a.Engine.Core.ImportBookings))
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, items).Long().If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, items).If(importer != nil),
 		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, ok).Long().If(importer != nil),
 	}
 }
