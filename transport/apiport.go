@@ -11,10 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/conns"
-
 	"github.com/valyala/fasthttp"
 
+	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )

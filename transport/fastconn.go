@@ -9,13 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/budget"
-	"github.com/usherhq/usher/transport/internal/conns"
-
 	"github.com/valyala/fasthttp"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"

@@ -1,14 +1,13 @@
 package bookinglist
 
 import (
-	"github.com/usherhq/usher/transport/unclear"
-
 	"errors"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // Options provides defaults for what a file omits, and says what it leaves unclear. The keys of its mappings are compared

@@ -4,9 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 

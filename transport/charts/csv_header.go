@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"github.com/usherhq/usher/transport/internal/table"
 )
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"github.com/usherhq/usher/transport/internal/table"
 )
 

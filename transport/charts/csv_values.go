@@ -5,11 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 

@@ -5,9 +5,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
 )
 
 var companion = regexp.MustCompile(`companion|carer|begleitp|begleit(er|ung)|accompagna(nt|teur)|acompanante`)

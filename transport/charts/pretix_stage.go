@@ -5,10 +5,9 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/transport/internal/sheet"
 )
 
 // stageWord matches the text (as sheet.Word returns it) of a drawn area that the audience looks at.

@@ -8,8 +8,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/uploads"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
@@ -19,6 +17,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 func (a *API) chartRoutes() []Route {

@@ -5,10 +5,9 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/exports"
-
-	"github.com/usherhq/usher/transport/internal/answer"
 )
 
 // listRequest is a request for one page of a list as JSON, or for all of it in another format.

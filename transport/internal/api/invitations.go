@@ -4,17 +4,15 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/usherhq/usher/transport/internal/uploads"
-
-	"github.com/usherhq/usher/engine/chart"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/invitations"
 	"github.com/usherhq/usher/transport/internal/scope"
+	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 // invitationRoutes returns the routes for the invitations to a waiting room.

@@ -3,16 +3,14 @@ package api
 import (
 	"context"
 
-	"github.com/usherhq/usher/transport/internal/uploads"
-
-	"github.com/usherhq/usher/engine/chart"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/scope"
+	"github.com/usherhq/usher/transport/internal/uploads"
 	"github.com/usherhq/usher/transport/internal/vouchers"
 )
 

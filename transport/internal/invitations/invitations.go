@@ -8,11 +8,10 @@ import (
 	"regexp"
 	"strconv"
 
-	"github.com/usherhq/usher/transport/internal/codelist"
-	"github.com/usherhq/usher/transport/internal/sheet"
-
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 

@@ -6,13 +6,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/budget"
-	"github.com/usherhq/usher/transport/internal/conns"
-
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )

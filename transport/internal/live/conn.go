@@ -8,13 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/budget"
-
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 

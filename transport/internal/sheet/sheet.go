@@ -7,8 +7,6 @@
 package sheet
 
 import (
-	"github.com/usherhq/usher/transport/unclear"
-
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/formula"
 	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // Options has what the user says about a file.

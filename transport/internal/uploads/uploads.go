@@ -6,9 +6,8 @@ import (
 	"mime"
 	"time"
 
-	"github.com/usherhq/usher/transport/internal/dispatch"
-
 	"github.com/usherhq/usher/transport/internal/codelist"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sheet"

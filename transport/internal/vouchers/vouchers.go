@@ -8,10 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/transport/internal/codelist"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
