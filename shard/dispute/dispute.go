@@ -60,12 +60,12 @@ func (r *Report) Fields(f *fields.Fields) {
 	}
 }
 
-// maxAmount keeps sums of amounts far from overflowing.
-const maxAmount = 1 << 50
+// MaxAmount is the largest disputed amount, in minor units. It keeps sums of amounts far from overflowing.
+const MaxAmount = 1 << 50
 
 // Valid reports whether the report's values are in range.
 func (r *Report) Valid() bool {
-	return r.Status >= Open && r.Status <= Lost && r.ID != "" && r.Amount > 0 && r.Amount <= maxAmount && r.RespondBy >= 0 &&
+	return r.Status >= Open && r.Status <= Lost && r.ID != "" && r.Amount > 0 && r.Amount <= MaxAmount && r.RespondBy >= 0 &&
 		(r.Booking == 0) != (r.Hold == 0) && (r.Hold != 0 || r.Try == 0) && max(len(r.ID), len(r.Reason), len(r.Method), len(r.PaymentID)) <= MaxText
 }
 
