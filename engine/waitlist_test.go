@@ -180,3 +180,17 @@ func TestRepeatedResaleIsListedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestPartyThatLeftAfterTheSaleStaysAwayIfItIsExtended(t *testing.T) {
+	e, clock, hall, _ := soldOut(t)
+	ann := wait(t, e, engine.WaitRequest{EventID: hall, HolderID: "ann", Quantity: 2})
+	ben := wait(t, e, engine.WaitRequest{EventID: hall, HolderID: "ben", Quantity: 2})
+	endInAnHour := func(s *engine.EventSpec) { s.OffsaleAt = new(clock.Now().Add(time.Hour)) }
+	mustChange(t, e, hall, endInAnHour)
+	clock.Advance(2 * time.Hour)
+	noError(t, e.LeaveWaitlist(t.Context(), ann.EntryID))
+	mustChange(t, e, hall, endInAnHour)
+	if ann, ben = entry(t, e, ann.EntryID), entry(t, e, ben.EntryID); ann.Status != engine.WaitLeft || ben.Status != engine.WaitWaiting {
+		t.Errorf("ann is %s, and ben %s", ann.Status, ben.Status)
+	}
+}

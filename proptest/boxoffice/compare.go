@@ -99,8 +99,13 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 	return nil
 }
 
-// compareWaiting checks that nobody waits whom the free seats suit, unless the queue holds the list up.
+// compareWaiting checks who waits, and that the free seats suit none of them, unless the queue holds the list up.
 func (h *House) compareWaiting() error {
+	for _, p := range h.group.Office.Parties(0, 0, boxoffice.MaxWaiting) {
+		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
+			return fmt.Errorf("the office has %+v; in the model it waits: %v", p, waits)
+		}
+	}
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		p := h.parties[n]
 		if h.isHeldUp(p) {

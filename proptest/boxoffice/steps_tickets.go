@@ -221,7 +221,9 @@ func (h *House) leave() error {
 		return nil
 	}
 	n := chance.Pick(h.Dice, slices.Sorted(maps.Keys(h.parties))...)
-	delete(h.parties, n)
+	if !h.over || h.group.State.Version() >= shard.TicketsVersion { // earlier versions ignore it after the sale
+		delete(h.parties, n)
+	}
 	_, _, err := h.expect(nil, &boxoffice.LeaveWaitlist{Party: n})
 	return errors.Join(err, h.follow())
 }

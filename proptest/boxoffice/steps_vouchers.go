@@ -114,7 +114,7 @@ const (
 // setPartyVoucher gives a party that waits or has an offer the voucher, or takes it away.
 func (h *House) setPartyVoucher() error {
 	open := slices.DeleteFunc(h.group.Office.Parties(0, 0, boxoffice.MaxWaiting), func(p boxoffice.Party) bool {
-		return p.Status != boxoffice.PartyWaiting && p.Status != boxoffice.PartyOffered || p.Hold == 0 && h.parties[p.Number] == nil
+		return p.Status != boxoffice.PartyWaiting && p.Status != boxoffice.PartyOffered
 	})
 	if len(open) == 0 || h.over {
 		return nil

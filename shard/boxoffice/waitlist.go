@@ -182,7 +182,12 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		o.seats.Apply(now, &shard.Release{Event: c.Event, Hold: p.Hold, Token: e.Token(p.Hold)}, out)
-	case PartyLapsed, PartyLeft:
+	case PartyLapsed:
+		// A party that has only outlasted the sale would wait again if the sale were extended.
+		if p.Hold != 0 || o.seats.Version() < shard.TicketsVersion {
+			return
+		}
+	case PartyLeft:
 		return
 	}
 	if out.Err == nil {
