@@ -193,6 +193,7 @@ var presets = []sheet.Preset{
 		Columns: map[string]string{
 			"price_text": "line_total", "price": sheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": sheet.Metadata, "category": sheet.Metadata,
 			"paid": sheet.Ignore, "refunded": sheet.Ignore, "charged_back": sheet.Ignore, "net": sheet.Ignore, "owed": sheet.Ignore, "kept": sheet.Ignore, "for_resale": sheet.Ignore,
+			"booked_local": sheet.Ignore, "cancelled_local": sheet.Ignore, "checked_in_local": sheet.Ignore,
 		},
 	},
 	{ // Eventbrite's attendee reports, whose amounts are those of one ticket.

@@ -70,7 +70,8 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	if r.entries {
 		name, begin = "ledger", exports.Ledgers
 	}
-	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, r.query.EventID) }
+	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Engine.Event(ctx, id) }}
+	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
 	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After, r.query.Limit = cmp.Or(after, r.query.After), exportPage

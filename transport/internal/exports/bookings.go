@@ -13,25 +13,26 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// ticketColumns names the columns: of the booking, of the ticket, of the order, and of the booking's money. price_text is for
-// people. Add new columns at the end, because some applications read columns by position.
+// ticketColumns names the columns: of the booking, of the ticket, of the order, and of the booking's money. price_text and the
+// local times are for people. Add new columns at the end, because some applications read columns by position.
 var ticketColumns = slices.Concat([]string{
 	"booking_id", "event_id", "holder_id", "status", "payment_status", "payment_method", "payment_id", "booked_at", "cancelled_at",
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
 	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at", "seller",
-}, totalColumns, []string{"for_resale", "booking_fee", "voucher"})
+}, totalColumns, []string{"for_resale", "booking_fee", "voucher", "booked_local", "cancelled_local", "checked_in_local"})
 
 // Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
-// booking that has none left. If event is set, it has only that event's tickets and money.
-func Bookings(f Format, to io.Writer, event string) (Writer[engine.Booking], error) {
+// booking that has none left.
+func Bookings(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error) {
 	if !f.IsSheet() {
 		return NDJSON[engine.Booking](to), nil
 	}
-	return newRows(f, to, ticketColumns, func(b *engine.Booking) [][]any { return ticketRows(b, event) })
+	times := newVenueTimes(s)
+	return newRows(f, to, ticketColumns, func(b *engine.Booking) ([][]any, error) { return ticketRows(b, s.EventID, times) })
 }
 
 // ticketRows puts the booking's money in its first row only, so that the columns can be added up.
-func ticketRows(b *engine.Booking, event string) (all [][]any) {
+func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any, _ error) {
 	tickets := b.Tickets
 	if event != "" {
 		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != event })
@@ -45,10 +46,15 @@ func ticketRows(b *engine.Booking, event string) (all [][]any) {
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
 	}
 	for i := range tickets {
-		all = append(all, append(ticketCells(b, &tickets[i], currency), money...))
+		t := &tickets[i]
+		local, err := times.cells(t.EventID, &b.BookedAt, b.CancelledAt, t.CheckedInAt)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local))
 		clear(money)
 	}
-	return all
+	return all, nil
 }
 
 func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {

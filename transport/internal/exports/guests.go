@@ -13,7 +13,7 @@ import (
 func Guests(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
 	case answer.TypeCSV, answer.TypeXLSX:
-		return newRows(f, to, columns, func(g *engine.Guest) [][]any { return guestRows(g, event) })
+		return newRows(f, to, columns, func(g *engine.Guest) ([][]any, error) { return guestRows(g, event), nil })
 	case answer.TypeHTML:
 		return page{to}, top.Execute(to, event)
 	}

@@ -2,7 +2,7 @@ package exports
 
 import (
 	"io"
-	"time"
+	"slices"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
@@ -26,32 +26,30 @@ func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 	return b.Ledger.OfEvent(event)
 }
 
-var entryColumns = append([]string{
+var entryColumns = slices.Concat([]string{
 	"booking_id", "event_id", "order_reference", "at", "type", "reason", "state", "method", "payment_id", "seller", "voucher",
 	"paid_out_at", "paid_out_by", "currency", "amount",
-}, totalColumns...)
+}, totalColumns, []string{"at_local", "paid_out_local"})
 
 // Ledgers writes the head of a sheet with a row for each entry of the bookings' ledgers, and returns a writer for them. Each row
-// has what it adds to the totals, so that any selection of rows can be added up. If event is set, only its entries are written.
-func Ledgers(f Format, to io.Writer, event string) (Writer[engine.Booking], error) {
-	return newRows(f, to, entryColumns, func(b *engine.Booking) (all [][]any) {
-		l := ledgerOf(b, event)
+// has what it adds to the totals, so that any selection of rows can be added up.
+func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error) {
+	times := newVenueTimes(s)
+	return newRows(f, to, entryColumns, func(b *engine.Booking) (all [][]any, _ error) {
+		l := ledgerOf(b, s.EventID)
 		if l == nil {
-			return nil
+			return nil, nil
 		}
 		for i, e := range l.Entries {
-			all = append(all, append([]any{
+			local, err := times.cells(e.EventID, &e.At, &e.PaidOutAt)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, slices.Concat([]any{
 				b.BookingID, e.EventID, b.OrderReference, timeCell(&e.At), e.Type, e.Reason, e.State, e.Method, e.PaymentID, e.Seller, e.Voucher,
 				timeCell(&e.PaidOutAt), e.PaidOutBy, l.Currency, engine.Money{Amount: e.Amount, Currency: l.Currency},
-			}, totals(ledger.New(l.Currency, l.Entries[i:i+1]))...))
+			}, totals(ledger.New(l.Currency, l.Entries[i:i+1])), local))
 		}
-		return all
+		return all, nil
 	})
-}
-
-func timeCell(t *time.Time) any {
-	if t == nil || t.IsZero() {
-		return nil
-	}
-	return t.Format(time.RFC3339Nano)
 }

@@ -70,17 +70,21 @@ func (s csvSheet) Close() error {
 // rowWriter is a Writer that turns each item into rows of a sheet.
 type rowWriter[T any] struct {
 	sheet
-	of func(*T) [][]any
+	of func(*T) ([][]any, error)
 }
 
-func newRows[T any](f Format, to io.Writer, columns []string, of func(*T) [][]any) (Writer[T], error) {
+func newRows[T any](f Format, to io.Writer, columns []string, of func(*T) ([][]any, error)) (Writer[T], error) {
 	s, err := newSheet(f, to, columns)
 	return rowWriter[T]{s, of}, err
 }
 
 func (r rowWriter[T]) Write(page []T) error {
 	for i := range page {
-		for _, cells := range r.of(&page[i]) {
+		rows, err := r.of(&page[i])
+		if err != nil {
+			return err
+		}
+		for _, cells := range rows {
 			if err := r.row(cells); err != nil {
 				return err
 			}

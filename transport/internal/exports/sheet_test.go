@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
@@ -17,12 +18,13 @@ import (
 
 // sales are two orders with a fee of 2.50 each. The second was cancelled, and 5.00 of it kept.
 func sales() []engine.Booking {
+	at := time.Date(2030, 4, 30, 16, 30, 0, 0, time.UTC)
 	entry := func(kind ledger.Type, state ledger.State, amount int64, method string) ledger.Entry {
-		return ledger.Entry{Type: kind, State: state, Amount: amount, EventID: "e", Method: method}
+		return ledger.Entry{Type: kind, State: state, Amount: amount, EventID: "e", Method: method, At: at}
 	}
 	price := &engine.Money{Amount: 2000, Currency: "EUR"}
 	return []engine.Booking{{
-		BookingID: "1", EventID: "e", Status: engine.BookingBooked, OrderDetails: engine.OrderDetails{OrderReference: "007"},
+		BookingID: "1", EventID: "e", Status: engine.BookingBooked, BookedAt: at, OrderDetails: engine.OrderDetails{OrderReference: "007"},
 		Tickets: []engine.Ticket{{EventID: "e", Price: price, Name: "Zoë <Müller>"}, {EventID: "e", Price: price, Name: "=1+1"}},
 		Ledger:  ledger.New("EUR", []ledger.Entry{entry(ledger.Payment, ledger.Succeeded, 4250, "stripe")}),
 	}, {
@@ -34,12 +36,16 @@ func sales() []engine.Booking {
 	}}
 }
 
-type beginning func(Format, io.Writer, string) (Writer[engine.Booking], error)
+type beginning func(Format, io.Writer, Selection) (Writer[engine.Booking], error)
 
 func export(t *testing.T, begin beginning, f Format) []byte {
 	t.Helper()
 	var file bytes.Buffer
-	open := func(w io.Writer) (Writer[engine.Booking], error) { return begin(f, w, "e") }
+	inTokyo := func(string) (e engine.Event, _ error) {
+		e.Timezone = "Asia/Tokyo"
+		return e, nil
+	}
+	open := func(w io.Writer) (Writer[engine.Booking], error) { return begin(f, w, Selection{"e", inTokyo}) }
 	if err := Pages(&file, open, func(string) ([]engine.Booking, string, error) { return sales(), "", nil }); err != nil {
 		t.Fatal(err)
 	}
@@ -64,6 +70,19 @@ func TestColumnsAddUp(t *testing.T) {
 			if sum != 0 {
 				t.Errorf("%s: %s lacks %d", name, column, sum)
 			}
+		}
+	}
+}
+
+// TestTimesAreAlsoLocal: a sale after midnight belongs to the venue's next day.
+func TestTimesAreAlsoLocal(t *testing.T) {
+	for column, begin := range map[string]beginning{"booked_local": Bookings, "at_local": Ledgers} {
+		lines, err := csv.NewReader(bytes.NewReader(export(t, begin, Format{Media: answer.TypeCSV}))).ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if local := lines[1][slices.Index(lines[0], column):]; local[0] != "2030-05-01 01:30 JST" || local[1] != "" || !slices.Contains(lines[1], "2030-04-30T16:30:00Z") {
+			t.Errorf("%s: the first row is %q", column, lines[1])
 		}
 	}
 }
