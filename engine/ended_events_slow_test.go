@@ -48,12 +48,12 @@ func TestEndedEventsLeaveMemory(t *testing.T) {
 		t.Helper()
 		enginetest.Drain(t, y.Engine)
 		var each int64
+		defer func() { t.Logf("%s: %d bytes each", when, each) }()
 		// The node may be writing a snapshot just now. That takes megabytes, but only for a moment.
 		eventually(t, fmt.Sprintf("%s, each ended event takes at most %d bytes", when, limit), func() bool {
 			each = (heapInUse() - before) / events
 			return each <= limit
 		})
-		t.Logf("%s: %d bytes each", when, each)
 		return each
 	}
 	y.endAll()

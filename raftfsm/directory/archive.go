@@ -25,8 +25,8 @@ type Listed struct {
 	Nonce    [16]byte // tells the event from earlier and later ones with its id
 
 	Footprint
-	ReservedAt int64 // unix ms of the last Reserve; 0: the footprint has been measured since
-	by         Scope // of the event's creator
+	ReservedAt int64  // unix ms of the last Reserve; 0: the footprint has been measured since
+	by         *Scope // of the event's creator; nil unless it is in a series, since ended events keep this record in memory
 
 	index     uint8        // of its placement in stored
 	placement *Placement   // nil: it is in stored
@@ -35,7 +35,10 @@ type Listed struct {
 
 func (d *Directory) listed(p *Placement) *Listed {
 	c := &p.Create
-	l := &Listed{ID: c.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), by: p.By, placement: p}
+	l := &Listed{ID: c.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
+	if p.Series != "" {
+		l.by = new(p.By)
+	}
 	l.Footprint = Footprint{Version: 1, Settings: uint32(len(c.Meta)), Charts: d.chartLists.share([]ChartUse{{ChartID: p.ChartID, Sum: c.Chart, Plan: c.Plan}})}
 	if chart := d.Chart(c.Chart); chart != nil {
 		l.Seats = chart.Seats

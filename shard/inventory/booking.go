@@ -76,8 +76,8 @@ const (
 // FeedEntry is a place in the feed, of a booking or of a notification.
 type FeedEntry struct {
 	Seq     uint64 // counts the changes in the group's feed, from 1
+	At      int64  // unix ms, log time
 	Kind    ChangeKind
-	At      int64 // unix ms, log time
 	Event   uint32
 	Booking uint32 // 0: it is a notification
 	About   uint32 // of a notification: what it is about; 0: the event
