@@ -95,7 +95,7 @@ func TestIntegrationsAreRestored(t *testing.T) {
 		t.Errorf("the webhook has another secret, or the URL %s", got.URL)
 	}
 	wantIs(t, "an encrypted cursor", errOf(e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a"), After: before.Next})), engine.ErrFeedReset)
-	if after := must(e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a")}))(t); len(after.Items) != 1 || after.Items[0].ID == before.Items[0].ID {
+	if after := must(e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a")}))(t); len(after.Items) != 1 || after.Items[0].ID != before.Items[0].ID {
 		t.Errorf("the feed was %+v, and is %+v", before.Items, after.Items)
 	}
 }

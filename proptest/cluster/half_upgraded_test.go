@@ -58,17 +58,7 @@ func TestClusterHalfUpgraded(t *testing.T) {
 	backup := filepath.Join(t.TempDir(), "backup")
 	run(t, upgraded.Binary, "backup", "--admin", upgraded.Ops, "--out", backup)
 	run(t, released, "restore", "--file", backup, "--data", filepath.Join(t.TempDir(), "data"))
-	c.AwaitApplied(c.Nodes)
-	for _, n := range c.Nodes {
-		n.Stop(t)
-	}
-	c.compareDigests(released, upgraded)
-
-	for _, n := range c.Nodes {
-		n.Binary = upgraded.Binary
-		n.Start(t)
-	}
-	c.WaitReady(c.Nodes...)
+	c.finishUpgrade(released, upgraded)
 	for _, w := range calls {
 		c.must(old, w)
 	}
@@ -95,20 +85,25 @@ func TestClusterHalfUpgradedBoxOffice(t *testing.T) {
 	c.makeLeader(upgraded)
 
 	tickets := slices.Concat(c.changeAtBoth(0, old, upgraded), c.changeAtBoth(2, upgraded, old))
+	c.finishUpgrade(released, upgraded)
+	for _, ticket := range tickets {
+		c.must(old, process.Post("/v1/checkins", `{"ticket":"`+ticket+`"}`))
+	}
+}
+
+// finishUpgrade checks that both releases have made the same state, and restarts all nodes with this source.
+func (c *cluster) finishUpgrade(released string, upgraded *process.Node) {
 	c.AwaitApplied(c.Nodes)
 	for _, n := range c.Nodes {
-		n.Stop(t)
+		n.Stop(c.T)
 	}
 	c.compareDigests(released, upgraded)
 
 	for _, n := range c.Nodes {
 		n.Binary = upgraded.Binary
-		n.Start(t)
+		n.Start(c.T)
 	}
 	c.WaitReady(c.Nodes...)
-	for _, ticket := range tickets {
-		c.must(old, process.Post("/v1/checkins", `{"ticket":"`+ticket+`"}`))
-	}
 }
 
 // changeAtBoth sells seats of a row and changes them, also for more expensive ones of the next row. It makes each call at one node, and

@@ -7,7 +7,7 @@ import (
 	"net/http"
 )
 
-// subscription is what the old system took for two seats, in cents. Nobody knows the price of each.
+// subscription is what the old system took for two seats, in cents. Each ticket gets an equal share.
 const subscription = 4000
 
 // importSubscribers brings ten subscribers of the old system into the last row of the circle, for all nights in the house.
@@ -17,7 +17,7 @@ func (th *theatre) importSubscribers() {
 	for n := range soldOutNight {
 		for i := range 10 {
 			ids, holder := seats("C4", 1+2*i, 2), fmt.Sprint("subscriber-", i)
-			places := []place{{id: ids[0]}, {id: ids[1]}}
+			places := []place{{id: ids[0], price: subscription / 2}, {id: ids[1], price: subscription / 2}}
 			sales = append(sales, &sale{eventID: n.id(), holderID: holder, places: places, paid: subscription, imported: true})
 			items = append(items, object{
 				"event_id": n.id(), "seat_ids": ids, "holder_id": holder, "amount": euros(subscription),
