@@ -63,7 +63,7 @@ func (r *reader) quantity(row table.Row) (sum int, _ error) {
 // seatsOf returns the ids of a line's seats. Ids that the chart does not have are the other system's own, so row and number count
 // instead.
 func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
-	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), func(c rune) bool { return c == ',' || c == ';' }) {
+	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		if ids = append(ids, strings.Clone(strings.TrimSpace(id))); len(ids) > engine.MaxSeatsPerHold {
 			return nil, fmt.Errorf("it has more than %d seats", engine.MaxSeatsPerHold)
 		}
@@ -87,6 +87,8 @@ func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
 	}
 	return ids, nil
 }
+
+func separatesSeats(c rune) bool { return c == ',' || c == ';' }
 
 const extraWords = `programmes?|programs?|programmheft|booklet|parking( pass| ticket| space)?|parkplatz|parkticket|donation|spende|donacion|merchandise|merch|t shirt|shirt|` +
 	`hoodie|poster|drinks?( voucher| token)?|getrank|cloakroom|garderobe|shipping|postage|versand|versandkosten|insurance|gift (card|voucher)|gutschein`

@@ -38,6 +38,7 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: sheet.Keyed(o.Statuses), products: sheet.Keyed(o.Products), eventIDs: sheet.Keyed(o.Performances),
 		verdicts: map[cellKey]verdict{}, performances: map[string]*performance{}, events: map[string]*event{}, charts: map[*chart.Chart]*placeIndex{}, zones: map[string]*time.Location{},
 		seated: map[string]bool{}, areas: map[areaKey]string{}, currencies: map[int]string{}, byReference: map[string]*order{}, seats: map[[2]string]int{},
+		conflicts: newConflicts(s),
 	}
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
@@ -71,6 +72,7 @@ type reader struct {
 	amounts      sheet.Amounts
 	performances map[string]*performance // by name
 	seated       map[string]bool         // products that have a seat in some line
+	conflicts    conflicts
 
 	// What was looked up:
 	verdicts map[cellKey]verdict
@@ -180,7 +182,8 @@ func (r *reader) checkHeader() bool {
 	return false
 }
 
-// survey determines what no single line reveals: the file's date and amount formats, its events, and which products have seats.
+// survey determines what no single line reveals: the file's date and amount formats, its events, which products have seats,
+// and which lines may end others.
 func (r *reader) survey() error {
 	var names []string
 	for row := range r.Lines() {
@@ -200,7 +203,11 @@ func (r *reader) survey() error {
 		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
 			r.seated[strings.Clone(product)] = true
 		}
-		if name, p := r.performanceOf(row); r.performances[name] == nil && r.endedBy(row) < 0 {
+		name, p := r.performanceOf(row)
+		endedBy := r.endedBy(row)
+		r.noteStatus(row, name, endedBy)
+		r.checkTicketNumber(row, name)
+		if r.performances[name] == nil && endedBy < 0 {
 			if len(names) == maxPerformances {
 				r.Ask(row.Number, "", "", "the file names more than %d events", maxPerformances)
 				break
@@ -261,6 +268,7 @@ func (r *reader) addLine(row table.Row, o *order, c *charge) error {
 		r.skipped.Add(row.Number, sheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
 		return nil
 	}
+	r.checkStillValid(row, name)
 	b := r.draft(o, row, p.event.id)
 	if c.booking = b; err != nil {
 		return err
