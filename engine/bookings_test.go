@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -336,4 +337,25 @@ func TestImportBookings(t *testing.T) {
 	if got := statuses(false, items[0]); !slices.Equal(got, []engine.ImportStatus{known}) {
 		t.Errorf("a cancelled booking is imported again: %v", got)
 	}
+}
+
+// TestExportIsNotImportedOverItsOwnBookings: no seat is in the way of a booking in a standing area.
+func TestExportIsNotImportedOverItsOwnBookings(t *testing.T) {
+	e := enginetest.Open(t)
+	hall, other := enginetest.Hall(t, e), enginetest.Hall(t, e, func(s *engine.EventSpec) { s.VenueID = "other" })
+	pit := []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
+	sold := book(t, e, must(e.Hold(t.Context(), engine.HoldRequest{EventID: hall, HolderID: "ann", Areas: pit}))(t))
+	want := func(eventID string, status engine.ImportStatus) {
+		t.Helper()
+		for _, order := range []engine.OrderDetails{{OrderReference: sold.BookingID}, {OrderReference: "W-1", Metadata: map[string]any{"booking_id": sold.BookingID}}} {
+			r := engine.ImportRequest{Items: []engine.ImportItem{{EventID: eventID, Areas: pit, OrderDetails: order}}}
+			if got := must(e.ImportBookings(t.Context(), r))(t)[0]; got.Status != status {
+				t.Errorf("%+v in %s: %+v, want %s", order, eventID, got, status)
+			}
+		}
+	}
+	want(hall, engine.ImportFailed)
+	want(other, engine.ImportDone)
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: sold.BookingID}))(t)
+	want(hall, engine.ImportDone)
 }

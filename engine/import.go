@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/payment"
@@ -218,7 +219,25 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b.Holder = []byte(holder)
-	return ref, b, m.money(ref, it, b)
+	return ref, b, cmp.Or(m.money(ref, it, b), m.checkNotSold(ctx, ref.ID, it))
+}
+
+// checkNotSold rejects a booking from Usher's own export that the event still has. Seats would be in its way, but standing places
+// are not. The export's booking_id arrives as metadata, or as the reference of an order that had none.
+func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportItem) error {
+	id, _ := it.Metadata["booking_id"].(string)
+	id = cmp.Or(id, it.OrderReference)
+	if _, ours := publicid.Parse(publicid.Booking, id); !ours || len(it.SeatIDs) > 0 {
+		return nil
+	}
+	switch b, err := m.e.BookingByID(ctx, id); {
+	case errors.Is(err, ErrUnknownBooking):
+	case err != nil:
+		return err
+	case !b.Imported && b.Status == BookingBooked && slices.ContainsFunc(b.Tickets, func(t Ticket) bool { return t.EventID == eventID }):
+		return input.Invalid("areas", "the event already has these places, in booking %s", id)
+	}
+	return nil
 }
 
 func (m *importer) money(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
