@@ -101,6 +101,8 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 	switch {
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended
+	case c.State == shard.CheckoutRefunding && !first:
+		m.Doubt = true // the payment may have been disputed since the last step, without a webhook
 	}
 }
 

@@ -52,3 +52,20 @@ func TestRefundBesideOthers(t *testing.T) {
 	}
 	t.Error("an hour later it is not refunded")
 }
+
+// TestRefundBeginsWithALookup: only that finds a dispute whose webhook was lost. A driver may still have its memory of the capture,
+// or of an earlier refund.
+func TestRefundBeginsWithALookup(t *testing.T) {
+	t.Parallel()
+	for _, before := range []shard.CheckoutState{shard.CheckoutBooked, shard.CheckoutRefunding} {
+		m := saga.Fresh()
+		saga.Next(hold, record(before), &m, saga.Times{})
+		c := record(shard.CheckoutRefunding)
+		if before == shard.CheckoutRefunding {
+			c.Returned++
+		}
+		if step := saga.Next(hold, c, &m, saga.Times{}); step.Ask != saga.Lookup {
+			t.Errorf("after state %d the first call is %v", before, step.Ask)
+		}
+	}
+}
