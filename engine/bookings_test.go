@@ -356,6 +356,10 @@ func TestExportIsNotImportedOverItsOwnBookings(t *testing.T) {
 	}
 	want(hall, engine.ImportFailed)
 	want(other, engine.ImportDone)
+	moved := engine.ImportItem{EventID: hall, SeatIDs: []string{"A-1"}, OrderDetails: engine.OrderDetails{OrderReference: sold.BookingID}}
+	if got := must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{moved}}))(t)[0]; got.Status != engine.ImportFailed {
+		t.Fatalf("with a seat that the booking has left since the export: %+v", got)
+	}
 	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: sold.BookingID}))(t)
 	want(hall, engine.ImportDone)
 }

@@ -222,12 +222,12 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 	return ref, b, cmp.Or(m.money(ref, it, b), m.checkNotSold(ctx, ref.ID, it))
 }
 
-// checkNotSold rejects a booking from Usher's own export that the event still has. Seats would be in its way, but standing places
-// are not. The export's booking_id arrives as metadata, or as the reference of an order that had none.
+// checkNotSold rejects a booking from Usher's own export that the event still has. Nothing else stops one that has standing
+// places, or has moved since. The export's booking_id arrives as metadata, or as the reference of an order that had none.
 func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportItem) error {
 	id, _ := it.Metadata["booking_id"].(string)
 	id = cmp.Or(id, it.OrderReference)
-	if _, ours := publicid.Parse(publicid.Booking, id); !ours || len(it.SeatIDs) > 0 {
+	if _, ours := publicid.Parse(publicid.Booking, id); !ours {
 		return nil
 	}
 	switch b, err := m.e.BookingByID(ctx, id); {
@@ -235,7 +235,7 @@ func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportI
 	case err != nil:
 		return err
 	case !b.Imported && b.Status == BookingBooked && slices.ContainsFunc(b.Tickets, func(t Ticket) bool { return t.EventID == eventID }):
-		return input.Invalid("areas", "the event already has these places, in booking %s", id)
+		return input.Invalid("order_reference", "the event already has this order, as booking %s", id)
 	}
 	return nil
 }
