@@ -180,6 +180,36 @@ func TestHookRefusesOneKind(t *testing.T) {
 	}
 }
 
+// TestHookProbesInRounds: behind a message that keeps failing, each later one is tried once before any is tried again. This
+// bounds how long it takes to find one that the receiver accepts.
+func TestHookProbesInRounds(t *testing.T) {
+	const later = 12
+	x := newHookRig(t, 1)
+	r := x.addHook(time.Hour)
+	probed := make(chan string, 2*later)
+	r.responds(func(_ http.Header, b *engine.Booking) int {
+		if b.HolderID == "bob" && len(probed) < cap(probed) {
+			probed <- b.BookingID
+		}
+		return http.StatusInternalServerError
+	})
+	x.open(1)
+	x.sell("ada", "C-9")
+	for _, seat := range seatIDs(2, later/2) {
+		x.sell("bob", seat)
+	}
+	x.until("two rounds of probes", func() bool { return len(probed) == cap(probed) })
+	for round := range 2 {
+		seen := map[string]bool{}
+		for range later {
+			seen[<-probed] = true
+		}
+		if len(seen) != later {
+			t.Errorf("round %d tried %d of %d messages", round+1, len(seen), later)
+		}
+	}
+}
+
 // TestFailedMessagesAreKept: failed messages survive a restart, a backup and its restore.
 func TestFailedMessagesAreKept(t *testing.T) {
 	x := newHookRig(t, 2)

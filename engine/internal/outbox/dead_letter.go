@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"context"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // A message that its receiver keeps rejecting does not block the later ones. It is dead-lettered in the group's log
@@ -111,37 +109,6 @@ func (d *delivery) setAside(ctx context.Context, item *Message, t *trial, a *ans
 		d.to.log.Warn(problem+retryRemedy, about...)
 	}
 	return true
-}
-
-// probe sends a later change than the one that blocks the others. If the receiver takes it, the
-// receiver is up, and that change is not sent again at its turn. The change is chosen at random,
-// because the next ones may be refused for the same reason.
-func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.FeedEntry) {
-	var found []inventory.FeedEntry
-	_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) {
-		if later := s.FeedEnd() - min(blocking.Seq, s.FeedEnd()); later > 0 {
-			found = d.view.after(s, blocking.Seq+rand.Uint64N(later), 1, nil)
-		}
-		if len(found) == 0 { // the feed ends with changes of other venues
-			found = d.view.after(s, blocking.Seq, pageSize, nil)
-			found = found[rand.IntN(max(len(found), 1)):]
-		}
-	})
-	if len(found) == 0 || d.takenEarly[found[0].Seq] || !d.to.wants(&found[0]) {
-		return
-	}
-	pass, ok := d.to.gate.Enter(ctx, true)
-	if !ok {
-		return
-	}
-	item, err := d.box.Message(ctx, &Entry{feed, found[0]}, d.to.whole)
-	if err != nil || item == nil {
-		pass.Drop()
-		return
-	}
-	if d.send(ctx, pass, item).taken {
-		d.takenEarly[found[0].Seq] = true
-	}
 }
 
 // resendLoop sends the messages that operators want sent again, in parallel with new ones, until ctx

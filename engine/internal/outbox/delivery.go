@@ -30,13 +30,13 @@ type delivery struct {
 
 	idle, idleResend *jobs.Waiter // on which run and resendLoop wait for work
 
-	view       view
-	at         uint64 // Seq of the last change that was delivered
-	stored     uint64 // the value of at in the log
-	since      int    // deliveries since stored
-	storedAt   time.Duration
-	buf        []inventory.FeedEntry
-	takenEarly map[uint64]bool // changes after at that the receiver has already taken, see probe
+	view     view
+	at       uint64 // Seq of the last change that was delivered
+	stored   uint64 // the value of at in the log
+	since    int    // deliveries since stored
+	storedAt time.Duration
+	buf      []inventory.FeedEntry
+	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver took them
 }
 
 func (o *Outbox) newDelivery(to *receiver, group int) *delivery {
@@ -97,7 +97,7 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 			err = d.box.Replicas.Reader(d.group).View(func(s *shard.State) { d.at = s.DeliveredUpTo(d.to.id) })
 		}
 		if err == nil {
-			d.stored, d.storedAt, d.takenEarly = d.at, d.box.Jobs.Now(), make(map[uint64]bool)
+			d.stored, d.storedAt, d.probed = d.at, d.box.Jobs.Now(), make(map[uint64]bool)
 			d.to.lastSeq[d.group].Store(d.at)
 			return true
 		}
@@ -119,10 +119,10 @@ func (d *delivery) readNext() (feed Feed) {
 // was dead-lettered. It returns false if ctx has ended or the receiver is gone.
 func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntry) bool {
 	t := trial{d: d, feed: feed, change: f, setAsideAfter: d.to.setAsideAfter, probe: d.probe}
-	if d.takenEarly[f.Seq] {
-		delete(d.takenEarly, f.Seq)
+	if d.probed[f.Seq] {
 		t.result = resultTaken
 	}
+	delete(d.probed, f.Seq)
 	for t.result == resultOpen && ctx.Err() == nil && !d.to.gone.Load() {
 		t.try(ctx)
 	}
