@@ -33,7 +33,7 @@ tags:
     | `waiting` | `ahead` is the number of waiting parties that joined earlier |
     | `offered` | `hold_id` must be paid for by `offer_expires_at` |
     | `booked` | `booking_id` identifies the booking |
-    | `lapsed` | the offer was not accepted, or the sale ended without an offer. If the sale is extended, the latter waits again, unless it has left |
+    | `lapsed` | the offer was not accepted, or the sale ended without an offer. If the sale is extended, a party that had no offer and has not left waits again |
     | `left` | the party has left the list |
 
     ## Ticket types and vouchers
