@@ -119,6 +119,11 @@ func (n *night) taken(p *place, states ...ticketState) int {
 
 func (n *night) free(p *place) int { return p.capacity - n.taken(p, held, valid) }
 
+// isSoldOut reports whether nothing is free outside the channels.
+func (n *night) isSoldOut() bool {
+	return !slices.ContainsFunc(n.layout.places(), func(p *place) bool { return p.channel == "" && n.free(p) > 0 })
+}
+
 // lacks reports whether there is no room for more tickets, once those in leaving are gone.
 func (n *night) lacks(more, leaving []*ticket) bool {
 	freed := countPlaces(leaving)

@@ -71,6 +71,7 @@ func (w *world) closed(n *night) (why reasons) {
 }
 
 // admit takes a holder through a night's waiting room. It returns the zero Place if there is none, or if the sale is over.
+// If the night is sold out, the holder is still waiting.
 func (w *world) admit(n *night, holder string) engine.Place {
 	if n.room == nil || w.closed(n) != nil {
 		return engine.Place{}
@@ -82,6 +83,11 @@ func (w *world) admit(n *night, holder string) engine.Place {
 	w.log("join", r)
 	p := must(w.e.Join(buyer(holder), r))
 	for tries := 0; p.State != engine.QueueAdmitted; tries++ {
+		if p.NothingLeft {
+			need(n.isSoldOut(), "%s is told that nothing is left: %+v", holder, p)
+			w.seen["waiting room of a sold-out night"]++
+			break
+		}
 		need(tries < 10, "%s is not admitted: %+v", holder, p)
 		w.pass(time.Second)
 		p = must(w.e.QueuePlace(buyer(holder), p.Ticket))
