@@ -165,15 +165,15 @@ func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
 	return uses, len(where(n.tickets, func(t *ticket) bool { return t.order.terms[n].voucher == v && t.state != ended }))
 }
 
-// unusable returns why a voucher cannot be used for more tickets. v may be nil.
-func (w *world) unusable(n *night, v *voucher, more int) (why reasons) {
+// unusable returns why a voucher cannot be used for more tickets that are claimed at a given time. v may be nil.
+func (w *world) unusable(n *night, v *voucher, more int, at time.Time) (why reasons) {
 	if v == nil {
 		return nil
 	}
 	uses, tickets := w.usage(n, v)
 	why.add(v.uses > 0 && uses >= v.uses || v.tickets > 0 && tickets >= v.tickets, "voucher used up", engine.ErrVoucherUsedUp)
 	why.add(v.tickets > 0 && tickets+more > v.tickets || v.perUse > 0 && more > v.perUse, "voucher too small", engine.ErrVoucherTooSmall)
-	why.add(!v.until.IsZero() && w.isPast(v.until), "voucher expired", engine.ErrVoucherExpired)
+	why.add(!v.until.IsZero() && !at.Before(v.until), "voucher expired", engine.ErrVoucherExpired)
 	return why
 }
 

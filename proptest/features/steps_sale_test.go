@@ -144,7 +144,7 @@ func (w *world) claim(o *order, n *night) (engine.ItemRequest, reasons) {
 	if chance.OneIn(w, 2) {
 		v := chance.Pick(w, vouchers...)
 		bought.voucher, item.Voucher = v, v.code
-		why = append(why, w.unusable(n, v, len(tickets))...)
+		why = append(why, w.unusable(n, v, len(tickets), w.clock.Now())...)
 	}
 	o.add(n, bought, tickets)
 	return item, why

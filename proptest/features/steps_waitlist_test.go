@@ -48,7 +48,7 @@ func (w *world) joinWaitlist() {
 	why := append(w.closed(n), n.limits(p.holder, p.quantity)...)
 	if chance.OneIn(w, 2) {
 		r.Tickets = new(p.ask(chance.Pick(w, vouchers...)))
-		why = append(why, w.unusable(n, p.voucher, p.quantity)...)
+		why = append(why, w.unusable(n, p.voucher, p.quantity, w.clock.Now())...)
 	}
 	why.add(free >= p.quantity, "seats left", engine.ErrSeatsLeft)
 	why.add(slices.ContainsFunc(w.active(n), func(other *party) bool { return other.holder == p.holder }), "waiting", engine.ErrAlreadyWaiting)
@@ -76,7 +76,7 @@ func (w *world) changeEntry() {
 	}
 	next := *p
 	r := engine.EntryChange{EntryID: p.id, OfferTickets: next.ask(chance.Pick(w, without(vouchers, []*voucher{p.voucher})...)), IdempotencyKey: w.unique("key")}
-	why := append(w.closed(n), w.unusable(n, next.voucher, p.quantity)...)
+	why := append(w.closed(n), w.unusable(n, next.voucher, p.quantity, w.clock.Now())...)
 	if _, ok := send(buyer(p.holder), w, "change of entry", (*engine.Engine).ChangeWaitlistEntry, r, why); !ok {
 		return
 	}
@@ -129,7 +129,7 @@ func (w *world) noteOffers(n *night) {
 		if p.voucher != nil && entry.Tickets.Voucher == engine.VoucherApplied {
 			bought.voucher = p.voucher
 		}
-		need(over || w.unusable(n, bought.voucher, p.quantity) == nil, "the offer %s has a voucher that cannot be used", h.HoldID)
+		need(over || w.unusable(n, bought.voucher, p.quantity, h.HeldAt) == nil, "the offer %s has a voucher that cannot be used", h.HoldID)
 		tickets = inHallOrder(tickets)
 		tickets[len(tickets)-1].kind = p.kind
 		o.add(n, bought, tickets)
