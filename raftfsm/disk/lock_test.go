@@ -37,17 +37,23 @@ func TestLockDir(t *testing.T) {
 // Another process's lock keeps this one out, until that process is killed.
 func TestLockDirOtherProcess(t *testing.T) {
 	if dir := os.Getenv("USHER_TEST_LOCK"); dir != "" {
-		if _, err := LockDir(dir); err != nil {
+		l, err := LockDir(dir)
+		if err != nil {
 			os.Exit(3)
 		}
+		defer testkit.Close(t, l) // keeps l reachable: the garbage collector would close its file
 		os.Stdout.WriteString("locked\n")
-		select {}
+		_, _ = os.Stdin.Read(make([]byte, 1)) // until it is killed, or its parent ends
+		return
 	}
 	dir := t.TempDir()
 	cmd := exec.Command(os.Args[0], "-test.run=^TestLockDirOtherProcess$")
 	cmd.Env = append(os.Environ(), "USHER_TEST_LOCK="+dir)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := cmd.StdinPipe(); err != nil { // open until Wait
 		t.Fatal(err)
 	}
 	if err := cmd.Start(); err != nil {
