@@ -3,14 +3,89 @@ package transport
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"net"
 	"net/http"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/conns"
 )
+
+// Serve serves requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
+// then stops accepting connections, closes the websockets, and waits up to Limits.Drain for the requests in flight.
+// When it returns, the listeners are closed and all goroutines have ended. It returns nil if ctx ended, otherwise the
+// listener's error. With Config.TLS it speaks HTTPS on l, in HTTP/2 or HTTP/1.1.
+func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
+	if l == nil {
+		return errors.New("transport: Serve: l is nil: it needs a listener")
+	}
+	l = s.bounded(s.accepting("the listener", l))
+	defer watchConns(s.conns)()
+	servers := []*http.Server{s.httpServer(s.front(s.public), writeTimeout)}
+	servers[0].ConnState = trackConns(s.conns)
+	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
+	if ops != nil {
+		// A profile takes as long as the operator asks, and is sent only at its end.
+		servers = append(servers, s.httpServer(s.ops, 5*time.Minute))
+		operators := &conns.Tracker{Most: maxOpsConns}
+		defer watchConns(operators)()
+		servers[1].ConnState = trackConns(operators)
+		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
+	}
+	s.places.main.Store(tcpAddr(l))
+	defer s.places.main.Store(nil)
+	failed := make(chan error, len(servers))
+	var running sync.WaitGroup
+	for i, server := range servers {
+		running.Go(func() { failed <- server.Serve(listeners[i]) })
+	}
+	var err error
+	select {
+	case <-ctx.Done():
+	case err = <-failed:
+	}
+	s.stop()
+	s.drain(servers)
+	running.Wait()
+	if errors.Is(err, http.ErrServerClosed) {
+		err = nil
+	}
+	return err
+}
+
+// drain shuts the HTTP servers down and closes the websockets. Requests that take longer than Limits.Drain are cut off.
+func (s *Server) drain(servers []*http.Server) {
+	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
+	defer cancel()
+	var ending sync.WaitGroup
+	for _, server := range servers {
+		ending.Go(func() {
+			if err := server.Shutdown(ctx); err != nil {
+				s.log.Warn("requests were cut off at shutdown", "after", s.limits.Drain, "error", err)
+				_ = server.Close()
+			}
+		})
+	}
+	s.live.Close() // http.Server does not close hijacked connections
+	ending.Wait()
+}
+
+func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
+	return &http.Server{
+		Handler:           h,
+		ReadHeaderTimeout: readHeaderTimeout,
+		// No ReadTimeout: it would also run while the request is served, and cancel its context. The pipeline sets
+		// deadlines for requests with a body.
+		WriteTimeout:   write,
+		IdleTimeout:    idleTimeout,
+		MaxHeaderBytes: maxHeaderBytes,
+		HTTP2:          &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxStreamBytes, WriteByteTimeout: write / 2},
+		ErrorLog:       slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
+	}
+}
 
 // accepting returns a listener that neither panics nor ends when one Accept fails. name identifies it in errors and in the log.
 func (s *Server) accepting(name string, l net.Listener) net.Listener {
