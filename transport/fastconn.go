@@ -139,7 +139,7 @@ func (f *fastConn) Authenticate() (context.Context, error) {
 	ctx, s, origin := f.BaseContext(), f.server, request.First(f.header.Values("Origin"))
 	caller, err := f.caller(ctx, origin)
 	if err == nil && origin != "" {
-		if host := string(f.c.Host()); s.origins.confines(&f.header, host, s.places.mainFor(host)) {
+		if host := f.Host(); s.origins.confines(&f.header, host, s.places.mainFor(host)) {
 			caller, err = s.origins.confine(caller, origin)
 		}
 	}
@@ -177,7 +177,7 @@ func (f *fastConn) needsAddress(caller engine.Caller) bool {
 func (f *fastConn) httpRequest() *http.Request {
 	r := &http.Request{
 		Method: f.Method, URL: new(f.URL), RequestURI: string(f.c.RequestURI()), Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Host: string(f.c.Host()), RemoteAddr: f.c.RemoteAddr().String(), Header: request.HTTPHeader(f.Header), Body: http.NoBody,
+		Host: f.Host(), RemoteAddr: f.c.RemoteAddr().String(), Header: request.HTTPHeader(f.Header), Body: http.NoBody,
 	}
 	if n := f.c.Request.Header.ContentLength(); n > 0 || n == chunked {
 		r.ContentLength, r.Body = int64(n), io.NopCloser(io.MultiReader(strings.NewReader(f.Text), f.body.peek()))
@@ -210,7 +210,7 @@ func (r releaser) Close() error {
 }
 
 func (f *fastConn) CanStream() error {
-	return f.server.toMain(problem.NotFound, "this listener serves only API calls, and no stream, batch or websocket", string(f.c.Host()))
+	return f.server.toMain(problem.NotFound, "this listener serves only API calls, and no stream, batch or websocket", f.Host())
 }
 
 func (f *fastConn) Send() error {
@@ -251,3 +251,6 @@ func (f *fastConn) Send() error {
 	f.Sent = res.Status
 	return nil
 }
+
+// Host returns the host that the client has addressed, as in its Host header.
+func (f *fastConn) Host() string { return string(f.c.Host()) }
