@@ -29,6 +29,7 @@ type conn struct {
 	server *Server
 	ws     *websocket.Conn
 	socket *socket // below ws
+	sink   sink    // in place of ws; see newSinkConn
 	slot   *budget.Grant
 	binary bool
 	life   context.Context // ends when the connection does
@@ -77,6 +78,7 @@ type sub struct {
 	id        uint64
 	hub       *hub
 	ticket    *ticketFollow
+	tunnel    *tunnel
 	holdID    string
 	entryID   string
 	heat      *heatFollow       // nil if the client did not ask for the event's heat
@@ -118,11 +120,7 @@ func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *c
 // read is the reader's goroutine. It ends when the websocket does, and then ends all subscriptions and calls.
 func (c *conn) read() {
 	defer close(c.readerEnded)
-	defer c.unfocusAll()
-	defer c.unsubscribeAll()
-	defer c.cancel()
-	defer func() { c.uncount() }()
-	defer c.releaseFrame()
+	defer c.finish()
 	c.ws.SetReadLimit(maxClientFrame)
 	c.ws.SetPongHandler(func(string) error {
 		if !c.inFrame {
@@ -155,6 +153,16 @@ func (c *conn) read() {
 			return
 		}
 	}
+}
+
+// finish ends all subscriptions and calls. The reader calls it once, after its last request.
+func (c *conn) finish() {
+	c.releaseFrame()
+	c.uncount()
+	c.cancel()
+	c.unsubscribeAll()
+	c.server.tokens.forget(c)
+	c.unfocusAll()
 }
 
 // takeFrame handles a frame, and reports whether that is a call.
@@ -267,9 +275,13 @@ func (c *conn) send(f frame) {
 
 // enqueue queues a frame. The caller holds mu.
 func (c *conn) enqueue(f frame) {
+	c.server.metrics.frames[f.label].Inc()
+	if c.sink != nil {
+		c.sink.frame(f)
+		return
+	}
 	c.queue = append(c.queue, f)
 	c.bytes += f.size
-	c.server.metrics.frames[f.label].Inc()
 	c.wakeWriter()
 }
 
@@ -344,6 +356,10 @@ func (c *conn) end(code int, reason string) {
 		return
 	}
 	c.ending = &closeFrame{code, reason}
+	if c.sink != nil {
+		c.sink.end(code, reason)
+		return
+	}
 	c.queue, c.needSnapshots = nil, nil
 	if c.calls != nil {
 		release(c.calls.answers)

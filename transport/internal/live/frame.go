@@ -1,7 +1,9 @@
 package live
 
 import (
+	"encoding/binary"
 	"encoding/json"
+	"math"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -19,7 +21,7 @@ const (
 
 // frame is a message to one or many websockets.
 type frame struct {
-	message *websocket.PreparedMessage
+	message *message
 	size    int    // bytes of the payload
 	label   string // for the metrics
 	sub     *sub   // the subscription that it is for; nil for responses, which are never dropped
@@ -36,12 +38,35 @@ func binaryFrame(label string, payload []byte) frame {
 	return makeFrame(websocket.BinaryMessage, label, payload)
 }
 
+// message is a websocket frame as it is sent. A server's frames are not masked, so all websockets get the same bytes.
+type message struct{ wire []byte }
+
 func makeFrame(kind int, label string, payload []byte) frame {
-	message, err := websocket.NewPreparedMessage(kind, payload)
-	if err != nil { // unreachable: the kind is valid, and it writes to memory
-		panic(err)
+	wire := appendHeader(make([]byte, 0, maxHeader+len(payload)), kind, len(payload))
+	return frame{message: &message{append(wire, payload...)}, size: len(payload), label: label}
+}
+
+// payload returns what the frame was made of. data is shared, and must not be changed.
+func (f frame) payload() (data []byte, binary bool) {
+	wire := f.message.wire
+	return wire[len(wire)-f.size:], wire[0] == finalBit|websocket.BinaryMessage
+}
+
+const (
+	finalBit  = 0x80 // the message has no further fragments
+	maxHeader = 10   // bytes
+)
+
+// appendHeader appends the header of a frame with size bytes of payload (RFC 6455, section 5.2).
+func appendHeader(to []byte, kind, size int) []byte {
+	to = append(to, finalBit|byte(kind))
+	switch {
+	case size < 126:
+		return append(to, byte(size))
+	case size <= math.MaxUint16:
+		return binary.BigEndian.AppendUint16(append(to, 126), uint16(size))
 	}
-	return frame{message: message, size: len(payload), label: label}
+	return binary.BigEndian.AppendUint64(append(to, 127), uint64(size))
 }
 
 // jsonFrame makes a text frame of v's JSON.

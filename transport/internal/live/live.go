@@ -70,6 +70,7 @@ type Server struct {
 	guard   *guard.Guard // nil if the engine is Usher's own
 	metrics *metrics
 	Timing  timing
+	Tunnels Tunnels    // nil on a node
 	buffers *sync.Pool // gorilla's write buffers; gorilla wants a pool without New
 	tokens  tokenWatch
 

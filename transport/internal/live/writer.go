@@ -42,6 +42,7 @@ const framesPerFlush = 64
 // returns false when the connection is over.
 func (c *conn) flush() bool {
 	_ = c.ws.SetWriteDeadline(time.Now().Add(c.server.Timing.Write))
+	_ = c.socket.SetWriteDeadline(time.Now().Add(c.server.Timing.Write))
 	c.socket.gather()
 	size, all, ending, err := c.writeFrames()
 	answers, bytes := 0, 0
@@ -76,7 +77,7 @@ func (c *conn) writeFrames() (size int, all bool, ending *closeFrame, err error)
 		if f.message == nil {
 			return size, true, nil, nil
 		}
-		if err := c.ws.WritePreparedMessage(f.message); err != nil {
+		if _, err := c.socket.Write(f.message.wire); err != nil {
 			return size, false, nil, err
 		}
 		size += f.size
