@@ -182,7 +182,7 @@ func figures(t *testing.T) map[string][]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &node.Node{Log: log, HTTPS: certificates}
+	s := &node.Node{Site: &node.Site{Log: log, HTTPS: certificates}}
 	err = s.Open(t.Context(), engine.Config{Dir: t.TempDir(), Groups: 1, Hooks: []engine.Hook{{URL: "http://127.0.0.1:1/", Secrets: []signed.Secret{secret}}}})
 	if err != nil {
 		t.Fatal(err)

@@ -5,35 +5,28 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/node"
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport"
 )
 
 // serveCmd runs one durable node.
 type serveCmd struct {
-	Data          string   `required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
-	Listen        string   `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	APIListen     string   `name:"api-listen" placeholder:"ADDR" help:"Address of a faster, API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
-	ReadURL       string   `name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
-	AdminListen   string   `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
-	MonitorListen string   `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
-	TrustCallers  bool     `help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
-	AllowedOrigin []string `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
-	TokenAudience string   `placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
-	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API."`
-	Groups        int      `placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
-	LogStore      string   `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
-	settings.HTTPSFlags
+	Data          string `required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
+	Listen        string `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
+	APIListen     string `name:"api-listen" placeholder:"ADDR" help:"Address of a faster, API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
+	ReadURL       string `name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
+	AdminListen   string `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
+	TrustCallers  bool   `help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
+	TokenAudience string `placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
+	Groups        int    `placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
+	LogStore      string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
+	settings.ServerFlags
 	settings.PeopleFlags
-	settings.MemoryFlags
 	settings.DiskFlags
 	settings.PaymentFlags
 	settings.ClusterFlags
@@ -58,7 +51,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.PaymentFlags.Fill(&cfg, secrets); err != nil {
 		return err
 	}
-	page, err := c.Page()
+	server, err := c.Server(c.StripePublishableKey)
 	if err != nil {
 		return err
 	}
@@ -66,35 +59,22 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	proxies, err := c.Proxies()
+	if server.People, err = c.PeopleFlags.People(secrets); err != nil {
+		return err
+	}
+	server.ReadURL = settings.OriginOf(c.ReadURL)
+	server.TrustCallers, server.ClosedWithoutKeys = c.TrustCallers, c.public
+	site, err := node.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
 	}
-	limits, err := c.PeopleFlags.Limits()
-	if err != nil {
-		return err
-	}
-	people, err := c.PeopleFlags.People(secrets)
-	if err != nil {
-		return err
-	}
-	s, err := node.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
-	if err != nil {
-		return err
-	}
-	s.Page, s.NoCalls, s.ReadURL = page, c.NoCalls, originOf(c.ReadURL)
-	for _, given := range c.AllowedOrigin {
-		s.Origins = append(s.Origins, originOf(given))
-	}
-	s.HTTPS, s.TrustedProxies = certificates, proxies
+	site.Config, site.HTTPS = server, certificates
+	s := &node.Node{Site: site}
 	if cluster != nil {
 		cluster.API = s.URL()
 		cfg.Cluster = cluster
 	}
-	s.TrustCallers, s.ClosedWithoutKeys = c.TrustCallers, c.public
-	s.Limits = transport.Limits{Callers: limits, RequestBytes: int(c.RequestMemory), ResponseBytes: int(c.ResponseMemory)}
-	s.People = people
-	s.Checkup = c.checkup(s, &cfg)
+	s.Config.Checkup = c.checkup(s, &cfg)
 	if err := s.Open(ctx, cfg); err != nil {
 		return settings.InFlags(err)
 	}
@@ -133,11 +113,6 @@ func explainFirstKey(ctx context.Context, t *term.Term, s *node.Node) {
 		return
 	}
 	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", node.URLOf(s.Operators))
-}
-
-// originOf returns an origin as browsers send it, without a user and without the slash that an address bar adds.
-func originOf(given string) string {
-	return client.WithoutUser(strings.TrimSuffix(strings.TrimSpace(given), "/"))
 }
 
 // checkTrust refuses addresses that other machines can reach if what callers send could be read in transit, unless

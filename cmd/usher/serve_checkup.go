@@ -18,7 +18,7 @@ import (
 func (c *serveCmd) checkup(s *node.Node, cfg *engine.Config) func(context.Context) transport.Checkup {
 	n := doctor.Node{Started: time.Now(), Settings: doctor.Settings{
 		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
-		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.TrustedProxies),
+		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.Config.TrustedProxies),
 		Payments: slices.Sorted(maps.Keys(cfg.Payments)), PeersInsecure: c.InsecurePeers,
 		LimitsOff: c.LimitsOff(), PeopleChecked: len(c.CheckPeople) > 0, AnyHostname: c.CheckURL != "" && len(c.CheckHostname) == 0,
 	}}

@@ -92,7 +92,7 @@ func (c *Cmd) open(dir string, talk *term.Output, t *term.Term) (*node.Node, err
 		return nil, err
 	}
 	log := slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError}))
-	s := &node.Node{Log: log, Listener: ln, Operators: ops}
+	s := &node.Node{Site: &node.Site{Log: log, Listener: ln, Operators: ops}}
 	// The engine gets no logger: the reason why it halts is returned as its error, and Raft's
 	// messages about elections do not help those who watch a demo.
 	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3})

@@ -13,26 +13,26 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-func (n *Node) tls() *tls.Config {
-	if n.HTTPS == nil {
+func (s *Site) tls() *tls.Config {
+	if s.HTTPS == nil {
 		return nil
 	}
-	return n.HTTPS.TLS()
+	return s.HTTPS.TLS()
 }
 
 // URL returns the address of the API and the page. With HTTPS it has a name that the certificate covers, if there is one.
-func (n *Node) URL() string { return n.urlOf(n.Listener) }
+func (s *Site) URL() string { return s.urlOf(s.Listener) }
 
-func (n *Node) urlOf(ln net.Listener) string {
+func (s *Site) urlOf(ln net.Listener) string {
 	plain := URLOf(ln)
-	if n.HTTPS == nil {
+	if s.HTTPS == nil {
 		return plain
 	}
 	u, err := url.Parse(plain)
 	if err != nil {
 		return plain // cannot happen
 	}
-	at := net.JoinHostPort(n.HTTPS.Host(u.Hostname()), u.Port())
+	at := net.JoinHostPort(s.HTTPS.Host(u.Hostname()), u.Port())
 	return "https://" + strings.TrimSuffix(at, ":443") + "/"
 }
 

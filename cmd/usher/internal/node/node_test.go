@@ -13,7 +13,7 @@ func TestAddresses(t *testing.T) {
 	}
 	defer ln.Close()
 	url := "http://" + ln.Addr().String() + "/"
-	n := Node{Listener: ln}
+	n := Site{Listener: ln}
 	if got := n.Addresses(); got != url {
 		t.Errorf("one listener: %s", got)
 	}

@@ -3,7 +3,6 @@ package settings
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/transport/web"
 )
 
 const (
@@ -67,18 +65,6 @@ func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
 	cfg.PauseVenueWebhooks = f.PauseVenueWebhooks
 	cfg.Hooks, err = f.hooks(secrets)
 	return err
-}
-
-// Page returns the page for buyers, which takes cards if Stripe's publishable key is given.
-func (f *PaymentFlags) Page() (http.Handler, error) {
-	if f.StripePublishableKey == "" {
-		return web.Handler(), nil
-	}
-	page, err := web.HandlerWithStripe(strings.TrimSpace(f.StripePublishableKey))
-	if err != nil {
-		return nil, fmt.Errorf("--stripe-publishable-key: %w", err)
-	}
-	return page, nil
 }
 
 // providers returns the payment methods. A flag for a method that is not in use is an error.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -12,9 +11,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// PeopleFlags set per-caller limits and bot protection.
+// PeopleFlags set bot protection.
 type PeopleFlags struct {
-	Limit           []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
 	CheckPeople     []string `placeholder:"join,hold" help:"Bot protection: require a challenge before buyers join queues, hold seats, or both. The challenge is a proof of work in the browser, or the one that --check-url verifies."`
 	CheckURL        string   `name:"check-url" placeholder:"URL" help:"The verification endpoint of Turnstile, hCaptcha, reCAPTCHA or a compatible service."`
 	CheckName       string   `placeholder:"NAME" help:"Name of that service for pages, such as turnstile."`
@@ -23,36 +21,6 @@ type PeopleFlags struct {
 	CheckMinScore   *float64 `placeholder:"0.5" help:"The lowest score that passes, from 0 for a bot to 1 for a person, if the service sends one (0.5)."`
 	CheckAction     string   `placeholder:"NAME" help:"The action that its widget must have been given, if the service reports one. Default: any."`
 	CheckHostname   []string `placeholder:"HOST" help:"A host whose pages may show its widget, such as shop.example. Repeatable. Default: any."`
-}
-
-// Limits returns the limits of callers.
-func (f *PeopleFlags) Limits() (l transport.CallerLimits, err error) {
-	for _, given := range f.Limit {
-		name, value, _ := strings.Cut(given, "=")
-		value = strings.TrimSpace(value)
-		off := strings.EqualFold(value, "off")
-		n, err := strconv.Atoi(value)
-		if off {
-			n, err = -1, nil
-		}
-		if err != nil || n == 0 || n < 0 && !off {
-			return l, fmt.Errorf("--limit %s: want a name and a number above 0, such as holder-calls=50, or holder-calls=off", given)
-		}
-		if err := l.Set(strings.ToLower(strings.TrimSpace(name)), n); err != nil {
-			return l, fmt.Errorf("--limit %s: %w", given, err)
-		}
-	}
-	return l, nil
-}
-
-// LimitsOff returns the names of the limits that are turned off. [PeopleFlags.Limits] has accepted them.
-func (f *PeopleFlags) LimitsOff() (names []string) {
-	for _, given := range f.Limit {
-		if name, value, _ := strings.Cut(given, "="); strings.EqualFold(strings.TrimSpace(value), "off") {
-			names = append(names, strings.ToLower(strings.TrimSpace(name)))
-		}
-	}
-	return names
 }
 
 // People returns the settings of bot protection. It reads the service's secret with secrets, which can bring a new one

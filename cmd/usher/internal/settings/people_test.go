@@ -12,13 +12,13 @@ import (
 )
 
 func TestPeopleFlags(t *testing.T) {
-	f := PeopleFlags{Limit: []string{"holder-calls=50", "Address-Holds = OFF"}}
+	f := LimitFlags{Limit: []string{"holder-calls=50", "Address-Holds = OFF"}}
 	l, err := f.Limits()
 	if err != nil || l.HolderCalls != 50 || l.AddressHolds != -1 || !slices.Equal(f.LimitsOff(), []string{"address-holds"}) {
 		t.Error(l, err, f.LimitsOff())
 	}
 	for _, wrong := range []string{"holder-calls", "holder-calls=", "holder-calls=0", "holder-calls=-1", "holder-calls=many", "calls=5"} {
-		if _, err := (&PeopleFlags{Limit: []string{wrong}}).Limits(); err == nil || !strings.Contains(err.Error(), "--limit "+wrong) {
+		if _, err := (&LimitFlags{Limit: []string{wrong}}).Limits(); err == nil || !strings.Contains(err.Error(), "--limit "+wrong) {
 			t.Errorf("%s: %v", wrong, err)
 		}
 	}

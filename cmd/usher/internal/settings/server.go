@@ -1,0 +1,55 @@
+package settings
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/web"
+)
+
+// ServerFlags are the flags of the HTTP server, which usher serve and usher gateway share.
+type ServerFlags struct {
+	MonitorListen string   `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
+	AllowedOrigin []string `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
+	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API."`
+	HTTPSFlags
+	LimitFlags
+	MemoryFlags
+}
+
+// Server returns the server's page, origins, proxies and limits. stripeKey is the value of --stripe-publishable-key.
+func (f *ServerFlags) Server(stripeKey string) (cfg transport.Config, err error) {
+	cfg.NoCalls = f.NoCalls
+	for _, given := range f.AllowedOrigin {
+		cfg.AllowedOrigins = append(cfg.AllowedOrigins, OriginOf(given))
+	}
+	if cfg.Page, err = page(stripeKey); err != nil {
+		return cfg, err
+	}
+	if cfg.TrustedProxies, err = f.Proxies(); err != nil {
+		return cfg, err
+	}
+	cfg.Limits.RequestBytes, cfg.Limits.ResponseBytes = int(f.RequestMemory), int(f.ResponseMemory)
+	cfg.Limits.Callers, err = f.Limits()
+	return cfg, err
+}
+
+// page returns the page for buyers, which takes cards if Stripe's publishable key is given.
+func page(stripeKey string) (http.Handler, error) {
+	if stripeKey == "" {
+		return web.Handler(), nil
+	}
+	page, err := web.HandlerWithStripe(strings.TrimSpace(stripeKey))
+	if err != nil {
+		return nil, fmt.Errorf("--stripe-publishable-key: %w", err)
+	}
+	return page, nil
+}
+
+// OriginOf returns an origin as browsers send it, without a user and without the slash that an address bar adds.
+func OriginOf(given string) string {
+	return client.WithoutUser(strings.TrimSuffix(strings.TrimSpace(given), "/"))
+}
