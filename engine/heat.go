@@ -70,7 +70,16 @@ func (e *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, e
 
 // Look sets the viewer's focus, which is unchanged after an error. Errors: *InvalidError, *UnknownSeatError,
 // ErrUnknownSection, ErrClosed. If too many events are active, the focus is silently not counted.
-func (v *HeatViewer) Look(at Sight) error {
+func (v *HeatViewer) Look(at Sight) error { return v.LookAs(1, at) }
+
+// maxCrowd keeps the counts of viewers, which have 32 bits, far from overflowing.
+const maxCrowd = 1 << 24
+
+// LookAs is Look for a viewer that stands for 1…2²⁴ people with the same sight, at the cost of one.
+func (v *HeatViewer) LookAs(people int, at Sight) error {
+	if people < 1 || people > maxCrowd {
+		return input.Invalid("people", "%d is not between 1 and %d", people, maxCrowd)
+	}
 	if v.e.closed.Load() {
 		return ErrClosed
 	}
@@ -78,13 +87,13 @@ func (v *HeatViewer) Look(at Sight) error {
 		v.viewer.Close() // the event has moved to another chart
 		v.ref, v.viewer = ref, v.e.heat.Viewer(ref.HeatKey(), ref.Shape)
 	}
-	focus, err := focusOf(v.ref, at)
+	focus, err := at.Focus(v.ref.Chart.Shown(), v.ref.Shape)
 	if err != nil {
 		return err
 	}
 	v.focus = focus
 	if !v.e.cfg.HeatOff {
-		v.viewer.Look(focus)
+		v.viewer.LookAs(people, focus)
 	}
 	return nil
 }
@@ -95,22 +104,24 @@ func (v *HeatViewer) Focus() HeatFocus { return v.focus }
 // Close removes the viewer from the event's heat.
 func (v *HeatViewer) Close() { v.viewer.Close() }
 
-func focusOf(ref *catalog.Event, at Sight) (HeatFocus, error) {
+// Focus finds the sight in a chart, such as SeatMap.Chart, that has this shape. Errors: *InvalidError, *UnknownSeatError,
+// ErrUnknownSection.
+func (at Sight) Focus(x *chart.Index, shape *heat.Shape) (HeatFocus, error) {
 	switch {
 	case at.SeatIDs != nil && at.Section != "":
 		return HeatFocus{}, input.Invalid("section", "cannot be combined with seat_ids")
 	case at.Section != "":
-		i := slices.IndexFunc(ref.Chart.Shown().Chart().Sections, func(s chart.Section) bool { return s.Name == at.Section })
+		i := slices.IndexFunc(x.Chart().Sections, func(s chart.Section) bool { return s.Name == at.Section })
 		if i < 0 {
 			return HeatFocus{}, fmt.Errorf("%w: %q", ErrUnknownSection, at.Section)
 		}
-		return ref.Shape.OnSection(i)
+		return shape.OnSection(i)
 	case at.SeatIDs != nil:
-		seats, err := ref.Resolve(at.SeatIDs, MaxFocus)
+		seats, err := input.Seats(x, at.SeatIDs, MaxFocus, nil)
 		if err != nil {
 			return HeatFocus{}, err
 		}
-		return ref.Shape.OnSeats(ref.Chart.Places(seats))
+		return shape.OnSeats(seats)
 	}
 	return HeatFocus{}, nil
 }

@@ -12,7 +12,8 @@
 // seats. Only [Pulse], which the router reads, counts claims.
 //
 // Viewers are people who report what they are viewing: some seats, or a section. A viewer counts once in the event,
-// once in each section, and once on each seat named. A person with two tabs is two viewers.
+// once in each section, and once on each seat named. A person with two tabs is two viewers. A gateway reports its viewers
+// to its node once a second, and those with the same focus share one [Viewer].
 //
 // # Decay
 //

@@ -36,15 +36,24 @@ func (s *Shape) OnSection(section int) (Focus, error) {
 	return Focus{section: section + 1, shape: s}, nil
 }
 
+// Target returns what a focus is on: seats, which are ascending and must not be changed, or else a section. section is −1 if there is
+// none. A focus of a different shape is on nothing.
+func (s *Shape) Target(f Focus) (seats []uint32, section int) {
+	if f.isOfOther(s) {
+		return nil, -1
+	}
+	return f.seats, f.section - 1
+}
+
 func (f Focus) isOfOther(s *Shape) bool {
 	return f.shape != nil && f.shape != s && (f.shape.seats != s.seats || !slices.Equal(f.shape.starts, s.starts))
 }
 
 func (f Focus) none() bool { return f.section == 0 && len(f.seats) == 0 }
 
-// addViewer counts a viewer with this focus. It returns false, and counts nothing, if the map
+// addViewer counts a viewer as so many people. It returns false, and counts nothing, if the map
 // has ended or has no room for the pages.
-func (m *Map) addViewer(f Focus) bool {
+func (m *Map) addViewer(f Focus, people int) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.dropped.Load() {
@@ -55,17 +64,17 @@ func (m *Map) addViewer(f Focus) bool {
 			return false
 		}
 	}
-	m.count(f, 1)
+	m.count(f, people)
 	return true
 }
 
 // removeViewer removes a viewer that addViewer has counted. On a map that has ended it does nothing,
 // because the counts are gone.
-func (m *Map) removeViewer(f Focus) {
+func (m *Map) removeViewer(f Focus, people int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.dropped.Load() {
-		m.count(f, -1)
+		m.count(f, -people)
 	}
 }
 

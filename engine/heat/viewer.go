@@ -8,6 +8,7 @@ type Viewer struct {
 	shape     *Shape
 	countedIn *Map // the map in which focus is counted; nil if it is not
 	focus     Focus
+	people    int // that it counts as
 }
 
 // Viewer returns a new viewer of an event, with no focus.
@@ -18,16 +19,19 @@ func (h *Heat) Viewer(event Key, shape *Shape) *Viewer {
 // Look moves the viewer to a focus, which must have the viewer's shape. The zero Focus clears it. Look reports whether
 // the focus is counted, which is not the case while too many events or pages are in use. If the event was dropped as
 // the coldest, the viewer counts again from its next Look.
-func (v *Viewer) Look(f Focus) bool {
+func (v *Viewer) Look(f Focus) bool { return v.LookAs(1, f) }
+
+// LookAs is Look for a viewer that stands for a positive number of people with the same focus.
+func (v *Viewer) LookAs(people int, f Focus) bool {
 	if v.countedIn != nil {
-		v.countedIn.removeViewer(v.focus)
+		v.countedIn.removeViewer(v.focus, v.people)
 	}
-	v.countedIn, v.focus = nil, f
+	v.countedIn, v.focus, v.people = nil, f, people
 	if f.none() {
 		return true
 	}
 	for m := v.heat.open(v.event, v.shape); m != nil; m = v.heat.open(v.event, v.shape) {
-		if m.addViewer(f) {
+		if m.addViewer(f, people) {
 			v.countedIn = m
 			return true
 		}
