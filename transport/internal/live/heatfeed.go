@@ -1,6 +1,7 @@
 package live
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -41,6 +42,9 @@ func (f *heatFeed) handleOp(o op) {
 	if s.heat == nil {
 		return
 	}
+	if o.verb == join || o.verb == look {
+		s.heat.focusAt = time.Now()
+	}
 	switch o.verb {
 	case join:
 		if f.subs == nil {
@@ -67,7 +71,9 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 		f.stop()
 		return nil
 	case f.frames == nil:
-		if err := f.start(h); err != nil {
+		if err := f.start(h); errors.Is(err, backend.ErrHeatPending) {
+			return nil
+		} else if err != nil {
 			return err
 		}
 	}
@@ -90,8 +96,7 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	}
 	f.viewers = viewers
 	f.sendWholeHeat(h, everybody)
-	sights.send(h.eventID)
-	clear(f.waiting)
+	f.sendLooks(h, sights)
 	f.due = false
 	return nil
 }
@@ -110,9 +115,17 @@ func (f *heatFeed) serveWaiting(h *hub) error {
 	if err != nil {
 		return err
 	}
-	sights.send(h.eventID)
-	clear(f.waiting)
+	f.sendLooks(h, sights)
 	return nil
+}
+
+// sendLooks sends the looks that are known. The subscriptions of the others keep waiting.
+func (f *heatFeed) sendLooks(h *hub, v seatHeats) {
+	v.send(h.eventID)
+	clear(f.waiting)
+	for _, s := range v.uncounted {
+		f.waiting[s] = struct{}{}
+	}
 }
 
 // sendChange sends a change to the subscriptions that have everything before it.
@@ -143,8 +156,17 @@ func (f *heatFeed) sendWholeHeat(h *hub, subs []*sub) {
 func (f *heatFeed) readLooks(subs []*sub) (seatHeats, int, error) {
 	var v seatHeats
 	var foci []engine.HeatFocus
+	var asOf time.Time
+	delayed, isDelayed := f.frames.(backend.DelayedHeat)
+	if isDelayed {
+		asOf = delayed.AsOf()
+	}
 	for _, s := range subs {
-		if s.heat.hasFocus {
+		switch {
+		case !s.heat.hasFocus:
+		case isDelayed && !s.heat.focusAt.Before(asOf):
+			v.uncounted = append(v.uncounted, s)
+		default:
 			v.subs, foci = append(v.subs, s), append(foci, s.heat.focus)
 		}
 	}
@@ -158,6 +180,8 @@ func (f *heatFeed) readLooks(subs []*sub) (seatHeats, int, error) {
 type seatHeats struct {
 	subs []*sub
 	heat []engine.HeatLook
+
+	uncounted []*sub // on a gateway: the upstream has not responded to their focus yet
 }
 
 // send sends each subscription its look, unless the client has it already. Equal looks share a frame.
@@ -225,7 +249,8 @@ type (
 // the hub's goroutine uses it, except for missed.
 type heatFollow struct {
 	focus    engine.HeatFocus
-	hasFocus bool // focus is on something
+	hasFocus bool      // focus is on something
+	focusAt  time.Time // when the hub learned of focus
 
 	upToDate   bool // the client was sent all of the heat and each change since
 	lookSent   bool // the client was sent look

@@ -1,0 +1,26 @@
+package backend
+
+import (
+	"errors"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// ErrHeatPending is the error of Streams.HeatFrames on a gateway that has not received the event's heat yet. The event's watchers are
+// signalled when it arrives.
+var ErrHeatPending = errors.New("usher: the event's heat has been requested from the upstream")
+
+// DelayedHeat is implemented by HeatFrames whose viewers are counted in another process.
+type DelayedHeat interface {
+	// AsOf returns a time such that Looks reflects every focus that was set before it. The event's watchers are signalled when it
+	// advances.
+	AsOf() time.Time
+}
+
+// HeatCrowd is implemented by a HeatViewer that can stand for many people; see [engine.HeatViewer.LookAs].
+type HeatCrowd interface {
+	LookAs(people int, at engine.Sight) error
+}
+
+var _ HeatCrowd = (*engine.HeatViewer)(nil)

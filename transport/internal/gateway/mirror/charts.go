@@ -1,0 +1,114 @@
+package mirror
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"runtime"
+	"sync"
+	"weak"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/heat"
+)
+
+// encodedChart is a chart as an upstream sends it.
+type encodedChart struct {
+	once sync.Once
+	sum  string
+	zstd []byte
+}
+
+// encodedCharts maps a weak.Pointer[chart.Index] to its *encodedChart. All links share it, because gateways start in dozens.
+var encodedCharts sync.Map
+
+func encode(x *chart.Index) *encodedChart {
+	key := weak.Make(x)
+	v, _ := encodedCharts.LoadOrStore(key, new(encodedChart))
+	c := v.(*encodedChart)
+	c.once.Do(func() {
+		runtime.AddCleanup(x, encodedCharts.Delete, any(key))
+		canonical := x.Chart().Encode()
+		w, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<18)) // the options are valid
+		c.sum, c.zstd = sumOf(canonical), w.EncodeAll(canonical, nil)
+	})
+	return c
+}
+
+func sumOf(canonical []byte) string { return fmt.Sprintf("%x", chart.Sum(canonical)) }
+
+// layout is a chart in a mirror. It never changes.
+type layout struct {
+	index  *chart.Index
+	shape  *heat.Shape
+	starts []uint32 // the first seat of each section
+}
+
+// layouts has the charts that a mirror's events use, by their sums.
+type layouts struct {
+	mu       sync.Mutex
+	known    map[string]weak.Pointer[layout]
+	fetching map[string]chan struct{} // closed when the fetch has ended
+}
+
+// get returns an event's chart. Events share a fetch, but not its error, which may be about the other event.
+func (ls *layouts) get(ctx context.Context, src Source, eventID, sum string) (*layout, error) {
+	ls.mu.Lock()
+	for ls.fetching[sum] != nil {
+		done := ls.fetching[sum]
+		ls.mu.Unlock()
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+		ls.mu.Lock()
+	}
+	if l := ls.known[sum].Value(); l != nil {
+		ls.mu.Unlock()
+		return l, nil
+	}
+	ls.fetching[sum] = make(chan struct{})
+	ls.mu.Unlock()
+
+	l, err := fetchLayout(ctx, src, eventID, sum)
+
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	ls.known[sum] = weak.Make(l)
+	maps.DeleteFunc(ls.known, func(_ string, p weak.Pointer[layout]) bool { return p.Value() == nil })
+	close(ls.fetching[sum])
+	delete(ls.fetching, sum)
+	return l, err
+}
+
+// fetchLayout returns engine.ErrEpochChanged if the event has another chart by now.
+func fetchLayout(ctx context.Context, src Source, eventID, sum string) (*layout, error) {
+	res, err := src.Chart(ctx, ChartRequest{EventID: eventID})
+	if err != nil {
+		return nil, err
+	}
+	r, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxBytes)) // the options are valid
+	defer r.Close()
+	canonical, err := r.DecodeAll(res.Zstd, nil)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errMalformed, err)
+	}
+	if sumOf(canonical) != sum {
+		return nil, engine.ErrEpochChanged
+	}
+	c, err := chart.Decode(canonical)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s", errMalformed, err.Error()) // a wrapped *chart.BadChart would blame the caller
+	}
+	x := chart.NewIndex(c)
+	starts := x.SectionStarts()
+	shape, err := heat.NewShape(x.Len(), starts)
+	if err != nil {
+		return nil, err
+	}
+	return &layout{x, shape, starts}, nil
+}

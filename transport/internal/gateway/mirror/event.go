@@ -1,0 +1,158 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// event is what an event's readers share with its follower.
+type event struct {
+	m     *Mirror
+	id    string
+	ctx   context.Context // ends when the event is dropped
+	stop  context.CancelFunc
+	state atomic.Pointer[state]
+	read  atomic.Bool // since readAt
+
+	// Guarded by Mirror.mu.
+	readAt  time.Time
+	pins    int
+	dropped bool
+
+	mu        sync.Mutex
+	watchers  map[*watcher]struct{}
+	current   *refresh           // in flight, or the failed first one; nil: none
+	next      *refresh           // wanted by a reader; nil: none
+	interrupt context.CancelFunc // ends the follower's wait or long poll
+
+	heat eventHeat
+}
+
+func newEvent(m *Mirror, id string) *event {
+	ev := &event{m: m, id: id, readAt: time.Now(), watchers: map[*watcher]struct{}{}, next: newRefresh(), interrupt: func() {}}
+	ev.ctx, ev.stop = context.WithCancel(m.ctx)
+	ev.state.Store(&state{})
+	ev.heat.ev = ev
+	return ev
+}
+
+// state is replaced, never changed.
+type state struct {
+	status     status
+	table      *table    // nil while loading
+	writes     uint64    // table shows all writes up to this one
+	staleSince time.Time // zero if the event is not stale
+}
+
+type status uint8
+
+const (
+	loading status = iota
+	published
+	// unpublished is unknown to all but a hub, which reads at level engine.Local without a caller. It still gets the last public state,
+	// so that it ends its followers' subscriptions as on a node, and does not close their websockets as for a deleted event.
+	unpublished
+	gone
+)
+
+func (st *state) staleFor() time.Duration {
+	if st.staleSince.IsZero() {
+		return 0
+	}
+	return max(time.Since(st.staleSince), 1)
+}
+
+// refresh is a request to the upstream that readers wait for.
+type refresh struct {
+	writes uint64    // Writes.Count when it was sent
+	since  time.Time // when it was first wanted
+	done   chan struct{}
+	err    error // valid after done
+}
+
+func newRefresh() *refresh { return &refresh{since: time.Now(), done: make(chan struct{})} }
+
+// errDropped means that an event was removed from memory, and must be opened again.
+var errDropped = errors.New("mirror: the event was dropped")
+
+// awaitRefresh waits for a refresh that shows a write. If briefly is set, it gives up when that refresh is writesTimeout old, so the
+// several reads of one request do not each wait that long.
+func (ev *event) awaitRefresh(ctx context.Context, write uint64, briefly bool) error {
+	r := ev.refreshFor(write)
+	var timeout <-chan time.Time
+	if briefly {
+		timeout = time.After(writesTimeout - time.Since(r.since))
+	}
+	select {
+	case <-r.done:
+	case <-ev.ctx.Done():
+	case <-timeout:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	select {
+	case <-r.done:
+		return r.err
+	default:
+		return errDropped
+	}
+}
+
+func (ev *event) refreshFor(write uint64) *refresh {
+	ev.mu.Lock()
+	defer ev.mu.Unlock()
+	if ev.current != nil && ev.current.writes >= write {
+		return ev.current
+	}
+	if ev.next == nil {
+		ev.next = newRefresh()
+		ev.interrupt()
+	}
+	return ev.next
+}
+
+// watcher is a backend.Watcher.
+type watcher struct {
+	ev     *event
+	signal chan struct{}
+}
+
+// watch returns a watcher that takes over the caller's pin.
+func (ev *event) watch() *watcher {
+	w := &watcher{ev, make(chan struct{}, 1)}
+	ev.mu.Lock()
+	defer ev.mu.Unlock()
+	ev.watchers[w] = struct{}{}
+	return w
+}
+
+func (w *watcher) Signal() <-chan struct{} { return w.signal }
+
+func (w *watcher) Close() {
+	w.ev.mu.Lock()
+	_, open := w.ev.watchers[w]
+	delete(w.ev.watchers, w)
+	w.ev.mu.Unlock()
+	if open {
+		w.ev.m.unpin(w.ev)
+	}
+}
+
+func (ev *event) signalWatchers() {
+	ev.mu.Lock()
+	defer ev.mu.Unlock()
+	for w := range ev.watchers {
+		notify(w.signal)
+	}
+}
+
+func notify(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

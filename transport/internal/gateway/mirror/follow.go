@@ -1,0 +1,207 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	// requestTimeout ends a request to an upstream that hangs.
+	requestTimeout = pollTimeout + 20*time.Second
+	// refreshInterval is the least time between two refreshes of an event, however many callers read their own writes.
+	refreshInterval = 10 * time.Millisecond
+	minBackoff      = 50 * time.Millisecond
+	maxBackoff      = time.Second
+	// unpublishedFor is how long hubs and other gateways have to learn that an event was unpublished and not deleted.
+	unpublishedFor = 5 * time.Second
+	// maxFormer is how many former epochs of an event are remembered.
+	maxFormer = 8
+)
+
+var errBehind = errors.New("mirror: the upstream is behind")
+
+// follower is the goroutine that updates an event. It has one request in flight at a time, so responses apply in order.
+type follower struct {
+	*event
+	pollAt, refreshAt time.Time     // the earliest times of the next requests
+	goneAt            time.Time     // when an unpublished event counts as gone
+	backoff           time.Duration // 0 unless the last request failed
+	former            []engine.Cursor
+}
+
+func (f *follower) run() {
+	for f.ctx.Err() == nil {
+		f.step()
+		switch st := f.state.Load(); {
+		case st.status == loading, st.status == gone:
+			f.m.dropIfIdle(f.event, 0)
+		case st.status == published && st.staleSince.IsZero(): // during an outage it could not be loaded again
+			f.m.dropIfIdle(f.event, idleTimeout)
+		}
+	}
+	f.m.mu.Lock()
+	f.m.drop(f.event)
+	f.m.mu.Unlock()
+	f.signalWatchers()
+}
+
+// step makes one request, or waits for the time of the next.
+func (f *follower) step() {
+	ctx, cancel := context.WithCancel(f.ctx)
+	defer cancel()
+	f.mu.Lock()
+	wanted := f.next != nil
+	f.interrupt = cancel
+	f.mu.Unlock()
+
+	switch st := *f.state.Load(); {
+	case st.status == unpublished && !time.Now().Before(f.goneAt):
+		st.status = gone
+		f.state.Store(&st)
+		f.signalWatchers()
+	case wanted:
+		f.refresh()
+	case st.status != published:
+		sleep(ctx, time.Second)
+	case sleep(ctx, time.Until(f.pollAt)):
+		_ = f.update(ctx, f.backoff == 0, 0) // the state has the outcome
+	}
+}
+
+func (f *follower) refresh() {
+	sleep(f.ctx, time.Until(f.refreshAt))
+	f.refreshAt = time.Now().Add(refreshInterval)
+	f.mu.Lock()
+	r := f.next
+	f.current, f.next, r.writes = r, nil, f.m.writes.Count()
+	f.mu.Unlock()
+
+	r.err = f.update(f.ctx, false, r.writes)
+	if errors.Is(r.err, engine.ErrEpochChanged) { // between the snapshot and its chart
+		r.err = f.update(f.ctx, false, r.writes)
+	}
+	if f.state.Load().status == loading {
+		f.m.events.CompareAndDelete(f.id, f.event) // so that later readers do not get this error
+	} else {
+		f.mu.Lock()
+		f.current = nil
+		f.mu.Unlock()
+	}
+	if f.ctx.Err() == nil {
+		close(r.done)
+	}
+}
+
+// update makes a request, and stores the state that results. The response shows all writes up to the given one.
+func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
+	old, sent := f.state.Load(), time.Now()
+	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero()}
+	if old.table != nil {
+		req.Epoch, req.Version = old.table.epoch, old.table.version.Load()
+	}
+	within, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	st := *old
+	res, err := f.m.src.Seats(within, req)
+	if err == nil {
+		err = f.apply(&st, &res)
+	}
+	switch {
+	case err == nil:
+		st.writes, f.backoff, f.pollAt = max(st.writes, writes), 0, time.Now().Add(res.Tick)
+	case ctx.Err() != nil, st.status == loading:
+		return err
+	case errors.Is(err, engine.ErrUnknownEvent):
+		st.status = gone
+	case within.Err() != nil:
+		f.fail(&st, sent, err)
+	default:
+		f.fail(&st, time.Now(), err)
+	}
+	f.state.Store(&st)
+	if st.status != old.status || st.table != old.table || res.Version > req.Version || st.staleSince.IsZero() == req.Stale {
+		f.signalWatchers()
+	}
+	return err
+}
+
+// fail marks the event as stale, and schedules a retry.
+func (f *follower) fail(st *state, since time.Time, err error) {
+	if f.backoff == 0 && !errors.Is(err, engine.ErrNoQuorum) { // the link logs an outage once for all events
+		f.m.log.Warn("an event's seats could not be read from the upstream", "event_id", f.id, "error", err)
+	}
+	if st.staleSince.IsZero() {
+		st.staleSince = since
+	}
+	f.backoff = min(max(2*f.backoff, minBackoff), maxBackoff)
+	f.pollAt = time.Now().Add(f.backoff)
+}
+
+// apply applies a response to st, which is unchanged after an error.
+func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
+	received := time.Now()
+	switch {
+	case res.Snapshot != nil:
+		err = f.replaceTable(st, res)
+	case st.table != nil && res.Unpublished:
+		if st.status == published {
+			st.status, f.goneAt = unpublished, received.Add(unpublishedFor)
+		}
+		return nil
+	case st.table != nil && res.Epoch == st.table.epoch:
+		err = st.table.apply(res)
+	default:
+		err = errMalformed
+	}
+	if err != nil {
+		return err
+	}
+	if st.status, st.staleSince = published, (time.Time{}); res.Stale > 0 {
+		st.staleSince = received.Add(-res.Stale)
+	}
+	return nil
+}
+
+// replaceTable begins another epoch. Epochs have no order, so an upstream that lags can lead back to a former one, but never to an
+// older version of it.
+func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
+	seen := f.former
+	if st.table != nil {
+		seen = append(seen, st.table.cursor())
+	}
+	if slices.ContainsFunc(seen, func(c engine.Cursor) bool { return c.Epoch == res.Epoch && c.Version > res.Version }) {
+		return fmt.Errorf("%w: it has version %d of epoch %s", errBehind, res.Version, res.Epoch)
+	}
+	ctx, cancel := context.WithTimeout(f.ctx, requestTimeout) // a refresh must not interrupt this, since it needs the chart too
+	defer cancel()
+	l, err := f.m.layouts.get(ctx, f.m.src, f.id, res.Snapshot.Chart)
+	if err != nil {
+		return err
+	}
+	t, err := newTable(f.id, l, res)
+	if err != nil {
+		return err
+	}
+	if err := f.m.reserve(f.event, l); err != nil {
+		return err
+	}
+	seen = slices.DeleteFunc(seen, func(c engine.Cursor) bool { return c.Epoch == res.Epoch })
+	st.table, f.former = t, seen[max(0, len(seen)-maxFormer):]
+	return nil
+}
+
+// sleep returns false if ctx has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	if d > 0 {
+		select {
+		case <-time.After(d):
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err() == nil
+}

@@ -1,0 +1,163 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// exactSights is how many sights on seats a report has at most. The viewers of less popular ones count only in their sections, so that
+// the upstream's work is bounded however many people look at different seats.
+const exactSights = maxSights / 2
+
+// eventHeat reports an event's viewers to the upstream, and keeps the heat that comes back. It has a goroutine while anybody has a focus
+// or reads the heat.
+type eventHeat struct {
+	ev *event
+
+	mu      sync.Mutex
+	wake    chan struct{} // for a report before it is due; nil while there is no goroutine
+	tallies map[tallyID]*tally
+	readAt  time.Time
+	latest  *reading // nil while the heat is not followed
+}
+
+// start starts the goroutine, unless it is running. The caller holds mu.
+func (h *eventHeat) start() {
+	if h.wake == nil {
+		wake := make(chan struct{}, 1)
+		h.wake, h.tallies = wake, map[tallyID]*tally{}
+		h.ev.m.goPinned(h.ev, func() { h.run(wake) })
+	}
+}
+
+// read returns the latest heat of a table, or nil, and keeps it coming.
+func (h *eventHeat) read(t *table) *reading {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !h.followed() {
+		notify(h.wake)
+	}
+	h.readAt = time.Now()
+	if h.start(); h.latest == nil || h.latest.epoch != t.epoch {
+		return nil
+	}
+	return h.latest
+}
+
+func (h *eventHeat) followed() bool { return time.Since(h.readAt) < heatExpiry }
+
+func (h *eventHeat) run(wake <-chan struct{}) {
+	for {
+		due, st := time.After(heatInterval), h.ev.state.Load()
+		asOf := time.Now()
+		req, before := h.collect(st.table)
+		if st.status == published {
+			// The next report makes up for one that fails, and the follower tells of an outage.
+			if err := h.report(st.table, req, before, asOf); errors.Is(err, errMalformed) {
+				h.ev.m.log.Warn("an event's heat could not be read from the upstream", "event_id", h.ev.id, "error", err)
+			}
+		}
+		select {
+		case <-due:
+		case <-wake:
+		case <-h.ev.ctx.Done():
+			return
+		}
+		if len(req.Sights) == 0 && h.stopIfIdle() {
+			return
+		}
+	}
+}
+
+func (h *eventHeat) stopIfIdle() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if len(h.tallies) > 0 || h.followed() {
+		return false
+	}
+	h.wake, h.tallies, h.latest = nil, nil, nil
+	return true
+}
+
+// collect returns the next report, and the reading that its response builds on, if any.
+func (h *eventHeat) collect(t *table) (req HeatRequest, before *reading) {
+	h.mu.Lock()
+	req = HeatRequest{EventID: t.eventID, Epoch: t.epoch, Follow: h.followed()}
+	if h.latest != nil && h.latest.epoch == t.epoch && req.Follow {
+		before, req.Frame = h.latest, h.latest.frame
+	}
+	h.latest = before
+	sights := make([]Sight, 0, len(h.tallies))
+	for id, one := range h.tallies {
+		if id.layout == t.layout {
+			sights = append(sights, one.Sight)
+		} else { // as on a node, a focus on a former chart is on nothing
+			sights = append(sights, Sight{Viewers: one.Viewers})
+		}
+	}
+	h.mu.Unlock()
+	req.Sights = t.condense(sights)
+	return req, before
+}
+
+// condense fits sights into a report. It reuses their memory.
+func (l *layout) condense(sights []Sight) []Sight {
+	popular := func(a, b Sight) int { // a total order, so that successive reports agree
+		return cmp.Or(cmp.Compare(b.Viewers, a.Viewers), cmp.Compare(a.Section, b.Section), slices.Compare(a.Seats, b.Seats))
+	}
+	slices.SortFunc(sights, popular)
+	out, sections := sights[:0], map[int]int{}
+	for _, s := range sights {
+		if len(s.Seats) > 0 && len(out) < exactSights {
+			out = append(out, s)
+		} else {
+			sections[l.sectionOf(s)] += s.Viewers
+		}
+	}
+	for section, viewers := range sections {
+		out = append(out, Sight{Section: section, Viewers: viewers})
+	}
+	slices.SortFunc(out, popular)
+	return out[:min(len(out), maxSights)]
+}
+
+// sectionOf returns the section of a sight or of its first seat, counted from 1.
+func (l *layout) sectionOf(s Sight) int {
+	if len(s.Seats) == 0 {
+		return s.Section
+	}
+	after, _ := slices.BinarySearch(l.starts, s.Seats[0]+1)
+	return after
+}
+
+func (h *eventHeat) report(t *table, req HeatRequest, before *reading, asOf time.Time) error {
+	ctx, cancel := context.WithTimeout(h.ev.ctx, heatExpiry)
+	defer cancel()
+	res, err := h.ev.m.src.Heat(ctx, req)
+	if err != nil || res.Frame == 0 {
+		return err
+	}
+	r := &reading{epoch: t.epoch, asOf: asOf, frame: res.Frame, viewers: res.Viewers, looks: make(map[string]engine.HeatLook, len(req.Sights))}
+	if res.Classes != nil {
+		r.classes = *res.Classes
+	} else if before != nil {
+		r.classes = engine.HeatClasses{Seats: withClasses(before.classes.Seats, res.Change.Seats), Sections: withClasses(before.classes.Sections, res.Change.Sections)}
+	}
+	if len(res.Looks) != len(req.Sights) || len(r.classes.Seats) != (t.shape.Seats()+1)/2 || len(r.classes.Sections) != (t.shape.Sections()+1)/2 {
+		return errMalformed
+	}
+	for i, s := range req.Sights {
+		r.looks[s.key()] = res.Looks[i]
+	}
+	h.mu.Lock()
+	h.latest = r
+	h.mu.Unlock()
+	h.ev.signalWatchers()
+	return nil
+}

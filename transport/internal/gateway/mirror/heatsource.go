@@ -1,0 +1,190 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+// maxLinkSights bounds the sights of one mirror in all events.
+const maxLinkSights = 32 * maxSights
+
+// audience is a mirror's last report about an event, as counted in the upstream's heat. BackendSource.mu guards it.
+type audience struct {
+	epoch  string
+	chart  *chart.Index
+	crowds map[string]*crowd  // by Sight.key
+	frames backend.HeatFrames // nil unless the mirror follows the heat
+	frame  uint64             // of the last response
+	expiry *time.Timer
+}
+
+// crowd is the viewers with one sight.
+type crowd struct {
+	viewer backend.HeatViewer
+	people int
+}
+
+// Heat implements [Source].
+func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
+	ctx = asVisitor(ctx, engine.Local)
+	// On a gateway, the watcher ensures that no read under mu waits for the network.
+	w, err := s.b.Watch(ctx, req.EventID, engine.Cursor{Epoch: req.Epoch})
+	if err != nil {
+		return HeatResponse{}, err
+	}
+	defer w.Close()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	a, err := s.audience(ctx, req)
+	if err != nil {
+		return HeatResponse{}, err
+	}
+	foci, err := s.count(ctx, a, req)
+	if err != nil {
+		s.dismiss(req.EventID)
+		return HeatResponse{}, err
+	}
+	if !req.Follow {
+		a.frames = nil
+		return HeatResponse{}, nil
+	}
+	return s.nextFrame(ctx, a, req, foci)
+}
+
+// audience finds or makes the audience of a report, and postpones its expiry.
+func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audience, error) {
+	id := req.EventID
+	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch && a.expiry.Reset(heatExpiry) {
+		return a, nil
+	}
+	s.dismiss(id)
+	m, err := s.b.SeatMap(ctx, id, 0)
+	switch {
+	case err != nil:
+		return nil, err
+	case m.Epoch != req.Epoch:
+		return nil, engine.ErrEpochChanged
+	case s.audiences == nil:
+		return nil, engine.ErrClosed
+	case len(s.audiences) >= MaxEvents:
+		return nil, errFull
+	}
+	a := &audience{epoch: m.Epoch, chart: m.Chart, crowds: map[string]*crowd{}}
+	a.expiry = time.AfterFunc(heatExpiry, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.audiences[id] == a {
+			s.dismiss(id)
+		}
+	})
+	s.audiences[id] = a
+	return a, nil
+}
+
+// dismiss removes an event's audience, if there is one. The caller holds mu.
+func (s *BackendSource) dismiss(eventID string) {
+	if a := s.audiences[eventID]; a != nil {
+		a.expiry.Stop()
+		s.keepOnly(a, nil)
+		delete(s.audiences, eventID)
+	}
+}
+
+func (s *BackendSource) keepOnly(a *audience, keep map[*crowd]bool) {
+	for key, c := range a.crowds {
+		if !keep[c] {
+			c.viewer.Close()
+			delete(a.crowds, key)
+			s.sights--
+		}
+	}
+}
+
+// count replaces an audience's viewers with those of a report, and returns the focus of each sight.
+func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest) ([]engine.HeatFocus, error) {
+	if err := checkSights(req.Sights, a.chart); err != nil {
+		return nil, err
+	}
+	if s.sights-len(a.crowds)+len(req.Sights) > maxLinkSights {
+		return nil, fmt.Errorf("%w: a gateway may report %d sights", engine.ErrOverloaded, maxLinkSights)
+	}
+	foci, reported := make([]engine.HeatFocus, len(req.Sights)), make(map[*crowd]bool, len(req.Sights))
+	for i, sight := range req.Sights {
+		key := sight.key()
+		c := a.crowds[key]
+		if c == nil {
+			v, err := s.b.HeatViewer(ctx, req.EventID)
+			if err != nil {
+				return nil, err
+			}
+			c = &crowd{viewer: v}
+			a.crowds[key] = c
+			s.sights++
+		}
+		if err := c.look(sight, a.chart); err != nil {
+			return nil, err
+		}
+		foci[i], reported[c] = c.viewer.Focus(), true
+	}
+	s.keepOnly(a, reported)
+	return foci, nil
+}
+
+func checkSights(sights []Sight, x *chart.Index) error {
+	if len(sights) > maxSights {
+		return &engine.InvalidError{Field: "sights", Problem: fmt.Sprintf("has %d items; at most %d are allowed", len(sights), maxSights)}
+	}
+	room := maxViewers
+	for i, s := range sights {
+		if s.Viewers < 1 || s.Viewers > room || s.Section < 0 || s.Section > len(x.Chart().Sections) ||
+			len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= x.Len() {
+			return &engine.InvalidError{Field: fmt.Sprintf("sights[%d]", i), Problem: "its viewers, section or seats are out of range"}
+		}
+		room -= s.Viewers
+	}
+	return nil
+}
+
+func (c *crowd) look(s Sight, x *chart.Index) error {
+	if c.people == s.Viewers {
+		return nil
+	}
+	c.people = s.Viewers
+	var at engine.Sight
+	if s.Section > 0 {
+		at.Section = x.Chart().Sections[s.Section-1].Name
+	}
+	for _, seat := range s.Seats {
+		at.SeatIDs = append(at.SeatIDs, x.ID(seat))
+	}
+	if many, ok := c.viewer.(backend.HeatCrowd); ok {
+		return many.LookAs(c.people, at)
+	}
+	return c.viewer.Look(at) // an application's own viewer can only count as one
+}
+
+func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequest, foci []engine.HeatFocus) (res HeatResponse, err error) {
+	if a.frames != nil && a.frame == req.Frame {
+		res.Change = a.frames.Next()
+	} else {
+		frames, err := s.b.HeatFrames(ctx, req.EventID)
+		if errors.Is(err, backend.ErrHeatPending) {
+			return res, nil
+		} else if err != nil {
+			return res, err
+		}
+		a.frames, res.Classes = frames, new(frames.Classes())
+	}
+	a.frame = rand.Uint64() | 1
+	res.Frame = a.frame
+	res.Looks, res.Viewers, err = a.frames.Looks(foci)
+	return res, err
+}

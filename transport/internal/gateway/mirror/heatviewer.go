@@ -1,0 +1,95 @@
+package mirror
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+// HeatViewer returns a viewer with no focus. Its focus counts in the upstream's heat from the next report on.
+func (m *Mirror) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
+	ev, _, err := m.find(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	return &viewer{ev: ev}, nil
+}
+
+// viewer holds no resources while it has no focus.
+type viewer struct {
+	ev     *event
+	focus  engine.HeatFocus
+	tally  *tally // that counts it; nil without a focus
+	people int
+}
+
+var _ backend.HeatCrowd = (*viewer)(nil)
+
+func (v *viewer) Look(at engine.Sight) error { return v.LookAs(1, at) }
+
+func (v *viewer) LookAs(people int, at engine.Sight) error {
+	if v.ev.m.ctx.Err() != nil {
+		return engine.ErrClosed
+	}
+	l := v.ev.state.Load().table.layout
+	focus, err := at.Focus(l.index, l.shape)
+	if err != nil {
+		return err
+	}
+	v.focus = focus
+	v.ev.heat.move(v, l, l.sight(focus), people)
+	return nil
+}
+
+func (v *viewer) Focus() engine.HeatFocus { return v.focus }
+
+func (v *viewer) Close() { v.ev.heat.move(v, nil, Sight{}, 0) }
+
+// sight converts a focus. One on a chart of another shape is on nothing.
+func (l *layout) sight(f engine.HeatFocus) Sight {
+	seats, section := l.shape.Target(f)
+	return Sight{Seats: seats, Section: section + 1}
+}
+
+// key is equal for sights on the same things.
+func (s Sight) key() string {
+	key := binary.AppendUvarint(make([]byte, 0, 32), uint64(s.Section))
+	for _, seat := range s.Seats {
+		key = binary.AppendUvarint(key, uint64(seat))
+	}
+	return string(key)
+}
+
+// tally counts the viewers with one sight.
+type tally struct {
+	Sight
+	id tallyID
+}
+
+type tallyID struct {
+	layout *layout
+	key    string
+}
+
+// move counts a viewer for another sight.
+func (h *eventHeat) move(v *viewer, l *layout, to Sight, people int) {
+	id := tallyID{l, to.key()}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if t := v.tally; t != nil {
+		if t.Viewers -= v.people; t.Viewers == 0 {
+			delete(h.tallies, t.id)
+		}
+	}
+	if v.tally = nil; to.Section == 0 && len(to.Seats) == 0 {
+		return
+	}
+	h.start()
+	if h.tallies[id] == nil {
+		h.tallies[id] = &tally{to, id}
+	}
+	v.tally, v.people = h.tallies[id], people
+	v.tally.Viewers += people
+}

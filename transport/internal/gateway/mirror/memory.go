@@ -1,0 +1,149 @@
+package mirror
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	// maxLoading bounds the ids that are being looked up. Nothing remains of an id that turns out to be unknown.
+	maxLoading = 1024
+	// maxBytes bounds the memory of all tables and charts, as estimated from these sizes of a seat.
+	maxBytes       = 512 << 20
+	tableSeatBytes = 10
+	chartSeatBytes = 200
+	// idleTimeout is how long an event is followed after its last read.
+	idleTimeout = 2 * time.Minute
+)
+
+// limits bound a mirror's memory.
+type limits struct{ events, loading, bytes int }
+
+var errFull = fmt.Errorf("%w: the gateway follows too many events", engine.ErrOverloaded)
+
+// open returns the event with this id, and notes that it is being read. It starts to load an event that is not in memory.
+func (m *Mirror) open(id string) (*event, error) {
+	if v, ok := m.events.Load(id); ok {
+		ev := v.(*event)
+		if !ev.read.Load() { // without a write, cores share the cache line
+			ev.read.Store(true)
+		}
+		return ev, nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch v, ok := m.events.Load(id); {
+	case m.ctx.Err() != nil:
+		return nil, engine.ErrClosed
+	case ok:
+		return v.(*event), nil
+	case m.loading >= m.limits.loading:
+		return nil, errFull
+	}
+	ev := newEvent(m, strings.Clone(id)) // id may be part of a request's buffer
+	m.loading++
+	m.events.Store(ev.id, ev)
+	m.running.Go((&follower{event: ev}).run)
+	return ev, nil
+}
+
+// reserve makes room for an event's table. It evicts the least recently read events that are not pinned.
+func (m *Mirror) reserve(ev *event, l *layout) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if ev.dropped {
+		return errDropped
+	}
+	for !m.fits(ev, l) {
+		var oldest *event
+		now := time.Now()
+		for other := range m.loaded {
+			if other.noteRead(now); other != ev && other.pins == 0 && (oldest == nil || other.readAt.Before(oldest.readAt)) {
+				oldest = other
+			}
+		}
+		if oldest == nil {
+			return errFull
+		}
+		m.drop(oldest)
+	}
+	if m.loaded[ev] == nil {
+		m.loading--
+	}
+	m.loaded[ev] = l
+	return nil
+}
+
+// fits reports whether the limits hold if ev gets this chart. The caller holds mu.
+func (m *Mirror) fits(ev *event, l *layout) bool {
+	events, bytes, charts := 1, l.index.Len()*tableSeatBytes, map[*layout]struct{}{l: {}}
+	for other, its := range m.loaded {
+		if other != ev {
+			events, bytes, charts[its] = events+1, bytes+its.index.Len()*tableSeatBytes, struct{}{}
+		}
+	}
+	for c := range charts {
+		bytes += c.index.Len() * chartSeatBytes
+	}
+	return events <= m.limits.events && bytes <= m.limits.bytes
+}
+
+// noteRead updates readAt, which spares readers the clock. The caller holds Mirror.mu.
+func (ev *event) noteRead(now time.Time) {
+	if ev.read.Swap(false) {
+		ev.readAt = now
+	}
+}
+
+// dropIfIdle drops an event that is not pinned, and has not been read for this long.
+func (m *Mirror) dropIfIdle(ev *event, idle time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := time.Now()
+	if ev.noteRead(now); ev.pins == 0 && now.Sub(ev.readAt) >= idle {
+		m.drop(ev)
+	}
+}
+
+// drop removes an event, and stops its goroutines. The caller holds mu.
+func (m *Mirror) drop(ev *event) {
+	if ev.dropped {
+		return
+	}
+	if ev.dropped = true; m.loaded[ev] == nil {
+		m.loading--
+	}
+	delete(m.loaded, ev)
+	m.events.CompareAndDelete(ev.id, ev)
+	ev.stop()
+}
+
+// pin keeps an event in memory until unpin. It returns false if the event has been dropped.
+func (m *Mirror) pin(ev *event) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	ev.pins++
+	return !ev.dropped
+}
+
+func (m *Mirror) unpin(ev *event) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	ev.pins--
+}
+
+// goPinned runs work on a goroutine, and keeps the event in memory meanwhile. It does nothing if the event has been dropped.
+func (m *Mirror) goPinned(ev *event, work func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if ev.ctx.Err() == nil {
+		ev.pins++
+		m.running.Go(func() {
+			defer m.unpin(ev)
+			work()
+		})
+	}
+}

@@ -1,0 +1,108 @@
+package mirror
+
+import (
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// Source is a mirror's upstream. Its methods are called concurrently, and any call may reach another node than the one before. For an
+// event that a visitor cannot see, they return engine.ErrUnknownEvent.
+type Source interface {
+	Seats(context.Context, SeatsRequest) (SeatsResponse, error)
+	Chart(context.Context, ChartRequest) (ChartResponse, error)
+	Heat(context.Context, HeatRequest) (HeatResponse, error)
+}
+
+// SeatsRequest says what a mirror has of an event.
+type SeatsRequest struct {
+	EventID string `json:"event_id"`
+	Epoch   string `json:"epoch,omitempty"` // empty: nothing
+	Version uint64 `json:"version,omitempty"`
+	Stale   bool   `json:"stale,omitempty"`
+	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
+	Wait bool `json:"wait,omitempty"`
+}
+
+// SeatsResponse has a snapshot if Epoch is not the request's, and otherwise the changes since the request's version.
+type SeatsResponse struct {
+	// Unpublished means that the event still exists with the request's epoch, but is no longer public. All other fields are empty.
+	Unpublished bool `json:"unpublished,omitempty"`
+
+	Epoch   string        `json:"epoch,omitempty"`
+	Version uint64        `json:"version,omitempty"` // less than the request's if the upstream lags
+	Stale   time.Duration `json:"stale,omitempty"`
+	Tick    time.Duration `json:"tick,omitempty"` // how long to wait before the next poll, so that changes share a response
+
+	Snapshot *Snapshot `json:"snapshot,omitempty"`
+	// Changed has a uvarint for each changed seat, ascending: the distance from the one before (or from 0) << 2 | its status.
+	Changed []byte `json:"changed,omitempty"`
+	Areas   []Area `json:"areas,omitempty"` // with a snapshot all areas, otherwise those that have changed
+}
+
+// Snapshot has all seats of an event.
+type Snapshot struct {
+	Chart    string `json:"chart"`    // chart.Sum, in hex
+	Packed   []byte `json:"packed"`   // as in engine.SeatMap
+	Versions []byte `json:"versions"` // a uvarint for each seat
+}
+
+// Area is the state of a standing area.
+type Area struct {
+	engine.AreaCount
+	Index   uint32 `json:"index"`
+	Version uint64 `json:"version"`
+}
+
+// ChartRequest asks for an event's current chart.
+type ChartRequest struct {
+	EventID string `json:"event_id"`
+}
+
+// ChartResponse has a chart's canonical form, compressed.
+type ChartResponse struct {
+	Zstd []byte `json:"zstd"`
+}
+
+// HeatRequest reports all viewers of an event behind a gateway. It replaces the report before it.
+type HeatRequest struct {
+	EventID string  `json:"event_id"`
+	Epoch   string  `json:"epoch"` // that the sights refer to; the error for another one is engine.ErrEpochChanged
+	Sights  []Sight `json:"sights,omitempty"`
+	// Follow asks for the event's heat. Without it the response is empty.
+	Follow bool   `json:"follow,omitempty"`
+	Frame  uint64 `json:"frame,omitempty"` // of the last response that the mirror has applied
+}
+
+// Sight is what some viewers look at: seats, a section, or neither. The last is not counted, and its look is the whole event's.
+type Sight struct {
+	Seats   []uint32 `json:"seats,omitempty"`   // in chart order
+	Section int      `json:"section,omitempty"` // counted from 1
+	Viewers int      `json:"viewers"`
+}
+
+// HeatResponse has an event's heat.
+type HeatResponse struct {
+	// Frame is a random id. It is 0 in an empty response, which also comes from a gateway that still waits for its own upstream.
+	Frame   uint64              `json:"frame,omitempty"`
+	Classes *engine.HeatClasses `json:"classes,omitempty"` // nil: apply Change to those of the request's frame
+	Change  engine.HeatChange   `json:"change,omitzero"`
+	Looks   []engine.HeatLook   `json:"looks,omitempty"` // one for each sight
+	Viewers int                 `json:"viewers,omitempty"`
+}
+
+const (
+	// MaxEvents is the most events that a mirror follows. Each has one long poll in flight.
+	MaxEvents = 4096
+	// pollTimeout is when a long poll returns although nothing has changed.
+	pollTimeout = 10 * time.Second
+
+	// heatInterval is the interval between an event's heat reports.
+	heatInterval = time.Second
+	// heatExpiry is how long a report counts, and how long heat is followed after it was last read.
+	heatExpiry = 5 * time.Second
+	// maxSights bounds the sights of a report, and maxViewers the sum of their viewers.
+	maxSights  = 2048
+	maxViewers = 1 << 24
+)

@@ -1,0 +1,209 @@
+package mirror
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+const (
+	// recheckInterval is how often a long poll checks what no watcher is signalled for: staleness and unpublishing.
+	recheckInterval = time.Second
+	// maxPolls leaves room for polls whose cancellation is still in flight.
+	maxPolls = 2 * MaxEvents
+)
+
+// BackendSource serves one mirror from a node's engine, or from another mirror. It does not trust the requests.
+type BackendSource struct {
+	b      *backend.Backend
+	tick   time.Duration
+	polls  atomic.Int32
+	closed chan struct{} // closed under mu
+
+	mu        sync.Mutex
+	audiences map[string]*audience // by event id
+	sights    int                  // in all audiences
+}
+
+var _ Source = (*BackendSource)(nil)
+
+// NewSource returns the upstream side of one link. Its mirror polls each event at most once in a tick.
+func NewSource(b *backend.Backend, tick time.Duration) *BackendSource {
+	return &BackendSource{b: b, tick: tick, closed: make(chan struct{}), audiences: map[string]*audience{}}
+}
+
+// Close ends the long polls, and removes the mirror's viewers from the heat.
+func (s *BackendSource) Close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.audiences == nil {
+		return
+	}
+	for id := range s.audiences {
+		s.dismiss(id)
+	}
+	s.audiences = nil
+	close(s.closed)
+}
+
+var visitor = &access.Identity{Role: access.Nobody}
+
+func asVisitor(ctx context.Context, level engine.Consistency) context.Context {
+	c := engine.CallerFrom(ctx)
+	c.Identity = visitor
+	return engine.WithConsistency(engine.WithCaller(ctx, c), level)
+}
+
+// Seats implements [Source].
+func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
+	local := asVisitor(ctx, engine.Local)
+	var at engine.Cursor
+	var res SeatsResponse
+	var err error
+	if req.Wait {
+		at, err = s.await(local, req)
+	}
+	if !req.Wait || errors.Is(err, engine.ErrUnknownEvent) { // at this level, a replica catches up before it denies an event
+		at, err = s.b.SeatVersion(asVisitor(ctx, engine.Stale), req.EventID)
+	}
+	if err == nil {
+		res, err = s.read(local, req, at)
+	}
+	if errors.Is(err, engine.ErrUnknownEvent) && s.stillExists(local, req) {
+		return SeatsResponse{Unpublished: true}, nil
+	}
+	return res, err
+}
+
+// stillExists tells an unpublished event from a deleted one. Only somebody who has seen the event knows its epoch, so nobody else
+// learns that it exists.
+func (s *BackendSource) stillExists(ctx context.Context, req SeatsRequest) bool {
+	if req.Epoch == "" {
+		return false
+	}
+	at, err := s.b.SeatVersion(engine.WithCaller(ctx, engine.Caller{}), req.EventID)
+	return err == nil && at.Epoch == req.Epoch
+}
+
+// await waits until the mirror's copy is outdated, or for pollTimeout.
+func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cursor, error) {
+	defer s.polls.Add(-1)
+	if s.polls.Add(1) > maxPolls {
+		return engine.Cursor{}, fmt.Errorf("%w: a gateway may follow %d events", engine.ErrOverloaded, MaxEvents)
+	}
+	w, err := s.b.Watch(ctx, req.EventID, engine.Cursor{})
+	if err != nil {
+		return engine.Cursor{}, err
+	}
+	defer w.Close()
+	recheck := time.NewTicker(recheckInterval)
+	defer recheck.Stop()
+	for start := time.Now(); ; {
+		at, err := s.b.SeatVersion(ctx, req.EventID)
+		if err != nil || at.Epoch != req.Epoch || at.Version > req.Version || time.Since(start) >= pollTimeout {
+			return at, err
+		}
+		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || stale > 0 != req.Stale {
+			return at, err
+		}
+		select {
+		case <-w.Signal():
+		case <-recheck.C:
+		case <-ctx.Done():
+			return at, ctx.Err()
+		case <-s.closed:
+			return at, engine.ErrClosed
+		}
+	}
+}
+
+// read returns what the mirror lacks of an event that was at this cursor a moment ago.
+func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cursor) (res SeatsResponse, err error) {
+	res = SeatsResponse{Epoch: at.Epoch, Version: at.Version}
+	if at.Epoch == req.Epoch && at.Version > req.Version {
+		res, err = s.delta(ctx, req)
+	}
+	if at.Epoch != req.Epoch || errors.Is(err, engine.ErrEpochChanged) {
+		res, err = s.snapshot(ctx, req.EventID)
+	}
+	if err != nil {
+		return SeatsResponse{}, err
+	}
+	res.Tick = s.tick
+	if res.Stale, err = s.b.Stale(ctx, req.EventID); err != nil {
+		return SeatsResponse{}, err
+	}
+	return res, nil
+}
+
+func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResponse, error) {
+	m, err := s.b.SeatVersions(ctx, eventID, 0)
+	if err != nil {
+		return SeatsResponse{}, err
+	}
+	versions := make([]byte, 0, 2*m.Seats)
+	for _, v := range m.Versions {
+		versions = binary.AppendUvarint(versions, v)
+	}
+	res := SeatsResponse{Epoch: m.Epoch, Version: m.Version, Snapshot: &Snapshot{Chart: encode(m.Chart).sum, Packed: m.Packed, Versions: versions}}
+	for i, a := range m.Areas {
+		res.Areas = append(res.Areas, Area{a, uint32(i), m.AreaVersions[i]})
+	}
+	return res, nil
+}
+
+func (s *BackendSource) delta(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
+	d, err := s.changes(ctx, req)
+	if err != nil || len(d.Areas) == 0 {
+		return SeatsResponse{Epoch: req.Epoch, Version: d.To, Changed: encodeChanges(d.Seats)}, err
+	}
+	// Only a seat map says how many places of an area are held and booked. So all values come from one, and a delta that is at least
+	// as recent says which of them to send.
+	m, err := s.b.SeatMap(ctx, req.EventID, 0)
+	switch {
+	case err != nil:
+	case m.Epoch != req.Epoch:
+		err = engine.ErrEpochChanged
+	case m.Version != d.To:
+		d, err = s.changes(ctx, req)
+	}
+	if err != nil {
+		return SeatsResponse{}, err
+	}
+	for i, c := range d.Seats {
+		d.Seats[i].Status = m.Status(int(c.Seat))
+	}
+	res := SeatsResponse{Epoch: m.Epoch, Version: m.Version, Changed: encodeChanges(d.Seats)}
+	for _, a := range d.Areas {
+		res.Areas = append(res.Areas, Area{m.Areas[a.Index], a.Index, m.Version})
+	}
+	return res, nil
+}
+
+func (s *BackendSource) changes(ctx context.Context, req SeatsRequest) (engine.Delta, error) {
+	c, err := s.b.Changes(ctx, req.EventID, req.Version)
+	if err != nil {
+		return engine.Delta{}, err
+	}
+	if c.Epoch != req.Epoch {
+		return engine.Delta{}, engine.ErrEpochChanged
+	}
+	return c.Deltas[0], nil
+}
+
+// Chart implements [Source].
+func (s *BackendSource) Chart(ctx context.Context, req ChartRequest) (ChartResponse, error) {
+	m, err := s.b.SeatMap(asVisitor(ctx, engine.Local), req.EventID, 0)
+	if err != nil {
+		return ChartResponse{}, err
+	}
+	return ChartResponse{Zstd: encode(m.Chart).zstd}, nil
+}
