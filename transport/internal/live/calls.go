@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
-	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/live/socket"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -215,7 +215,7 @@ func (c *conn) counted(ctx context.Context, frame calls.Frame) queued {
 	if counted == nil {
 		return queued{Frame: frame}
 	}
-	cut := func() { go conns.Below(c.socket.Conn).Close() } // Close waits for the reader, which may be using the budget
+	cut := func() { go c.cutOff() } // it waits for the reader, which may be using the budget
 	return queued{frame, c.server.limits.Budget.Responses.Unread(partyOf(ctx), cut, counted)}
 }
 
@@ -247,7 +247,7 @@ func (c *conn) queueAnswer(answer queued) {
 
 // writeAnswers writes the responses that are queued, each as a frame of its own. Only the writer calls it. It returns
 // how many there were, and their bytes, for answersSent.
-func (c *conn) writeAnswers() (n, size int, err error) {
+func (c *conn) writeAnswers(b *socket.Batch) (n, size int) {
 	c.mu.Lock()
 	var answers []queued
 	if c.calls != nil {
@@ -255,39 +255,28 @@ func (c *conn) writeAnswers() (n, size int, err error) {
 	}
 	c.mu.Unlock()
 	if len(answers) == 0 {
-		return 0, 0, nil
+		return 0, 0
 	}
 	c.server.metrics.frames["answer"].Add(float64(len(answers))) // before the write, so that no client is ahead of the metric
 	for i, answer := range answers {
-		if err := c.writeAnswer(answer.Frame); err != nil {
-			release(answers[i:])
-			return 0, 0, err
-		}
+		c.writeAnswer(b, answer.Frame)
 		size += answer.Len()
 		answer.unread.Release()
 		answers[i] = queued{}
 	}
-	return len(answers), size, nil
+	return len(answers), size
 }
 
-func (c *conn) writeAnswer(f calls.Frame) error {
-	if f.Len() > len(buffer{}) {
+func (c *conn) writeAnswer(b *socket.Batch, f calls.Frame) {
+	if f.Len() > socket.BufferSize {
 		// A long response gets more time: enough for a client that reads 64 KiB a second.
-		_ = c.ws.SetWriteDeadline(time.Now().Add(c.server.Timing.Write + time.Duration(f.Len()>>16)*time.Second))
+		b.SetTimeout(c.server.Timing.Write + time.Duration(f.Len()>>16)*time.Second)
 	}
 	if f.Body == nil {
-		return c.ws.WriteMessage(websocket.TextMessage, f.Text)
+		b.Add(websocket.TextMessage, f.Text)
+	} else {
+		b.Add(websocket.TextMessage, f.Text, f.Body, []byte(calls.FrameEnd))
 	}
-	w, err := c.ws.NextWriter(websocket.TextMessage)
-	if err != nil {
-		return err
-	}
-	for _, part := range [][]byte{f.Text, f.Body, []byte(calls.FrameEnd)} {
-		if _, err := w.Write(part); err != nil {
-			return err
-		}
-	}
-	return w.Close()
 }
 
 // release gives back the budget of responses that will not be sent.

@@ -1,9 +1,7 @@
 package live
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"io"
 	"sync"
 	"time"
@@ -14,7 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/budget"
-	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/live/socket"
 )
 
 // These limits allow a client many requests, but not an unlimited number of snapshots a second.
@@ -24,12 +22,13 @@ const (
 	MaxMalformed    = 16  // malformed frames after which the websocket is closed
 )
 
-// conn is one websocket. Only its writer writes messages.
+// conn is one websocket. Only its writer writes messages. The reader and the writer are roles: each is played by at most
+// one goroutine at a time, and by none while the websocket is idle.
 type conn struct {
 	server *Server
 	ws     *websocket.Conn
-	socket *socket // below ws
-	sink   sink    // in place of ws; see newSinkConn
+	socket *socket.Socket // below ws
+	sink   sink           // in place of ws; see newSinkConn
 	slot   *budget.Grant
 	binary bool
 	life   context.Context // ends when the connection does
@@ -48,15 +47,20 @@ type conn struct {
 	ctx       context.Context               // life with the caller
 	viewers   map[string]backend.HeatViewer // by event; only events that the client looks at
 	malformed int
+	pace      *rate.Limiter
+	readBy    time.Time        // when the client has been silent for too long
 	limited   io.LimitedReader // of readFrame, which so need not allocate one
 	memory    *budget.Grant    // for a long frame, while it is read and handled
 	inFrame   bool             // the rest of a frame is being read
 	hurried   bool             // that has a deadline of its own
 
-	wake        chan struct{} // capacity 1: wakes the writer when there is a frame or an end
-	readerEnded chan struct{} // closed when the reader has ended
-
 	mu            sync.Mutex
+	writer        writerState
+	flushAgain    bool // the writer was woken while it was busy
+	pingDue       bool
+	readerEnded   bool
+	farewell      chan struct{} // closed when the reader ends; nil unless the writer waits for that
+	ping          *time.Timer
 	queue         []frame
 	bytes         int         // size of the queue and of the frame being written; at most QueueBytes, or one larger frame
 	needSnapshots []*sub      // subscriptions that lost frames: they get a snapshot when the queue is empty
@@ -100,152 +104,19 @@ type knownVersion struct {
 
 func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *conn {
 	c := &conn{
-		server:      l,
-		ws:          ws,
-		binary:      binary,
-		subs:        map[string]*sub{},
-		viewers:     map[string]backend.HeatViewer{},
-		wake:        make(chan struct{}, 1),
-		readerEnded: make(chan struct{}),
-		uncount:     func() {},
+		server:  l,
+		ws:      ws,
+		binary:  binary,
+		subs:    map[string]*sub{},
+		viewers: map[string]backend.HeatViewer{},
+		uncount: func() {},
 	}
 	c.life, c.cancel = context.WithCancel(ctx)
 	c.ctx = c.life
 	if ws != nil { // tests have connections without a client
-		c.socket = ws.NetConn().(*socket)
+		c.socket = ws.NetConn().(*socket.Socket)
 	}
 	return c
-}
-
-// read is the reader's goroutine. It ends when the websocket does, and then ends all subscriptions and calls.
-func (c *conn) read() {
-	defer close(c.readerEnded)
-	defer c.finish()
-	c.ws.SetReadLimit(maxClientFrame)
-	c.ws.SetPongHandler(func(string) error {
-		if !c.inFrame {
-			c.extendRead()
-		}
-		return nil
-	})
-	c.extendRead()
-	c.socket.idle = c.beforeWait
-	pace := rate.NewLimiter(framesPerSecond, framesAtOnce)
-	for {
-		kind, frame, err := c.readMessage()
-		if err != nil {
-			c.awaitCloseRead(err)
-			return
-		}
-		paced := false
-		switch {
-		case c.ended(): // read on until the client acknowledges the close frame
-		case kind != websocket.TextMessage:
-			c.close(CloseMisuse, "requests must be text frames")
-		default:
-			paced = !c.takeFrame(frame.Bytes())
-		}
-		c.releaseFrame()
-		if frame.Cap() <= keptFrame {
-			frames.Put(frame)
-		}
-		if paced && pace.Wait(c.ctx) != nil {
-			return
-		}
-	}
-}
-
-// finish ends all subscriptions and calls. The reader calls it once, after its last request.
-func (c *conn) finish() {
-	c.releaseFrame()
-	c.uncount()
-	c.cancel()
-	c.unsubscribeAll()
-	c.server.tokens.forget(c)
-	c.unfocusAll()
-}
-
-// takeFrame handles a frame, and reports whether that is a call.
-func (c *conn) takeFrame(data []byte) (isCall bool) {
-	if !c.server.RunGuarded(func() { isCall = c.handle(data) }) {
-		c.close(CloseRestart, reasonCrashed)
-	}
-	return isCall
-}
-
-// frames has buffers for clients' frames. keptFrame is the size up to which they are kept.
-var frames = sync.Pool{New: func() any { return new(bytes.Buffer) }}
-
-const keptFrame = 64 << 10
-
-// readMessage reads a frame.
-func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
-	kind, r, err := c.ws.NextReader()
-	if err != nil {
-		return kind, nil, err
-	}
-	frame = frames.Get().(*bytes.Buffer)
-	frame.Reset()
-	c.inFrame = true
-	err = c.readFrame(frame, r)
-	c.inFrame = false
-	if c.hurried {
-		c.hurried = false
-		c.extendRead()
-	}
-	return kind, frame, err
-}
-
-// frameFactor is how many bytes of the budget a frame takes for each of its own: its buffer may be twice as large, and
-// parsing copies it twice.
-const frameFactor = 4
-
-// readFrame reads a frame in steps that double, and takes the memory for each step but the first from the budget. Without
-// memory the connection ends, because the id of a frame that was not read is not known.
-func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
-	for step := budget.Small; ; step = frame.Len() {
-		c.limited = io.LimitedReader{R: r, N: int64(step)}
-		if _, err := frame.ReadFrom(&c.limited); err != nil || c.limited.N > 0 {
-			return err
-		}
-		if c.memory == nil {
-			c.memory = c.server.limits.Budget.Requests.Open(partyOf(c.ctx))
-		}
-		if c.memory.Grow(frameFactor*min(frame.Len(), maxClientFrame-frame.Len())) != nil {
-			c.close(CloseRestart, "request-memory: the share of this caller is used up")
-			_, err := io.Copy(io.Discard, r)
-			return err
-		}
-	}
-}
-
-func (c *conn) releaseFrame() {
-	c.memory.Release()
-	c.memory = nil
-}
-
-// beforeWait is called when all frames that have come are read. The rest of a frame that has begun must come as quickly
-// as the body of an HTTP request.
-func (c *conn) beforeWait() {
-	c.decideClaims()
-	if c.inFrame && !c.hurried {
-		c.hurried = true
-		_ = c.ws.SetReadDeadline(time.Now().Add(request.BodyTimeout))
-	}
-}
-
-// extendRead lets the client be silent for a while.
-func (c *conn) extendRead() { _ = c.ws.SetReadDeadline(time.Now().Add(c.server.Timing.Pong)) }
-
-// awaitCloseRead gives the client time to read the close frame that gorilla sent because a frame was too large. Closing
-// a socket with unread input resets the connection, and the close frame would be lost.
-func (c *conn) awaitCloseRead(err error) {
-	if !errors.Is(err, websocket.ErrReadLimit) {
-		return
-	}
-	_ = c.socket.CloseWrite()
-	_ = c.socket.SetReadDeadline(time.Now().Add(c.server.Timing.Farewell))
-	_, _ = io.Copy(io.Discard, io.LimitReader(c.socket, 2*maxClientFrame))
 }
 
 // send queues a frame. It drops frames for a subscription that has ended. It also drops deltas for a subscription that
@@ -373,11 +244,4 @@ func (c *conn) ended() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.ending != nil
-}
-
-func (c *conn) wakeWriter() {
-	select {
-	case c.wake <- struct{}{}:
-	default: // already woken
-	}
 }

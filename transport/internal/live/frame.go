@@ -1,9 +1,8 @@
 package live
 
 import (
-	"encoding/binary"
+	"bytes"
 	"encoding/json"
-	"math"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -38,35 +37,20 @@ func binaryFrame(label string, payload []byte) frame {
 	return makeFrame(websocket.BinaryMessage, label, payload)
 }
 
-// message is a websocket frame as it is sent. A server's frames are not masked, so all websockets get the same bytes.
-type message struct{ wire []byte }
+// message is the content of a frame. It is encoded once, and shared by all queues.
+type message struct {
+	kind int // websocket.TextMessage or websocket.BinaryMessage
+	data []byte
+}
 
+// makeFrame copies payload.
 func makeFrame(kind int, label string, payload []byte) frame {
-	wire := appendHeader(make([]byte, 0, maxHeader+len(payload)), kind, len(payload))
-	return frame{message: &message{append(wire, payload...)}, size: len(payload), label: label}
+	return frame{message: &message{kind, bytes.Clone(payload)}, size: len(payload), label: label}
 }
 
 // payload returns what the frame was made of. data is shared, and must not be changed.
 func (f frame) payload() (data []byte, binary bool) {
-	wire := f.message.wire
-	return wire[len(wire)-f.size:], wire[0] == finalBit|websocket.BinaryMessage
-}
-
-const (
-	finalBit  = 0x80 // the message has no further fragments
-	maxHeader = 10   // bytes
-)
-
-// appendHeader appends the header of a frame with size bytes of payload (RFC 6455, section 5.2).
-func appendHeader(to []byte, kind, size int) []byte {
-	to = append(to, finalBit|byte(kind))
-	switch {
-	case size < 126:
-		return append(to, byte(size))
-	case size <= math.MaxUint16:
-		return binary.BigEndian.AppendUint16(append(to, 126), uint16(size))
-	}
-	return binary.BigEndian.AppendUint64(append(to, 127), uint64(size))
+	return f.message.data, f.message.kind == websocket.BinaryMessage
 }
 
 // jsonFrame makes a text frame of v's JSON.

@@ -1,8 +1,8 @@
 // Package live pushes changes to an event's seats, a hold or a queue ticket to browsers and shops over websockets.
 //
 //	live       the server, which has all websockets and hubs and closes them
-//	conn       one websocket: a reader, a writer (writer), and a queue of frames to send, bounded in bytes
-//	socket     the connection below it, which reads and sends many frames at once
+//	conn       one websocket: a reader, a writer, and a queue of frames to send, bounded in bytes
+//	writers    the few goroutines that write for all websockets
 //	caller     who the client is: it can send another token at any time
 //	tokens     ends the subscriptions that need a token when that token expires
 //	calls      the calls of the API that come over it
@@ -33,6 +33,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/live/socket"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -70,13 +71,14 @@ type Server struct {
 	guard   *guard.Guard // nil if the engine is Usher's own
 	metrics *metrics
 	Timing  timing
-	Tunnels Tunnels    // nil on a node
-	buffers *sync.Pool // gorilla's write buffers; gorilla wants a pool without New
+	Tunnels Tunnels // nil on a node
+	writers writers
+	poller  socket.Poller
 	tokens  tokenWatch
 
 	ctx     context.Context // Close ends it
 	cancel  context.CancelFunc
-	running sync.WaitGroup // a reader and a writer for each conn, and one goroutine for each hub of either kind
+	running sync.WaitGroup // a reader and a writer for each conn, and the goroutines of writers, calls and hubs
 
 	mu     sync.Mutex
 	closed bool
@@ -115,7 +117,6 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 		log:     log,
 		metrics: m,
 		Timing:  timing{pingEvery, pongWithin, frameTimeout, time.Second, time.Minute, heatEvery, staleEvery, roomEvery, crowdEvery, time.Second, behindTicks, tokensEvery},
-		buffers: &sync.Pool{},
 		conns:   map[*conn]struct{}{},
 		events:  map[string]*hub{},
 		rooms:   map[backend.Line]*roomHub{},
@@ -173,9 +174,6 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	var refused error
 	upgrader := websocket.Upgrader{
 		HandshakeTimeout: frameTimeout,
-		ReadBufferSize:   256, // the socket reads more at once, but has buffers only while it does
-		WriteBufferSize:  4 << 10,
-		WriteBufferPool:  l.buffers,
 		CheckOrigin:      func(*http.Request) bool { return true }, // Open has checked it
 		Error: func(_ http.ResponseWriter, _ *http.Request, status int, reason error) {
 			refused = handshakeProblem(status, reason)
@@ -184,7 +182,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	if protocol != "" {
 		upgrader.Subprotocols = []string{protocol}
 	}
-	ws, err := upgrader.Upgrade(hijacker{w}, r, nil)
+	ws, err := socket.Upgrade(upgrader, w, r)
 	if err != nil {
 		uncount()
 		slot.Release()
@@ -244,8 +242,9 @@ func (l *Server) start(c *conn) {
 	}
 	l.conns[c] = struct{}{}
 	l.metrics.connections.Inc()
-	l.running.Go(func() { l.RunGuarded(c.read) })
-	l.running.Go(c.write)
+	l.running.Add(2)
+	c.startWriter()
+	c.startReader()
 }
 
 // reasonCrashed is the close reason after a panic.
@@ -279,6 +278,7 @@ func (l *Server) Close() {
 	})
 	l.running.Wait()
 	cutOff.Stop()
+	l.poller.Close()
 	l.cancel()
 	l.tokens.running.Wait()
 }

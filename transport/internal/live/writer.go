@@ -1,116 +1,181 @@
 package live
 
 import (
-	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/live/socket"
 )
 
-// write is the writer's goroutine. It ends when the reader ends, when a write fails or takes too long, or after the
-// close frame. It closes the socket, which ends the reader too.
-func (c *conn) write() {
-	defer c.server.releaseSocket(c)
-	defer func() {
-		c.close(0, "") // the reader may wait for room
-		_ = c.ws.Close()
-	}()
-	ping := time.NewTicker(c.server.Timing.Ping)
-	defer ping.Stop()
-	for {
-		select {
-		case <-c.wake:
-			if !c.flush() {
-				return
-			}
-		case <-ping.C:
-			if c.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(c.server.Timing.Write)) != nil {
-				return
-			}
-		case <-c.readerEnded:
-			return
-		}
+// writerState says who writes for a connection.
+type writerState uint8
+
+const (
+	writerBusy   writerState = iota // a goroutine does; or nobody may, before the start and after the end
+	writerIdle                      // there is nothing to write
+	writerQueued                    // the connection waits for one of the Server's writers
+)
+
+// startWriter starts the writer, which Server.running must count.
+func (c *conn) startWriter() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.ping = time.AfterFunc(c.server.Timing.Ping, c.sendPing)
+	if c.writer = writerIdle; c.flushAgain {
+		c.wakeWriter()
 	}
 }
 
-// framesPerFlush is how many frames are sent before the writer looks at its pings again. Otherwise a queue that is
-// never empty would delay them.
-const framesPerFlush = 64
-
-// flush sends the queued frames in order, and then the responses to calls, with as few system calls as possible. It
-// returns false when the connection is over.
-func (c *conn) flush() bool {
-	_ = c.ws.SetWriteDeadline(time.Now().Add(c.server.Timing.Write))
-	_ = c.socket.SetWriteDeadline(time.Now().Add(c.server.Timing.Write))
-	c.socket.gather()
-	size, all, ending, err := c.writeFrames()
-	answers, bytes := 0, 0
-	if ending == nil && err == nil {
-		answers, bytes, err = c.writeAnswers()
+func (c *conn) sendPing() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ending == nil {
+		c.pingDue = true
+		c.ping.Reset(c.server.Timing.Ping)
+		c.wakeWriter()
 	}
-	err = cmp.Or(err, c.socket.release(time.Now().Add(c.server.Timing.Write)))
+}
+
+// wakeWriter makes sure that a flush follows. Responses to calls get a goroutine of their own, so that a buyer does not wait
+// for a broadcast to all watchers. The caller holds mu.
+func (c *conn) wakeWriter() {
+	switch {
+	case c.writer == writerBusy:
+		c.flushAgain = true
+	case c.calls != nil && len(c.calls.answers) > 0:
+		c.writer = writerBusy
+		go c.write()
+	case c.writer == writerIdle:
+		c.writer = writerQueued
+		c.server.writers.add(c)
+	}
+}
+
+// takeTurn writes, unless another goroutine has done so since the connection was queued.
+func (c *conn) takeTurn() {
+	c.mu.Lock()
+	queued := c.writer == writerQueued
+	if queued {
+		c.writer = writerBusy
+	}
+	c.mu.Unlock()
+	if queued {
+		c.write()
+	}
+}
+
+// write flushes until there is nothing left. The writer ends when the reader has ended, when a write fails or takes too long, or
+// after the close frame.
+func (c *conn) write() {
+	for again := true; again; {
+		if !c.flush() {
+			c.endWriter()
+			return
+		}
+		c.mu.Lock()
+		if again = c.flushAgain; !again {
+			c.writer = writerIdle
+		}
+		c.mu.Unlock()
+	}
+}
+
+// endWriter closes the socket, which ends the reader too.
+func (c *conn) endWriter() {
+	defer c.server.running.Done()
+	c.close(0, "") // the reader may wait for room
+	c.ping.Stop()
+	_ = c.ws.Close()
+	c.server.poller.Wake(c.socket)
+	c.server.releaseSocket(c)
+}
+
+// cutOff closes the connection without a close frame, even during a write.
+func (c *conn) cutOff() {
+	_ = conns.Below(c.socket.Conn).Close()
+	c.server.poller.Wake(c.socket)
+}
+
+// flush sends queued frames in order, and then the responses to calls. It returns false when the connection is over.
+func (c *conn) flush() bool {
+	c.mu.Lock()
+	ending, readerEnded, ping, hasCalls := c.ending, c.readerEnded, c.pingDue, c.calls != nil
+	c.flushAgain, c.pingDue = false, false
+	c.mu.Unlock()
 	if ending != nil {
 		c.sendClose(ending)
 	}
-	if ending != nil || err != nil {
+	if ending != nil || readerEnded {
 		return false
 	}
-	c.mu.Lock()
-	c.bytes -= size
-	c.mu.Unlock()
-	c.answersSent(answers, bytes)
-	if all {
-		c.askForSnapshots()
+	b := c.socket.Batch(c.server.Timing.Write)
+	if ping {
+		b.Add(websocket.PingMessage)
 	}
+	size, answers, bytes := c.writeFrames(b), 0, 0
+	if hasCalls {
+		answers, bytes = c.writeAnswers(b)
+	}
+	if b.Flush() != nil {
+		return false
+	}
+	c.framesSent(size)
+	c.answersSent(answers, bytes)
 	return true
 }
 
-// writeFrames writes queued frames. It returns their size and whether they were all. ending is not nil if the connection
-// is to end.
-func (c *conn) writeFrames() (size int, all bool, ending *closeFrame, err error) {
-	for range framesPerFlush {
-		f, ending := c.next()
-		if ending != nil {
-			return size, false, ending, nil
+// framesPerFlush bounds the frames of a flush. Otherwise a queue that is never empty would delay pings and responses.
+const framesPerFlush = 64
+
+// writeFrames writes queued frames, and returns their size.
+func (c *conn) writeFrames(b *socket.Batch) (size int) {
+	for n, more := 0, true; more && n < framesPerFlush; n++ {
+		var m *message
+		if m, more = c.next(); m != nil {
+			b.Add(m.kind, m.data)
+			size += len(m.data)
 		}
-		if f.message == nil {
-			return size, true, nil, nil
-		}
-		if _, err := c.socket.Write(f.message.wire); err != nil {
-			return size, false, nil, err
-		}
-		size += f.size
-		c.server.metrics.sentBytes.Add(float64(f.size))
 	}
-	c.wakeWriter()
-	return size, false, nil, nil
+	c.server.metrics.sentBytes.Add(float64(size))
+	return size
 }
 
-// next takes the first frame from the queue. The frame's size counts in bytes until the frame is sent.
-func (c *conn) next() (frame, *closeFrame) {
+// shortQueue is the capacity up to which a queue keeps its array: a delta and its areas then need no allocation.
+const shortQueue = 2
+
+// next takes the first frame from the queue, nil if it is empty. The frame's size counts in bytes until it is sent.
+func (c *conn) next() (m *message, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ending != nil || len(c.queue) == 0 {
-		c.queue = nil // an idle connection keeps no array
-		return frame{}, c.ending
+	if len(c.queue) == 0 {
+		return nil, false
 	}
-	f := c.queue[0]
-	c.queue[0] = frame{}
-	c.queue = c.queue[1:]
-	return f, nil
+	m = c.queue[0].message
+	switch {
+	case cap(c.queue) <= shortQueue:
+		c.queue = slices.Delete(c.queue, 0, 1)
+	case len(c.queue) <= shortQueue+1: // an idle connection keeps no long array
+		c.queue = append(make([]frame, 0, shortQueue), c.queue[1:]...)
+	default:
+		c.queue[0] = frame{}
+		c.queue = c.queue[1:]
+	}
+	return m, len(c.queue) > 0
 }
 
-// askForSnapshots asks for a snapshot for each subscription that lost frames. flush calls it when all queued frames are
-// sent.
-func (c *conn) askForSnapshots() {
+// framesSent counts frames out. If they were the last, it asks for a snapshot for each subscription that lost frames.
+func (c *conn) framesSent(size int) {
+	var stale []*sub
 	c.mu.Lock()
-	if len(c.queue) > 0 { // new frames came, which has woken the writer again
-		c.mu.Unlock()
-		return
+	if c.bytes -= size; len(c.queue) > 0 {
+		c.flushAgain = true
+	} else {
+		stale, c.needSnapshots = c.needSnapshots, nil
 	}
-	stale := c.needSnapshots
-	c.needSnapshots = nil
 	c.mu.Unlock()
 	for _, s := range stale {
 		c.server.metrics.resyncs.Inc()
@@ -122,14 +187,18 @@ func (c *conn) askForSnapshots() {
 // before the socket closes.
 func (c *conn) sendClose(f *closeFrame) {
 	c.server.metrics.closes.WithLabelValues(strconv.Itoa(f.code)).Inc()
+	c.mu.Lock()
+	readerEnded := c.readerEnded
+	c.farewell = make(chan struct{})
+	c.mu.Unlock()
 	message := websocket.FormatCloseMessage(f.code, f.reason)
-	if c.ws.WriteControl(websocket.CloseMessage, message, time.Now().Add(c.server.Timing.Write)) != nil {
+	if c.ws.WriteControl(websocket.CloseMessage, message, time.Now().Add(c.server.Timing.Write)) != nil || readerEnded {
 		return
 	}
 	wait := time.NewTimer(c.server.Timing.Farewell)
 	defer wait.Stop()
 	select {
-	case <-c.readerEnded:
+	case <-c.farewell:
 	case <-wait.C:
 	}
 }

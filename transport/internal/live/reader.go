@@ -1,0 +1,203 @@
+package live
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/gorilla/websocket"
+	"golang.org/x/time/rate"
+
+	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// linger is how long the reader waits for another frame before it parks the socket. A busy client so keeps its goroutine.
+const linger = 10 * time.Millisecond
+
+// startReader starts the reader, which Server.running must count.
+func (c *conn) startReader() {
+	c.ws.SetReadLimit(maxClientFrame)
+	c.ws.SetPongHandler(func(string) error {
+		if !c.inFrame {
+			c.extendRead()
+		}
+		return nil
+	})
+	c.extendRead()
+	c.socket.BeforeWait = c.beforeWait
+	c.pace = rate.NewLimiter(framesPerSecond, framesAtOnce)
+	go c.read()
+}
+
+// read is a goroutine of the reader. It ends when it has parked the socket, and another one continues when there is
+// input. The last one ends all subscriptions and calls.
+func (c *conn) read() {
+	parked := false
+	if c.server.RunGuarded(func() { parked = c.readFrames() }); parked {
+		return
+	}
+	defer c.server.running.Done()
+	c.server.RunGuarded(c.finish)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.readerEnded = true; c.farewell != nil {
+		close(c.farewell)
+	}
+	c.wakeWriter()
+}
+
+// awaitFrame waits until a frame other than a pong begins, or else parks the socket.
+func (c *conn) awaitFrame() (parked bool, err error) {
+	poller := &c.server.poller
+	for mayPark := poller.Takes(c.socket); ; {
+		lingers := mayPark && !c.socket.HasInput() && time.Until(c.readBy) > linger
+		if lingers {
+			_ = c.socket.SetReadDeadline(time.Now().Add(linger))
+		}
+		pong, err := c.socket.SkipPong()
+		if lingers {
+			_ = c.socket.SetReadDeadline(c.readBy)
+		}
+		switch {
+		case pong:
+			c.extendRead()
+		case !lingers || !errors.Is(err, os.ErrDeadlineExceeded):
+			return false, err
+		case !c.socket.HasInput():
+			c.decideClaims() // the deadline may have passed before the read began
+			if poller.Park(c.socket, c.readBy, c.read) {
+				return true, nil
+			}
+			mayPark = false
+		}
+	}
+}
+
+// readFrames handles frames until the websocket has ended, or the socket is parked.
+func (c *conn) readFrames() (parked bool) {
+	for {
+		if parked, err := c.awaitFrame(); parked || err != nil {
+			return parked
+		}
+		kind, frame, err := c.readMessage()
+		if err != nil {
+			c.awaitCloseRead(err)
+			return false
+		}
+		paced := false
+		switch {
+		case c.ended(): // read on until the client acknowledges the close frame
+		case kind != websocket.TextMessage:
+			c.close(CloseMisuse, "requests must be text frames")
+		default:
+			paced = !c.takeFrame(frame.Bytes())
+		}
+		c.releaseFrame()
+		if frame.Cap() <= keptFrame {
+			frames.Put(frame)
+		}
+		if paced && c.pace.Wait(c.ctx) != nil {
+			return false
+		}
+	}
+}
+
+// finish ends all subscriptions and calls. The reader calls it once, after its last request.
+func (c *conn) finish() {
+	c.releaseFrame()
+	c.uncount()
+	c.cancel()
+	c.unsubscribeAll()
+	c.server.tokens.forget(c)
+	c.unfocusAll()
+}
+
+// takeFrame handles a frame, and reports whether that is a call.
+func (c *conn) takeFrame(data []byte) (isCall bool) {
+	if !c.server.RunGuarded(func() { isCall = c.handle(data) }) {
+		c.close(CloseRestart, reasonCrashed)
+	}
+	return isCall
+}
+
+// frames has buffers for clients' frames. keptFrame is the size up to which they are kept.
+var frames = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+const keptFrame = 64 << 10
+
+// readMessage reads a frame.
+func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
+	kind, r, err := c.ws.NextReader()
+	if err != nil {
+		return kind, nil, err
+	}
+	frame = frames.Get().(*bytes.Buffer)
+	frame.Reset()
+	c.inFrame = true
+	err = c.readFrame(frame, r)
+	c.inFrame = false
+	if c.hurried {
+		c.hurried = false
+		c.extendRead()
+	}
+	return kind, frame, err
+}
+
+// frameFactor is how many bytes of the budget a frame takes for each of its own: its buffer may be twice as large, and
+// parsing copies it twice.
+const frameFactor = 4
+
+// readFrame reads a frame in steps that double, and takes the memory for each step but the first from the budget. Without
+// memory the connection ends, because the id of a frame that was not read is not known.
+func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
+	for step := budget.Small; ; step = frame.Len() {
+		c.limited = io.LimitedReader{R: r, N: int64(step)}
+		if _, err := frame.ReadFrom(&c.limited); err != nil || c.limited.N > 0 {
+			return err
+		}
+		if c.memory == nil {
+			c.memory = c.server.limits.Budget.Requests.Open(partyOf(c.ctx))
+		}
+		if c.memory.Grow(frameFactor*min(frame.Len(), maxClientFrame-frame.Len())) != nil {
+			c.close(CloseRestart, "request-memory: the share of this caller is used up")
+			_, err := io.Copy(io.Discard, r)
+			return err
+		}
+	}
+}
+
+func (c *conn) releaseFrame() {
+	c.memory.Release()
+	c.memory = nil
+}
+
+// beforeWait is called when all frames that have come are read. The rest of a frame that has begun must come as quickly
+// as the body of an HTTP request.
+func (c *conn) beforeWait() {
+	c.decideClaims()
+	if c.inFrame && !c.hurried {
+		c.hurried = true
+		_ = c.ws.SetReadDeadline(time.Now().Add(request.BodyTimeout))
+	}
+}
+
+// extendRead lets the client be silent for a while.
+func (c *conn) extendRead() {
+	c.readBy = time.Now().Add(c.server.Timing.Pong)
+	_ = c.ws.SetReadDeadline(c.readBy)
+}
+
+// awaitCloseRead gives the client time to read the close frame that gorilla sent because a frame was too large. Closing
+// a socket with unread input resets the connection, and the close frame would be lost.
+func (c *conn) awaitCloseRead(err error) {
+	if !errors.Is(err, websocket.ErrReadLimit) {
+		return
+	}
+	_ = c.socket.CloseWrite()
+	_ = c.socket.SetReadDeadline(time.Now().Add(c.server.Timing.Farewell))
+	_, _ = io.Copy(io.Discard, io.LimitReader(c.socket, 2*maxClientFrame))
+}

@@ -1,0 +1,98 @@
+package socket
+
+import (
+	"bufio"
+	"sync"
+	"time"
+)
+
+// Poller waits for the input of idle sockets with one goroutine. A goroutine for each would more than double their
+// memory. The zero value is ready, and its methods are safe for concurrent use.
+type Poller struct {
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	events *events // nil until a socket is parked
+	lastID uint64  // file descriptors cannot serve as ids, since they are reused
+	parked map[uint64]parked
+}
+
+type parked struct {
+	socket *Socket
+	resume func()
+	timer  *time.Timer
+}
+
+// Takes reports whether the socket is of a kind that can be parked: one with a file descriptor, on Linux.
+func (p *Poller) Takes(s *Socket) bool { return canPoll && s.raw != nil }
+
+// Park calls resume on a new goroutine, once: when the socket has input or its peer has gone, at the deadline, or on
+// Wake. Until then nobody may read. If Park returns false, the caller must wait in a read instead.
+//
+// The last read must have timed out, which shows that TLS holds no input either.
+func (p *Poller) Park(s *Socket, deadline time.Time, resume func()) bool {
+	if !p.Takes(s) || s.HasInput() {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.events == nil {
+		e, err := newEvents()
+		if err != nil {
+			return false
+		}
+		p.events, p.parked = e, map[uint64]parked{}
+		p.running.Go(func() { e.run(p.wake) })
+	}
+	id := s.id
+	if id == 0 {
+		p.lastID++
+		id = p.lastID
+	}
+	var err error
+	if s.raw.Control(func(fd uintptr) { err = p.events.arm(fd, id, s.id == 0) }) != nil || err != nil {
+		return false
+	}
+	s.id, s.input = id, bufio.Reader{}
+	p.parked[id] = parked{s, resume, time.AfterFunc(time.Until(deadline), func() { p.wake(id) })}
+	return true
+}
+
+// Wake resumes a socket if it is parked. Call it after closing one, which the kernel does not report.
+func (p *Poller) Wake(s *Socket) {
+	p.mu.Lock()
+	id := s.id
+	p.mu.Unlock()
+	p.wake(id)
+}
+
+func (p *Poller) wake(id uint64) {
+	p.mu.Lock()
+	was, ok := p.parked[id]
+	delete(p.parked, id)
+	p.mu.Unlock()
+	if ok {
+		was.timer.Stop()
+		was.socket.makeInput()
+		go was.resume()
+	}
+}
+
+// Len returns how many sockets are parked.
+func (p *Poller) Len() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.parked)
+}
+
+// Close ends the goroutine. All sockets must have ended.
+func (p *Poller) Close() {
+	p.mu.Lock()
+	e := p.events
+	p.events = nil
+	p.mu.Unlock()
+	if e != nil {
+		e.close()
+	}
+	p.running.Wait()
+}

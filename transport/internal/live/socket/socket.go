@@ -1,0 +1,157 @@
+// Package socket is the connection below a websocket. One system call reads all frames that have come, and one sends all
+// frames of a batch. While nothing happens, a socket has no buffers and needs no goroutine.
+//
+//	socket  takes a connection over from net/http, and reads
+//	batch   writes
+//	poller  waits for the input of all idle sockets
+package socket
+
+import (
+	"bufio"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/transport/internal/conns"
+)
+
+// Socket is the net.Conn of the websocket library, which reads frames and writes control frames. Messages must be
+// written with a [Batch].
+type Socket struct {
+	net.Conn
+	raw   syscall.RawConn // below TLS; nil if the connection has no file descriptor
+	plain bool            // nothing is between Conn and raw
+	id    uint64          // guarded by Poller.mu; 0 until it is first parked
+
+	// Used only by the reader.
+	BeforeWait func()       // called before a read has to wait; may be nil
+	input      bufio.Reader // from which the library reads; without a buffer while the socket is parked
+	read       *buffer      // has unread bytes; nil if there are none
+	unread     []byte
+
+	deadline time.Time // of the library's next write; guarded by the library
+
+	mu     sync.Mutex // held while frames are written
+	failed error      // nothing may follow a close frame, or a frame that was cut off
+}
+
+// BufferSize is how many bytes are read or gathered for one system call.
+const BufferSize = 32 << 10
+
+type buffer [BufferSize]byte
+
+var buffers = sync.Pool{New: func() any { return new(buffer) }}
+
+// inputSize is the size of Socket.input. The library takes over a reader only if it has more than 256 bytes.
+const inputSize = 288
+
+func newSocket(c net.Conn) *Socket {
+	s := &Socket{Conn: c}
+	switch below := conns.Below(c); below.(type) { // not any syscall.Conn: its own Read may do more
+	case *net.TCPConn, *net.UnixConn:
+		s.raw, _ = below.(syscall.Conn).SyscallConn()
+		s.plain = s.raw != nil && below == c
+	}
+	s.makeInput()
+	return s
+}
+
+func (s *Socket) makeInput() { s.input = *bufio.NewReaderSize(s, inputSize) }
+
+// Upgrade is u.Upgrade. The websocket's NetConn is a *Socket.
+func Upgrade(u websocket.Upgrader, w http.ResponseWriter, r *http.Request) (*websocket.Conn, error) {
+	u.ReadBufferSize = 0  // takes the hijacker's reader
+	u.WriteBufferSize = 1 // control frames need none, and 0 would keep that of net/http
+	return u.Upgrade(hijacker{w}, r, nil)
+}
+
+type hijacker struct{ http.ResponseWriter }
+
+func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	c, rw, err := http.NewResponseController(h.ResponseWriter).Hijack()
+	if err != nil || rw.Reader.Buffered() > 0 { // the library rejects a client that has not waited for the handshake
+		return c, rw, err
+	}
+	s := newSocket(c)
+	return s, bufio.NewReadWriter(&s.input, rw.Writer), nil
+}
+
+// HasInput reports whether there are bytes that were received, and that the library has not used.
+func (s *Socket) HasInput() bool { return s.input.Buffered() > 0 || s.read != nil }
+
+// SkipPong waits for the next frame, and consumes it if it is an empty pong. The library would consume it too, but then
+// block until a message comes. Call it between messages. After a timeout it can be called again.
+func (s *Socket) SkipPong() (skipped bool, err error) {
+	const masked, size = 0x80, 6 // two bytes of header, and the mask
+	head, err := s.input.Peek(2)
+	if err != nil || head[0] != finalBit|websocket.PongMessage || head[1] != masked {
+		return false, err
+	}
+	if _, err = s.input.Peek(size); err == nil {
+		_, err = s.input.Discard(size)
+	}
+	return err == nil, err
+}
+
+// Read returns what the last system call left, or else waits for more.
+func (s *Socket) Read(to []byte) (int, error) {
+	if s.read == nil {
+		if !s.plain {
+			if s.BeforeWait != nil {
+				s.BeforeWait()
+			}
+			return s.Conn.Read(to)
+		}
+		if err := s.fill(); err != nil {
+			return 0, err
+		}
+	}
+	n := copy(to, s.unread)
+	if s.unread = s.unread[n:]; len(s.unread) == 0 {
+		buffers.Put(s.read)
+		s.read, s.unread = nil, nil
+	}
+	return n, nil
+}
+
+// fill waits until there is something to read. It takes a buffer only then.
+func (s *Socket) fill() error {
+	var n int
+	var err error
+	failed := s.raw.Read(func(fd uintptr) bool {
+		s.read = buffers.Get().(*buffer)
+		for {
+			if n, err = syscall.Read(int(fd), s.read[:]); err != syscall.EINTR {
+				break
+			}
+		}
+		if n > 0 {
+			return true
+		}
+		buffers.Put(s.read)
+		s.read = nil
+		if err != syscall.EAGAIN {
+			return true
+		}
+		if s.BeforeWait != nil {
+			s.BeforeWait()
+		}
+		return false // waits, and calls this function again
+	})
+	switch {
+	case failed != nil:
+		return failed
+	case err != nil:
+		return os.NewSyscallError("read", err)
+	case n <= 0:
+		return io.EOF
+	}
+	s.unread = s.read[:n]
+	return nil
+}

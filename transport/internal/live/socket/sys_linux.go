@@ -1,0 +1,73 @@
+package socket
+
+import (
+	"os"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+const canPoll = true
+
+// events is an epoll instance. Go's own poller waits for it, so it takes no thread.
+type events struct {
+	fd   int
+	file *os.File
+	raw  syscall.RawConn
+}
+
+func newEvents() (*events, error) {
+	fd, err := unix.EpollCreate1(unix.EPOLL_CLOEXEC)
+	if err != nil {
+		return nil, err
+	}
+	_ = unix.SetNonblock(fd, true)
+	e := &events{fd: fd, file: os.NewFile(uintptr(fd), "epoll")}
+	if err = e.file.SetReadDeadline(time.Time{}); err == nil { // fails unless Go's poller has taken the file
+		e.raw, err = e.file.SyscallConn()
+	}
+	if err != nil {
+		e.close()
+		return nil, err
+	}
+	return e, nil
+}
+
+// arm asks for one event when fd is readable, which it may be already.
+func (e *events) arm(fd uintptr, id uint64, first bool) error {
+	op := unix.EPOLL_CTL_MOD
+	if first {
+		op = unix.EPOLL_CTL_ADD
+	}
+	return unix.EpollCtl(e.fd, op, int(fd), &unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLONESHOT, Fd: int32(id), Pad: int32(id >> 32)})
+}
+
+// run reports events until close.
+func (e *events) run(readable func(id uint64)) {
+	list := make([]unix.EpollEvent, 128)
+	_ = e.raw.Read(func(fd uintptr) bool {
+		for {
+			n, err := unix.EpollWait(int(fd), list, 0)
+			for _, event := range list[:max(n, 0)] {
+				readable(uint64(uint32(event.Fd)) | uint64(event.Pad)<<32)
+			}
+			if n < len(list) && err != unix.EINTR {
+				return false // waits, and calls this function again
+			}
+		}
+	})
+}
+
+func (e *events) close() { _ = e.file.Close() }
+
+// sendNow sends what the kernel takes without waiting, and returns its length. Errors are left to the write that follows.
+// The call cannot block, so the scheduler is not told of it, and sendto skips the file layer that write goes through.
+func sendNow(fd uintptr, data []byte) int {
+	n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, fd, uintptr(unsafe.Pointer(&data[0])), uintptr(min(len(data), BufferSize)), unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, 0, 0)
+	if errno != 0 {
+		return 0
+	}
+	return int(n)
+}
