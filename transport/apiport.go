@@ -125,7 +125,7 @@ func (s *Server) unreadable(c *fasthttp.RequestCtx, err error) {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		p = &problem.Problem{Kind: problem.BodyTooSlow, Detail: fmt.Sprintf("the body did not arrive within %v", request.BodyTimeout)}
 	}
-	f := &fastConn{server: s, c: c}
+	f := &fastConn{directConn: directConn{server: s, socket: c.Conn()}, c: c}
 	f.Conn, f.Method = f, http.MethodPost // the method is not known, so the response has an outcome
 	s.pipeline.Fail(&f.Request, p)
 }

@@ -2,8 +2,11 @@ package transport
 
 import (
 	"context"
+	"errors"
 	"io"
+	"net"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -16,18 +19,52 @@ import (
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/front"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
-// fastConn is the [dispatch.Conn] of a request of fasthttp.
-type fastConn struct {
+// directConn is the part of a [dispatch.Conn] that the requests which bypass net/http have in common.
+type directConn struct {
 	dispatch.Request
 	server *Server
-	c      *fasthttp.RequestCtx
+	socket net.Conn
 	header request.HeaderList
+}
+
+// BaseContext ends when the client has gone. That of a claim never ends: a claim is decided sooner than that is noticed, and
+// a context that can end would make it slower.
+func (d *directConn) BaseContext() context.Context {
+	if d.Method == http.MethodPost && d.URL.Path == api.ClaimPath {
+		return context.Background()
+	}
+	return d.server.conns.Context(d.socket)
+}
+
+func (d *directConn) SetReadDeadline(t time.Time) { _ = d.socket.SetReadDeadline(t) }
+
+func (d *directConn) Breaker() func() {
+	socket := conns.Below(d.socket)
+	return func() { _ = socket.Close() }
+}
+
+func (d *directConn) first(header string) string { return request.First(d.header.Values(header)) }
+
+func (d *directConn) sender() (addr netip.Addr, known bool) {
+	return sender.OfPeer(d.socket.RemoteAddr(), d.header.Values, d.server.trusted)
+}
+
+func (d *directConn) reset() {
+	d.header.Reset()
+	d.Request, d.server, d.socket = dispatch.Request{}, nil, nil
+}
+
+// fastConn is the [dispatch.Conn] of a request of fasthttp.
+type fastConn struct {
+	directConn
+	c *fasthttp.RequestCtx
 
 	body fastBody
 
@@ -49,7 +86,7 @@ func (s *Server) serveFast(c *fasthttp.RequestCtx) { s.serveFastFrom(c, c.Reques
 func (s *Server) serveFastFrom(c *fasthttp.RequestCtx, stream io.Reader) (served bool) {
 	f := fastConns.Get().(*fastConn)
 	defer f.free()
-	f.server, f.c = s, c
+	f.server, f.socket, f.c = s, c.Conn(), c
 	f.body = fastBody{stream: stream, left: c.Request.Header.ContentLength()}
 	f.Counted = c.UserValue(countedKey{}) != nil
 	f.serve()
@@ -120,23 +157,14 @@ func (f *fastConn) copyRequest() bool {
 }
 
 func (f *fastConn) free() {
-	f.header.Reset()
-	f.Request, f.server, f.c, f.body = dispatch.Request{}, nil, nil, fastBody{}
+	f.reset()
+	f.c, f.body = nil, fastBody{}
 	f.text, f.lengths = f.text[:0], f.lengths[:0]
 	fastConns.Put(f)
 }
 
-// BaseContext ends when the client has gone. That of a claim never ends: a claim is decided sooner than that is noticed, and
-// a context that can end would make it slower.
-func (f *fastConn) BaseContext() context.Context {
-	if f.Method == http.MethodPost && f.URL.Path == api.ClaimPath {
-		return context.Background()
-	}
-	return f.server.conns.Context(f.c.Conn())
-}
-
 func (f *fastConn) Authenticate() (context.Context, error) {
-	ctx, s, origin := f.BaseContext(), f.server, request.First(f.header.Values("Origin"))
+	ctx, s, origin := f.BaseContext(), f.server, f.first("Origin")
 	caller, err := f.caller(ctx, origin)
 	if err == nil && origin != "" {
 		if host := f.Host(); s.origins.confines(&f.header, host, s.places.mainFor(host)) {
@@ -157,9 +185,9 @@ func (f *fastConn) caller(ctx context.Context, origin string) (engine.Caller, er
 		}
 		return caller, err
 	}
-	caller, err := callers.with(ctx, request.First(f.header.Values("Authorization")), origin)
+	caller, err := callers.with(ctx, f.first("Authorization"), origin)
 	if err != nil || f.needsAddress(caller) {
-		if addr, known := sender.OfFast(f.c, callers.proxies); known {
+		if addr, known := f.sender(); known {
 			caller.Address = addr
 		}
 	}
@@ -189,13 +217,6 @@ func (f *fastConn) httpRequest() *http.Request {
 
 func (f *fastConn) OpenBody(int64) (io.Reader, int64) {
 	return f.body.whole(), int64(max(f.c.Request.Header.ContentLength(), chunked))
-}
-
-func (f *fastConn) SetReadDeadline(t time.Time) { _ = f.c.Conn().SetReadDeadline(t) }
-
-func (f *fastConn) Breaker() func() {
-	socket := conns.Below(f.c.Conn())
-	return func() { _ = socket.Close() }
 }
 
 type (
@@ -254,3 +275,80 @@ func (f *fastConn) Send() error {
 
 // Host returns the host that the client has addressed, as in its Host header.
 func (f *fastConn) Host() string { return string(f.c.Host()) }
+
+// hotConn is the [dispatch.Conn] of a request that the front of the main listener serves.
+type hotConn struct {
+	directConn
+	x    *front.Exchange
+	host string
+}
+
+var hotConns = sync.Pool{New: func() any { return new(hotConn) }}
+
+// isHot reports whether a resource is one that a whole crowd reads. Its responses must be complete documents.
+func isHot(r *dispatch.Resource) bool {
+	switch r.Pattern {
+	case "/v1/events/{event_id}", "/v1/events/{event_id}/seats", "/v1/events/{event_id}/heat", "/v1/events/{event_id}/room/progress":
+		return true
+	}
+	return false
+}
+
+// serveHot serves a GET of a hot resource as onMainPort and serveHTTP would. It leaves other requests to them.
+func (s *Server) serveHot(x *front.Exchange) {
+	h := hotConns.Get().(*hotConn)
+	defer h.free()
+	if !h.SetTarget(x.Target) || !s.pipeline.Match(&h.Request) || !isHot(h.Resource) {
+		return
+	}
+	host, ok := x.ReadHeader(&h.header)
+	if !ok || h.header.Values("Usher-Relay") != nil {
+		return
+	}
+	h.server, h.socket, h.x, h.host = s, x.Conn(), x, host
+	h.Conn, h.Method, h.Header = h, http.MethodGet, &h.header
+	s.requireHTTPS(x.Header, host)
+	s.cors(&h.Request, "", x.Header.Add)
+	x.Header["X-Content-Type-Options"] = noSniff
+	s.pipeline.Serve(&h.Request)
+}
+
+var noSniff = []string{"nosniff"}
+
+func (h *hotConn) free() {
+	h.reset()
+	h.x, h.host = nil, ""
+	hotConns.Put(h)
+}
+
+func (h *hotConn) Host() string { return h.host }
+
+func (h *hotConn) Authenticate() (context.Context, error) {
+	ctx, s, origin := h.BaseContext(), h.server, h.first("Origin")
+	caller, err := s.callers.with(ctx, h.first("Authorization"), origin)
+	addr, known := h.sender()
+	if s.noteProxy(addr, known); known {
+		caller.Address = addr
+	}
+	if err == nil && s.origins.confines(&h.header, h.host, "") {
+		caller, err = s.origins.confine(caller, origin)
+	}
+	return engine.WithCaller(ctx, caller), err
+}
+
+func (*hotConn) OpenBody(int64) (io.Reader, int64) { return http.NoBody, 0 }
+
+var errHotStream = errors.New("transport: the route of a hot resource has returned a stream")
+
+func (*hotConn) CanStream() error { return errHotStream }
+
+func (h *hotConn) Send() error {
+	res := &h.Response
+	if res.Stream != nil || res.Parts != nil {
+		return errHotStream
+	}
+	h.CopyHeaders(h.x.Header)
+	h.Sent = res.Status
+	h.x.Send(res.Status, res.Body)
+	return nil
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -59,15 +60,21 @@ func answerPlain(r *http.Request) *http.Response {
 	return &http.Response{StatusCode: p.Status, Header: header, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body))}
 }
 
-// front is what Serve puts before Handler. It is not part of Handler, because embedders put that behind what they like.
-func (s *Server) front(h http.Handler) http.Handler {
+// onMainPort is what Serve puts before Handler. It is not part of Handler, because embedders put that behind what they like.
+func (s *Server) onMainPort(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.noteProxy(r)
-		if s.tls != nil && onUsualPort(r.Host) {
-			w.Header().Set("Strict-Transport-Security", strictTransport)
+		if !s.proxyNoted.Load() && sender.Forwarded(r) {
+			s.noteProxy(sender.Of(r, s.trusted))
 		}
+		s.requireHTTPS(w.Header(), r.Host)
 		h.ServeHTTP(w, r)
 	})
+}
+
+func (s *Server) requireHTTPS(response http.Header, host string) {
+	if s.tls != nil && onUsualPort(host) {
+		response.Set("Strict-Transport-Security", strictTransport)
+	}
 }
 
 // strictTransport makes browsers use only HTTPS for this host, for 30 days after each visit. That includes its other
@@ -79,12 +86,8 @@ func onUsualPort(host string) bool {
 	return strings.Contains(host, ".") && !strings.Contains(host, ":")
 }
 
-// noteProxy warns, once, of a proxy that is not trusted.
-func (s *Server) noteProxy(r *http.Request) {
-	if s.proxyNoted.Load() || !sender.Forwarded(r) {
-		return
-	}
-	addr, known := sender.Of(r, s.trusted)
+// noteProxy warns, once, of a proxy that is not trusted. It takes the results of [sender.Of].
+func (s *Server) noteProxy(addr netip.Addr, known bool) {
 	if known || !addr.IsValid() || sender.Within(s.trusted, addr) || s.proxyNoted.Swap(true) {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/front"
 )
 
 // Serve serves requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
@@ -24,15 +25,20 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	}
 	l = s.bounded(s.accepting("the listener", l))
 	defer watchConns(s.conns)()
-	servers := []*http.Server{s.httpServer(s.front(s.public), writeTimeout)}
-	servers[0].ConnState = trackConns(s.conns)
+	public := s.httpServer(s.onMainPort(s.public), writeTimeout)
+	public.ConnState = trackConns(s.conns)
+	servers := []portServer{public}
+	if s.callers.check == nil { // Config.Callers may look at anything in an http.Request
+		servers[0] = front.New(public, s.conns, s.serveHot)
+	}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
 	if ops != nil {
 		// A profile takes as long as the operator asks, and is sent only at its end.
-		servers = append(servers, s.httpServer(s.ops, 5*time.Minute))
+		private := s.httpServer(s.ops, 5*time.Minute)
 		operators := &conns.Tracker{Most: maxOpsConns}
 		defer watchConns(operators)()
-		servers[1].ConnState = trackConns(operators)
+		private.ConnState = trackConns(operators)
+		servers = append(servers, private)
 		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
 	}
 	s.places.main.Store(tcpAddr(l))
@@ -56,8 +62,15 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	return err
 }
 
+// portServer is an [http.Server], with or without a front.
+type portServer interface {
+	Serve(net.Listener) error
+	Shutdown(context.Context) error
+	Close() error
+}
+
 // drain shuts the HTTP servers down and closes the websockets. Requests that take longer than Limits.Drain are cut off.
-func (s *Server) drain(servers []*http.Server) {
+func (s *Server) drain(servers []portServer) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
 	defer cancel()
 	var ending sync.WaitGroup

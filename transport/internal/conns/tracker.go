@@ -65,8 +65,14 @@ func (t *Tracker) Opened(c net.Conn) {
 	t.all.Store(c, &conn{below: Below(c), since: time.Now()})
 }
 
-// Closed removes a connection that has been closed, or has become a websocket.
-func (t *Tracker) Closed(c net.Conn) { t.all.Delete(c) }
+// Closed removes a connection that has been closed, or has become a websocket, and ends its Context.
+func (t *Tracker) Closed(c net.Conn) {
+	if e, found := t.all.LoadAndDelete(c); found {
+		if ctx := e.(*conn).ctx.Load(); ctx != nil {
+			ctx.cancel()
+		}
+	}
+}
 
 // Len counts the connections.
 func (t *Tracker) Len() (n int) {
@@ -89,8 +95,8 @@ func (t *Tracker) find(c net.Conn) *conn {
 	return e
 }
 
-// Context returns a context that ends soon after the client has closed the connection during a request. It is for fasthttp,
-// which does not watch a connection while a handler runs. Only the connection's goroutine calls it.
+// Context returns a context that ends soon after the client has closed the connection during a request. It is for fasthttp
+// and package front, which do not watch a connection while a handler runs. Only the connection's goroutine calls it.
 func (t *Tracker) Context(c net.Conn) context.Context {
 	e := t.find(c)
 	if e == nil {

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/valyala/fasthttp"
 )
 
 // Of returns the address of the client that sent a request, and whether it is known to be that of one client.
@@ -37,33 +35,20 @@ func Of(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known bool) {
 	return walk(addr, trusted, r.Header["X-Forwarded-For"], r.Header["Forwarded"])
 }
 
-// OfFast does the same as Of, for a request of package fasthttp.
-func OfFast(c *fasthttp.RequestCtx, trusted []netip.Prefix) (addr netip.Addr, known bool) {
-	peer, ok := c.RemoteAddr().(*net.TCPAddr)
-	if !ok {
-		return netip.Addr{}, false
+// OfPeer does the same as Of, for a request that net/http has not read. header returns the values of a header.
+func OfPeer(peer net.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
+	tcp, _ := peer.(*net.TCPAddr)
+	from := tcp.AddrPort()
+	if tcp == nil && peer != nil { // of an application's listener
+		from, _ = netip.ParseAddrPort(peer.String())
 	}
-	addr = plain(peer.AddrPort().Addr())
-	if !addr.IsValid() {
+	if addr = plain(from.Addr()); !addr.IsValid() {
 		return addr, false
 	}
-	h := &c.Request.Header
 	if Within(trusted, addr) {
-		return walk(addr, trusted, texts(h.PeekAll("X-Forwarded-For")), texts(h.PeekAll("Forwarded")))
+		return walk(addr, trusted, header("X-Forwarded-For"), header("Forwarded"))
 	}
-	for name := range h.All() {
-		if slices.Contains(ofProxies[:], string(name)) {
-			return addr, false
-		}
-	}
-	return addr, true
-}
-
-func texts(lines [][]byte) (all []string) {
-	for _, line := range lines {
-		all = append(all, string(line))
-	}
-	return all
+	return addr, !slices.ContainsFunc(ofProxies[:], func(name string) bool { return header(name) != nil })
 }
 
 // Forwarded reports whether a request has a header that proxies add. A proxy need not add any.

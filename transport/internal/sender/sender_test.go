@@ -7,8 +7,6 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
-
-	"github.com/valyala/fasthttp"
 )
 
 var proxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("fd00::/8")}
@@ -23,16 +21,15 @@ func request(peer string, lines ...string) *http.Request {
 	return r
 }
 
-// fast is the same request for package fasthttp.
-func fast(r *http.Request) *fasthttp.RequestCtx {
-	var c fasthttp.RequestCtx
-	c.Init(&fasthttp.Request{}, peerOf(r.RemoteAddr), nil)
-	for name, values := range r.Header {
-		for _, v := range values {
-			c.Request.Header.Add(name, v)
-		}
-	}
-	return &c
+// peerName is the address of a listener that has a type of its own for them.
+type peerName string
+
+func (peerName) Network() string  { return "tcp" }
+func (p peerName) String() string { return string(p) }
+
+func tcpPeer(r *http.Request) net.Addr {
+	peer, _ := netip.ParseAddrPort(r.RemoteAddr)
+	return net.TCPAddrFromAddrPort(peer)
 }
 
 func peerOf(s string) net.Addr {
@@ -93,8 +90,10 @@ func TestOf(t *testing.T) {
 		if got, known := Of(r, proxies); got.String() != c.want || known != c.known {
 			t.Errorf("%s %q: %v %v, want %v %v", c.peer, c.headers, got, known, c.want, c.known)
 		}
-		if got, known := OfFast(fast(r), proxies); got.String() != c.want || known != c.known {
-			t.Errorf("fasthttp: %s %q: %v %v, want %v %v", c.peer, c.headers, got, known, c.want, c.known)
+		for _, peer := range []net.Addr{tcpPeer(r), peerName(c.peer)} {
+			if got, known := OfPeer(peer, r.Header.Values, proxies); got.String() != c.want || known != c.known {
+				t.Errorf("%T %s %q: %v %v, want %v %v", peer, c.peer, c.headers, got, known, c.want, c.known)
+			}
 		}
 	}
 }
@@ -163,11 +162,11 @@ func BenchmarkOf(b *testing.B) {
 				Of(r, proxies)
 			}
 		})
-		b.Run(name+"/fasthttp", func(b *testing.B) {
-			c := fast(r)
+		b.Run(name+"/peer", func(b *testing.B) {
+			peer := tcpPeer(r)
 			b.ReportAllocs()
 			for b.Loop() {
-				OfFast(c, proxies)
+				OfPeer(peer, r.Header.Values, proxies)
 			}
 		})
 	}

@@ -1,0 +1,149 @@
+package transport
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/conns"
+)
+
+// countingPort is mainPort, with the number of its requests that have reached net/http.
+func (h *testServer) countingPort() (*testServer, *atomic.Int32) {
+	var n atomic.Int32
+	public := h.server.public
+	h.server.public = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		n.Add(1)
+		public.ServeHTTP(w, r)
+	})
+	return h.mainPort(), &n
+}
+
+// TestFrontReadsLikeNetHTTP sends the same requests to Handler and to Serve's port, where they share a connection with claims.
+func TestFrontReadsLikeNetHTTP(t *testing.T) {
+	h := newServer(t, seats(600), config(func(c *Config) {
+		c.AllowedOrigins, c.Limits.VersionWait = []string{"https://shop.example"}, time.Millisecond
+	}))
+	h.put("/v1/venues/arena/origins", `{"origins":["https://arena.example"]}`).is(200)
+	hidden, plain := h.event("2030-06-01", `,"unpublished":true`), h.unchecked()
+	port, slow := h.countingPort()
+	admin := h.keyOf(access.Admin)
+	callers := [][]string{
+		{noKey}, {admin}, {"Authorization: Bearer wrong"}, {"Origin: https://shop.example"}, {"Origin: https://evil.example"},
+		{admin, "Origin: https://arena.example"}, {"Accept-Encoding: zstd, gzip"}, {"Accept: " + packedType}, {"Accept: image/png"},
+	}
+	for i, caller := range callers {
+		for _, path := range []string{
+			testEvent, testEvent + "?consistency=leader", testHeat, testSeats, testSeats + "?format=packed", testSeats + "?section=S1",
+			testSeats + "?min_version=99", testSeats + "?unknown=%zz", strings.ReplaceAll(testSeats, ":", "%3A"), "/v1/events/a%2Fb/seats",
+			"/v1/events/" + hidden, "/v1/events/" + hidden + "/seats",
+		} {
+			headers := append([]string{"Accept-Encoding: identity"}, caller...)
+			port.get(path, headers...) // a body is compressed from the second request on
+			if tag := sameOnBoth(plain, port, "GET", path, "", headers...).header.Get("ETag"); tag != "" {
+				sameOnBoth(plain, port, "GET", path, "", append(headers, "If-None-Match: "+tag)...).is(304)
+			}
+		}
+		port.post("/v1/reservations", strings.Replace(reservation(fmt.Sprint("s", i)), testEventID, hidden, 1), admin)
+		h.block(i)
+	}
+	if got := int(slow.Load()); got != len(callers) {
+		t.Errorf("net/http got %d requests, want only the %d claims", got, len(callers))
+	}
+}
+
+func TestFrontOverTLS(t *testing.T) {
+	var log strings.Builder
+	both := serveSecurely(t, seats(600), logTo(&log))
+	http2, http1 := both[0], both[1]
+	http1.url, http1.carrier.ForceAttemptHTTP2 = http2.url, false
+	http1.get(testSeats, "X-Forwarded-For: 203.0.113.9").require(strings.Contains(log.String(), "level=WARN"), "want a warning about the proxy")
+	for _, path := range []string{testSeats, "/v1/caller", testEvent} {
+		a := sameOnBoth(http2, http1, "GET", path, "", "Host: shop.example", "Accept-Encoding: identity")
+		a.is(200).hasHeader("Strict-Transport-Security", strictTransport).require(a.raw.ProtoMajor == 1, "want HTTP/1.1")
+	}
+}
+
+func TestFrontLimitsEachAddress(t *testing.T) {
+	h := newServer(t, config(func(c *Config) {
+		c.TrustedProxies, c.Limits.Callers.AddressCalls = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, 1
+	}))
+	h.keyOf(access.Admin)
+	port := h.mainPort()
+	h.eventually("a visitor is limited", func() bool { return port.get(testSeats, "X-Forwarded-For: 203.0.113.9").status == 429 })
+	port.get(testSeats, "X-Forwarded-For: 198.51.100.1").is(200)
+}
+
+func TestFrontNoticesThatAClientHasGone(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, config(func(c *Config) { c.Limits.VersionWait = time.Hour }))
+	c := h.mainPort().connect()
+	must(fmt.Fprint(c, head("GET", testSeats+"?min_version=99", noKey)))
+	h.eventually("the connection is tracked", func() bool { return h.server.conns.Len() == 1 })
+	c.Close()
+	h.eventually("its request ends", func() bool { return h.server.conns.Len() == 0 })
+}
+
+// fileCounter counts the connections that a server has accepted and not closed.
+type fileCounter struct {
+	net.Listener
+	open atomic.Int32
+}
+
+type countedFile struct {
+	net.Conn
+	uncount func()
+}
+
+func (l *fileCounter) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	l.open.Add(1)
+	return &countedFile{c, sync.OnceFunc(func() { l.open.Add(-1) })}, nil
+}
+
+func (c *countedFile) Close() error {
+	c.uncount()
+	return c.Conn.Close()
+}
+
+// TestFullServerStillResponds has far more newcomers than spare files, and none of them closes its connection.
+func TestFullServerStillResponds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const files = 32
+		h := newServer(t, config(func(c *Config) { c.Limits.OpenFiles, c.Limits.Connections = files, files-files/8 }))
+		l := &fileCounter{Listener: listen()}
+		h.server.files = &conns.Files{Most: files, Count: func() int { return int(l.open.Load()) }, Full: h.server.conns.Shed}
+		port := h.runOn(l.Listener, func(ctx context.Context, _ net.Listener) error { return h.server.Serve(ctx, l, nil) })
+		watcher := port.dial("")
+		for c := watcher; c != nil; {
+			c, _ = port.tryDial("")
+		}
+		start := time.Now()
+		for i := range 4 * files {
+			c := port.connect()
+			must(fmt.Fprint(c, head("GET", "/v1/live", "Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==")))
+			a := readResponse(t, c).fails(503, "overloaded")
+			a.require(a.header.Get("Retry-After") != "", "want Retry-After")
+			if synctest.Wait(); i%files == 0 {
+				port.post("/v1/reservations", reservation(fmt.Sprint("s", i/files)), "Connection: close").is(201)
+			}
+		}
+		if waited := time.Since(start); waited > 100*time.Millisecond {
+			t.Errorf("callers waited %v for a connection", waited)
+		}
+		watcher.subscribe(1)
+		watcher.response(1, "snapshot")
+	})
+}

@@ -1,0 +1,356 @@
+package front
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+func newHTTP(h http.HandlerFunc) *http.Server {
+	return &http.Server{
+		Handler: h, ReadHeaderTimeout: 3 * time.Second, WriteTimeout: 20 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 8 << 10,
+		ErrorLog: log.New(io.Discard, "", 0), ConnState: func(net.Conn, http.ConnState) {},
+	}
+}
+
+// echo responds with the request. It does not read the body of one for /unread.
+func echo(w http.ResponseWriter, r *http.Request) {
+	var body []byte
+	if r.URL.Path != "/unread" {
+		body, _ = io.ReadAll(r.Body)
+	}
+	text := describe(r.Method, r.RequestURI, r.Host, r.Header, body)
+	w.Header().Set("Content-Type", "text/plain")
+	w.Header().Set("Content-Length", fmt.Sprint(len(text)))
+	w.Header().Set("Lines", "a\r\nb: c")
+	w.Write(text)
+}
+
+// echoHot is echo in the front, for paths that begin with /hot.
+func echoHot(x *Exchange) {
+	var header request.HeaderList
+	host, ok := x.ReadHeader(&header)
+	if _, err := url.ParseRequestURI(x.Target); ok && err == nil && strings.HasPrefix(x.Target, "/hot") {
+		x.Header.Set("Content-Type", "text/plain")
+		x.Header.Set("Lines", "a\r\nb: c")
+		x.Send(200, describe("GET", x.Target, host, request.HTTPHeader(&header), nil))
+	}
+}
+
+func describe(method, target, host string, h http.Header, body []byte) []byte {
+	h.Del("Cache-Control") // net/http derives it from Pragma
+	return fmt.Appendf(nil, "%s %q %q %q %q", method, target, host, h, body)
+}
+
+type server interface {
+	Serve(net.Listener) error
+	Close() error
+}
+
+// pipes is a listener for one pipe.
+type pipes chan net.Conn
+
+func (pipes) Addr() net.Addr { return &net.TCPAddr{} }
+func (p pipes) Close() error { close(p); return nil }
+
+func (p pipes) Accept() (net.Conn, error) {
+	if c, ok := <-p; ok {
+		return c, nil
+	}
+	return nil, net.ErrClosed
+}
+
+// connect runs a server inside synctest.Test, and returns a connection to it.
+func connect(t *testing.T, s server) net.Conn {
+	ours, theirs := net.Pipe()
+	l := make(pipes)
+	go s.Serve(l)
+	l <- theirs
+	t.Cleanup(func() {
+		ours.Close()
+		s.Close()
+		time.Sleep(time.Second) // net/http lingers after an error
+	})
+	return ours
+}
+
+// converse sends text in pieces of at most step bytes, with a pause of two seconds at each "~". It returns all responses, and when
+// the server closed the connection.
+func converse(t *testing.T, s server, text string, step int) (transcript []string) {
+	c, start, sent := connect(t, s), time.Now(), make(chan struct{})
+	go func() {
+		defer close(sent)
+		for part := range strings.SplitSeq(text, "~") {
+			for piece := range slices.Chunk([]byte(part), step) {
+				c.Write(piece)
+			}
+			time.Sleep(2*time.Second + time.Millisecond) // never at the moment of a timeout
+		}
+	}()
+	c.SetDeadline(start.Add(time.Hour)) // these servers wait for a body forever
+	all, _ := io.ReadAll(c)
+	transcript = append(transcript, fmt.Sprint("closed after ", time.Since(start)))
+	for _, block := range strings.Split(string(all), "\r\n\r\n") {
+		lines := strings.Split(block, "\r\n")
+		for i, line := range lines {
+			if date, err := http.ParseTime(strings.TrimPrefix(line, "Date: ")); err == nil {
+				lines[i] = fmt.Sprint("Date: ", date.Sub(start))
+			}
+		}
+		slices.Sort(lines[1:])
+		transcript = append(transcript, lines...)
+	}
+	<-sent
+	return transcript
+}
+
+// compare has the same conversation with and without a front, and returns how many requests the front has served.
+func compare(t *testing.T, text string, step int) int {
+	var served atomic.Int32
+	var want, got []string
+	synctest.Test(t, func(t *testing.T) { want = converse(t, newHTTP(echo), text, step) })
+	synctest.Test(t, func(t *testing.T) {
+		got = converse(t, New(newHTTP(echo), new(conns.Tracker), func(x *Exchange) {
+			if echoHot(x); x.sent {
+				served.Add(1)
+			}
+		}), text, step)
+	})
+	if !slices.Equal(got, want) {
+		t.Errorf("%.400q in steps of %d:\n got %.200q\nwant %.200q", text, step, got, want)
+	}
+	return int(served.Load())
+}
+
+func message(line, body string, headers ...string) string {
+	return strings.Join(append([]string{line + " HTTP/1.1", "Host: x"}, headers...), "\r\n") + "\r\n\r\n" + body
+}
+
+var (
+	hot       = message("GET /hot", "")
+	hotLength = fmt.Sprint("Content-Length: ", len(hot))
+	hotChunks = fmt.Sprintf("%x\r\n%s\r\n0\r\n\r\n", len(hot), hot)
+)
+
+// between has what may come between two hot requests, and how many requests the front then serves.
+var between = map[string]int{
+	"":   2,
+	"~~": 2,
+	message("GET /hot?a=%20", "", "accept:  a ", "ACCEPT:b", "Empty:", "Connection: Keep-Alive"): 3,
+	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 6<<10)):                               3,
+	message("GET /h~ot", ""): 3,
+
+	// net/http gets one request.
+	message("GET /cold", ""):                2,
+	message("HEAD /hot", ""):                2,
+	message("GET /hot", hot, hotLength):     2,
+	message("POST /hot", hot, hotLength):    2,
+	message("POST /", "~~"+hot, hotLength):  2,
+	message("POST /unread", hot, hotLength): 2,
+	message("POST /", strings.Repeat(hot, 500), fmt.Sprint("content-length:0", 500*len(hot))): 2,
+
+	// net/http gets the connection.
+	message("POST /", hotChunks, "Transfer-Encoding: chunked"):                      1,
+	message("GET /hot", hotChunks, "transfer-encoding: chunked"):                    1,
+	message("POST /", hotChunks, "Content-Length: 4", "Transfer-Encoding: chunked"): 1,
+	message("GET /hot", hotChunks, "Transfer-Encoding : chunked"):                   1,
+	message("GET /hot", hot, hotLength, hotLength):                                  1,
+	message("GET /hot", hot, hotLength, "Content-Length: 0"):                        1,
+	message("GET /hot", hot, "Content-Length: +0"):                                  1,
+	message("GET /hot", hot, "Content-Length: 18446744073709551616"):                1,
+	message("GET /hot", hot, "A: b\n"+hotLength):                                    1,
+	message("GET /hot", hot, "A: b\r"+hotLength):                                    1,
+	message("GET /hot", hot, "A: b", " "+hotLength):                                 1,
+	message("POST /", hot, hotLength, "Expect: 100-continue"):                       1,
+	message("POST /", hot+"\r\n", hotLength):                                        1,
+	message("GET /hot", "", "Connection: close"):                                    1,
+	message("GET /hot", "", "Upgrade: h2c"):                                         1,
+	message("GET /hot", "", "Host: y"):                                              1,
+	message("GET /hot", "", "A: \x00"):                                              1,
+	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 9<<10)):                  1,
+	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 20<<10)):                 1,
+	message("GET http://y/hot", ""):                                                 1,
+	message("GET /hot%", ""):                                                        1,
+	message("GET /hot a", ""):                                                       1,
+	"GET /hot HTTP/1.0\r\nHost: x\r\n\r\n":                                          1,
+	"GET /hot HTTP/1.1\r\n\r\n":                                                     1,
+	"GET /hot HTTP/1.1\r\nHost: a b\r\n\r\n":                                        1,
+	"nonsense\r\n":                                                                  1,
+
+	// The head takes too long.
+	message("GET /h~~ot", ""):                       1,
+	message("GET /h~ot", "", "Upgrade: x", "A: ~b"): 1,
+}
+
+func TestFrontRespondsLikeNetHTTP(t *testing.T) {
+	for text, want := range between {
+		if got := compare(t, hot+text+hot, 1<<20); got != want {
+			t.Errorf("%.200q: the front served %d requests, want %d", text, got, want)
+		}
+		for _, step := range []int{1, 7, len(hot), 1000} {
+			if len(text)/step < 1000 {
+				compare(t, text, step)
+				compare(t, hot+text+hot+text+hot, step)
+			}
+		}
+	}
+}
+
+// FuzzScan checks that net/http either rejects a request or finds its end where scan does.
+func FuzzScan(f *testing.F) {
+	for text := range between {
+		if len(text) < 1000 {
+			f.Add(text + hot)
+		}
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		h, in := scan([]byte(text)), bufio.NewReader(strings.NewReader(text))
+		if h.size <= 0 {
+			return
+		}
+		var header request.HeaderList
+		host, ok := (&Exchange{lines: h.lines}).ReadHeader(&header)
+		_, err := url.ParseRequestURI(string(h.target))
+		servable := ok && err == nil
+		r, err := http.ReadRequest(in)
+		if err != nil {
+			if servable {
+				t.Fatalf("the front would serve what net/http rejects: %v", err)
+			}
+			return
+		}
+		if rest, _ := io.ReadAll(in); h.size != len(text)-len(rest) || h.body != r.ContentLength || r.Close {
+			t.Fatalf("scan found %+v, and net/http %+v before %q", h, r, rest)
+		}
+		got, want := describe("GET", string(h.target), host, request.HTTPHeader(&header), nil), describe(r.Method, r.RequestURI, r.Host, r.Header, nil)
+		if servable && !slices.Equal(got, want) {
+			t.Fatalf("got %s, want %s", got, want)
+		}
+	})
+}
+
+func TestUnreadResponseTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := New(newHTTP(echo), new(conns.Tracker), echoHot)
+		c := connect(t, s)
+		io.WriteString(c, hot)
+		time.Sleep(s.http.WriteTimeout + time.Second)
+		if got, err := io.ReadAll(c); len(got) > 0 || err != nil {
+			t.Errorf("got %q, %v, want a closed connection", got, err)
+		}
+	})
+}
+
+func TestShutdown(t *testing.T) {
+	const takes = 10 * time.Second
+	slow := message("GET /hot/slow", "")
+	for _, c := range []struct {
+		text        string
+		drain, took time.Duration
+		responses   int
+		err         error
+	}{
+		{hot, time.Minute, 0, 1, nil},
+		{slow + hot, time.Minute, takes, 1, nil},
+		{message("GET /cold", "") + slow, time.Minute, takes, 2, nil},
+		{message("GET /cold", "") + slow, time.Second, time.Second, 1, context.DeadlineExceeded},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h, tracker := newHTTP(echo), new(conns.Tracker)
+			h.ConnState = func(c net.Conn, state http.ConnState) {
+				if state == http.StateNew {
+					tracker.Opened(c)
+				}
+			}
+			s := New(h, tracker, func(x *Exchange) {
+				if x.Target == "/hot/slow" {
+					select {
+					case <-time.After(takes):
+					case <-tracker.Context(x.Conn()).Done():
+					}
+				}
+				echoHot(x)
+			})
+			client, read := connect(t, s), make(chan string)
+			go func() {
+				io.WriteString(client, c.text)
+				all, _ := io.ReadAll(client)
+				read <- string(all)
+			}()
+			synctest.Wait()
+			ctx, cancel := context.WithTimeout(t.Context(), c.drain)
+			defer cancel()
+			start, err := time.Now(), s.Shutdown(ctx)
+			s.Close()
+			<-s.drained
+			got, took := <-read, time.Since(start).Truncate(time.Second)
+			if !errors.Is(err, c.err) || took != c.took || strings.Count(got, "200 OK") != c.responses || strings.Contains(got, "Connection: close") != (took == takes) {
+				t.Errorf("%+v: %v after %v, with %q", c, err, took, got)
+			}
+		})
+	}
+}
+
+func TestClientThatLeavesCancelsItsRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ended := make(chan error)
+		c := connect(t, New(newHTTP(func(_ http.ResponseWriter, r *http.Request) {
+			<-r.Context().Done()
+			ended <- r.Context().Err()
+		}), new(conns.Tracker), echoHot))
+		io.WriteString(c, message("GET /cold", ""))
+		c.Close()
+		if err := <-ended; !errors.Is(err, context.Canceled) {
+			t.Error(err)
+		}
+	})
+}
+
+func TestUpgradeGetsTheBareConnection(t *testing.T) {
+	pair := httptest.NewTLSServer(nil) // for its certificate
+	pair.Close()
+	for secure, want := range map[bool]string{false: "*net.TCPConn false", true: "*tls.Conn true"} {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		dial := net.Dial
+		if secure {
+			l, dial = tls.NewListener(l, pair.TLS), (&tls.Dialer{Config: pair.Client().Transport.(*http.Transport).TLSClientConfig}).Dial
+		}
+		s := New(newHTTP(func(w http.ResponseWriter, r *http.Request) {
+			c, _, _ := http.NewResponseController(w).Hijack()
+			fmt.Fprintf(c, "%T %v", c, r.TLS != nil)
+			c.Close()
+		}), new(conns.Tracker), echoHot)
+		go s.Serve(l)
+		c, err := dial("tcp", l.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		io.WriteString(c, hot+message("GET /", "", "Connection: Upgrade", "Upgrade: websocket"))
+		if got, _ := io.ReadAll(c); !strings.HasPrefix(string(got), "HTTP/1.1 200") || !strings.HasSuffix(string(got), want) {
+			t.Errorf("got %q, want a response and %q", got, want)
+		}
+		if err := errors.Join(conns.Below(c).Close(), s.Shutdown(t.Context())); err != nil {
+			t.Error(err)
+		}
+	}
+}
