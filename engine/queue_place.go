@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -65,6 +66,15 @@ type Place struct {
 	New bool `json:"-"` // set by Join: the holder had no place before
 }
 
+// ProgressTicket returns what a progress document needs to know of the place.
+func (p Place) ProgressTicket() progress.Ticket {
+	t := progress.Ticket{Tier: p.Tier, Drawn: p.Drawn, Events: p.Events}
+	if len(t.Events) == 0 {
+		t.Events = []string{p.EventID}
+	}
+	return t
+}
+
 // Span is a time from now, between Low and High whole seconds.
 type Span struct {
 	Low  int `json:"low"`
@@ -92,7 +102,7 @@ func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place
 	t, info := &s.Ticket, &s.Room
 	p := Place{
 		Ticket: room.TicketID(n), Tier: room.Tier(t.Lane), RatePerMinute: queue.PerMinute(info), Entrant: hex.EncodeToString(t.Entrant[:]),
-		Drawn: int(t.Place), Phase: phaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, OpensAt: localtime.Optional(info.Config.OpensAt),
+		Drawn: int(t.Place), Phase: queue.PhaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, OpensAt: localtime.Optional(info.Config.OpensAt),
 		ServerTime: unixMilli(s.Now),
 	}
 	p.State, p.Reason = queueState(t.State)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"encoding/csv"
 	"encoding/hex"
+	"errors"
+	"fmt"
 	"io"
 	"strconv"
 	"time"
@@ -16,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -106,7 +109,7 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		return Room{}, err
 	}
 	out := Room{
-		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: phaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
+		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting), Possible: int(info.Possible),
@@ -320,4 +323,60 @@ func (e *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer)
 	return buf.Flush()
 }
 
-var phaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Line: "line"}
+// Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
+// Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
+func (e *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
+	_, room, err := e.eventRoom(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	report, err := e.progressOf(ctx, room.Room, time.Second)
+	return report.Document, err
+}
+
+func (e *Engine) progressOf(ctx context.Context, room *queue.Room, maxAge time.Duration) (queue.Report, error) {
+	return room.Progress(maxAge, func(event uint32) (string, error) {
+		switch ref, err := e.catalog.ByNumber(ctx, room.Group, event); {
+		case errors.Is(err, ErrUnknownEvent):
+			return "", nil
+		case err != nil || ref.Settings.Unpublished:
+			return "", err
+		default:
+			return ref.ID, nil
+		}
+	})
+}
+
+// LineUpdate lets another process keep copies of places current without reading each of them again.
+type LineUpdate struct {
+	Line       string    `json:"line"` // the same for all tickets of a waiting room, on every node
+	Version    uint64    `json:"version"`
+	ServerTime time.Time `json:"server_time"`
+	// Document gives the positions. It is shared, and may be half a second older than Version.
+	Document *progress.Document `json:"document"`
+	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because
+	// a night was published.
+	Basis string `json:"basis"`
+	// Changed has the numbers of the tickets whose state, events or admission token have changed, except by the draw.
+	Changed []uint32 `json:"changed,omitempty"`
+	// Gap means that the changes are no longer known: any ticket may have changed.
+	Gap bool `json:"gap,omitempty"`
+}
+
+// updateMaxAge is the age at which Update replaces a document: just under half a second, so that polls at that interval
+// always get a new one.
+const updateMaxAge = 450 * time.Millisecond
+
+// Update returns what has happened in the line since it had a version.
+func (l *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
+	report, err := l.e.progressOf(orBackground(ctx), l.room, updateMaxAge)
+	if err != nil {
+		return LineUpdate{}, err
+	}
+	u := LineUpdate{Line: fmt.Sprintf("%d/%d", l.room.Group, l.room.No), Document: report.Document, Basis: report.Basis}
+	err = l.room.View(func(room *waitroom.Room, now int64) {
+		changed, known := room.ChangedSince(since)
+		u.Version, u.ServerTime, u.Changed, u.Gap = room.Version(), unixMilli(now), changed, !known
+	})
+	return u, err
+}

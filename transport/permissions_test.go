@@ -81,6 +81,7 @@ var rights = []right{
 	{call: "GET /v1/events/{event_id}/seats", ask: event("/seats"), want: everybody},
 	{call: "GET /v1/events/{event_id}/heat", ask: event("/heat"), want: everybody},
 	{call: "GET /v1/events/{event_id}/room/draw", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/draw"} }, want: everybody},
+	{call: "GET /v1/events/{event_id}/room/progress", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/progress"} }, want: everybody},
 	{call: "GET /v1/events/{event_id}/room/entrants", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/entrants"} }, want: everybody, only: "http"},
 
 	{call: "PUT /v1/charts/{chart_id}", ask: (*rightsWorld).newChart, want: "401 401   403 403 403   403 403 201 201   403 403 403", only: "http"},

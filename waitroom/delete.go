@@ -23,6 +23,7 @@ func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32
 	cfg.OpensAt, cfg.Lobby = 0, false
 	r := newRoom(rs, no, &OpenRoom{ID: "deleted/" + strconv.Itoa(int(no)), Config: cfg, Secret: old.secret, Epoch: old.epoch}, now)
 	r.events, r.version = old.events, old.version+1
+	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})
 	delete(rs.byID, old.id)
 	rs.list[no], rs.byID[r.id] = r, no
@@ -62,6 +63,7 @@ func (r *Room) forgetNight(now int64, night int) {
 			r.sum -= t.sum(n)
 			t.nights = t.nights.without(night)
 			r.sum += t.sum(n)
+			r.noteChange(n)
 			if state == Waiting {
 				r.countSet(set, -1)
 				r.countSet(t.nights.Set(), 1)

@@ -13,7 +13,8 @@
 // record with a deadline (active.go, session.go). An index finds an entrant's newest ticket by the
 // entrant's id (index.go). With all indexes a ticket takes about 43 bytes. A room can be for invited
 // holders only (invitation.go); its guest list has their codes (guestlist.go). Its rules also
-// bind the waiting lists of its events (party.go).
+// bind the waiting lists of its events (party.go). Other processes follow the line by its outline
+// (outline.go) and a list of the tickets that changed last (changes.go).
 //
 // The state consists of head, tickets, schedules, admissions and invitations, which are in snapshots
 // and digests. All else is derived from them (restore_derived.go), and Check recomputes all of it.

@@ -206,7 +206,7 @@ func (rs *Rooms) Withdraw(now int64, c *Withdraw) error {
 	delete(r.guests.byCode, key)
 	r.change(n, func(to *invitation) { *to = invitation{} })
 	r.guests.dropPage(n, r.invitations)
-	r.version++
+	defer func() { r.version++ }() // last, see noteChange
 	if was.holder == "" {
 		return nil
 	}

@@ -82,6 +82,12 @@ func (r *Room) position(lane uint8, slot uint32) uint32 {
 	if slot >= l.drawn {
 		rank -= l.leftUndrawn
 	}
+	return r.positionOfRank(lane, rank)
+}
+
+// positionOfRank is position for the rank-th waiting ticket of a lane, from 1.
+func (r *Room) positionOfRank(lane uint8, rank uint32) uint32 {
+	l := &r.lanes[lane]
 	if lane == 0 {
 		at := r.clock + uint64(rank)
 		n := uint64(rank)

@@ -1,5 +1,7 @@
 package waitroom
 
+import "sync/atomic"
+
 // readAhead is how many reads all over a room's memory are made before their results are needed. The CPU can do several
 // at the same time, if none depends on another.
 const readAhead = 64
@@ -32,6 +34,10 @@ type Room struct {
 	// For waiting lists, see party.go. Tickets that have ended stay so, and the search for live ones only moves forward.
 	front    [MaxNights][2]uint32 // by night: no ticket below the first number is live, and at most one below the second
 	toReport int                  // how many of its events TakeMoved has yet to return
+
+	// For those who follow the line from outside, see outline.go and changes.go.
+	nightFronts [][MaxNights]atomic.Uint32 // by lane and night: no slot below waits for the night; reads advance them
+	changes     changeLog
 }
 
 // head is what Freeze copies of a room. Its slices are replaced, never written in place.
@@ -83,6 +89,8 @@ func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 // init sets what is derived, for an empty room.
 func (r *Room) init() {
 	r.guests.init()
+	r.changes.floor = r.version
+	r.nightFronts = make([][MaxNights]atomic.Uint32, 1+len(r.cfg.Tiers))
 	r.lobby = make([]uint32, 1+len(r.cfg.Tiers))
 	r.lanes = make([]lane, 1+len(r.cfg.Tiers))
 	for i := range r.lanes {

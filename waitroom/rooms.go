@@ -175,6 +175,7 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	r.pace = min(r.pace, r.cfg.NewPerMinute)
 	if c.Mask&SetNewKey != 0 {
 		r.keyNo++
+		r.EachAdmission(func(n uint32, _ int64, _ bool) { r.noteChange(n) })
 	}
 	if c.Mask&SetState != 0 {
 		r.setState(now, c)

@@ -106,6 +106,9 @@ func (r *Room) setTicketState(n uint32, to TicketState) {
 	t.state = t.state&inDraw | uint8(to)
 	r.states[to]++
 	r.sum += t.sum(n)
+	if to != Waiting {
+		r.noteChange(n)
+	}
 	if !to.live() {
 		r.noteMoved()
 	}

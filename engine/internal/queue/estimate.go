@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -15,7 +16,7 @@ const (
 )
 
 // Span is a range for a time from now, in whole seconds; Low <= High.
-type Span struct{ Low, High int }
+type Span = progress.Span
 
 // estimateInput holds the input of an estimate.
 type estimateInput struct {
@@ -32,17 +33,6 @@ type estimateInput struct {
 	Turnover float64       // sessions a minute that end while the shop is full
 }
 
-// secondsFor returns how many seconds n admissions take. If the rate was not measured, secondsFor uses the
-// settings: free places are filled at the room's pace, and the others as sessions end.
-func (f *estimateInput) secondsFor(n float64) float64 {
-	rate, measured := f.rate()
-	if measured {
-		return n / rate
-	}
-	first := min(n, float64(f.Free))
-	return first/(f.PerMin/60) + (n-first)/rate
-}
-
 // rate returns the admissions a second, and whether that rate was measured.
 func (f *estimateInput) rate() (perSecond float64, measured bool) {
 	if f.Measured >= measuredLeast && f.Admitted > 0 {
@@ -51,35 +41,33 @@ func (f *estimateInput) rate() (perSecond float64, measured bool) {
 	return min(f.PerMin, f.Turnover) / 60, false
 }
 
-// eta returns how long the queue ticket at Position will wait: until admission begins, and then for
-// the line. The line moves at the rate r and also shrinks because a share g of the tickets near the
-// front gives up each second. With n tickets to go, n' = −r − g·n, so the wait is ln(1+x)/g with x
-// = g·n/r. That equals n/r · ln(1+x)/x. eta returns nil if the line does not move.
-func (f *estimateInput) eta() *Span {
-	rate, measured := f.rate()
-	if rate <= 0 || f.Possible == 0 && f.Waiting > 0 {
-		return nil
+func inputOf(info *waitroom.RoomInfo) estimateInput {
+	return estimateInput{
+		Waiting: int(info.Waiting), Possible: int(info.Possible), Admitted: int(info.AdmittedMinute), Near: int(info.Near), GaveUp: int(info.GaveUpNear),
+		Measured: time.Duration(info.WindowMS) * time.Millisecond, PerMin: float64(info.Pace), Turnover: turnover(&info.Config),
+		Free: max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
 	}
-	ahead := float64(f.Position)
-	if f.Waiting > 0 {
-		ahead *= float64(f.Possible) / float64(f.Waiting)
-	}
-	t := f.secondsFor(ahead)
-	if f.GaveUp > 0 && f.Near > 0 {
-		if x := float64(f.GaveUp) / 60 / float64(f.Near) * t; x > 0 {
-			t *= math.Log1p(x) / x
-		}
-	}
-	low, high := 0.9*t, 1.1*t+5
-	if !measured || f.Measured < measuredWell {
-		low, high = 0.75*t, 1.5*t+15
-	}
-	base := f.Base.Seconds() // known exactly
-	return &Span{Low: seconds(math.Floor(base + low)), High: seconds(math.Ceil(base + high))}
 }
 
-// seconds limits an estimate to 1e9, for lines that hardly move.
-func seconds(s float64) int { return int(min(s, 1e9)) }
+// pace returns how fast the line moves. If the rate was not measured, it uses the settings: free places are filled at the
+// room's pace, and the others as sessions end.
+func (f *estimateInput) pace() progress.Pace {
+	rate, measured := f.rate()
+	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && f.Measured >= measuredWell}
+	if !measured {
+		p.Free, p.FreePerSecond = f.Free, f.PerMin/60
+	}
+	if f.Waiting > 0 {
+		p.Share = float64(f.Possible) / float64(f.Waiting)
+	}
+	if f.Near > 0 {
+		p.GiveUp = float64(f.GaveUp) / 60 / float64(f.Near)
+	}
+	return p
+}
+
+// eta returns how long the queue ticket at Position will wait; nil if the line does not move.
+func (f *estimateInput) eta() *Span { return f.pace().Wait(f.Position, f.Base) }
 
 // Estimate returns how long a queue ticket will wait. It returns nil for a ticket that does not
 // wait, and while nobody is admitted. In the lobby the range covers all places that the draw may
@@ -89,11 +77,7 @@ func Estimate(s *TicketView) *Span {
 	if info.State == waitroom.Paused || info.State == waitroom.Closed || !t.Possible {
 		return nil
 	}
-	f := estimateInput{
-		Waiting: int(info.Waiting), Possible: int(info.Possible), Admitted: int(info.AdmittedMinute), Near: int(info.Near), GaveUp: int(info.GaveUpNear),
-		Measured: time.Duration(info.WindowMS) * time.Millisecond, PerMin: float64(info.Pace), Turnover: turnover(&info.Config),
-		Free: max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
-	}
+	f := inputOf(info)
 	if info.Phase == waitroom.Before {
 		f.Base = max(0, time.Duration(info.Config.OpensAt-s.Now)*time.Millisecond)
 	}
@@ -102,13 +86,7 @@ func Estimate(s *TicketView) *Span {
 		f.Position = int(t.Position)
 		return f.eta()
 	case waitroom.InLobby:
-		f.Waiting, f.Possible, f.GaveUp = 0, 0, 0
-		f.Position = 1
-		first := f.eta()
-		f.Position = int(info.InLobby)
-		if last := f.eta(); first != nil {
-			return &Span{first.Low, last.High}
-		}
+		return f.pace().LobbyWait(int(info.InLobby), f.Base)
 	}
 	return nil
 }
@@ -120,10 +98,7 @@ func turnover(c *waitroom.Config) float64 {
 
 // PerMinute returns the room's pace as shown to buyers: the measured one, or else the one from the settings.
 func PerMinute(info *waitroom.RoomInfo) int {
-	f := estimateInput{
-		Admitted: int(info.AdmittedMinute), Measured: time.Duration(info.WindowMS) * time.Millisecond,
-		PerMin: float64(info.Pace), Turnover: turnover(&info.Config),
-	}
+	f := inputOf(info)
 	rate, _ := f.rate()
 	return int(math.Ceil(rate * 60)) // rounded up, so that a line that moves never shows 0
 }

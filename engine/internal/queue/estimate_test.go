@@ -28,7 +28,7 @@ func TestETA(t *testing.T) {
 		"as many as are free come at the pace": {with(func(f *estimateInput) { f.Admitted, f.Turnover, f.Free, f.Position = 0, 60, 100, 160 }), 45, 107},
 		"before it opens":                      {with(func(f *estimateInput) { f.Base = 90 * time.Second }), 144, 161},
 	} {
-		if got := c.f.eta(); got == nil || *got != (Span{c.low, c.high}) {
+		if got := c.f.eta(); got == nil || *got != (Span{Low: c.low, High: c.high}) {
 			t.Errorf("%s: %v, want %d…%d", name, got, c.low, c.high)
 		}
 	}
@@ -49,7 +49,7 @@ func TestETAContention(t *testing.T) {
 		for ; left > 0; seconds += 0.01 {
 			left -= (10 + g*left) * 0.01
 		}
-		want := Span{int(math.Floor(0.9 * seconds)), int(math.Ceil(1.1*seconds + 5))}
+		want := Span{Low: int(math.Floor(0.9 * seconds)), High: int(math.Ceil(1.1*seconds + 5))}
 		if got := f.eta(); got == nil || max(got.Low-want.Low, want.Low-got.Low, got.High-want.High, want.High-got.High) > 1 {
 			t.Errorf("%d give up in a minute: %v, the line takes %v", gaveUp, got, want)
 		}
@@ -65,7 +65,7 @@ func TestETAOfTicket(t *testing.T) {
 		},
 		Now: 60_000,
 	}
-	if got := Estimate(&s); got == nil || *got != (Span{54, 72}) {
+	if got := Estimate(&s); got == nil || *got != (Span{Low: 54, High: 72}) {
 		t.Errorf("in line: %v", got)
 	}
 	for _, state := range []waitroom.State{waitroom.Paused, waitroom.Closed} {
@@ -85,7 +85,7 @@ func TestETAOfTicket(t *testing.T) {
 	lobby := s
 	lobby.Ticket.State, lobby.Ticket.Position = waitroom.InLobby, 0
 	lobby.Room.Phase, lobby.Room.InLobby, lobby.Room.AdmittedMinute, lobby.Room.WindowMS = waitroom.Before, 601, 0, 0
-	if got := Estimate(&lobby); got == nil || *got != (Span{30, 136}) {
+	if got := Estimate(&lobby); got == nil || *got != (Span{Low: 30, High: 136}) {
 		t.Errorf("lobby: %v, want 30 s until it opens and up to 90 s more", got)
 	}
 }

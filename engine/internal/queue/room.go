@@ -29,6 +29,7 @@ type Room struct {
 	tickets  publicid.Ciphers
 	entrants [32]byte // key for the hashes of holders
 	joins    joinQueue
+	report   latestReport
 }
 
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {

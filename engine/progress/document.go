@@ -1,0 +1,73 @@
+// Package progress computes a holder's position and expected wait from the progress document of a waiting room. The document
+// is the same for everybody, so any cache can serve it, and the nodes' work does not grow with the number of people who wait.
+//
+// Get a [Document] from Engine.Progress, or decode the response of GET /v1/events/{event_id}/room/progress into one. Get the
+// [Ticket] from the holder's place, once after the draw. docs/reference/waiting-room.md says when to read which.
+package progress
+
+import (
+	"sync"
+	"time"
+)
+
+// Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe
+// for concurrent use. Do not copy it, change it or decode into it after calling one of them.
+type Document struct {
+	Epoch      string    `json:"epoch"`       // changes only after a restore from a backup; places must then be read again
+	Version    uint64    `json:"version"`     // of the waiting room; grows within an epoch
+	ServerTime time.Time `json:"server_time"` // when the document was made
+
+	Phase         string     `json:"phase"` // before, drawing, line
+	OpensAt       *time.Time `json:"opens_at,omitempty"`
+	Paused        bool       `json:"paused,omitempty"`
+	PausedReason  string     `json:"paused_reason,omitempty"`
+	InLobby       int        `json:"in_lobby"`
+	Waiting       int        `json:"waiting"`
+	RatePerMinute int        `json:"rate_per_minute"`
+
+	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder
+	PollSeconds     int `json:"poll_seconds"`      // the longest safe interval between two reads of the document
+	SpreadSeconds   int `json:"spread_seconds"`    // holders read their drawn places at random within this time from OpensAt
+	Near            int `json:"near"`              // positions, see IsNear
+
+	Pace   Pace    `json:"pace"`
+	Clock  int64   `json:"clock"`  // by which the lanes share the admissions
+	Nights []Night `json:"nights"` // the waiting room's published events
+	Lanes  []Lane  `json:"lanes"`  // the general lane, then the tiers by name
+
+	indexed sync.Once
+	marks   [][]mark // by lane: the start of each run, and the end of the last one
+}
+
+// Night is an event of a waiting room.
+type Night struct {
+	EventID     string `json:"event_id"`
+	NothingLeft bool   `json:"nothing_left,omitempty"` // nobody is admitted for it at the moment
+	SaleOver    bool   `json:"sale_over,omitempty"`
+}
+
+// Lane is the general lane or a tier.
+type Lane struct {
+	// A tier gets Share admissions for Every of the general lane, and has had Served since the clock was at Base.
+	Tier   string `json:"tier,omitempty"`
+	Every  int64  `json:"every,omitempty"`
+	Share  int64  `json:"share,omitempty"`
+	Base   int64  `json:"base,omitempty"`
+	Served int64  `json:"served,omitempty"`
+
+	Waiting int `json:"waiting"`
+	// Runs has pairs of numbers: the length of a stretch of places, and how many of them still wait. The stretches follow each
+	// other from place 1.
+	Runs []int `json:"runs"`
+	// Fronts has, for each of the document's nights, the first place that waits for it, or else the first one not given yet.
+	Fronts []int `json:"fronts"`
+	// CheckUpTo is the last place with an unused admission that Fronts do not show, because its night is not published.
+	CheckUpTo int `json:"check_up_to,omitempty"`
+}
+
+// Ticket is what a holder must know of their own place to use a Document.
+type Ticket struct {
+	Tier   string   // empty: the general lane
+	Drawn  int      // the place in the lane, from 1; 0: in the lobby
+	Events []string // the wanted events in order of preference; at least one
+}

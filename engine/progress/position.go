@@ -1,0 +1,73 @@
+package progress
+
+import "sort"
+
+// Position returns the position of a ticket that still waits, from 1. As of the document's version it is exact up to 1,000, and
+// within 1 % behind that. It is 0 in the lobby, and for an unknown tier.
+func (d *Document) Position(t Ticket) int {
+	lane, ok := d.laneOf(t)
+	if !ok {
+		return 0
+	}
+	return d.position(lane, t.Drawn)
+}
+
+// laneOf returns false for a ticket without a place in any lane.
+func (d *Document) laneOf(t Ticket) (int, bool) {
+	for i := range d.Lanes {
+		if d.Lanes[i].Tier == t.Tier {
+			return i, t.Drawn > 0
+		}
+	}
+	return 0, false
+}
+
+// position adds to a place's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
+func (d *Document) position(lane, place int) int {
+	rank := d.rank(lane, place)
+	due, n := d.Clock+rank, rank
+	if l := &d.Lanes[lane]; lane > 0 {
+		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
+		n += min(max(due-d.Clock, 0), int64(d.Lanes[0].Waiting))
+	}
+	for i := 1; i < len(d.Lanes); i++ {
+		switch {
+		case i < lane:
+			n += d.Lanes[i].dueBy(due)
+		case i > lane:
+			n += d.Lanes[i].dueBy(due - 1)
+		}
+	}
+	return int(n)
+}
+
+// dueBy returns how many waiting tickets of a tier are due when the clock is at a time.
+func (l *Lane) dueBy(at int64) int64 {
+	return min(max((at-l.Base)*l.Share/max(l.Every, 1)-l.Served, 0), int64(l.Waiting))
+}
+
+// mark counts the places of a lane up to some point, and the waiting ones among them.
+type mark struct{ places, waiting int64 }
+
+// rank returns the rank of a place among those that wait in its lane, from 1.
+func (d *Document) rank(lane, place int) int64 {
+	d.indexed.Do(d.index)
+	marks, ahead := d.marks[lane], int64(max(place-1, 0))
+	i := sort.Search(len(marks)-1, func(i int) bool { return marks[i+1].places > ahead })
+	from := marks[i]
+	if i == len(marks)-1 { // the place is newer than the document
+		return from.waiting + ahead - from.places + 1
+	}
+	to := marks[i+1]
+	return from.waiting + (ahead-from.places)*(to.waiting-from.waiting)/(to.places-from.places) + 1
+}
+
+func (d *Document) index() {
+	for _, l := range d.Lanes {
+		marks := make([]mark, 1+len(l.Runs)/2)
+		for i := range len(l.Runs) / 2 {
+			marks[i+1] = mark{marks[i].places + int64(l.Runs[2*i]), marks[i].waiting + int64(l.Runs[2*i+1])}
+		}
+		d.marks = append(d.marks, marks)
+	}
+}

@@ -1,0 +1,46 @@
+package progress
+
+import "slices"
+
+// Night returns the event that a ticket would buy: the first wanted one with something left, or else the first wanted one.
+// NothingLeft and SaleOver are set if they are true of all wanted events. ok is false if the document lists none of them.
+func (d *Document) Night(t Ticket) (n Night, ok bool) {
+	for _, id := range t.Events {
+		switch i := slices.IndexFunc(d.Nights, func(n Night) bool { return n.EventID == id }); {
+		case i < 0:
+		case !d.Nights[i].NothingLeft:
+			return d.Nights[i], true
+		case !ok:
+			n, ok = d.Nights[i], true
+		default:
+			n.SaleOver = n.SaleOver && d.Nights[i].SaleOver
+		}
+	}
+	return n, ok
+}
+
+// Passed reports whether admission has passed a ticket, whose holder must then read their place at once. It is true for
+// every unused admission. It is false for a ticket that still waits, even one that was skipped, except within Lane.CheckUpTo.
+func (d *Document) Passed(t Ticket) bool {
+	lane, ok := d.laneOf(t)
+	return ok && (t.Drawn <= d.Lanes[lane].CheckUpTo || d.anyFront(lane, t, func(_ Night, front int) bool { return t.Drawn < front }))
+}
+
+// IsNear reports whether the holder should connect: admission has passed the ticket, or is fewer than Near positions away
+// for a wanted night with something left.
+func (d *Document) IsNear(t Ticket) bool {
+	lane, ok := d.laneOf(t)
+	return d.Passed(t) || ok && d.anyFront(lane, t, func(n Night, front int) bool {
+		return !n.NothingLeft && d.position(lane, t.Drawn)-d.position(lane, front) < d.Near
+	})
+}
+
+// anyFront reports whether is accepts the front of one of a ticket's nights.
+func (d *Document) anyFront(lane int, t Ticket, is func(n Night, front int) bool) bool {
+	for i, front := range d.Lanes[lane].Fronts {
+		if i < len(d.Nights) && slices.Contains(t.Events, d.Nights[i].EventID) && is(d.Nights[i], front) {
+			return true
+		}
+	}
+	return false
+}

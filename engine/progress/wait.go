@@ -1,0 +1,73 @@
+package progress
+
+import (
+	"math"
+	"time"
+)
+
+// Span is a time from now, between Low and High whole seconds.
+type Span struct {
+	Low  int `json:"low"`
+	High int `json:"high"`
+}
+
+// Pace says how fast a line moves.
+type Pace struct {
+	PerSecond     float64 `json:"per_second"` // admissions
+	Free          int     `json:"free"`       // how many are admitted first, at FreePerSecond, until the shop is full
+	FreePerSecond float64 `json:"free_per_second"`
+	Share         float64 `json:"share"`            // of those who wait, the part for whom something is left; the others are skipped
+	GiveUp        float64 `json:"give_up"`          // of those near the front, the part that leaves each second
+	Steady        bool    `json:"steady,omitempty"` // PerSecond was measured for a whole minute
+}
+
+// ETA returns the expected wait of a ticket that still waits, from ServerTime on. It returns nil while nobody is admitted for
+// the ticket's events.
+func (d *Document) ETA(t Ticket) *Span {
+	if night, _ := d.Night(t); d.Paused || night.NothingLeft {
+		return nil
+	}
+	var opensIn time.Duration
+	if d.Phase == "before" && d.OpensAt != nil {
+		opensIn = max(d.OpensAt.Sub(d.ServerTime), 0)
+	}
+	if t.Drawn == 0 {
+		return d.Pace.LobbyWait(d.InLobby, opensIn)
+	}
+	return d.Pace.Wait(d.Position(t), opensIn)
+}
+
+// Wait returns how long a position waits if admission begins after opensIn; nil if the line does not move.
+//
+// The line moves at the rate r, and also shrinks because a share g gives up each second. With n tickets to go, n' = −r − g·n,
+// so the wait is ln(1+x)/g with x = g·n/r. That equals n/r · ln(1+x)/x.
+func (p Pace) Wait(position int, opensIn time.Duration) *Span {
+	if p.PerSecond <= 0 || p.FreePerSecond <= 0 || p.Share <= 0 {
+		return nil
+	}
+	n := float64(position) * p.Share
+	first := min(n, float64(p.Free))
+	t := first/p.FreePerSecond + (n-first)/p.PerSecond
+	if x := p.GiveUp * t; x > 0 {
+		t *= math.Log1p(x) / x
+	}
+	low, high := 0.75*t, 1.5*t+15
+	if p.Steady {
+		low, high = 0.9*t, 1.1*t+5
+	}
+	base := opensIn.Seconds() // known exactly
+	return &Span{Low: seconds(math.Floor(base + low)), High: seconds(math.Ceil(base + high))}
+}
+
+// LobbyWait is Wait for a lobby of so many people. It covers all places that the draw may give.
+func (p Pace) LobbyWait(people int, opensIn time.Duration) *Span {
+	p.Share, p.GiveUp = 1, 0
+	s := p.Wait(1, opensIn)
+	if s != nil {
+		s.High = p.Wait(people, opensIn).High
+	}
+	return s
+}
+
+// seconds limits an estimate to 1e9, for lines that hardly move.
+func seconds(s float64) int { return int(min(s, 1e9)) }

@@ -1,0 +1,40 @@
+package waitroom
+
+import "sort"
+
+// keptChanges is how many changes of tickets a room remembers at least. It never has more than twice as many.
+const keptChanges = 8192
+
+// changeLog lists the tickets that changed last. It is in neither snapshots nor digests, and no command reads it.
+type changeLog struct {
+	list  []ticketChange // oldest first
+	floor uint64         // list has all changes made after the room had this version
+}
+
+type ticketChange struct {
+	after  uint64 // the room's version before the change
+	ticket uint32
+}
+
+// noteChange records that ticket n has changed. The command must raise the room's version afterwards.
+func (r *Room) noteChange(n uint32) {
+	c := &r.changes
+	if len(c.list) == 2*keptChanges {
+		c.floor = c.list[keptChanges-1].after + 1
+		c.list = append(c.list[:0], c.list[keptChanges:]...)
+	}
+	c.list = append(c.list, ticketChange{r.version, n})
+}
+
+// ChangedSince returns the tickets whose state, nights or admission token have changed since the room had a version, perhaps
+// with repeats. Joining and getting a place in the draw do not count. ok is false if this replica does not remember that far.
+func (r *Room) ChangedSince(version uint64) (tickets []uint32, ok bool) {
+	if version < r.changes.floor {
+		return nil, false
+	}
+	list := r.changes.list
+	for _, c := range list[sort.Search(len(list), func(i int) bool { return list[i].after >= version }):] {
+		tickets = append(tickets, c.ticket)
+	}
+	return tickets, true
+}

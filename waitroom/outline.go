@@ -1,0 +1,146 @@
+package waitroom
+
+import "math/bits"
+
+// exactPositions is how many positions an outline gives exactly. Behind them it is within 1 %.
+const exactPositions = 1000
+
+// Outline summarizes a room's line, so that a position can be computed from a place. Its size grows with the logarithm of
+// the line's length.
+type Outline struct {
+	Clock  uint64 // see lane.go
+	Left   uint16 // the set of nights with something left
+	OnSale uint16 // the set of nights whose sale has not ended
+	Lanes  []LaneOutline
+}
+
+// LaneOutline is one lane of an Outline.
+type LaneOutline struct {
+	Base, Served uint64 // the schedule, see lane.go
+	Waiting      uint32 // including those whose place is being drawn
+	Runs         []Run  // cover all places, in order
+	// Fronts has, for each night, the first place that waits for it, or else the first one not given yet. Whoever is
+	// admitted for a night is ahead of its front, and whoever still waits for it is not.
+	Fronts []uint32
+}
+
+// Run is a stretch of a lane in which the waiting tickets may be taken as evenly spread: ⌊k·Waiting/Places⌋ of them are at
+// its first k places.
+type Run struct{ Places, Waiting uint32 }
+
+// Outline returns the outline of the line at now.
+func (r *Room) Outline(now int64) Outline {
+	o := Outline{Clock: r.clock, Left: r.eventsWithSeats(now), OnSale: r.onSale(now), Lanes: make([]LaneOutline, len(r.lanes))}
+	for i := range r.lanes {
+		l := &r.lanes[i]
+		c := runCutter{room: r, lane: uint8(i)}
+		if l.slots > 0 {
+			c.cut(mark{}, c.markAt(l.slots))
+		}
+		fronts := make([]uint32, len(r.events))
+		for night := range fronts {
+			fronts[night] = r.frontSlot(i, night) + 1
+		}
+		o.Lanes[i] = LaneOutline{l.base, l.served, l.countPresent(), c.runs, fronts}
+	}
+	return o
+}
+
+// runCutter divides a lane into runs. It bounds the error of positions, not of ranks: next to a fast tier, one rank can be
+// a thousand positions.
+type runCutter struct {
+	room *Room
+	lane uint8
+	runs []Run
+}
+
+// mark is a slot, and how many tickets wait below it.
+type mark struct{ slot, before uint32 }
+
+func (c *runCutter) markAt(slot uint32) mark {
+	l := &c.room.lanes[c.lane]
+	before := l.rank(slot)
+	// Those who left during the draw count as if they had its last places.
+	if gone := l.drawn - l.leftUndrawn; slot > gone {
+		before -= min(slot-gone, l.leftUndrawn)
+	}
+	return mark{slot, before}
+}
+
+// cut adds the runs between two marks, halving them until each is accurate enough.
+func (c *runCutter) cut(from, to mark) {
+	run := Run{to.slot - from.slot, to.before - from.before}
+	if run.Waiting != run.Places && !c.accurate(from, run, from, to) {
+		middle := c.markAt((from.slot + to.slot) / 2)
+		c.cut(from, middle)
+		c.cut(middle, to)
+		return
+	}
+	if n := len(c.runs); n > 0 {
+		last := &c.runs[n-1]
+		if both := (Run{last.Places + run.Places, last.Waiting + run.Waiting}); both.Waiting == 0 || both.Waiting == both.Places {
+			*last = both
+			return
+		}
+	}
+	c.runs = append(c.runs, run)
+}
+
+// accurate reports whether a run that begins at start is sure to give all tickets between two marks their positions within
+// 1 %. Both true and estimated positions grow with the slot, so the values at the marks bound all those between them.
+func (c *runCutter) accurate(start mark, run Run, from, to mark) bool {
+	if from.before == to.before {
+		return true
+	}
+	position := func(rank uint32) uint64 { return uint64(c.room.positionOfRank(c.lane, rank)) }
+	estimate := func(slot uint32) uint64 {
+		return position(start.before + uint32(uint64(slot-start.slot)*uint64(run.Waiting)/uint64(run.Places)) + 1)
+	}
+	first, last := position(from.before+1), position(to.before)
+	switch {
+	case first <= exactPositions:
+		return false
+	case 100*estimate(to.slot-1) <= 101*first && 100*estimate(from.slot) >= 99*last:
+		return true
+	case 1000*last <= 1002*first: // a closer look would cost more than another run
+		return false
+	}
+	middle := c.markAt((from.slot + to.slot) / 2)
+	return c.accurate(start, run, from, middle) && c.accurate(start, run, middle, to)
+}
+
+// frontSlot returns the first slot of a lane that waits for a night, or else the first one without a ticket. No ticket ever
+// gains a night or returns to the line, so each search continues the last one.
+func (r *Room) frontSlot(lane, night int) uint32 {
+	l, known, wanted := &r.lanes[lane], &r.nightFronts[lane][night], uint16(1)<<night
+	stop := l.slots
+	if r.phase == Drawing && l.filled < l.drawn {
+		stop = l.filled
+	}
+	slot := max(known.Load(), l.low)
+search:
+	for slot < stop {
+		switch word := l.words[slot/64] >> (slot % 64); {
+		case l.sets[slot>>blockShift]&wanted == 0:
+			slot = (slot | (blockSlots - 1)) + 1
+		case word&1 == 0:
+			slot += min(uint32(bits.TrailingZeros64(word)), 64-slot%64)
+		case r.ticket(l.ticket(slot)).nights.within(wanted):
+			break search
+		default:
+			slot++
+		}
+	}
+	slot = min(slot, stop)
+	known.Store(slot)
+	return slot
+}
+
+// EachUnused calls fn for each admission whose session has not begun, in no order.
+func (r *Room) EachUnused(fn func(lane uint8, place uint32, nights Nights)) {
+	r.EachAdmission(func(n uint32, _ int64, started bool) {
+		if t := r.ticket(n); !started {
+			fn(t.lane, t.slot+1, t.nights)
+		}
+	})
+}
