@@ -9,6 +9,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// mirroredLine is a line on a gateway, which has only the tickets that somebody follows.
+type mirroredLine interface {
+	// Release undoes the call of Line that returned n.
+	Release(n uint32)
+	// Ahead reports whether the place of ticket n may be newer than those of the others.
+	Ahead(n uint32) bool
+}
+
+func releaseTicket(line backend.Line, n uint32) {
+	if m, ok := line.(mirroredLine); ok {
+		m.Release(n)
+	}
+}
+
 // subscribeTicket starts to follow a queue ticket, in place of an earlier subscription to it. The ticket is its
 // holder's secret: anyone who has it gets its admission token.
 func (c *conn) subscribeTicket(req clientFrame) error {
@@ -25,11 +39,12 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 	p, err := line.Place(engine.WithConsistency(ctx, engine.Local), n)
-	if err != nil {
-		return err
+	if err == nil && !scope.Of(ctx).Reaches(p.EventID) {
+		err = engine.ErrUnknownTicket
 	}
-	if !scope.Of(ctx).Reaches(p.EventID) {
-		return engine.ErrUnknownTicket
+	if err != nil {
+		releaseTicket(line, n)
+		return err
 	}
 	c.unsubscribe(req.key())
 	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, first: sharedOf(p)}
@@ -66,7 +81,9 @@ func (l *Server) attachRoom(line backend.Line) *roomHub {
 }
 
 // detachRoom counts a follower out. The last one ends the hub.
-func (l *Server) detachRoom(h *roomHub) {
+func (l *Server) detachRoom(f *ticketFollow) {
+	h := f.hub
+	releaseTicket(h.line, f.n)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if h.refs--; h.refs == 0 {

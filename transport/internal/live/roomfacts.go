@@ -59,6 +59,9 @@ func (h *roomHub) factsRevision(f *ticketFollow) uint64 {
 // those in the lobby; sweep sends them to those who wait.
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
+		if m, ok := h.line.(mirroredLine); ok && m.Ahead(s.ticket.n) {
+			continue // the frames of the others would not have these facts yet
+		}
 		p, err := h.line.Place(h.ctx, s.ticket.n)
 		if errors.Is(err, engine.ErrUnknownTicket) {
 			continue // sweep tells the follower

@@ -52,7 +52,11 @@ func (h *roomHub) advance() error {
 
 // sweep checks as many of the dirty followers as one tick allows.
 func (h *roomHub) sweep() error {
-	budget := placesPerTick
+	sent, err := h.sendAdmissions()
+	if err != nil {
+		return err
+	}
+	budget := placesPerTick - sent
 	for looked := 0; h.dirty > 0 && looked < looksPerTick && budget > 0; {
 		n, err := h.lookAtNext(min(h.dirty, looksAtOnce, budget, looksPerTick-looked))
 		if err != nil {
@@ -70,6 +74,36 @@ func (h *roomHub) sweep() error {
 		}
 	}
 	return nil
+}
+
+// admissionLister is a view of a line that can list its admissions; see [engine.LineView.Admitted].
+type admissionLister interface {
+	Admitted(fn func(n uint32, deadline int64, started bool))
+}
+
+// sendAdmissions tells the newly admitted first, if a sweep may need several ticks to reach them.
+func (h *roomHub) sendAdmissions() (sent int, err error) {
+	if h.dirty <= placesPerTick {
+		return 0, nil
+	}
+	unused := map[uint32]bool{}
+	err = h.line.View(func(v backend.LineView) {
+		if lister, ok := v.(admissionLister); ok {
+			lister.Admitted(func(n uint32, _ int64, started bool) {
+				if !started {
+					unused[n] = true
+				}
+			})
+		}
+	})
+	// Backwards, because update may replace a follower with the last one.
+	for i := len(h.subs) - 1; i >= 0 && len(unused) > 0 && sent < placesPerTick && err == nil; i-- {
+		if s := h.subs[i]; unused[s.ticket.n] && s.ticket.state != engine.QueueAdmitted {
+			_, err = h.update(ticketStatus{sub: s, state: engine.QueueAdmitted})
+			sent++
+		}
+	}
+	return sent, err
 }
 
 // lookAtNext reads how the tickets of the next n followers stand, all at one moment.

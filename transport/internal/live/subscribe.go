@@ -226,7 +226,7 @@ func (c *conn) unsubscribe(key string) {
 	c.stopFrames(s)
 	if s.ticket != nil {
 		s.ticket.hub.post(roomOp{sub: s, leave: true})
-		c.server.detachRoom(s.ticket.hub)
+		c.server.detachRoom(s.ticket)
 	} else {
 		s.hub.post(op{verb: leave, sub: s})
 		c.server.detach(s.hub)

@@ -1,0 +1,157 @@
+// Package lines mirrors waiting rooms on a gateway, for the room hub of package live.
+//
+// A [Mirror] fetches a place when somebody subscribes to it (mirror.go), once after the draw, and when the upstream says that
+// its ticket has changed (poll.go). Everything else is computed from the progress document (follower.go). So a person who only
+// waits costs the nodes nothing. The hub reads memory, and never waits for the upstream (room.go).
+package lines
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+const (
+	// fetchers is how many batches of new subscriptions may be in flight. Later ones gather meanwhile.
+	fetchers    = 4
+	callTimeout = 5 * time.Second
+	// maxTicketLen, in bytes, is more than any queue ticket has. It bounds the size of a batch.
+	maxTicketLen = 128
+)
+
+var errMalformed = errors.New("the upstream's response about a waiting room is malformed")
+
+// Mirror has the waiting rooms of the queue tickets that a gateway's clients follow. It is safe for concurrent use.
+type Mirror struct {
+	// Source makes a Mirror the upstream of other gateways. Their requests pass through, so that a chain of gateways does
+	// not add up polling intervals.
+	Source
+	log     *slog.Logger
+	ctx     context.Context
+	stop    context.CancelFunc
+	running sync.WaitGroup
+	lookups chan *lookup
+
+	mu    sync.Mutex       // taken before room.mu
+	rooms map[string]*room // by Found.Line; each has a follower
+}
+
+// lookup is a new subscription that waits for its place.
+type lookup struct {
+	ticket string
+	done   chan struct{} // closed when the rest is set
+	found  *Found
+	err    error
+}
+
+// New returns a mirror of src. It calls src only while a ticket is followed.
+func New(src Source, log *slog.Logger) *Mirror {
+	m := &Mirror{Source: src, log: log, lookups: make(chan *lookup), rooms: map[string]*room{}}
+	m.ctx, m.stop = context.WithCancel(context.Background())
+	for range fetchers {
+		m.running.Go(m.serveLookups)
+	}
+	return m
+}
+
+// Close ends the mirror's goroutines, and waits for them.
+func (m *Mirror) Close() {
+	m.mu.Lock()
+	m.stop()
+	m.mu.Unlock()
+	m.running.Wait()
+}
+
+// Line fetches the place of a queue ticket, which therefore shows the caller's earlier writes. It keeps the place current until
+// the line's method Release is called with n.
+//
+// n names this subscription, and is not the ticket's number on the nodes: after a restore, that may be somebody else's.
+// Errors: engine.ErrUnknownTicket, engine.ErrClosed, and those of the Source.
+func (m *Mirror) Line(ctx context.Context, ticket string) (line backend.Line, n uint32, err error) {
+	found, err := m.lookUp(ctx, ticket)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch {
+	case m.ctx.Err() != nil:
+		return nil, 0, engine.ErrClosed
+	case err != nil:
+		return nil, 0, err
+	case found == nil:
+		return nil, 0, engine.ErrUnknownTicket
+	}
+	r := m.rooms[found.Line]
+	if r == nil {
+		r = newRoom(m, found.Line)
+		m.rooms[found.Line] = r
+		m.running.Go(r.run)
+	}
+	return r, r.add(ticket, found), nil
+}
+
+// lookUp returns nil for an unknown ticket.
+func (m *Mirror) lookUp(ctx context.Context, ticket string) (*Found, error) {
+	if len(ticket) > maxTicketLen {
+		return nil, nil
+	}
+	l := &lookup{ticket: ticket, done: make(chan struct{})}
+	select {
+	case m.lookups <- l:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-m.ctx.Done():
+		return nil, engine.ErrClosed
+	}
+	select {
+	case <-l.done:
+		return l.found, l.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (m *Mirror) serveLookups() {
+	for {
+		select {
+		case <-m.ctx.Done():
+			return
+		case first := <-m.lookups:
+			batch, tickets := m.gather(first)
+			places, err := m.fetch(m.ctx, tickets)
+			for i, l := range batch {
+				if l.err = err; err == nil {
+					l.found = places[i]
+				}
+				close(l.done)
+			}
+		}
+	}
+}
+
+// gather returns a batch of l and the lookups that are already waiting.
+func (m *Mirror) gather(l *lookup) (batch []*lookup, tickets []string) {
+	for {
+		if batch, tickets = append(batch, l), append(tickets, l.ticket); len(batch) == maxBatch {
+			return batch, tickets
+		}
+		select {
+		case l = <-m.lookups:
+		default:
+			return batch, tickets
+		}
+	}
+}
+
+func (m *Mirror) fetch(ctx context.Context, tickets []string) ([]*Found, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	res, err := m.Places(ctx, PlacesRequest{tickets})
+	if err == nil && len(res.Places) != len(tickets) {
+		err = errMalformed
+	}
+	return res.Places, err
+}
