@@ -1,0 +1,180 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+// TestMirrorsAgainstEngine has two gateways at a node, and a third that moves between all three. Links fail, so upstreams lag.
+func TestMirrorsAgainstEngine(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		rapid.SyncTest(rt, func(rt *rapid.T) {
+			w := &world{n: newNode(rapidTB{t, rt}), history: map[engine.Cursor]*engine.SeatMap{}}
+			for i := range w.gateways {
+				w.gateways[i], w.newest[i] = newGateway(w.n.t, w.n.b), map[string]uint64{}
+			}
+			w.gateways[2].link.connect(w.gateways[0].b)
+			rt.Repeat(rapid.StateMachineActions(w))
+			for i, upstream := range []*backend.Backend{w.n.b, w.n.b, w.gateways[0].b} {
+				w.gateways[i].link.connect(upstream)
+			}
+			pass(4 * maxBackoff)
+			for _, g := range w.gateways {
+				w.n.checkCopy(g)
+			}
+		})
+	})
+}
+
+// rapidTB makes the fixture part of one of rapid's runs.
+type rapidTB struct {
+	testing.TB
+	rt *rapid.T
+}
+
+func (t rapidTB) Context() context.Context          { return bg }
+func (t rapidTB) Cleanup(f func())                  { t.rt.Cleanup(f) }
+func (t rapidTB) Fatalf(format string, args ...any) { t.rt.Fatalf(format, args...) }
+
+type world struct {
+	n        *node
+	gateways [3]*gateway
+	newest   [3]map[string]uint64 // that each gateway has shown, by epoch
+	history  map[engine.Cursor]*engine.SeatMap
+	holds    []string
+	charts   int
+	booked   bool
+}
+
+func (w *world) record() {
+	m := must(w.n.SeatMap(bg, show, 0))
+	w.history[engine.Cursor{Epoch: m.Epoch, Version: m.Version}] = m
+}
+
+func drawSeat(t *rapid.T) []string {
+	return []string{rapid.SampledFrom([]string{"A-1", "A-2", "A-4", "A-5", "Z-6", "Z-7", "AE-1"}).Draw(t, "seat")}
+}
+
+func (w *world) claim(r engine.HoldRequest) {
+	r.EventID, r.HolderID, r.TTL = show, "ann", time.Hour
+	if h, err := w.n.Hold(bg, r); !errors.Is(err, engine.ErrSeatsUnavailable) {
+		w.holds = append(w.holds, must(h, err).HoldID)
+	}
+}
+
+func (w *world) Sit(t *rapid.T) { w.claim(engine.HoldRequest{SeatIDs: drawSeat(t)}) }
+
+func (w *world) Stand(t *rapid.T) {
+	w.claim(engine.HoldRequest{Areas: []engine.AreaRequest{{AreaID: rapid.SampledFrom([]string{"pit", "lawn"}).Draw(t, "area"), Quantity: 2}}})
+}
+
+func (w *world) Block(t *rapid.T) {
+	_, err := w.n.Block(bg, engine.BlockRequest{EventID: show, SeatIDs: drawSeat(t), Unblock: rapid.Bool().Draw(t, "unblock")})
+	if !errors.Is(err, engine.ErrSeatsUnavailable) {
+		wantErr(w.n.t, err, nil)
+	}
+}
+
+func (w *world) EndHold(t *rapid.T) {
+	if len(w.holds) == 0 {
+		return
+	}
+	if rapid.Bool().Draw(t, "book") {
+		must(w.n.Book(bg, engine.BookRequest{HoldID: w.holds[0], PaymentMethod: "sandbox"}))
+		w.booked = true
+	} else {
+		wantErr(w.n.t, w.n.Release(bg, engine.ReleaseRequest{HoldID: w.holds[0]}), nil)
+	}
+	w.holds = w.holds[1:]
+}
+
+func (w *world) NewEpoch(t *rapid.T) {
+	switch how := rapid.IntRange(0, 4).Draw(t, "how"); {
+	case how == 3 && w.charts < 3:
+		w.charts++
+		w.n.moveTo(fmt.Sprint("chart", w.charts), 301+w.charts)
+	case how == 4 && !w.booked:
+		wantErr(w.n.t, w.n.DeleteEvent(bg, engine.EventDeletion{EventID: show}), nil)
+		w.n.create("hall")
+		w.holds = nil
+	}
+}
+
+func (w *world) Reconnect(t *rapid.T) {
+	l := &w.gateways[rapid.IntRange(0, 1).Draw(t, "gateway")].link
+	l.connect([]*backend.Backend{nil, w.n.b}[rapid.IntRange(0, 1).Draw(t, "upstream")])
+	l.latency.Store(rapid.Int64Range(0, 2).Draw(t, "latency") * int64(30*time.Millisecond))
+}
+
+func (w *world) FailOver(t *rapid.T) {
+	w.gateways[2].link.connect([]*backend.Backend{w.gateways[0].b, w.n.b, w.gateways[1].b, nil}[rapid.IntRange(0, 3).Draw(t, "upstream")])
+}
+
+func (w *world) Wait(t *rapid.T) {
+	pass(rapid.SampledFrom([]time.Duration{tick, maxBackoff, tick / 2}).Draw(t, "time"))
+}
+
+func (w *world) ReadOwnWrites(t *rapid.T) {
+	g := w.gateways[rapid.IntRange(0, 1).Draw(t, "gateway")]
+	if g.writes.Add(1); g.link.source() != nil {
+		w.n.checkCopy(g)
+	}
+}
+
+// Check checks that each gateway shows a map that the node once had, never an older one than before, and that clients can resume from
+// every earlier version.
+func (w *world) Check(t *rapid.T) {
+	w.record()
+	for i, g := range w.gateways {
+		_, err := g.SeatVersion(asHub, show)
+		pass(0)
+		if err == nil && g.has(show) {
+			_, err = g.SeatVersion(asHub, show)
+		}
+		if !g.has(show) || errors.Is(err, engine.ErrNoQuorum) || errors.Is(err, engine.ErrUnknownEvent) {
+			clear(w.newest[i]) // it has seen the deletion, and not yet the new event
+			continue
+		}
+		got := must(g.SeatMap(asHub, show, 0))
+		want := w.history[engine.Cursor{Epoch: got.Epoch, Version: got.Version}]
+		if want == nil || got.Version < w.newest[i][got.Epoch] {
+			t.Fatalf("gateway %d has version %d after %d", i, got.Version, w.newest[i][got.Epoch])
+		}
+		w.newest[i][got.Epoch] = got.Version
+		equal(w.n.t, "seats", got.Packed, want.Packed)
+		equal(w.n.t, "areas", got.Areas, want.Areas)
+		for at, old := range w.history {
+			if at.Epoch == got.Epoch && at.Version <= got.Version {
+				checkDelta(t, old, must(g.Changes(asHub, show, at.Version)).Deltas[0], want)
+			}
+		}
+	}
+}
+
+func checkDelta(t *rapid.T, from *engine.SeatMap, d engine.Delta, to *engine.SeatMap) {
+	for seat := range to.Seats {
+		status := from.Status(seat)
+		if i := slices.IndexFunc(d.Seats, func(c engine.SeatChange) bool { return int(c.Seat) == seat }); i >= 0 {
+			status = d.Seats[i].Status
+		}
+		if status != to.Status(seat) {
+			t.Fatalf("after %+v, seat %d is %v, want %v", d, seat, status, to.Status(seat))
+		}
+	}
+	areas := slices.Clone(from.Areas)
+	for _, a := range d.Areas {
+		areas[a.Index].Free = a.Free
+	}
+	if !slices.EqualFunc(areas, to.Areas, func(a, b engine.AreaCount) bool { return a.Free == b.Free }) {
+		t.Fatalf("after %+v, the areas are %v, want %v", d, areas, to.Areas)
+	}
+}
