@@ -60,6 +60,33 @@ func benchHold(b *testing.B, replicas, callers int) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "wins/s")
 }
 
+// BenchmarkHoldMany measures claims of free seats, 250 in a call. "cpu-ns" is as in BenchmarkRefused.
+func BenchmarkHoldMany(b *testing.B) {
+	const perEvent = 100_000
+	e := enginetest.Open(b, enginetest.WithConfig(engine.Config{Groups: 1}))
+	c := enginetest.Chart(enginetest.Layout{Seats: perEvent, PerRow: 100})
+	ids, rs := idsOf(c), make([]engine.HoldRequest, 250)
+	putChart(b, e, "bench", c)
+	var events []string
+	for i := 0; i*perEvent < b.N; i++ {
+		events = append(events, must(e.CreateEvent(b.Context(), engine.EventSpec{VenueID: fmt.Sprint("v", i), EventDate: "2099-01-01", ChartID: "bench"}))(b).EventID)
+	}
+	b.ReportAllocs()
+	used := cpuTime(b)
+	b.ResetTimer()
+	for n := 0; n < b.N; n += len(rs) {
+		for i := range rs {
+			rs[i] = engine.HoldRequest{EventID: events[n/perEvent], SeatIDs: ids[n%perEvent+i:][:1], HolderID: "holder-12"}
+		}
+		for _, r := range e.HoldMany(b.Context(), rs) {
+			if r.Err != nil {
+				b.Fatal(r.Err)
+			}
+		}
+	}
+	b.ReportMetric((cpuTime(b)-used)*1e9/float64(b.N), "cpu-ns")
+}
+
 // BenchmarkCheckout measures a sale from the hold to the booking, with all steps of the checkout. The
 // provider answers at once, so the result is the engine's own cost. The time of captures that are still
 // open when the last booking returns is not included.

@@ -324,6 +324,9 @@ func (c *claim) group() int { return c.parts[0].ref.Group }
 // conditions get the shorter command, which costs less on every replica.
 func (c *claim) Command(cmd *command.Buffer) {
 	cmd.Admission, cmd.FormerKey, cmd.Terms = c.admission.passFor(c.group()), c.former, c.termsIn(c.group())
+	if c.slab != nil { // replicas.Set.Decide sets the key of a single claim
+		cmd.APIKey = c.slab.call.caller(int(c.index)).key
+	}
 	if it := &c.parts[0].item; len(c.parts) == 1 && it.Best == nil && it.IfGone == inventory.GoneRefuse && it.Versions == nil && !it.IfSince &&
 		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} {
 		h := cmd.SetHold()

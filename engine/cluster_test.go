@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -178,6 +179,16 @@ func TestRevokedKeyDoesNotWriteThroughALaggingNode(t *testing.T) {
 	wantRefusal(t, "a release", lagging.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}), access.ErrUnauthenticated)
 	if held := must(other.Event(engine.WithConsistency(t.Context(), engine.Leader), id))(t).Seats.Held; held != 1 {
 		t.Errorf("%d seats are held", held)
+	}
+	for i, e := range nodes { // the leader packs claims, and the others forward them
+		var rs []engine.HoldRequest
+		for _, seat := range seatIDs(3, 10)[10+3*i:][:3] {
+			rs = append(rs, engine.HoldRequest{EventID: id, HolderID: "bob", SeatIDs: []string{seat}})
+		}
+		must(e.Event(t.Context(), id))(t) // claims for an event that is not cached are not batched
+		got := holdFor(ctx, e, []context.Context{t.Context(), ctx, t.Context()}, rs)
+		wantRefusal(t, "a claim among those of others", got[1].Err, access.ErrUnauthenticated)
+		wantIs(t, "the others' claims", errors.Join(got[0].Err, got[2].Err), nil)
 	}
 }
 

@@ -8,7 +8,10 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/internal/claims"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -50,24 +53,42 @@ func (e *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 // that delays the call's other results. rs and its slices must not change until the last
 // result.
 func (e *Engine) HoldAsync(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
+	e.asyncCall(ctx, rs, answer).startAsync()
+}
+
+// HoldAsyncFor is HoldAsync for the requests of different callers, which still share batches and log entries. rs[i] is made by
+// CallerFrom(callers[i]), with that caller's API key, limits and idempotency keys. Nothing else of callers[i] is used: ctx ends the
+// call, and has all other values. Unless there is a context for each request, all requests get an *InvalidError.
+func (e *Engine) HoldAsyncFor(ctx context.Context, callers []context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
+	call := e.asyncCall(ctx, rs, answer)
+	if len(callers) != len(rs) || slices.Contains(callers, nil) {
+		call.reject(input.Invalid("callers", "must have a context for each of the %d requests", len(rs)))
+		return
+	}
+	call.callers = make([]claimCaller, len(rs))
+	for i, c := range callers {
+		call.callers[i].value = c.Value(replicas.CallerKey{})
+	}
+	call.startAsync()
+}
+
+func (e *Engine) asyncCall(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) *holdCall {
 	if answer == nil {
 		answer = func(int, HoldResult) {}
 	}
-	call := &holdCall{e: e, ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) {
+	return &holdCall{e: e, ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) {
 		// The error is in the log, and nobody waits for it.
 		_ = e.guard.Run("HoldAsync", "answer", func() error { answer(i, r); return nil })
 	}}
-	if last := call.start(); last != nil {
-		go last.Wait(ctx)
-	}
 }
 
-// holdCall is a call of HoldMany or HoldAsync.
+// holdCall is a call of HoldMany, HoldAsync or HoldAsyncFor.
 type holdCall struct {
 	e       *Engine
 	ctx     context.Context
 	rs      []HoldRequest
-	buyer   bool // see limitsCaller
+	callers []claimCaller  // one for each request, or one for all
+	only    [1]claimCaller // memory for callers
 	deliver func(i int, r HoldResult)
 	open    []*claims.Batch // that are being filled, one for each group
 	last    *claims.Batch   // the newest that was proposed
@@ -78,15 +99,55 @@ type holdCall struct {
 	workers int
 }
 
+// claimCaller is a call's context with the caller of a request.
+type claimCaller struct {
+	context.Context
+	value any // for replicas.CallerKey
+	key   apikey.ID
+	buyer bool // see limitsCaller
+}
+
+func (c *claimCaller) Value(key any) any {
+	if _, ok := key.(replicas.CallerKey); ok {
+		return c.value
+	}
+	return c.Context.Value(key)
+}
+
+// caller returns the caller of request i.
+func (call *holdCall) caller(i int) *claimCaller { return &call.callers[min(i, len(call.callers)-1)] }
+
+// resolveCallers completes callers. If there are none, all requests have the caller of the call's context.
+func (call *holdCall) resolveCallers() {
+	if call.callers == nil {
+		call.callers, call.only[0].value = call.only[:], call.ctx.Value(replicas.CallerKey{})
+	}
+	for i := range call.callers {
+		c := &call.callers[i]
+		c.Context = call.ctx
+		c.key, c.buyer = call.e.replicas.APIKey(c), limitsCaller(c, call.e.replicas)
+	}
+}
+
+func (call *holdCall) reject(err error) {
+	for i := range call.rs {
+		call.deliver(i, HoldResult{Err: err})
+	}
+}
+
+func (call *holdCall) startAsync() {
+	if last := call.start(); last != nil {
+		go last.Wait(call.ctx)
+	}
+}
+
 // start proposes the requests, and does not wait for anything. The caller must call Wait of the batch that it returns, unless that is nil.
 func (call *holdCall) start() *claims.Batch {
 	if err := call.e.check(call.ctx); err != nil {
-		for i := range call.rs {
-			call.deliver(i, HoldResult{Err: err})
-		}
+		call.reject(err)
 		return nil
 	}
-	call.buyer = limitsCaller(call.ctx, call.e.replicas)
+	call.resolveCallers()
 	for first := 0; first < len(call.rs); first += maxSlab {
 		slab := newClaimSlab(call, min(maxSlab, len(call.rs)-first))
 		for from, to := 0, 0; from < len(slab.claims); from = to {
@@ -158,18 +219,18 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	ref.Chart.FindAll(s.ids, s.seats)
 	seats := s.seats
 	for i := range block {
-		c := &block[i]
+		c, caller := &block[i], call.caller(first+i)
 		c.reset(call.e)
 		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref, &rs[i]), seats):]
-		c.buyer = call.buyer
+		c.buyer = caller.buyer
 		err := errMustWait
 		if len(rs[i].Items) == 0 {
-			err = c.prepare(call.ctx, &rs[i])
+			err = c.prepare(caller, &rs[i])
 		}
 		switch {
 		case err == nil:
 			s.ready = append(s.ready, c)
-		case err == errMustWait || !c.isFinal(call.ctx, &rs[i], err):
+		case err == errMustWait || !c.isFinal(caller, &rs[i], err):
 			call.alone(first + i)
 		default:
 			call.deliver(first+i, HoldResult{Err: err})
@@ -186,7 +247,7 @@ func (call *holdCall) add(group int, block []claims.Claim) {
 		at, call.open = len(call.open), append(call.open, claims.NewBatch(call.ctx, call.e.replicas, group))
 	}
 	b := call.open[at]
-	if b.Add(call.ctx, block); b.Full() {
+	if b.Add(block); b.Full() {
 		call.open = slices.Delete(call.open, at, at+1)
 		call.propose(b)
 	}
@@ -204,7 +265,7 @@ func (call *holdCall) propose(b *claims.Batch) {
 }
 
 // Done delivers the response to a batched claim.
-func (c *claim) Done(ctx context.Context, res *shard.Result, err error) {
+func (c *claim) Done(res *shard.Result, err error) {
 	switch {
 	case err != nil:
 		c.shared = true
@@ -215,18 +276,18 @@ func (c *claim) Done(ctx context.Context, res *shard.Result, err error) {
 	case res.Replayed || res.Err == ErrSaleOver || res.Err != nil && c.admission.mayBeginSession(): // respond may wait
 		kept := *res
 		kept.Conflicts = slices.Clone(res.Conflicts)
-		c.slab.call.later(func() { c.finish(ctx, &kept) })
+		c.slab.call.later(func() { c.finish(&kept) })
 	default:
-		c.finish(ctx, res)
+		c.finish(res)
 	}
 }
 
-func (c *claim) finish(ctx context.Context, res *shard.Result) {
+func (c *claim) finish(res *shard.Result) {
 	var h *Hold
 	if res.Err == nil {
 		h = new(Hold)
 	}
-	c.deliver(h, c.respond(ctx, res, h))
+	c.deliver(h, c.respond(c.slab.call.caller(int(c.index)), res, h))
 }
 
 func (c *claim) deliver(h *Hold, err error) {
@@ -242,7 +303,7 @@ func (c *claim) deliver(h *Hold, err error) {
 // alone sends request i through the unbatched path of Hold.
 func (call *holdCall) alone(i int) {
 	call.later(func() {
-		if h, err := call.e.Hold(call.ctx, call.rs[i]); err != nil {
+		if h, err := call.e.Hold(call.caller(i), call.rs[i]); err != nil {
 			call.deliver(i, HoldResult{Err: err})
 		} else {
 			call.deliver(i, HoldResult{Hold: &h})

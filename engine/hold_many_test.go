@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -271,6 +272,61 @@ func TestHoldAsync(t *testing.T) {
 		panic("a panic in one answer must not keep the others back")
 	})
 	open.Wait()
+}
+
+func holdFor(ctx context.Context, e *engine.Engine, callers []context.Context, rs []engine.HoldRequest) []engine.HoldResult {
+	results := make([]engine.HoldResult, len(rs))
+	var pending sync.WaitGroup
+	pending.Add(len(rs))
+	e.HoldAsyncFor(ctx, callers, rs, func(i int, r engine.HoldResult) {
+		results[i] = r
+		pending.Done()
+	})
+	pending.Wait()
+	return results
+}
+
+// TestHoldAsyncFor: each request has the limits, idempotency keys and permissions of its own caller, and not those of the call's.
+func TestHoldAsyncFor(t *testing.T) {
+	t.Parallel()
+	a := openArena(t, engine.EventSpec{}, engine.EventSpec{Unpublished: true})
+	ann, bob, staff := asBuyer(t, "ann"), asBuyer(t, "bob"), t.Context()
+	callers := []context.Context{ann, bob, staff, ann, staff, ann}
+	rs := []engine.HoldRequest{
+		{EventID: a.events[0], HolderID: "ann", Areas: pit(1), IdempotencyKey: "same", TTL: time.Hour},
+		{EventID: a.events[0], HolderID: "bob", Areas: pit(2), IdempotencyKey: "same"},
+		{EventID: a.events[0], HolderID: "ada", Areas: pit(500), TTL: time.Hour},
+		{EventID: a.events[0], HolderID: "ann", Areas: pit(500)},
+		{EventID: a.events[1], HolderID: "ada", Areas: pit(1)},
+		{EventID: a.events[1], HolderID: "ann", Areas: pit(1)},
+	}
+	got := holdFor(asBuyer(t, "eve"), a.Engine, callers, rs)
+	if err := errors.Join(got[0].Err, got[1].Err, got[2].Err, got[4].Err); err != nil {
+		t.Fatal(err)
+	}
+	if buyer, other := got[0].Hold.ExpiresAt, got[2].Hold.ExpiresAt; !buyer.Before(other) {
+		t.Errorf("a buyer's hold lasts until %v, that of staff until %v", buyer, other)
+	}
+	if _, ok := errors.AsType[*engine.LimitError](got[3].Err); !ok {
+		t.Errorf("a buyer's large claim: %v", got[3].Err)
+	}
+	wantIs(t, "a buyer in an unpublished event", got[5].Err, engine.ErrUnknownEvent)
+	for i, again := range holdFor(staff, a.Engine, callers[:2], rs[:2]) {
+		if alone := must(a.Hold(callers[i], rs[i]))(t); holdID(again) != holdID(got[i]) || alone.HoldID != holdID(got[i]) {
+			t.Errorf("retries of %s got %s and %s", holdID(got[i]), holdID(again), alone.HoldID)
+		}
+	}
+
+	ended, cancel := context.WithCancel(staff)
+	cancel()
+	wantIs(t, "the caller's context has ended", holdFor(staff, a.Engine, []context.Context{ended}, rs[4:5])[0].Err, nil)
+	wantIs(t, "the call's context has ended", holdFor(ended, a.Engine, callers[2:3], rs[2:3])[0].Err, context.Canceled)
+	for _, wrong := range [][]context.Context{nil, {nil}, {ann, bob}} {
+		err := holdFor(staff, a.Engine, wrong, rs[:1])[0].Err
+		if _, ok := errors.AsType[*engine.InvalidError](err); !ok {
+			t.Errorf("callers %v: %v", wrong, err)
+		}
+	}
 }
 
 // TestClaimsAllocateLittle guards the speed of claims: a value that escapes to the heap by accident costs several percent. It counts

@@ -12,11 +12,11 @@ import (
 
 // Claim is a claim of a Batch. Its methods are called from one goroutine at a time.
 type Claim interface {
-	// Command sets the command and all prefixes of c. It may be called several times, and must not block.
+	// Command sets the command and all prefixes of c, including the API key. It may be called several times, and must not block.
 	Command(c *command.Buffer)
 	// Done is called once, with the result or with an error of consensus. The result is valid only during the call. After an
 	// error, the memory that the command refers to may still be read.
-	Done(ctx context.Context, res *shard.Result, err error)
+	Done(res *shard.Result, err error)
 }
 
 const (
@@ -60,7 +60,6 @@ var batches = sync.Pool{New: func() any { return new(Batch) }}
 func NewBatch(ctx context.Context, set *replicas.Set, group int) *Batch {
 	b := batches.Get().(*Batch)
 	b.set, b.group, b.round = set, group, 0
-	b.command.APIKey = set.APIKey(ctx)
 	b.check, b.checking = earlyCheck(ctx, set, group)
 	return b
 }
@@ -72,7 +71,7 @@ func (b *Batch) Group() int { return b.group }
 func (b *Batch) Full() bool { return len(b.sent) >= batchSize }
 
 // Add adds up to BlockSize claims. Those that have lost already are done when it returns.
-func (b *Batch) Add(ctx context.Context, block []Claim) {
+func (b *Batch) Add(block []Claim) {
 	if !b.checking {
 		b.sent = append(b.sent, block...)
 		return
@@ -85,7 +84,7 @@ func (b *Batch) Add(ctx context.Context, block []Claim) {
 	for i, c := range block {
 		switch verdicts[i] {
 		case propose.Decided:
-			c.Done(ctx, &b.results[i], nil)
+			c.Done(&b.results[i], nil)
 		case propose.Propose:
 			b.sent = append(b.sent, c)
 		case propose.Wait:
@@ -115,7 +114,7 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	}
 	if !b.pack() || !b.set.ProposeHolds(ctx, b.group, &b.packed) {
 		b.packed.Reset()
-		b.many = b.set.ProposeMany(ctx, b.group, b.unpack())
+		b.many = b.set.ProposeWithKeys(ctx, b.group, b.unpack())
 	}
 	return true
 }
@@ -149,7 +148,7 @@ func (b *Batch) Wait(ctx context.Context) {
 		again := b.waiting
 		b.sent, b.waiting = b.sent[:0], again[:0] // Add appends no faster than it reads
 		for ; len(again) > 0; again = again[min(len(again), BlockSize):] {
-			b.Add(ctx, again[:min(len(again), BlockSize)])
+			b.Add(again[:min(len(again), BlockSize)])
 		}
 	}
 }
@@ -166,7 +165,7 @@ func (b *Batch) finishRound(ctx context.Context) {
 	if b.many == nil {
 		b.marks.Clear()
 		for i, c := range b.sent {
-			c.Done(ctx, &b.packed.Results[i].Result, nil)
+			c.Done(&b.packed.Results[i].Result, nil)
 		}
 		b.packed.Reset()
 		return
@@ -174,7 +173,7 @@ func (b *Batch) finishRound(ctx context.Context) {
 	b.many.Wait(ctx, hasKey)
 	b.marks.Clear()
 	for i, r := range b.requests {
-		b.sent[i].Done(ctx, &r.Result.Result, b.many.Err(r))
+		b.sent[i].Done(&r.Result.Result, b.many.Err(r))
 		r.Free()
 	}
 	b.many, b.requests = nil, nil

@@ -17,16 +17,21 @@ type Many struct {
 // ProposeMany proposes commands in a group, and does not wait for their results: the caller must call Wait with the
 // same context. If another node leads, they travel there together.
 func (s *Set) ProposeMany(ctx context.Context, group int, rs []*propose.Request) *Many {
+	key := s.APIKey(ctx)
+	for _, r := range rs {
+		r.APIKey = key
+	}
+	return s.ProposeWithKeys(ctx, group, rs)
+}
+
+// ProposeWithKeys is ProposeMany for commands that already carry the API keys of their callers.
+func (s *Set) ProposeWithKeys(ctx context.Context, group int, rs []*propose.Request) *Many {
 	m := &Many{set: s, group: group}
 	m.propose(ctx, rs)
 	return m
 }
 
 func (m *Many) propose(ctx context.Context, rs []*propose.Request) {
-	key := m.set.APIKey(ctx)
-	for _, r := range rs {
-		r.APIKey = key
-	}
 	m.batch = propose.NewBatch(rs)
 	if err := ctx.Err(); err != nil {
 		m.batch.Refuse(rs, err)
