@@ -1,19 +1,24 @@
 package limits
 
 import (
+	"math/bits"
 	"sync"
 	"time"
 )
 
-// buckets has a token bucket for each caller and limit, in a fixed amount of memory. It stores only the time at which a
+// buckets has a token bucket for each caller and limit, in a bounded amount of memory. It stores only the time at which a
 // bucket will be full again, so a full bucket needs no memory. When there is no room, the fullest bucket is evicted, so
 // that the heaviest users are remembered longest.
-type buckets struct {
-	locks [stripes]sync.Mutex
-	rows  []row
+type buckets [1 << stripeBits]stripe
+
+// stripe has the buckets whose ids begin with the same bits. It doubles its rows up to maxRows before it evicts a bucket
+// that is not full.
+type stripe struct {
+	mu   sync.Mutex
+	rows []row // a power of two
 }
 
-// row has the buckets whose ids begin with the same bits. It fills two CPU cache lines.
+// row has the buckets of a stripe whose next bits are the same too. It fills two CPU cache lines.
 type row [8]bucket
 
 type bucket struct {
@@ -22,20 +27,29 @@ type bucket struct {
 }
 
 const (
-	stripes = 256
-	rowBits = 17 // 2^17 rows of 8 buckets: a million, in 16 MiB
+	stripeBits = 8
+	maxRows    = 512 // in all stripes, 2^17 rows of 8 buckets: a million, in 16 MiB
 )
 
-func newBuckets() *buckets { return &buckets{rows: make([]row, 1<<rowBits)} }
+func newBuckets() *buckets {
+	b := new(buckets)
+	for i := range b {
+		b[i].rows = make([]row, 1)
+	}
+	return b
+}
 
 // take takes a token from a bucket that holds size/each of them and gets a new one every each. If there is none, it returns how
 // long it takes until there is.
 func (b *buckets) take(id uint64, now int64, each, size time.Duration) (wait time.Duration) {
-	n := id >> (64 - rowBits)
-	lock := &b.locks[n%stripes]
-	lock.Lock()
-	defer lock.Unlock()
-	found, full := b.find(n, id), now
+	s := &b[id>>(64-stripeBits)]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	found, full := s.find(id), now
+	for found.id != id && found.full > now && len(s.rows) < maxRows {
+		s.grow()
+		found = s.find(id)
+	}
 	if found.id == id {
 		full = max(found.full, now)
 	}
@@ -49,18 +63,31 @@ func (b *buckets) take(id uint64, now int64, each, size time.Duration) (wait tim
 
 // giveBack puts a token back.
 func (b *buckets) giveBack(id uint64, each time.Duration) {
-	n := id >> (64 - rowBits)
-	lock := &b.locks[n%stripes]
-	lock.Lock()
-	defer lock.Unlock()
-	if found := b.find(n, id); found.id == id {
+	s := &b[id>>(64-stripeBits)]
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if found := s.find(id); found.id == id {
 		found.full -= int64(each)
 	}
 }
 
-// find returns the bucket with this id, or else the one to forget for it. The caller holds the row's lock.
-func (b *buckets) find(n, id uint64) *bucket {
-	r := &b.rows[n]
+// grow splits each row in two. The caller holds mu.
+func (s *stripe) grow() {
+	old := s.rows
+	s.rows = make([]row, 2*len(old))
+	for _, r := range old {
+		for _, b := range r {
+			if b.full > 0 {
+				*s.find(b.id) = b
+			}
+		}
+	}
+}
+
+// find returns the bucket with this id, or else the one to forget for it. The caller holds mu.
+func (s *stripe) find(id uint64) *bucket {
+	n, _ := bits.Mul64(id<<stripeBits, uint64(len(s.rows)))
+	r := &s.rows[n]
 	fullest := &r[0]
 	for i := range r {
 		if r[i].id == id {
