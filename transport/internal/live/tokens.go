@@ -3,10 +3,12 @@ package live
 import (
 	"context"
 	"math"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 )
 
 const (
@@ -15,6 +17,8 @@ const (
 	// warnBefore is how long before expiry a client is warned about its token. For a short-lived token it is a fifth of
 	// the initial lifetime, so that a client that always gets short tokens does not renew them constantly.
 	warnBefore = time.Minute
+	// groupSeconds is how far apart the tokens of a group may expire.
+	groupSeconds = 10
 )
 
 // tokenWatch warns clients shortly before their token expires, and ends the subscriptions that need it once it has. One
@@ -23,15 +27,58 @@ type tokenWatch struct {
 	once    sync.Once
 	running sync.WaitGroup // the goroutine
 
-	mu   sync.Mutex
-	held map[*conn]*heldToken
+	mu     sync.Mutex
+	held   map[*conn]*heldToken
+	groups map[tokenKind]*tokenGroup
 }
+
+// tokenKind has all that decides whether a caller is still authenticated, with the expiry rounded.
+type tokenKind struct {
+	trusted     bool
+	role        access.Role
+	keyID, page string
+	venues      string // only with a page
+	expires     int64  // Unix time, in units of groupSeconds
+}
+
+// tokenGroup has the tokens of one kind. If the first to expire is valid, all are. So a check costs by groups, and not
+// by websockets.
+type tokenGroup struct {
+	kind  tokenKind
+	held  map[*conn]*heldToken
+	first *heldToken // the first to expire; nil if that is not known
+	warn  time.Time  // no token's warn is earlier; zero: none has one
+}
+
+func kindOf(i *access.Identity) tokenKind {
+	if i == nil {
+		return tokenKind{trusted: true}
+	}
+	k := tokenKind{role: i.Role, keyID: i.KeyID, page: i.Page, expires: i.Expires.Unix() / groupSeconds}
+	if i.Page != "" {
+		k.venues = strings.Join(i.Venues, "\x00")
+	}
+	return k
+}
+
+// note includes a token in first and warn.
+func (g *tokenGroup) note(h *heldToken) {
+	if g.first == nil || h.expires.Before(g.first.expires) {
+		g.first = h
+	}
+	if !h.warn.IsZero() && (g.warn.IsZero() || h.warn.Before(g.warn)) {
+		g.warn = h.warn
+	}
+}
+
+func warningIsDue(at, now time.Time) bool { return !at.IsZero() && !now.Before(at) }
 
 // heldToken is the token of a connection, or its right to do without one.
 type heldToken struct {
 	ctx     context.Context // has the caller
-	expires time.Time       // zero: never
-	warn    time.Time       // when the client is told; zero: not any more
+	group   *tokenGroup
+	expires time.Time // zero: never
+	warn    time.Time // when the client is told; zero: not any more
 }
 
 // watchToken starts tracking the client's token, replacing an earlier one. A client without a token is tracked while it
@@ -50,9 +97,18 @@ func (c *conn) watchToken() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.held == nil {
-		w.held = map[*conn]*heldToken{}
+		w.held, w.groups = map[*conn]*heldToken{}, map[tokenKind]*tokenGroup{}
 	}
-	w.held[c] = h
+	w.remove(c)
+	kind := kindOf(engine.CallerFrom(c.ctx).Identity)
+	if h.group = w.groups[kind]; h.group == nil {
+		h.group = &tokenGroup{kind: kind, held: map[*conn]*heldToken{}, first: h}
+		w.groups[kind] = h.group
+	}
+	if h.group.first != nil {
+		h.group.note(h)
+	}
+	w.held[c], h.group.held[c] = h, h
 	w.once.Do(func() { w.running.Go(func() { c.server.watchTokens() }) })
 }
 
@@ -66,7 +122,21 @@ func (c *conn) noteFollowed() {
 func (w *tokenWatch) forget(c *conn) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.remove(c)
+}
+
+// remove is forget for a caller who holds mu.
+func (w *tokenWatch) remove(c *conn) {
+	h := w.held[c]
+	if h == nil {
+		return
+	}
 	delete(w.held, c)
+	if delete(h.group.held, c); len(h.group.held) == 0 {
+		delete(w.groups, h.group.kind)
+	} else if h.group.first == h {
+		h.group.first = nil
+	}
 }
 
 // has reports whether h is still the connection's token.
@@ -94,12 +164,21 @@ func (l *Server) lookAtTokens(now time.Time) {
 	ended := map[*conn]*heldToken{}
 	ending := map[*conn]time.Duration{}
 	l.tokens.mu.Lock()
-	for c, h := range l.tokens.held {
-		if _, err := l.callers.Now(h.ctx); err != nil {
-			ended[c] = h
-		} else if !h.warn.IsZero() && !now.Before(h.warn) {
-			h.warn = time.Time{}
-			ending[c] = h.expires.Sub(now)
+	for _, g := range l.tokens.groups {
+		if g.first != nil && !warningIsDue(g.warn, now) {
+			if _, err := l.callers.Now(g.first.ctx); err == nil {
+				continue
+			}
+		}
+		g.first, g.warn = nil, time.Time{}
+		for c, h := range g.held {
+			if _, err := l.callers.Now(h.ctx); err != nil {
+				ended[c] = h
+			} else if warningIsDue(h.warn, now) {
+				h.warn = time.Time{}
+				ending[c] = h.expires.Sub(now)
+			}
+			g.note(h)
 		}
 	}
 	l.tokens.mu.Unlock()

@@ -1,0 +1,71 @@
+package live
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+)
+
+// countedChecks are callers whose tokens end at their expiry, or with their key.
+type countedChecks struct {
+	trustAll
+	now     time.Time
+	revoked string
+	checks  int
+}
+
+func (c *countedChecks) Now(ctx context.Context) (context.Context, error) {
+	c.checks++
+	if i := engine.CallerFrom(ctx).Identity; i.KeyID == c.revoked || !c.now.Before(i.Expires) {
+		return ctx, access.ErrUnauthenticated
+	}
+	return ctx, nil
+}
+
+// TestTokensAreCheckedByGroup checks that each client is warned and ended in the right second, although few tokens are checked.
+func TestTokensAreCheckedByGroup(t *testing.T) {
+	l, start := serve(t, enginetest.Open(t), 1000), time.Now().Add(time.Hour)
+	callers := &countedChecks{}
+	l.callers, l.Timing.Tokens = callers, time.Hour
+	conns := make([]*conn, 10_000)
+	for n := range conns {
+		i := &access.Identity{Role: access.Buyer, KeyID: []string{"a", "b"}[n%2], Expires: start.Add(time.Duration(n*7%901) * time.Second)}
+		conns[n] = newConn(engine.WithCaller(t.Context(), engine.Caller{Identity: i}), l, nil, false)
+		conns[n].watchToken()
+	}
+	for second := -65; second <= 25; second++ {
+		for _, c := range conns[:20] {
+			c.finish()
+		}
+		conns = conns[20:]
+		if callers.now, callers.checks = start.Add(time.Duration(second)*time.Second), 0; second == 25 {
+			callers.revoked = "b"
+		}
+		if l.lookAtTokens(callers.now); callers.revoked == "" && callers.checks > 1000 {
+			t.Errorf("second %d: %d checks", second, callers.checks)
+		}
+		for _, c := range conns {
+			i, want := engine.CallerFrom(c.ctx).Identity, 0
+			left := i.Expires.Sub(callers.now)
+			if left < warnBefore || left == warnBefore && i.KeyID != callers.revoked {
+				want++
+			}
+			if left <= 0 || i.KeyID == callers.revoked {
+				want++
+			}
+			if len(c.queue) != want {
+				t.Fatalf("second %d: %d frames about a token of key %s with %v left, want %d", second, len(c.queue), i.KeyID, left, want)
+			}
+		}
+	}
+	for _, c := range conns {
+		c.finish()
+	}
+	if n := len(l.tokens.groups); n > 0 {
+		t.Errorf("%d groups are left", n)
+	}
+}
