@@ -130,11 +130,16 @@ func (s *Socket) writeBy(deadline time.Time, data []byte) (n int, err error) {
 	return n, s.failed
 }
 
-// Write sends the library's response to the handshake, or one control frame.
+// Write sends the library's response to the handshake, or one control frame. The time that it waits for a batch does not
+// count, or a client that pings during a long response would lose its connection.
 func (s *Socket) Write(data []byte) (int, error) {
+	deadline, called := s.deadline, time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	n, err := s.writeBy(s.deadline, data)
+	if !deadline.IsZero() {
+		deadline = deadline.Add(time.Since(called))
+	}
+	n, err := s.writeBy(deadline, data)
 	if n > 0 && data[0] == finalBit|websocket.CloseMessage {
 		s.failed = websocket.ErrCloseSent
 	}

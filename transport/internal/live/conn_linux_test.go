@@ -1,0 +1,186 @@
+package live
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/transport/internal/live/socket"
+)
+
+// listening is a Server on loopback. Only real sockets are parked, so these tests cannot run in a bubble.
+type listening struct {
+	*testing.T
+	server *Server
+	web    *httptest.Server
+}
+
+func withAndWithoutTLS(t *testing.T, test func(l listening)) {
+	for name, start := range map[string]func(http.Handler) *httptest.Server{"plain": httptest.NewServer, "TLS": httptest.NewTLSServer} {
+		t.Run(name, func(t *testing.T) {
+			l := serve(t, enginetest.Open(t), 1<<30)
+			web := start(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if err := l.Open(w, r, func(*http.Request) bool { return true }); err != nil {
+					t.Error(err)
+				}
+			}))
+			t.Cleanup(web.Close)
+			test(listening{t, l, web})
+		})
+	}
+}
+
+func (l listening) await(what string, ok func() bool) {
+	l.Helper()
+	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			l.Fatal("still waiting until", what)
+		}
+	}
+}
+
+func (l listening) awaitParked(n int) {
+	l.Helper()
+	l.await(fmt.Sprint(n, " sockets are parked"), func() bool { return l.server.poller.Len() == n })
+}
+
+func (l listening) dial() *websocket.Conn {
+	d := websocket.Dialer{TLSClientConfig: l.web.Client().Transport.(*http.Transport).TLSClientConfig}
+	ws, _, err := d.Dial("ws"+strings.TrimPrefix(l.web.URL, "http"), nil)
+	if err != nil {
+		l.Fatal(err)
+	}
+	l.Cleanup(func() { ws.Close() })
+	_ = ws.SetReadDeadline(time.Now().Add(time.Minute)) // only ends a test that hangs
+	return ws
+}
+
+// connOf returns the server's end of a websocket.
+func (l listening) connOf(ws *websocket.Conn) (found *conn) {
+	l.await("the websocket runs", func() bool {
+		l.server.mu.Lock()
+		defer l.server.mu.Unlock()
+		for c := range l.server.conns {
+			if c.ws.RemoteAddr().String() == ws.LocalAddr().String() {
+				found = c
+			}
+		}
+		return found != nil
+	})
+	return found
+}
+
+func (l listening) expect(ws *websocket.Conn, want []byte) {
+	l.Helper()
+	if _, got, err := ws.ReadMessage(); err != nil || !bytes.Equal(got, want) {
+		l.Fatalf("got %.40q (%d bytes), %v; want %.40q (%d bytes)", got, len(got), err, want, len(want))
+	}
+}
+
+// masked returns a short frame of a client, whose mask is zero.
+func masked(kind byte, payload string) []byte {
+	return append([]byte{0x80 | kind, 0x80 | byte(len(payload)), 0, 0, 0, 0}, payload...)
+}
+
+var (
+	aPong     = masked(websocket.PongMessage, "")
+	aRequest  = masked(websocket.TextMessage, `{"id":1,"unsubscribe":{"event_id":"e"}}`)
+	aResponse = []byte(`{"id":1,"ok":true}`)
+)
+
+func TestIdleWebsocketsHaveNoGoroutines(t *testing.T) {
+	withAndWithoutTLS(t, func(l listening) {
+		before, all := runtime.NumGoroutine(), make([]*websocket.Conn, 30)
+		for i := range all {
+			all[i] = l.dial()
+		}
+		for _, requests := range []int{1, 20} { // more than the library reads at once
+			l.awaitParked(len(all))
+			for _, ws := range all {
+				must(ws.NetConn().Write(bytes.Repeat(slices.Concat(aRequest, aPong), requests)))
+				for range requests {
+					l.expect(ws, aResponse)
+				}
+			}
+		}
+		l.await("the goroutines have ended", func() bool { return runtime.NumGoroutine() < before+len(all)/2 })
+	})
+}
+
+func TestFramesMayPauseAnywhere(t *testing.T) {
+	withAndWithoutTLS(t, func(l listening) {
+		ws, stream := l.dial(), slices.Concat(aPong, aRequest)
+		for _, at := range []int{1, 3, len(aPong), len(aPong) + 1, len(stream) - 1} {
+			must(ws.NetConn().Write(stream[:at]))
+			time.Sleep(2 * linger)
+			must(ws.NetConn().Write(stream[at:]))
+			l.expect(ws, aResponse)
+		}
+		l.awaitParked(1)
+	})
+}
+
+func TestParkedWebsocketsEnd(t *testing.T) {
+	withAndWithoutTLS(t, func(l listening) {
+		l.server.Timing.Ping, l.server.Timing.Pong, l.server.Timing.Farewell = time.Hour, time.Hour, time.Millisecond
+		for name, end := range map[string]func(*websocket.Conn){
+			"hung up": func(ws *websocket.Conn) { ws.Close() },
+			"cut off": func(ws *websocket.Conn) { l.connOf(ws).cutOff() },
+			"closed":  func(ws *websocket.Conn) { l.connOf(ws).close(CloseRestart, "") },
+		} {
+			ws := l.dial()
+			l.awaitParked(1)
+			end(ws)
+			l.await("the websocket is "+name, func() bool { return len(l.server.Queues())+l.server.poller.Len() == 0 })
+		}
+	})
+}
+
+func TestSilentParkedWebsocketIsClosed(t *testing.T) {
+	withAndWithoutTLS(t, func(l listening) {
+		l.server.Timing.Pong = 10 * linger
+		if _, _, err := l.dial().ReadMessage(); !websocket.IsCloseError(err, websocket.CloseAbnormalClosure) {
+			l.Errorf("ended with %v", err)
+		}
+	})
+}
+
+// TestBlockedWritesDelayNobodyElse fills the kernel's buffers of more clients than there are CPUs. They then read frames
+// of every length that is encoded or sent differently, with pongs in between.
+func TestBlockedWritesDelayNobodyElse(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
+	noise := make([]byte, 8<<20)
+	must(rand.NewChaCha8([32]byte{}).Read(noise))
+	var frames []frame
+	for _, size := range []int{0, 125, 126, socket.BufferSize - 4, socket.BufferSize - 3, 1<<16 - 1, 1 << 16, len(noise), 1} {
+		frames = append(frames, binaryFrame("ok", noise[:size]))
+	}
+	withAndWithoutTLS(t, func(l listening) {
+		l.server.Timing.Write = time.Hour
+		slow := []*websocket.Conn{l.dial(), l.dial(), l.dial()}
+		for _, ws := range slow {
+			for _, f := range frames {
+				l.connOf(ws).send(f)
+			}
+		}
+		quick := l.dial()
+		must(quick.NetConn().Write(aRequest))
+		l.expect(quick, aResponse)
+		for _, ws := range slow {
+			for _, f := range frames {
+				must(ws.NetConn().Write(masked(websocket.PingMessage, "")))
+				l.expect(ws, f.message.data)
+			}
+		}
+	})
+}
