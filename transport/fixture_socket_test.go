@@ -64,7 +64,7 @@ func (h *testServer) tryDial(protocol string, headers ...string) (*client, int) 
 		return nil, res.StatusCode
 	}
 	h.Cleanup(func() { ws.Close() })
-	if got := ws.Subprotocol(); got != protocol {
+	if got := ws.Subprotocol(); got != strings.Split(protocol, " ")[0] {
 		h.Errorf("subprotocol %q, want %q", got, protocol)
 	}
 	return &client{testServer: h, ws: ws, frames: describedLive().Open()}, res.StatusCode

@@ -90,7 +90,7 @@ channels:
   live:
     address: /v1/live
     title: Live updates
-    description: 'The subprotocol is `usher.v1.json` (the default) or `usher.v1.bin`.'
+    description: 'The subprotocol is `usher.v1.json` (the default) or `usher.v1.bin`. A holder who is admitted or near the front also offers `usher.ticket.` followed by the queue ticket, to get into a [full server](/docs/reference/limits#when-websockets-run-out).'
     servers: [{$ref: '#/servers/node'}]
     bindings: {ws: {method: GET}}
     messages:

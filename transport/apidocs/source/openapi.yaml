@@ -162,7 +162,9 @@ paths:
       tags: [Live updates]
       x-right: ask
       summary: Open the websocket
-      description: 'See [live updates](/docs/api/live) for the protocol.'
+      description: |
+        See [live updates](/docs/api/live) for the protocol. A [full server](/docs/reference/limits#when-websockets-run-out) responds
+        with 503 and `Retry-After`. It does so without `Upgrade` too, because browsers cannot read the response to a handshake.
       parameters: [{$ref: '#/components/parameters/Holder'}]
       responses:
         '101': {description: The websocket is open}

@@ -49,6 +49,10 @@ type Budget struct {
 // downloadsPerExport sizes the pool of buyers and visitors. They are many, and their lists are short.
 const downloadsPerExport = 4
 
+// reservePart is the part of the websockets that is reserved. It is less than what a wide share leaves, so that shops can
+// still connect when visitors have all of theirs.
+const reservePart = 25
+
 // New returns a budget. The only errors are the Registerer's, which may be nil.
 func New(s Sizes, log *slog.Logger, r prometheus.Registerer) (Budget, error) {
 	var all collector
@@ -70,6 +74,7 @@ func New(s Sizes, log *slog.Logger, r prometheus.Registerer) (Budget, error) {
 	}
 	b.Requests.sharing, b.Responses.sharing, b.Sockets.sharing = strict, strict, wide
 	b.Turns.sharing, b.Writes.sharing = soft, soft
+	b.Sockets.reserve = s.Sockets / reservePart
 	if r == nil {
 		return b, nil
 	}

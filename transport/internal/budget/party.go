@@ -15,6 +15,7 @@ import (
 //	operators, or an organizer ── its buyers ── a buyer
 //	visitors ── a visitor's network
 //	the senders of provider webhooks
+//	the queue tickets whose turn has come or is near ── a ticket
 //
 // The zero value is the operators: trusted callers, and the keys of all venues.
 type Party struct {
@@ -32,6 +33,8 @@ const (
 	buyer
 	visitor // without a network: all of them
 	provider
+	tickets
+	ticket
 )
 
 // Of returns a caller's party.
@@ -54,6 +57,14 @@ func Visitor(a netip.Addr) Party { return Party{kind: visitor, network: sender.N
 // Provider returns the party of a webhook's sender, whose signature has yet to be verified.
 func Provider() Party { return Party{kind: provider} }
 
+// Tickets returns the party that may use a pool's reserve.
+func Tickets() Party { return Party{kind: tickets} }
+
+// Ticket returns the member of [Tickets] for ticket number n of an event's waiting room.
+func Ticket(eventID string, n uint32) Party {
+	return Party{kind: ticket, holder: fmt.Sprintf("%d of %s", n, eventID)}
+}
+
 // parent returns the group that p is part of.
 func (p Party) parent() (_ Party, ok bool) {
 	switch {
@@ -61,6 +72,8 @@ func (p Party) parent() (_ Party, ok bool) {
 		return Party{kind: buyers, organizer: p.organizer}, true
 	case p.kind == buyers:
 		return Party{organizer: p.organizer}, true
+	case p.kind == ticket:
+		return Tickets(), true
 	case p.network.IsValid():
 		return Party{kind: p.kind}, true
 	}
@@ -96,6 +109,10 @@ func (p Party) String() string {
 		return "the buyers of " + of
 	case p.kind == buyer:
 		return fmt.Sprintf("the buyer %q", p.holder)
+	case p.kind == tickets:
+		return "the queue tickets at the front"
+	case p.kind == ticket:
+		return "the queue ticket " + p.holder
 	case p.kind == provider:
 		return "provider webhooks"
 	case p.network.IsValid():

@@ -18,6 +18,7 @@ import (
 type Pool struct {
 	name, what string // for errors
 	size       int
+	reserve    int // of size, only for [Tickets]
 	sharing    sharing
 	log        *slog.Logger
 	logged     rate.Sometimes
@@ -45,6 +46,9 @@ const (
 )
 
 const wideShare = 19
+
+// perTicket is how many slots one queue ticket may hold: for two tabs, and for a connection that has died unnoticed.
+const perTicket = 3
 
 // account has what a party holds.
 type account struct {
@@ -87,6 +91,34 @@ func (p *Pool) Take(party Party, n int) (*Grant, error) {
 	return p.Wait(context.Background(), party, n, 0)
 }
 
+// TryTake is like Take, for a caller who has an alternative: it returns nil, and counts no rejection.
+func (p *Pool) TryTake(party Party, n int) *Grant {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	g := p.open(party)
+	if p.exceeded(g.account, n) != nil {
+		g.release()
+		return nil
+	}
+	g.add(n)
+	return g
+}
+
+// HasRoom reports whether Take would succeed now.
+func (p *Pool) HasRoom(party Party, n int) bool {
+	if p == nil {
+		return true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	a := p.join(party)
+	defer p.leave(a)
+	return p.exceeded(a, n) == nil
+}
+
 // Wait is like Take, but waits for room as [Grant.Wait] does.
 func (p *Pool) Wait(ctx context.Context, party Party, n int, timeout time.Duration) (*Grant, error) {
 	g := p.Open(party)
@@ -111,14 +143,25 @@ func (p *Pool) exceeded(a *account, n int) *account {
 func (p *Pool) fits(a *account, n int) bool {
 	left := p.size - p.root.used - n
 	switch {
+	case a.party.kind == ticket:
+		return a.used+n <= perTicket
 	case a.used == 0 && (p.sharing == soft || p.sharing != strict && a.party.single()):
 		return true
+	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
+		return false
 	case p.sharing == wide && a.party != Party{}:
 		return left >= 0 && a.used+n <= wideShare*left+1
 	case p.sharing == soft && !a.party.single():
 		return a.used+n <= left+1
 	}
 	return left >= 0 && a.party.weight()*(a.used+n) <= left+1 // the 1 lets somebody have the last slot
+}
+
+func (p *Pool) unusedReserve() int {
+	if a := p.accounts[Tickets()]; a != nil {
+		return max(0, p.reserve-a.used)
+	}
+	return p.reserve
 }
 
 // reject counts a rejection, and returns its response.

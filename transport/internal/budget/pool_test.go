@@ -62,6 +62,26 @@ func TestVisitorsLeaveSomeWebsockets(t *testing.T) {
 	}
 }
 
+func TestReserveIsForTickets(t *testing.T) {
+	for _, first := range []Party{{}, from("::1"), organizer("a")} {
+		p := poolOf(1000)
+		p.sharing, p.reserve = wide, 40
+		if n := fill(p, first) + fill(p, from("203.0.113.1")) + fill(p, Party{}); n != 960 {
+			t.Errorf("%v and others get %d of 1000", first, n)
+		}
+		all := fill(p, Ticket("e", 0))
+		if all != perTicket {
+			t.Errorf("one ticket gets %d", all)
+		}
+		for n := range uint32(100) {
+			all += fill(p, Ticket("e", n))
+		}
+		if all != 38 {
+			t.Errorf("after %v, all tickets get %d of a reserve of 40", first, all)
+		}
+	}
+}
+
 func TestOthersAlwaysHaveRoom(t *testing.T) {
 	p := poolOf(9000)
 	for i := range 100 {

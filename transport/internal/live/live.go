@@ -33,6 +33,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/live/slots"
 	"github.com/usherhq/usher/transport/internal/live/socket"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -72,6 +73,7 @@ type Server struct {
 	metrics *metrics
 	Timing  timing
 	Tunnels Tunnels // nil on a node
+	slots   *slots.Slots
 	writers writers
 	poller  socket.Poller
 	tokens  tokenWatch
@@ -121,6 +123,7 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 		events:  map[string]*hub{},
 		rooms:   map[backend.Line]*roomHub{},
 	}
+	l.slots = slots.New(limits.Budget.Sockets, l.lookUpTicket)
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l, nil
 }
@@ -129,6 +132,9 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 // returns once the websocket runs, so that net/http can free the request's buffers.
 func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.Request) bool) error {
 	if !websocket.IsWebSocketUpgrade(r) {
+		if err := l.slots.Check(r.Context()); err != nil {
+			return err // browsers ask in this way, since they cannot read the response to a handshake
+		}
 		w.Header().Set("Upgrade", "websocket")
 		w.Header().Set("Connection", "Upgrade")
 		return &problem.Problem{Kind: problem.UpgradeRequired, Detail: "connect with a websocket, subprotocol " + ProtocolJSON + " or " + ProtocolBin}
@@ -166,7 +172,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	if err != nil {
 		return err
 	}
-	slot, err := l.reserveSocket(r.Context())
+	slot, err := l.reserveSocket(r)
 	if err != nil {
 		uncount()
 		return err
@@ -206,14 +212,28 @@ func handshakeProblem(status int, reason error) error {
 	return &problem.Problem{Kind: problem.BadRequest, Detail: reason.Error()}
 }
 
-// reserveSocket takes a slot for a new websocket of the caller in ctx.
-func (l *Server) reserveSocket(ctx context.Context) (*budget.Grant, error) {
+// reserveSocket takes a slot for the websocket that r opens.
+func (l *Server) reserveSocket(r *http.Request) (*budget.Grant, error) {
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.closed {
+	closed := l.closed
+	l.mu.Unlock()
+	if closed {
 		return nil, engine.ErrClosed
 	}
-	return l.limits.Budget.Sockets.Take(partyOf(ctx), 1)
+	return l.slots.Take(r.Context(), websocket.Subprotocols(r))
+}
+
+// lookUpTicket is a [slots.Lookup].
+func (l *Server) lookUpTicket(ctx context.Context, ticket string) (p engine.Place, n uint32, err error) {
+	if !l.RunGuarded(func() {
+		var line backend.Line
+		if line, n, err = l.engine.Line(ctx, ticket); err == nil {
+			p, err = line.Place(engine.WithConsistency(ctx, engine.Local), n)
+		}
+	}) {
+		err = engine.ErrUnknownTicket
+	}
+	return p, n, err
 }
 
 // releaseSocket counts a websocket out.
