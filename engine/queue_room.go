@@ -330,13 +330,13 @@ func (e *Engine) Progress(ctx context.Context, eventID string) (*progress.Docume
 	if err != nil {
 		return nil, err
 	}
-	report, err := e.progressOf(ctx, room.Room, time.Second)
+	report, err := (&Line{e, room.Room}).report(ctx, time.Second)
 	return report.Document, err
 }
 
-func (e *Engine) progressOf(ctx context.Context, room *queue.Room, maxAge time.Duration) (queue.Report, error) {
-	return room.Progress(maxAge, func(event uint32) (string, error) {
-		switch ref, err := e.catalog.ByNumber(ctx, room.Group, event); {
+func (l *Line) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
+	return l.room.Progress(maxAge, func(event uint32) (string, error) {
+		switch ref, err := l.e.catalog.ByNumber(ctx, l.room.Group, event); {
 		case errors.Is(err, ErrUnknownEvent):
 			return "", nil
 		case err != nil || ref.Settings.Unpublished:
@@ -369,7 +369,7 @@ const updateMaxAge = 450 * time.Millisecond
 
 // Update returns what has happened in the line since it had a version.
 func (l *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
-	report, err := l.e.progressOf(orBackground(ctx), l.room, updateMaxAge)
+	report, err := l.report(orBackground(ctx), updateMaxAge)
 	if err != nil {
 		return LineUpdate{}, err
 	}

@@ -12,6 +12,9 @@ type Outline struct {
 	Left   uint16 // the set of nights with something left
 	OnSale uint16 // the set of nights whose sale has not ended
 	Lanes  []LaneOutline
+
+	epoch   [16]byte
+	version uint64
 }
 
 // LaneOutline is one lane of an Outline.
@@ -28,9 +31,11 @@ type LaneOutline struct {
 // its first k places.
 type Run struct{ Places, Waiting uint32 }
 
-// Outline returns the outline of the line at now.
-func (r *Room) Outline(now int64) Outline {
+// Outline returns the outline of the line at now. last is zero, or an outline of this room from any replica. No ticket ever
+// gains a night or returns to the line, so the search for the fronts continues from there.
+func (r *Room) Outline(now int64, last Outline) Outline {
 	o := Outline{Clock: r.clock, Left: r.eventsWithSeats(now), OnSale: r.onSale(now), Lanes: make([]LaneOutline, len(r.lanes))}
+	o.epoch, o.version = r.epoch, r.version
 	for i := range r.lanes {
 		l := &r.lanes[i]
 		c := runCutter{room: r, lane: uint8(i)}
@@ -38,8 +43,11 @@ func (r *Room) Outline(now int64) Outline {
 			c.cut(mark{}, c.markAt(l.slots))
 		}
 		fronts := make([]uint32, len(r.events))
-		for night := range fronts {
-			fronts[night] = r.frontSlot(i, night) + 1
+		if last.epoch == r.epoch && last.version <= r.version && i < len(last.Lanes) {
+			copy(fronts, last.Lanes[i].Fronts)
+		}
+		for night, front := range fronts {
+			fronts[night] = r.frontSlot(l, max(front, 1)-1, 1<<night) + 1
 		}
 		o.Lanes[i] = LaneOutline{l.base, l.served, l.countPresent(), c.runs, fronts}
 	}
@@ -109,16 +117,13 @@ func (c *runCutter) accurate(start mark, run Run, from, to mark) bool {
 	return c.accurate(start, run, from, middle) && c.accurate(start, run, middle, to)
 }
 
-// frontSlot returns the first slot of a lane that waits for a night, or else the first one without a ticket. No ticket ever
-// gains a night or returns to the line, so each search continues the last one.
-func (r *Room) frontSlot(lane, night int) uint32 {
-	l, known, wanted := &r.lanes[lane], &r.nightFronts[lane][night], uint16(1)<<night
+// frontSlot returns the first slot, beginning at from, that waits for a wanted night, or else the first one without a ticket.
+func (r *Room) frontSlot(l *lane, from uint32, wanted uint16) uint32 {
 	stop := l.slots
 	if r.phase == Drawing && l.filled < l.drawn {
 		stop = l.filled
 	}
-	slot := max(known.Load(), l.low)
-search:
+	slot := max(from, l.low)
 	for slot < stop {
 		switch word := l.words[slot/64] >> (slot % 64); {
 		case l.sets[slot>>blockShift]&wanted == 0:
@@ -126,14 +131,12 @@ search:
 		case word&1 == 0:
 			slot += min(uint32(bits.TrailingZeros64(word)), 64-slot%64)
 		case r.ticket(l.ticket(slot)).nights.within(wanted):
-			break search
+			return slot
 		default:
 			slot++
 		}
 	}
-	slot = min(slot, stop)
-	known.Store(slot)
-	return slot
+	return stop
 }
 
 // EachUnused calls fn for each admission whose session has not begun, in no order.

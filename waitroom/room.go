@@ -1,7 +1,5 @@
 package waitroom
 
-import "sync/atomic"
-
 // readAhead is how many reads all over a room's memory are made before their results are needed. The CPU can do several
 // at the same time, if none depends on another.
 const readAhead = 64
@@ -35,9 +33,7 @@ type Room struct {
 	front    [MaxNights][2]uint32 // by night: no ticket below the first number is live, and at most one below the second
 	toReport int                  // how many of its events TakeMoved has yet to return
 
-	// For those who follow the line from outside, see outline.go and changes.go.
-	nightFronts [][MaxNights]atomic.Uint32 // by lane and night: no slot below waits for the night; reads advance them
-	changes     changeLog
+	changes changeLog // for other processes that follow tickets
 }
 
 // head is what Freeze copies of a room. Its slices are replaced, never written in place.
@@ -90,7 +86,6 @@ func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 func (r *Room) init() {
 	r.guests.init()
 	r.changes.floor = r.version
-	r.nightFronts = make([][MaxNights]atomic.Uint32, 1+len(r.cfg.Tiers))
 	r.lobby = make([]uint32, 1+len(r.cfg.Tiers))
 	r.lanes = make([]lane, 1+len(r.cfg.Tiers))
 	for i := range r.lanes {

@@ -27,6 +27,8 @@ var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.D
 type Report struct {
 	Document *progress.Document
 	Basis    string // see engine.LineUpdate
+
+	outline waitroom.Outline
 }
 
 // latestReport is the last report of a room. The first caller that needs a newer one makes it while the others wait.
@@ -55,13 +57,15 @@ func (r *Room) Progress(maxAge time.Duration, publicID func(event uint32) (strin
 			return Report{}, err
 		}
 	}
-	err = r.View(func(room *waitroom.Room, now int64) { latest.Report, latest.made = report(room, now, ids), time.Now() })
+	err = r.View(func(room *waitroom.Room, now int64) {
+		latest.Report, latest.made = latest.next(room, now, ids), time.Now()
+	})
 	return latest.Report, err
 }
 
-// report describes a room at now. It lists the events that have an id in ids.
-func report(room *waitroom.Room, now int64, ids map[uint32]string) Report {
-	info, outline := room.Info(now), room.Outline(now)
+// next returns the report that follows r, which may be zero. It lists the events that have an id in ids.
+func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Report {
+	info, outline := room.Info(now), room.Outline(now, r.outline)
 	d := newDocument(&info, now)
 	d.Clock = int64(outline.Clock)
 	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
@@ -92,7 +96,7 @@ func report(room *waitroom.Room, now int64, ids map[uint32]string) Report {
 		})
 	}
 	sum := sha256.Sum256(basis)
-	return Report{d, hex.EncodeToString(sum[:8])}
+	return Report{d, hex.EncodeToString(sum[:8]), outline}
 }
 
 // newDocument returns a document without nights and lanes. Its intervals leave a holder who is admitted while away at least

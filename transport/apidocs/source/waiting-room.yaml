@@ -250,6 +250,49 @@ paths:
       responses:
         '204': {description: The invitation is withdrawn}
       x-errors: [unknown_event, no_waiting_room, unknown_invitation]
+  /v1/events/{event_id}/room/progress:
+    get:
+      operationId: progress
+      tags: [Waiting room]
+      x-right: see
+      summary: Read the progress of the line
+      description: |
+        Returns the document from which buyers [compute their position and wait](/docs/reference/waiting-room#the-progress-document).
+        It is the same for everyone, is at most a second old, and can be cached for another second.
+      parameters:
+      - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/IfNoneMatch'}
+      responses:
+        '200':
+          description: The progress document
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            Usher-Stale: {$ref: '#/components/headers/Stale'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Progress'}
+              example:
+                epoch: 9f2c41e84e9ddde1e897c9115e4e70b3
+                version: 812
+                server_time: '2030-05-01T10:01:35.123Z'
+                phase: line
+                in_lobby: 0
+                waiting: 99000
+                rate_per_minute: 600
+                first_use_seconds: 120
+                poll_seconds: 30
+                spread_seconds: 19
+                near: 600
+                pace: {per_second: 10, free: 0, free_per_second: 10, share: 1, give_up: 0}
+                clock: 950
+                nights: [{event_id: 'metalist:2030-06-01'}]
+                lanes: [{waiting: 99000, runs: [950, 0, 2000, 2000, 97050, 97000], fronts: [951]}]
+        '304':
+          description: The document has not changed.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            Usher-Stale: {$ref: '#/components/headers/Stale'}
+      x-errors: [unknown_event, no_waiting_room]
   /v1/events/{event_id}/room/draw:
     get:
       operationId: draw
@@ -474,6 +517,59 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Invitation'}}
         next: {type: string, description: 'The cursor for the next page. Absent on the last page.'}
+    Progress:
+      type: object
+      required: [epoch, version, server_time, phase, in_lobby, waiting, rate_per_minute, first_use_seconds, poll_seconds, spread_seconds, near, pace, clock, nights, lanes]
+      properties:
+        epoch: {type: string, description: 'Changes after a restore from a backup. Places must then be read again.'}
+        version: {type: integer, format: int64, description: 'Grows with each change of the waiting room, within an epoch.'}
+        server_time: {type: string, format: date-time, description: 'When the document was made. It advances even if nothing changes.'}
+        phase: {type: string, description: '`before`, `drawing` or `line`.'}
+        opens_at: {type: string, format: date-time, description: 'When the sale and the draw begin.'}
+        paused: {type: boolean, description: 'Nobody is being admitted.'}
+        paused_reason: {type: string, description: 'The message from the operator.'}
+        in_lobby: {type: integer, format: int64, description: 'The number of people who wait for the draw.'}
+        waiting: {type: integer, format: int64, description: 'The number of people in line.'}
+        rate_per_minute: {type: integer, format: int64, description: 'Admissions per minute.'}
+        first_use_seconds: {type: integer, format: int64, description: 'How long an admitted buyer has to start the session.'}
+        poll_seconds: {type: integer, format: int64, description: 'The longest safe interval between two reads of this document.'}
+        spread_seconds: {type: integer, format: int64, description: 'Buyers read their drawn place at a random moment within this time after `opens_at`.'}
+        near: {type: integer, format: int64, description: 'Buyers connect when they are fewer than this many positions from the front.'}
+        pace: {$ref: '#/components/schemas/ProgressPace'}
+        clock: {type: integer, format: int64, description: 'The clock by which [tiers](/docs/reference/waiting-room#tiers) share admissions.'}
+        nights: {type: array, items: {$ref: '#/components/schemas/ProgressNight'}, description: 'The published events of the waiting room.'}
+        lanes: {type: array, items: {$ref: '#/components/schemas/ProgressLane'}, description: 'The general lane, then the tiers by name.'}
+    ProgressPace:
+      type: object
+      description: How fast the line moves.
+      required: [per_second, free, free_per_second, share, give_up]
+      properties:
+        per_second: {type: number, format: double, description: 'Admissions per second.'}
+        free: {type: integer, format: int64, description: 'How many buyers are admitted first, at `free_per_second`.'}
+        free_per_second: {type: number, format: double, description: 'Admissions per second until `max_active` is reached.'}
+        share: {type: number, format: double, description: 'The fraction of the line for whom something is left.'}
+        give_up: {type: number, format: double, description: 'The fraction of those near the front that leaves each second.'}
+        steady: {type: boolean, description: 'The rate was measured for a whole minute.'}
+    ProgressNight:
+      type: object
+      required: [event_id]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        nothing_left: {type: boolean, description: 'Nothing is free on public sale at the moment.'}
+        sale_over: {type: boolean, description: 'The sale has ended.'}
+    ProgressLane:
+      type: object
+      required: [waiting, runs, fronts]
+      properties:
+        tier: {type: string, description: 'Absent for the general lane.'}
+        every: {type: integer, format: int64, description: 'The *a* of the ratio `"a:b"`.'}
+        share: {type: integer, format: int64, description: 'The *b* of that ratio.'}
+        base: {type: integer, format: int64, description: 'The clock when people began to wait in this tier. Absent if 0.'}
+        served: {type: integer, format: int64, description: 'Admissions from this tier since then. Absent if 0.'}
+        waiting: {type: integer, format: int64, description: 'The number of people in this lane.'}
+        runs: {type: array, items: {type: integer, format: int64}, description: 'Pairs of numbers, from place 1 on: the length of a stretch of places, and how many of them still wait.'}
+        fronts: {type: array, items: {type: integer, format: int64}, description: 'For each of `nights`, the first place that still waits for it, or else the first place not yet given.'}
+        check_up_to: {type: integer, format: int64, description: 'Places up to this one may have been admitted for an event that `nights` does not list.'}
     Draw:
       type: object
       required: [commitment, done, entrants]

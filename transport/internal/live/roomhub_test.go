@@ -185,3 +185,26 @@ func TestMilestonesComeOnce(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+// TestAdmissionsGoAheadOfTheSweep has a draw that changes the places of many more followers than a tick can tell.
+func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
+	const all, admitted = 50_000, 100
+	h := newTestRoom(t, all-1, time.Minute)
+	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(admitted)}))
+	c := newConn(h.ctx, h.server, nil, false)
+	for i := range all {
+		h.post(roomOp{sub: h.follower(c, i+1)})
+	}
+	h.handleOps()
+	h.clock.Advance(65 * time.Second)
+	must(0, h.advance())
+	told := 0
+	for _, s := range h.subs {
+		if s.ticket.token != "" {
+			told++
+		}
+	}
+	if told != admitted {
+		t.Errorf("%d of %d got their admission in the first tick", told, admitted)
+	}
+}

@@ -89,6 +89,7 @@ func (r *room) Ahead(n uint32) bool {
 	return f != nil && f.fetched != nil
 }
 
+// Place returns the place of n. One that no longer queues is as it was when its ticket last changed.
 func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
