@@ -55,9 +55,9 @@ func (i *Identity) Reaches(eventID string) bool {
 }
 
 // IsStaffOf reports whether the caller has a key for the event. Only such callers see an unpublished event, and all its ticket
-// types and channels. A buyer's token is not a key.
+// types and channels. A buyer's token is not a key, and a gateway's key is for no event.
 func (i *Identity) IsStaffOf(eventID string) bool {
-	return i == nil || i.Role != Nobody && i.Role != Buyer && i.Reaches(eventID)
+	return i == nil || i.Role != Nobody && i.Role != Buyer && i.Role != Gateway && i.Reaches(eventID)
 }
 
 // Limited reports whether the caller is limited to some venues or events.

@@ -90,6 +90,8 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 		return nil, Created{}, &FieldError{"role", fmt.Sprintf("%q is not one of %s", n.Role, joined(Roles))}
 	case role == Admin && len(n.Venues) > 0:
 		return nil, Created{}, &FieldError{"venues", "cannot restrict an admin key: use the shop role"}
+	case role == Gateway && len(n.Venues) > 0:
+		return nil, Created{}, &FieldError{"venues", "cannot restrict a gateway key: it has no access to any venue"}
 	case len(n.Venues) > directory.MaxKeyVenues:
 		return nil, Created{}, &FieldError{"venues", fmt.Sprintf("has %d venues; at most %d are allowed", len(n.Venues), directory.MaxKeyVenues)}
 	case !n.Expires.IsZero() && !n.Expires.After(now):

@@ -43,13 +43,9 @@ func (a *Access) StillValid(i *Identity) error {
 	if i == nil || i.KeyID == "" {
 		return nil
 	}
-	r, err := a.present()
+	k, err := a.existing(i.KeyID)
 	if err != nil {
 		return err
-	}
-	k := r.byID[i.KeyID]
-	if k == nil {
-		return fmt.Errorf("%w: the key %s no longer exists", ErrUnauthenticated, i.KeyID)
 	}
 	if err := a.use(k); err != nil {
 		return err
@@ -60,14 +56,41 @@ func (a *Access) StillValid(i *Identity) error {
 	return nil
 }
 
-// use notes that a key is used. It returns an error if the key is not valid now.
-func (a *Access) use(k *directory.Key) error {
-	now := a.now()
+// CheckKey is StillValid for a key's id. It does not count as a use of the key.
+func (a *Access) CheckKey(id string) error {
+	k, err := a.existing(id)
+	if err != nil {
+		return err
+	}
+	return validAt(k, a.now())
+}
+
+func (a *Access) existing(id string) (*directory.Key, error) {
+	r, err := a.present()
+	if err != nil {
+		return nil, err
+	}
+	if k := r.byID[id]; k != nil {
+		return k, nil
+	}
+	return nil, fmt.Errorf("%w: the key %s no longer exists", ErrUnauthenticated, id)
+}
+
+func validAt(k *directory.Key, now time.Time) error {
 	switch {
 	case k.Revoked > 0:
 		return fmt.Errorf("%w: the key %s (%s) is revoked", ErrUnauthenticated, k.ID, k.Name)
 	case over(k, now):
 		return fmt.Errorf("%w: the key %s (%s) expired at %s", ErrUnauthenticated, k.ID, k.Name, timeOf(k.Expires).Format(time.RFC3339))
+	}
+	return nil
+}
+
+// use notes that a key is used. It returns an error if the key is not valid now.
+func (a *Access) use(k *directory.Key) error {
+	now := a.now()
+	if err := validAt(k, now); err != nil {
+		return err
 	}
 	at, ok := a.used.Load(k.ID)
 	if !ok {

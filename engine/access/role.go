@@ -19,8 +19,11 @@ const (
 	Admin     Role = "admin"
 )
 
+// Gateway is the role of a gateway's own key. It reads what is public, and passes on calls with their callers' credentials.
+const Gateway Role = "gateway"
+
 // Roles lists the roles that a key can have. Buyers have no keys: a shop signs tokens for them.
-var Roles = []Role{Door, Viewer, BoxOffice, Shop, Admin}
+var Roles = []Role{Door, Viewer, BoxOffice, Shop, Admin, Gateway}
 
 // Right is a permission that a call needs.
 type Right string
@@ -37,12 +40,13 @@ const (
 	Run      Right = "run"       // block seats, cancel and refund, record external payments, run waiting rooms, verify admissions
 	Make     Right = "make"      // charts and events
 	Govern   Right = "govern"    // keys, the cluster, backups, the audit log, manually resolved payments
+	Relay    Right = "relay"     // report callers' addresses; not even for admins, so that no such key is put on a gateway
 )
 
 // rolesByPermission has the roles with each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].
 var rolesByPermission = map[Right][]Role{
-	See:      {Nobody, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
-	Ask:      {Nobody, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
+	See:      {Nobody, Gateway, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
+	Ask:      {Nobody, Gateway, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
 	Buy:      {Buyer, BoxOffice, Shop, Admin},
 	ReadOwn:  {Buyer, Viewer, BoxOffice, Shop, Admin},
 	Read:     {Viewer, BoxOffice, Shop, Admin},
@@ -51,6 +55,7 @@ var rolesByPermission = map[Right][]Role{
 	Run:      {BoxOffice, Shop, Admin},
 	Make:     {Shop, Admin},
 	Govern:   {Admin},
+	Relay:    {Gateway},
 }
 
 // May reports whether the role has the permission.

@@ -137,11 +137,28 @@ func explained(token string, err error) string {
 // IsOurs reports whether a bearer token looks like an Usher key's secret or buyer token, valid or not. Other systems
 // use the same header.
 func IsOurs(token string) bool {
-	if strings.HasPrefix(token, secretPrefix) {
+	if IsSecret(token) {
 		return true
 	}
 	kid, _ := headerOf(token)["kid"].(string)
 	return strings.HasPrefix(kid, idPrefix)
+}
+
+// IsSecret reports whether a bearer token looks like a key's secret, valid or not.
+func IsSecret(token string) bool { return strings.HasPrefix(token, secretPrefix) }
+
+// SeesOnlyPublic reports whether a bearer token, even if it is valid, shows no more of an event than a caller without one sees. It
+// verifies nothing.
+func SeesOnlyPublic(token string) bool {
+	parts := strings.SplitN(token, ".", 3)
+	if len(parts) < 3 {
+		return token == ""
+	}
+	var c struct {
+		Channels texts `json:"channels"`
+	}
+	text, err := base64.RawURLEncoding.DecodeString(parts[1])
+	return err == nil && json.Unmarshal(text, &c) == nil && len(c.Channels) == 0
 }
 
 // headerOf returns the header of a JWT, whatever its claims are, and nil for any other token.

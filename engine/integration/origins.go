@@ -94,6 +94,9 @@ func (s *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 	return x.venues[origin], len(x.venues) > 0
 }
 
+// AllOrigins returns the result of VenuesOf for every origin that a venue allows; the caller must not change it.
+func (s *Service) AllOrigins() map[string][]string { return s.originIndex().venues }
+
 func (s *Service) originIndex() *originIndex {
 	old, applied := s.origins.Load(), s.outbox.Replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
