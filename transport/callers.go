@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
@@ -31,6 +34,10 @@ type callers struct {
 	closed  bool
 	proxies []netip.Prefix // whose forwarded addresses count
 	keyless prometheus.Counter
+
+	upstream *upstream.Upstream // nil on a node
+	// gateway returns an error unless the context's caller may relay calls. Tests of servers that get their keys later replace it.
+	gateway func(context.Context) error
 }
 
 func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
@@ -42,6 +49,9 @@ func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
 
 // authenticate returns the request's context with its caller.
 func (c *callers) authenticate(r *http.Request) (context.Context, error) {
+	if r.Header[link.ClientHeader] != nil {
+		return relayedCallers{c}.ofRequest(r)
+	}
 	caller, err := c.of(r)
 	if err == nil && c.origins.confines(r.Header, r.Host, "") {
 		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
@@ -79,8 +89,11 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	return caller, err
 }
 
-// with returns who sends this Authorization header from this origin. Either may be "".
+// with returns who sends this Authorization header from this origin. Either may be "". A gateway only presumes it.
 func (c *callers) with(ctx context.Context, authorization, origin string) (engine.Caller, error) {
+	if c.upstream != nil {
+		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization))}, nil
+	}
 	if c.access == nil {
 		if err := c.backend.CheckKeys(); err != nil {
 			return engine.Caller{}, fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
@@ -101,7 +114,7 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	case !has:
 		return engine.Caller{}, nil
 	}
-	token := bearerToken(authorization)
+	token := request.BearerToken(authorization)
 	if token == "" || c.trust && !access.IsOurs(token) {
 		return c.withoutKey(), nil
 	}
@@ -139,15 +152,6 @@ func canonical(caller engine.Caller) engine.Caller {
 	return caller
 }
 
-// bearerToken returns the token in an Authorization header, "" if it has none.
-func bearerToken(authorization string) string {
-	scheme, token, _ := strings.Cut(authorization, " ")
-	if !strings.EqualFold(scheme, "Bearer") {
-		return ""
-	}
-	return strings.TrimSpace(token)
-}
-
 // withoutKey returns the caller of a request without a key, although there are keys.
 func (c *callers) withoutKey() engine.Caller {
 	if !c.trust {
@@ -165,4 +169,9 @@ func (c *callers) shut() bool {
 	}
 	has, err := c.access.HasKeys()
 	return err == nil && !has
+}
+
+// ownAuth reports whether an application authenticates the callers, here or upstream.
+func (c *callers) ownAuth() bool {
+	return c.check != nil || c.upstream != nil && c.upstream.Policy().OwnAuth
 }

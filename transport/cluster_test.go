@@ -132,7 +132,7 @@ func TestOperatorsChangeTheCluster(t *testing.T) {
 func TestProbesFail(t *testing.T) {
 	h, node := serveClusterNode(t)
 	h.ops().get("/readyz?verbose").is(200).field("groups.0.group", 1)
-	monitor := h.serve(asDescribed(t, h.server.MonitorHandler()))
+	monitor := h.serve(asDescribed(t, h.node.MonitorHandler()))
 	node.voting = errors.New("no vote yet")
 	monitor.get("/readyz").is(503).has("no vote yet")
 	node.voting, node.ready, node.ended = nil, engine.ErrStarting, errors.New("the disk has failed")

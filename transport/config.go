@@ -16,6 +16,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -45,8 +46,8 @@ type Config struct {
 	// then reads from there, so its own origin must be one of AllowedOrigins. If ReadURL is "", the page does so only where
 	// it was reached without a proxy.
 	ReadURL string
-	// NoCalls rejects calls in websocket frames and in batches. Use it behind a proxy that allows only some API paths,
-	// because a proxy cannot see these calls.
+	// NoCalls rejects calls in websocket frames and in batches, and gateways. Use it behind a proxy that allows only some API
+	// paths, because a proxy cannot see these calls.
 	NoCalls bool
 	// TLS makes Serve and ServeAPI speak HTTPS. It needs a certificate, or a function that returns one. The operations
 	// listener still uses plain HTTP.
@@ -136,6 +137,9 @@ const (
 // withDefaults returns c with defaults in place of zero values.
 func (c Config) withDefaults() Config {
 	d := DefaultLimits()
+	if files := c.Limits.OpenFiles; files > 0 { // HTTP calls need files too
+		d.Connections = min(d.Connections, files-files/8)
+	}
 	c.Limits.Connections = or(c.Limits.Connections, d.Connections)
 	c.Limits.Subscriptions = or(c.Limits.Subscriptions, d.Subscriptions)
 	c.Limits.QueueBytes = or(c.Limits.QueueBytes, d.QueueBytes)
@@ -178,10 +182,13 @@ func (c Config) Validate() error {
 	return err
 }
 
-// resolve validates c, and returns its engine.
+// resolve validates c, and returns its engine. A gateway has none.
 func (c Config) resolve() (*backend.Backend, error) {
 	if c.Engine == nil || c.Engine == View(nil) {
 		return nil, errors.New("transport: Config.Engine is missing")
+	}
+	if _, isGateway := upstream.ConfigOf(c.Engine); isGateway {
+		return nil, c.validateOptions()
 	}
 	b := backend.Resolve(c.Engine, streams{c.Engine}, c.Callers != nil)
 	if c.Callers == nil {

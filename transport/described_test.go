@@ -58,8 +58,8 @@ func allSeen(code int) {
 // TestEveryRouteIsDescribed checks that the description has the calls that the server serves, and no others.
 func TestEveryRouteIsDescribed(t *testing.T) {
 	h := newServer(t)
-	served := []string{"GET /v1/live", "POST /v1/batch", "GET /doctor"} // package transport serves these itself
-	for _, route := range h.server.answers.Routes() {
+	served := []string{"GET /v1/live", "GET /v1/relay", "POST /v1/batch", "GET /doctor"} // package transport serves these itself
+	for _, route := range h.node.answers.Routes() {
 		served = append(served, route.Method+" "+route.Pattern)
 	}
 	pattern := regexp.MustCompile(`"((?:GET|POST) /[^"]*)"`)
@@ -85,7 +85,7 @@ func TestPermissionsAreDescribed(t *testing.T) {
 		}
 	}
 	check(json.Unmarshal(apidocs.OpenAPI(), &api))
-	for _, route := range newServer(t).server.answers.Routes() {
+	for _, route := range newServer(t).node.answers.Routes() {
 		if got := api.Paths[route.Pattern][strings.ToLower(route.Method)].Right; got != route.Needs {
 			t.Errorf("%s %s needs the permission %q, and its x-right is %q", route.Method, route.Pattern, route.Needs, got)
 		}

@@ -183,7 +183,7 @@ func TestPanicsOfPageAndMetrics(t *testing.T) {
 		c.Page, c.Gatherer = http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("empty page") }), badGatherer{}
 	}))
 	h.get("/").fails(500, "internal")
-	h.serve(h.server.OpsHandler()).get("/metrics").fails(500, "internal")
+	h.serve(h.node.OpsHandler()).get("/metrics").fails(500, "internal")
 	if !strings.Contains(log.String(), "empty page") || !strings.Contains(log.String(), "no metrics") {
 		t.Errorf("the log has %s", &log)
 	}

@@ -147,7 +147,7 @@ func (x *extremes) send(name, method string, r asked, timeout time.Duration) rep
 	req.Header = headerOf(append([]string{x.as("admin"), asOperator}, r.headers...))
 	handler := x.h.server.Handler()
 	if !strings.HasPrefix(r.path, "/v1/") {
-		handler = x.h.server.OpsHandler()
+		handler = x.h.node.OpsHandler()
 	}
 	handler.ServeHTTP(w, req)
 	a := reply{t: x.T, about: name, status: w.Code, header: w.Header(), body: w.Body.Bytes()}

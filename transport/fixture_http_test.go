@@ -57,6 +57,7 @@ func (h *testServer) call(method, path, body string, headers ...string) reply {
 // try makes a request that may fail. If the response is cut off, it returns what has arrived, and an error.
 func (h *testServer) try(method, path string, body io.Reader, headers ...string) (reply, error) {
 	h.Helper()
+	h.settle()
 	r := must(http.NewRequest(method, h.url+path, body))
 	r.Header = headerOf(headers)
 	r.Host = r.Header.Get("Host")

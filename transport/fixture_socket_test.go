@@ -52,6 +52,7 @@ func (h *testServer) dial(protocol string, headers ...string) *client {
 // tryDial returns the status of the handshake, and a client if it succeeded.
 func (h *testServer) tryDial(protocol string, headers ...string) (*client, int) {
 	h.Helper()
+	h.settle()
 	d := websocket.Dialer{NetDialContext: h.carrier.DialContext, Subprotocols: strings.Fields(protocol)}
 	if secure := h.carrier.TLSClientConfig; secure != nil {
 		d.TLSClientConfig = &tls.Config{RootCAs: secure.RootCAs}
@@ -98,6 +99,7 @@ func (c *client) reconnect(id int) *client {
 
 func (c *client) send(format string, args ...any) {
 	c.Helper()
+	c.settle()
 	frame := fmt.Appendf(nil, format, args...)
 	c.frames.Sent(frame)
 	if err := c.ws.WriteMessage(websocket.TextMessage, frame); err != nil {

@@ -51,10 +51,13 @@ func TestMain(m *testing.M) {
 // testServer is a Server on an in-memory engine, with a client for one of its listeners.
 type testServer struct {
 	*testing.T
-	server *Server
+	server *Server // that clients reach
+	node   *Server // that has the engine: server, unless that is a gateway
 	engine *engine.Engine
 	faults *faultyEngine     // nil without withFaults
 	clock  *enginetest.Clock // nil without withClock
+
+	settles bool // see settle
 
 	url     string
 	carrier *http.Transport
@@ -62,13 +65,14 @@ type testServer struct {
 
 // setup is what the options of [newServer] change.
 type setup struct {
-	seats   int
-	areas   []chart.Area
-	event   *engine.EventSpec // nil: no chart and no event
-	engine  engine.Config
-	running *engine.Engine // served in place of a new engine
-	wrap    func(Engine) Engine
-	config  Config
+	seats    int
+	areas    []chart.Area
+	event    *engine.EventSpec // nil: no chart and no event
+	engine   engine.Config
+	running  *engine.Engine // served in place of a new engine
+	wrap     func(Engine) Engine
+	config   Config
+	onlyNode bool // also in TestSuitesThroughGateway
 }
 
 type option func(*setup)
@@ -92,6 +96,7 @@ func logTo(w io.Writer) option {
 	return func(s *setup) { s.config.Logger = slog.New(slog.NewTextHandler(w, nil)) }
 }
 
+func onlyNode(s *setup)   { s.onlyNode = true }
 func noEvent(s *setup)    { s.event = nil }
 func withClock(s *setup)  { s.engine.Clock = enginetest.NewClock(time.Now()) }
 func withFaults(s *setup) { s.wrap = newFaultyEngine }
@@ -139,7 +144,12 @@ func newServer(t *testing.T, options ...option) *testServer {
 	}
 	h.clock, _ = s.engine.Clock.(*enginetest.Clock)
 	h.faults, _ = s.config.Engine.(*faultyEngine)
-	h.server = must(New(s.config))
+	if throughGateway && !s.onlyNode && !s.config.NoCalls {
+		h.startBehindGateway(s.config)
+	} else {
+		h.server = must(New(s.config))
+		h.node = h.server
+	}
 	h = h.serve(asDescribed(t, h.server.Handler()))
 	t.Cleanup(h.server.Close)
 	return h
@@ -217,11 +227,11 @@ func (h *testServer) apiPort() *testServer { return h.run(h.server.ServeAPI) }
 
 // ops returns a client for the operations listener, on the server's own machine.
 func (h *testServer) ops() *testServer {
-	return h.opsFrom("127.0.0.1", asDescribed(h.T, h.server.OpsHandler()))
+	return h.opsFrom("127.0.0.1", asDescribed(h.T, h.node.OpsHandler()))
 }
 
 // remoteOps is like ops, but the server takes the client for one on another machine. Its exchanges are not checked.
-func (h *testServer) remoteOps() *testServer { return h.opsFrom("192.0.2.8", h.server.OpsHandler()) }
+func (h *testServer) remoteOps() *testServer { return h.opsFrom("192.0.2.8", h.node.OpsHandler()) }
 
 func (h *testServer) opsFrom(peer string, handler http.Handler) *testServer {
 	return h.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -59,7 +60,15 @@ func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
 
-func (c *httpConn) Authenticate() (context.Context, error) { return c.authenticate(c.r) }
+// Host returns the host that the client has asked for.
+func (c *httpConn) Host() string { return c.r.Host }
+
+func (c *httpConn) Authenticate() (context.Context, error) {
+	ctx, err := c.authenticate(c.r)
+	h := c.r.Header // without an error, a request that names a client is a gateway's
+	c.Counted = c.Counted || err == nil && c.Method == http.MethodGet && h[link.CountedHeader] != nil && h[link.ClientHeader] != nil
+	return ctx, err
+}
 
 func (c *httpConn) OpenBody(limit int64) (io.Reader, int64) {
 	if c.r.ContentLength < 0 { // this reader tells net/http not to wait for the rest of a body that is too long

@@ -82,8 +82,9 @@ func (s *Server) drain(servers []portServer) {
 			}
 		})
 	}
-	s.live.Close() // http.Server does not close hijacked connections
+	s.closeSockets() // http.Server does not close hijacked connections
 	ending.Wait()
+	s.mirrors.Close()
 }
 
 func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {

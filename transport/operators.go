@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/ops"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sender"
 )
 
@@ -50,6 +52,9 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 	if sender.Local(r) {
 		return c.admin(r), nil
 	}
+	if c.upstream != nil { // an admin's key must never be sent to a gateway
+		return engine.Caller{}, &problem.Problem{Kind: problem.Forbidden, Detail: "to other machines, a gateway serves only /livez, /readyz and /metrics here"}
+	}
 	if err := c.knowsKeys(); err != nil {
 		return engine.Caller{}, err
 	}
@@ -62,7 +67,7 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 func (c *callers) admin(r *http.Request) engine.Caller {
 	addr, _ := sender.Of(r, nil)
 	caller := engine.Caller{Address: addr}
-	if token := bearerToken(r.Header.Get("Authorization")); token != "" && c.access != nil {
+	if token := request.BearerToken(r.Header.Get("Authorization")); token != "" && c.access != nil {
 		if i, err := c.access.Recognise(r.Context(), token); err == nil {
 			caller.Identity = &access.Identity{Role: access.Admin, KeyID: i.KeyID, Name: i.Name}
 		}

@@ -21,12 +21,15 @@ import (
 // the listed origins, and those that a venue allows. A browser connects to loopback for any page, and only the origin shows
 // which page it is.
 type origins struct {
-	listed map[string]bool      // as canonicalOrigin writes them
-	venues *integration.Service // nil if the engine has none
+	listed map[string]bool                                       // as canonicalOrigin writes them
+	venues func(origin string) (venues []string, anyOrigin bool) // nil if the engine has no such settings
 }
 
 func newOrigins(list []string, venues *integration.Service) *origins {
-	o := &origins{listed: map[string]bool{}, venues: venues}
+	o := &origins{listed: map[string]bool{}}
+	if venues != nil {
+		o.venues = venues.VenuesOf
+	}
 	for _, origin := range list {
 		o.listed[canonicalOrigin(origin)] = true
 	}
@@ -38,7 +41,7 @@ func (o *origins) venuesOf(origin string) (venues []string, anyOrigin bool) {
 	if o.venues == nil {
 		return nil, false
 	}
-	return o.venues.VenuesOf(origin)
+	return o.venues(origin)
 }
 
 // allow reports whether a request's origin is accepted. A request without an origin is accepted, because no page sent

@@ -26,7 +26,7 @@ func TestPageShowsTheNextEvent(t *testing.T) {
 // keeps the address.
 func TestDocumentation(t *testing.T) {
 	h := newServer(t)
-	for i, handler := range []http.Handler{h.server.Handler(), h.server.OpsHandler()} {
+	for i, handler := range []http.Handler{h.server.Handler(), h.node.OpsHandler()} {
 		port, operators := h.serve(handler), i == 1
 		page := port.get("/docs/api/errors").is(200).has(`id="unknown_event"`)
 		page.require(page.header.Get("Content-Security-Policy") != "", "want a Content-Security-Policy")

@@ -72,6 +72,7 @@ const (
 
 var rights = []right{
 	{call: "GET /v1/live", ask: path("/v1/live"), want: strings.ReplaceAll(askers, "200", "101"), only: "http"},
+	{call: "GET /v1/relay", ask: path("/v1/relay"), want: fmt.Sprintf(admins, 403), only: "http"},
 	{call: "POST /v1/batch", ask: func(*rightsWorld) asked { return asked{path: "/v1/batch", body: `{"calls":[]}`} }, want: askers, only: "http"},
 	{call: "GET /v1/caller", ask: path("/v1/caller"), want: askers},
 
@@ -368,7 +369,7 @@ func TestWhoMaySend(t *testing.T) {
 func TestWhoMayOperate(t *testing.T) {
 	w := newRightsWorld(t)
 	h := newServer(t, onEngine(w.e), withMetrics)
-	local, remote := h.opsFrom("127.0.0.1", h.server.OpsHandler()), h.remoteOps()
+	local, remote := h.opsFrom("127.0.0.1", h.node.OpsHandler()), h.remoteOps()
 	for _, call := range described().Calls() {
 		if _, path, _ := strings.Cut(call, " "); !strings.HasPrefix(path, "/v1/") && operatorRights[call] == "" {
 			t.Errorf("%s has no row", call)

@@ -11,20 +11,31 @@ import (
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/files"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
 // documentation lists what [apidocs.Handler] serves. The errors of both listeners link there.
 var documentation = []string{"/docs", "/docs/", "/openapi.json", "/asyncapi.json"}
 
-// addRoutes gives the pipeline the routes of the API, and those for websockets and batches.
+const livePath = "/v1/live"
+
+// addRoutes gives the pipeline the routes of the API, and those for websockets, batches and gateways.
 func (s *Server) addRoutes(page http.Handler) {
-	s.pipeline.Add(s.answers.Routes()...)
-	s.pipeline.Add(takeover("/v1/live", access.Ask, func(w http.ResponseWriter, r *http.Request) error {
-		return s.live.Open(w, r, s.origins.allow)
-	}))
-	if s.calls != nil {
-		s.pipeline.Add(s.calls.BatchRoute())
+	routes := s.answers.Routes()
+	if s.mirrors != nil {
+		routes = api.Table()
 	}
+	if s.calls != nil {
+		routes = append(slices.Clip(routes), s.calls.BatchRoute())
+		s.pipeline.Add(takeover(link.Path, access.Ask, s.identified(s.openLink)))
+	}
+	if s.mirrors != nil {
+		routes = s.forwarder().Routes(routes)
+	}
+	s.pipeline.Add(routes...)
+	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {
+		return s.live.Open(w, r, s.origins.allow)
+	})))
 	if s.onlyDocs = page == nil; s.onlyDocs {
 		page = apidocs.Handler()
 	}

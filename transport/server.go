@@ -22,6 +22,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/forward"
+	"github.com/usherhq/usher/transport/internal/gateway/relay"
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/ops"
@@ -31,7 +34,9 @@ import (
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	engine   Engine
+	engine   backend.Engine
+	mirrors  *forward.Mirrors // nil on a node
+	relay    *relay.Server
 	limits   Limits
 	log      *slog.Logger
 	guard    *guard.Guard
@@ -67,17 +72,15 @@ func New(cfg Config) (*Server, error) {
 	}
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
-	if b.Keys == nil && b.Core == nil && cfg.Callers == nil {
+	if b != nil && b.Keys == nil && b.Core == nil && cfg.Callers == nil {
 		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
 	}
 	g := guard.New(cfg.Logger, func() {})
 	s := &Server{
 		discards: rate.NewLimiter(discardRate, discardStep),
-		engine:   cfg.Engine,
 		limits:   cfg.Limits,
 		log:      cfg.Logger,
 		guard:    g,
-		origins:  newOrigins(cfg.AllowedOrigins, b.Integrations),
 		stopping: make(chan struct{}),
 
 		givenReadURL: cfg.ReadURL,
@@ -92,13 +95,26 @@ func New(cfg Config) (*Server, error) {
 	}
 	// The parts register their metrics, and an application's Registerer may panic.
 	if err := g.Run("Config", "Registerer", func() error { return s.assemble(&cfg, b) }); err != nil {
+		s.mirrors.Close()
 		return nil, fmt.Errorf("transport: metrics: %w", err)
+	}
+	if s.mirrors != nil {
+		s.mirrors.Upstream.Start()
 	}
 	return s, nil
 }
 
 // assemble makes the server's parts. The only errors are the Registerer's.
 func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
+	if c, isGateway := upstream.ConfigOf(cfg.Engine); isGateway {
+		u, err := upstream.New(c, s.log, cfg.Registerer)
+		if err != nil {
+			return err
+		}
+		s.mirrors = forward.NewMirrors(u, s.limits.CacheBytes, s.log)
+		b = s.mirrors.Backend()
+	}
+	s.engine, s.origins = b.Engine, newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
 	s.authenticate = s.callers.authenticate
 	limiter, err := limits.New(s.limits.Callers.values(), s.log, cfg.Registerer)
@@ -128,7 +144,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.answers, Resumed: onSockets.resumed}
 	}
 	ofEngine := s.guard
-	if cfg.Engine == View(b.Core) {
+	if s.mirrors != nil || cfg.Engine == View(b.Core) {
 		ofEngine = nil // Usher's own panics should be noticed
 	}
 	if s.live, err = live.New(b, s.calls, onSockets, live.Limits{
@@ -140,12 +156,19 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}, s.log, ofEngine, cfg.Registerer); err != nil {
 		return err
 	}
+	s.relay = s.newRelay(cfg, b)
 	s.addRoutes(cfg.Page)
 	operators := ops.New(b, s.log, s.stopping)
 	s.public = http.HandlerFunc(s.serveHTTP)
-	s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))
+	if s.mirrors != nil {
+		u := s.mirrors.Upstream
+		s.callers.upstream, s.origins.venues, s.live.Tunnels = u, u.VenuesOf, u
+		s.ops = s.forOperators(withDocumentation(operators.OfProcess(cfg.Gatherer)))
+	} else {
+		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))
+	}
 	if r := cfg.Registerer; r != nil {
-		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.callers.keyless), r.Register(s.readiness(operators.NotReady)))
+		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.callers.keyless), r.Register(s.relay.Links), r.Register(s.readiness(operators.NotReady)))
 	}
 	return nil
 }
@@ -177,7 +200,16 @@ func (s *Server) MonitorHandler() http.Handler {
 // flight on them get up to Limits.Drain. From then on, /readyz returns 503. The engine stays open.
 func (s *Server) Close() {
 	s.stop()
+	s.closeSockets()
+	s.mirrors.Close()
+}
+
+// closeSockets closes the websockets of clients and of gateways.
+func (s *Server) closeSockets() {
+	var links sync.WaitGroup
+	links.Go(s.relay.Close)
 	s.live.Close()
+	links.Wait()
 }
 
 // readiness returns a metric that is 1 while /readyz responds with 200.

@@ -27,6 +27,9 @@ func (c socketCallers) Count(caller engine.Caller) (ended func(), err error) {
 
 // Opened returns a function that authenticates a key or a buyer's token over the websocket that r opens.
 func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (engine.Caller, error) {
+	if c.upstream != nil {
+		return c.upstream.Recognizer(engine.CallerFrom(r.Context()))
+	}
 	recognize, origin := c.recognizer(r), r.Header.Get("Origin")
 	if c.origins.trusts(r.Header, r.Host) {
 		return recognize
@@ -81,18 +84,20 @@ func (c socketCallers) stillIs(ctx context.Context, i *access.Identity) error {
 		if err := c.origins.stillAllow(i); err != nil {
 			return err
 		}
-		if i.KeyID == "" && c.check == nil {
+		if i.KeyID == "" && !c.ownAuth() {
 			i = nil // it has no key, and was trusted before it was confined
 		}
 	}
 	switch {
 	case i != nil && i.Role == access.Nobody:
 		return nil
+	case i != nil && c.upstream != nil:
+		return c.upstream.StillValid(i)
 	case i != nil && i.KeyID != "" && c.access != nil && c.check == nil:
 		return c.access.StillValid(i)
 	case i != nil && !i.Expires.IsZero() && !time.Now().Before(i.Expires):
 		return fmt.Errorf("%w: it expired at %s", access.ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
-	case i != nil || c.check != nil || c.trust:
+	case i != nil || c.ownAuth() || c.trust:
 		return nil
 	}
 	// The websocket was opened, or the call began, without a key. There may be keys now.

@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /** The websocket, and what payment providers call. Calls with `servers` are left out too: they are on the operations listener. */
-const NOT_FOR_BACKENDS = ['live', 'paymentNotice'];
+const NOT_FOR_BACKENDS = ['live', 'relay', 'paymentNotice'];
 
 const whole = JSON.parse(readFileSync('transport/apidocs/openapi.json', 'utf8'), (key, value) => {
   if (key === 'example' || key === 'examples') return undefined;

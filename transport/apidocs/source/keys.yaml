@@ -149,7 +149,7 @@ components:
       required: [name, role]
       properties:
         name: {type: string, minLength: 1, maxLength: 64, description: 'Identifies the key''s owner. A replacement key should have the same name.'}
-        role: {type: string, description: '`door`, `viewer`, `box-office`, `shop` or `admin`.'}
+        role: {type: string, description: '`door`, `viewer`, `box-office`, `shop`, `admin` or `gateway`.'}
         venues: {type: array, items: {type: string}, maxItems: 100, description: 'The `venue_id`s that the key is scoped to. Defaults to all venues.'}
         expires_at: {type: string, description: 'When the key expires: a timestamp, or a date, meaning the end of that day in UTC. It must be before the year 10000. By default, it never expires.'}
     Key:
@@ -158,7 +158,7 @@ components:
       properties:
         key_id: {type: string}
         name: {type: string}
-        role: {type: string, enum: [door, viewer, box-office, shop, admin]}
+        role: {type: string, enum: [door, viewer, box-office, shop, admin, gateway]}
         venues: {type: array, items: {type: string}, description: Empty for all venues.}
         status: {type: string, enum: [active, expired, revoked]}
         created_at: {type: string, format: date-time}
@@ -171,7 +171,7 @@ components:
       properties:
         key_id: {type: string}
         name: {type: string}
-        role: {type: string, enum: [door, viewer, box-office, shop, admin]}
+        role: {type: string, enum: [door, viewer, box-office, shop, admin, gateway]}
         venues: {type: array, items: {type: string}, description: Empty for all venues.}
         status: {type: string, enum: [active]}
         created_at: {type: string, format: date-time}
@@ -205,7 +205,7 @@ components:
       required: [trusted]
       properties:
         trusted: {type: boolean, description: 'The caller has full access without a key.'}
-        role: {type: string, enum: [buyer, door, viewer, box-office, shop, admin], description: Absent for callers without a key.}
+        role: {type: string, enum: [buyer, door, viewer, box-office, shop, admin, gateway], description: Absent for callers without a key.}
         key_id: {type: string}
         name: {type: string, description: The key's name.}
         holder_id: {type: string, description: The only holder that the caller may act for.}

@@ -170,6 +170,17 @@ paths:
         '101': {description: The websocket is open}
       x-errors: [upgrade_required, origin_not_allowed]
 
+  /v1/relay:
+    get:
+      operationId: relay
+      tags: [Live updates]
+      x-right: relay
+      summary: Open a gateway's link
+      description: 'Only gateways call this. The protocol is internal.'
+      responses:
+        '101': {description: The websocket is open}
+      x-errors: [upgrade_required]
+
 components:
   parameters:
     IdempotencyKey:

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -34,7 +35,7 @@ const (
 )
 
 func (a *API) claimRoutes() []Route {
-	return []Route{dispatch.Define("POST", ClaimPath, ClaimPermission, claimInScope, readClaim, a.hold, holdCreated)}
+	return []Route{dispatch.Define("POST", ClaimPath, ClaimPermission, claimInScope, readClaim, a.hold, HoldCreated)}
 }
 
 func readClaim(c *Request) engine.HoldRequest {
@@ -164,8 +165,15 @@ func (a *API) hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, erro
 	return h, nil
 }
 
-func holdCreated(h engine.Hold) Response {
+// HoldCreated is the response to a claim that was granted.
+func HoldCreated(h engine.Hold) Response {
 	return dispatch.Rendered(http.StatusCreated, ClaimPath+"/"+h.HoldID, func(to []byte) []byte { return answer.AppendGranted(to, &h) })
+}
+
+// IsQuickClaim reports whether a call is a claim that ReadClaim and HoldAsync can take without waiting. Verifying the solution to a
+// challenge may wait for another service, and a long body may wait for memory.
+func IsQuickClaim(method, target string, h request.Header, body string) bool {
+	return method == http.MethodPost && target == ClaimPath && h.Values(people.Header) == nil && len(body) <= budget.Small
 }
 
 // ErrNotAsync means that a claim must take its route, because the audit log records it.
@@ -185,14 +193,22 @@ func ReadClaim(c *Request) (r engine.HoldRequest, err error) {
 
 // HoldAsync decides many claims without waiting; see [engine.Engine.HoldAsync], which the engine must have. It overwrites rs, so
 // done gets each request besides its original index. Errors have yet to pass Refusal.
-func (a *API) HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(i int, r *engine.HoldRequest, res engine.HoldResult)) {
+//
+// callers is nil if all claims are of the caller in ctx. Otherwise it has a context for each, which needs Usher's own engine, and is
+// overwritten too.
+func (a *API) HoldAsync(ctx context.Context, callers []context.Context, rs []engine.HoldRequest, done func(i int, r *engine.HoldRequest, res engine.HoldResult)) {
 	type pending struct {
 		index int
 		charged
 	}
 	caller, all := engine.CallerFrom(ctx), make([]pending, 0, len(rs))
 	for i := range rs {
-		cost, err := a.charge(ctx, caller, &rs[i])
+		own := ctx
+		if callers != nil {
+			own, caller = callers[i], engine.CallerFrom(callers[i])
+			callers[len(all)] = own
+		}
+		cost, err := a.charge(own, caller, &rs[i])
 		if err != nil {
 			done(i, &rs[i], engine.HoldResult{Err: err})
 			continue
@@ -202,7 +218,7 @@ func (a *API) HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(
 		}
 		all = append(all, pending{i, cost})
 	}
-	a.Engine.HoldAsync(ctx, rs[:len(all)], func(k int, res engine.HoldResult) {
+	decided := func(k int, res engine.HoldResult) {
 		holdID := ""
 		if res.Err == nil {
 			holdID = res.Hold.HoldID
@@ -210,7 +226,12 @@ func (a *API) HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(
 		}
 		all[k].decided(holdID, res.Err)
 		done(all[k].index, &rs[k], res)
-	})
+	}
+	if callers == nil {
+		a.Engine.HoldAsync(ctx, rs[:len(all)], decided)
+	} else {
+		a.Engine.Core.HoldAsyncFor(ctx, callers[:len(all)], rs[:len(all)], decided)
+	}
 }
 
 // asRequested gives a new hold items if its request has them.

@@ -16,9 +16,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// JoinPath is the pattern at which holders join a queue.
+const JoinPath = "/v1/events/{event_id}/queue"
+
 func (a *API) queueRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/events/{event_id}/queue", access.Buy, joinInScope, readJoin, a.join, joinReply),
+		dispatch.Define("POST", JoinPath, access.Buy, joinInScope, readJoin, a.join, joinReply),
 		dispatch.Define("GET", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readTicket, a.place, ok),
 		dispatch.Define("DELETE", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readLeave, withoutResult(a.Engine.LeaveQueue), noContent),
 		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, ok).Unaudited(),

@@ -5,7 +5,10 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // New returns the API of an engine.
@@ -30,3 +33,9 @@ func New(c Config) *API {
 
 // Routes returns the routes under /v1 that the engine supports, except those for websockets and batches.
 func (a *API) Routes() []Route { return a.routes }
+
+// Table returns the routes of a node with Usher's own engine, for [dispatch.Route.Relayed]. They cannot be called.
+func Table() []Route {
+	e := new(engine.Engine)
+	return New(Config{Engine: &backend.Backend{Engine: e, Core: e, Integrations: new(integration.Service), WaitlistEntry: e.WaitlistEntry}}).routes
+}

@@ -14,9 +14,10 @@ import (
 
 const packedType = "application/vnd.usher.seats"
 
-func (a *API) seatRoutes() []Route {
-	return []Route{a.cached("/v1/events/{event_id}/seats", a.wantSeats)}
-}
+// SeatsPath is the pattern of seat maps.
+const SeatsPath = "/v1/events/{event_id}/seats"
+
+func (a *API) seatRoutes() []Route { return []Route{a.cached(SeatsPath, a.wantSeats)} }
 
 // seatsRequest is a request for an event's seats.
 type seatsRequest struct {

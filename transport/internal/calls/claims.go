@@ -10,17 +10,13 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// IsClaim reports whether a call is for Decide. All others are for Do. So is a claim with a solution to a challenge, because
-// verifying that may wait for another service, and a long one, because it may wait for memory.
+// IsClaim reports whether a call is for Decide. All others are for Do.
 func (s *Server) IsClaim(c *Call) bool {
-	return c.err == nil && c.Method == http.MethodPost && c.target == api.ClaimPath && s.API.Engine.HoldAsync != nil && c.header.Values(people.Header) == nil &&
-		len(c.body) <= budget.Small
+	return c.err == nil && s.API.Engine.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
 
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.
@@ -69,7 +65,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			c.refuse(i, err)
 		}
 	}
-	s.API.HoldAsync(ctx, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(places[k], r, res) })
+	s.API.HoldAsync(ctx, nil, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(places[k], r, res) })
 }
 
 // decided responds to claim i.

@@ -43,8 +43,8 @@ type held struct {
 	writeTurn    *budget.Grant // see takeWriteTurn
 }
 
-// party returns whose shares the request uses.
-func (r *Request) party() budget.Party {
+// Party returns whose shares the request uses.
+func (r *Request) Party() budget.Party {
 	switch {
 	case r.ctx == nil: // it was rejected before it was authenticated
 		return budget.Visitor(r.Caller.Address)
@@ -57,7 +57,7 @@ func (r *Request) party() budget.Party {
 // Memory returns the request's grant of memory, for a call that collects more. It is released before the response is sent.
 func (r *Request) Memory() *budget.Grant {
 	if r.held.memory == nil {
-		r.held.memory = r.pipeline.Budget.Requests.Open(r.party())
+		r.held.memory = r.pipeline.Budget.Requests.Open(r.Party())
 	}
 	return r.held.memory
 }
@@ -154,7 +154,7 @@ func tooSlow(timeout time.Duration, cause error) error {
 func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
 	r.upload, r.costlyWrite = true, true
 	if body, ok = r.RawBody(limit, timeout); ok {
-		r.held.slot, r.err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.party(), 1, uploadTimeout)
+		r.held.slot, r.err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.Party(), 1, uploadTimeout)
 	}
 	if ok && r.err == nil {
 		r.err = r.takeWriteTurn()
@@ -168,7 +168,7 @@ func (r *Request) IsUpload() bool { return r.upload }
 // WaitsForFeed takes a slot for waiting for the feed, or rejects the request. It does nothing for an invalid request.
 func (r *Request) WaitsForFeed() {
 	if r.Err() == nil {
-		r.held.slot, r.err = r.pipeline.Budget.FeedWaits.Take(r.party(), 1)
+		r.held.slot, r.err = r.pipeline.Budget.FeedWaits.Take(r.Party(), 1)
 	}
 	r.held.turn.end()
 }
@@ -176,7 +176,7 @@ func (r *Request) WaitsForFeed() {
 // countStall counts a request that holds n bytes if it still waits for its client after stallTime, until end is called. The
 // limit on connections does not bound such requests if each connection can have a hundred.
 func (r *Request) countStall(n int) (end func()) {
-	pool, party, cut, counted := r.pipeline.Budget.Responses, r.party(), r.Conn.Breaker(), make(chan *budget.Grant, 1)
+	pool, party, cut, counted := r.pipeline.Budget.Responses, r.Party(), r.Conn.Breaker(), make(chan *budget.Grant, 1)
 	timer := time.AfterFunc(stallTime, func() { counted <- pool.Stalled(party, cut, streamCost+n) })
 	return func() {
 		if !timer.Stop() {
@@ -194,10 +194,12 @@ func (r *Request) send() (err error) {
 	case r.Nested: // its batch or websocket counts it
 	case res.Stream != nil && res.Type != "": // a list; pages and websockets have no type
 		if err = r.Conn.CanStream(); err == nil {
-			r.held.slot, err = b.ForLists(r.party()).Take(r.party(), 1)
+			r.held.slot, err = b.ForLists(r.Party()).Take(r.Party(), 1)
 		}
 	case res.size() > budget.Small && r.Method != http.MethodHead:
-		r.Unread = b.Responses.Unread(r.party(), r.Conn.Breaker(), append(res.Parts, res.Body)...)
+		if !r.WritesFirst {
+			r.CountUnread()
+		}
 	case r.Multiplexed:
 		defer r.countStall(min(res.size(), budget.Small))()
 	}
@@ -205,6 +207,13 @@ func (r *Request) send() (err error) {
 		return err
 	}
 	return r.Conn.Send()
+}
+
+// CountUnread counts a long response until Send returns.
+func (r *Request) CountUnread() {
+	if res := &r.Response; res.size() > budget.Small {
+		r.Unread = r.pipeline.Budget.Responses.Unread(r.Party(), r.Conn.Breaker(), append(res.Parts, res.Body)...)
+	}
 }
 
 func (r *Request) giveBack() {

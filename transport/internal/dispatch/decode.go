@@ -91,6 +91,11 @@ func (r *Request) RawBody(limit int64, timeout time.Duration) (body []byte, ok b
 	return body, r.err == nil
 }
 
+// OpaqueBody returns the body without examining the rest of the request, for a gateway.
+func (r *Request) OpaqueBody(limit int64) ([]byte, error) {
+	return r.readBody(limit, request.BodyTimeout)
+}
+
 // Deny rejects a request whose subject is out of the caller's scope, unless err is nil. Its body is not read. Unlike invalid
 // input, such an attempt is recorded in the audit log.
 func (r *Request) Deny(err error) {

@@ -9,5 +9,5 @@
 // On its way, a request takes memory, CPU and slots from its caller's share of the budget; see budget.go.
 //
 // An adapter fills in a [Request], implements [Conn], and calls [Pipeline.Match] and [Pipeline.Serve]. The adapters are in
-// packages transport and calls, and the routes in package api. Begin with pipeline.go.
+// packages transport, calls and gateway/relay, and the routes in package api. Begin with pipeline.go.
 package dispatch

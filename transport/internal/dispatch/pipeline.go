@@ -125,7 +125,8 @@ type expiredKey struct{}
 // Expired returns a context whose caller has lost its credentials, as on a websocket that outlives its token. That caller may
 // do only what everybody may, and Authorize returns why for the rest.
 func Expired(ctx context.Context, why error) context.Context {
-	nobody := engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: engine.CallerFrom(ctx).Address}
+	was := engine.CallerFrom(ctx) // a gateway needs the name to pass calls on
+	nobody := engine.Caller{Name: was.Name, Identity: &access.Identity{Role: access.Nobody}, Address: was.Address}
 	return context.WithValue(engine.WithCaller(ctx, nobody), expiredKey{}, why)
 }
 
@@ -176,7 +177,7 @@ func (p *Pipeline) Fail(r *Request, err error) {
 		outcome = engine.OutcomeUnknown
 	}
 	r.Response = Response{Status: doc.Status, Type: problem.Type, Header: doc.Header(), Body: doc.Body(outcome)}
-	r.pipeline = p
+	r.pipeline, r.Failure = p, err
 	_ = r.send() // every transport can send a problem document
 }
 

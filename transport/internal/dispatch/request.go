@@ -46,6 +46,8 @@ type Request struct {
 	Nested bool   // the call is in a batch or a websocket frame
 	// Multiplexed says that the request is one of many on its connection. Send must then return only when all is written.
 	Multiplexed bool
+	// WritesFirst says that Send writes what it can at once, and calls CountUnread only before it waits for the client.
+	WritesFirst bool
 	// Counted says that the rate limit counts the request in another pass through the pipeline.
 	Counted bool
 	// Backlog returns a channel while the client is behind with reading earlier responses. Reads wait until it is closed. Backlog
@@ -57,7 +59,8 @@ type Request struct {
 	Engine   *backend.Backend // for scope checks
 	Limiter  *limits.Limiter  // likewise
 	Response Response
-	Sent     int // the status that was sent; 0 until then
+	Failure  error // that Response describes; nil after a success
+	Sent     int   // the status that was sent; 0 until then
 	// Unread counts a long response until Send returns. An adapter that writes it later takes the grant, and leaves nil.
 	Unread *budget.Grant
 

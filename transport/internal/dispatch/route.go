@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Route is one call that clients can make. Only Define and Public make routes.
+// Route is one call that clients can make. Only Define, Public and Relayed make routes.
 type Route struct {
 	Method  string
 	Pattern string       // a path, in which {name} stands for one segment
@@ -112,6 +112,17 @@ func (t Route) Then(f func(*Request, Response) (Response, error)) Route {
 	}
 	return t
 }
+
+// Relayed returns the route that a gateway has for t. It is open to everybody, because handle leaves all checks to a node.
+func (t Route) Relayed(handle func(*Request) (Response, error)) Route {
+	return Route{Method: t.Method, Pattern: t.Pattern, Needs: access.See, FromServers: t.FromServers, long: t.long, handle: handle}
+}
+
+// Handle serves a request that has been admitted.
+func (t Route) Handle(r *Request) (Response, error) { return t.handle(r) }
+
+// IsLong reports whether the route was marked by Long.
+func (t Route) IsLong() bool { return t.long }
 
 // Served reports whether the engine supports the route.
 func (t Route) Served() bool { return t.handle != nil }

@@ -33,7 +33,7 @@ func (r *Request) WithTurn(ctx context.Context) context.Context {
 	if !r.needsTurns() {
 		return ctx
 	}
-	r.held.turn = &turn{pool: r.pipeline.Budget.Turns, party: r.party(), backlog: r.Backlog}
+	r.held.turn = &turn{pool: r.pipeline.Budget.Turns, party: r.Party(), backlog: r.Backlog}
 	return engine.WithPauser(ctx, r.held.turn)
 }
 
@@ -124,7 +124,7 @@ const largeBody = 256 << 10
 // seconds, does not keep its buyers from the seat map.
 func (r *Request) takeWriteTurn() (err error) {
 	if r.held.writeTurn == nil && r.needsTurns() {
-		r.held.writeTurn, err = r.pipeline.Budget.Writes.Wait(r.Context(), r.party(), 1, uploadTimeout)
+		r.held.writeTurn, err = r.pipeline.Budget.Writes.Wait(r.Context(), r.Party(), 1, uploadTimeout)
 	}
 	return err
 }

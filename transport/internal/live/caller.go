@@ -74,14 +74,24 @@ func (c *conn) authenticate(req clientFrame) error {
 		}
 		return err
 	}
-	before := was.Identity
+	c.become(caller)
+	c.send(jsonFrame("ok", recognisedMessage{req.id, true, api.CallerShown(c.ctx)}))
+	return nil
+}
+
+// become makes the client another caller. The caller of this method holds following.
+func (c *conn) become(caller engine.Caller) {
+	before := engine.CallerFrom(c.ctx).Identity
 	c.ctx = engine.WithCaller(c.life, caller)
 	if !keepsReach(before, caller.Identity) {
 		c.endPrivate(errOther)
 	}
+	for _, s := range c.subs {
+		if s.tunnel != nil {
+			s.tunnel.Become(caller)
+		}
+	}
 	c.watchToken()
-	c.send(jsonFrame("ok", recognisedMessage{req.id, true, api.CallerShown(c.ctx)}))
-	return nil
 }
 
 // keepsReach reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.

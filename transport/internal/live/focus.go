@@ -32,6 +32,10 @@ func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req
 // focus sets what the client looks at in an event. A connection has one focus for each event. The response follows all
 // frames about the old focus.
 func (c *conn) focus(req clientFrame) error {
+	if s := c.subs[req.key()]; s != nil && s.tunnel != nil {
+		s.tunnel.Send(req.text)
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(c.ctx, askTimeout)
 	defer cancel()
 	viewer, err := c.viewer(ctx, req.eventID)

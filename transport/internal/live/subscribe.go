@@ -18,16 +18,18 @@ var tooManySubscriptions = problem.Kind{Status: 429, Code: "too_many_subscriptio
 // clientFrame is a client's request: to subscribe, to unsubscribe or to set a focus, about exactly one thing. Or it says who
 // the client is.
 type clientFrame struct {
-	id        uint64
-	subscribe bool // false: unsubscribe, or a focus if sight is set
-	eventID   string
-	holdID    string
-	entryID   string
-	ticket    string
-	since     *knownVersion
-	heat      bool          // also follow the event's heat
-	sight     *engine.Sight // what the client looks at; nil if the request is not a focus
-	token     string        // a key or a buyer's token; "" if the request is none of them
+	id         uint64
+	subscribe  bool // false: unsubscribe, or a focus if sight is set
+	eventID    string
+	holdID     string
+	entryID    string
+	ticket     string
+	since      *knownVersion
+	heat       bool          // also follow the event's heat
+	sight      *engine.Sight // what the client looks at; nil if the request is not a focus
+	token      string        // a key or a buyer's token; "" if the request is none of them
+	text       []byte        // the frame itself, while it is handled
+	handedOver bool          // a gateway has made the frame; see handOver
 }
 
 // parseRequest reads a client's frame. The returned id is nil if the frame's id could not be read.
@@ -118,11 +120,11 @@ func (c *conn) handle(data []byte) (isCall bool) {
 		return true
 	}
 	c.decideClaims() // what follows may take a while
-	c.handleRequest(body)
+	c.handleRequest(body, data)
 	return false
 }
 
-func (c *conn) handleRequest(body *request.Fields) {
+func (c *conn) handleRequest(body *request.Fields, text []byte) {
 	req, id, err := parseRequest(body)
 	if err != nil {
 		c.send(errorFrame(id, err))
@@ -131,6 +133,7 @@ func (c *conn) handleRequest(body *request.Fields) {
 		}
 		return
 	}
+	req.text = text
 	c.asNow()
 	c.following.Lock()
 	defer c.following.Unlock()
@@ -166,6 +169,9 @@ func (c *conn) subscribe(req clientFrame) error {
 	ctx, cancel := context.WithTimeout(c.ctx, askTimeout)
 	defer cancel()
 	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, since: req.since, heat: c.heatOf(req)}
+	if s.isSwept() && c.server.Tunnels != nil {
+		return c.followUpstream(ctx, req)
+	}
 	var hold engine.Hold
 	var entry engine.WaitlistEntry
 	var err error
@@ -185,15 +191,16 @@ func (c *conn) subscribe(req clientFrame) error {
 		ctx = engine.WithCaller(ctx, engine.Caller{}) // buyers keep their holds when an event is unpublished
 	}
 	cursor, err := c.server.engine.SeatVersion(ctx, eventID)
+	if c.mayExistUpstream(ctx, eventID, err) {
+		return c.subscribeUpstream(ctx, req)
+	}
 	if err != nil {
 		return err
 	}
 	if s.hub, err = c.server.attach(eventID, cursor); err != nil {
 		return err
 	}
-	c.unsubscribe(req.key())
-	c.subs[req.key()] = s
-	c.server.metrics.subscriptions.WithLabelValues(s.label()).Inc()
+	c.add(req.key(), s)
 	if s.holdID != "" {
 		c.noteFollowed()
 		s.noteSent(hold)
@@ -206,6 +213,13 @@ func (c *conn) subscribe(req clientFrame) error {
 	}
 	s.hub.post(op{verb: join, sub: s})
 	return nil
+}
+
+// add puts a subscription in place of an earlier one to the same thing. The caller holds following.
+func (c *conn) add(key string, s *sub) {
+	c.unsubscribe(key)
+	c.subs[key] = s
+	c.server.metrics.subscriptions.WithLabelValues(s.label()).Inc()
 }
 
 // checkSubscriptionLimit returns an error if req would be one subscription too many.
@@ -224,10 +238,13 @@ func (c *conn) unsubscribe(key string) {
 	}
 	delete(c.subs, key)
 	c.stopFrames(s)
-	if s.ticket != nil {
+	switch {
+	case s.tunnel != nil:
+		s.tunnel.Close()
+	case s.ticket != nil:
 		s.ticket.hub.post(roomOp{sub: s, leave: true})
 		c.server.detachRoom(s.ticket)
-	} else {
+	default:
 		s.hub.post(op{verb: leave, sub: s})
 		c.server.detach(s.hub)
 	}

@@ -18,9 +18,13 @@ func (h *hub) dropOutsiders() error {
 		ctx, _ := h.server.callers.Now(s.caller) // with an error, it has a caller without a key
 		_, err := h.server.engine.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
+			var sent engine.Cursor
+			if _, follows := h.subs[s]; follows {
+				sent = engine.Cursor{Epoch: h.epoch, Version: h.version}
+			}
 			h.heat.handleOp(op{verb: leave, sub: s})
 			h.leave(s)
-			go s.conn.drop(s, err) // the connection's reader may be waiting for the engine
+			go s.conn.drop(s, sent, err) // the connection's reader may be waiting for the engine
 		} else if err != nil {
 			return err
 		}
@@ -28,11 +32,11 @@ func (h *hub) dropOutsiders() error {
 	return nil
 }
 
-// drop ends a subscription to an event with an error, unless the client has ended or replaced it.
-func (c *conn) drop(s *sub, why error) {
+// drop ends a subscription to an event with an error, unless the client has ended or replaced it. sent is how far it has come.
+func (c *conn) drop(s *sub, sent engine.Cursor, why error) {
 	c.following.Lock()
 	defer c.following.Unlock()
-	if key := (&clientFrame{eventID: s.hub.eventID}).key(); c.subs[key] == s {
+	if key := (&clientFrame{eventID: s.hub.eventID}).key(); c.subs[key] == s && !c.handOver(s, sent, why) {
 		c.unsubscribe(key)
 		c.send(errorFrame(&s.id, why))
 	}

@@ -35,17 +35,23 @@ func New(e *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
 
 // Handler serves everything on the operations listener. /metrics shows gatherer; it does not exist if gatherer is nil.
 func (o *Ops) Handler(gatherer prometheus.Gatherer) http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /livez", o.livez)
-	mux.HandleFunc("GET /readyz", o.readyz)
+	mux := o.OfProcess(gatherer)
 	mux.HandleFunc("GET /backup", o.backup)
-	if gatherer != nil {
-		mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	}
 	o.clusterRoutes(mux)
 	o.paymentRoutes(mux)
 	o.hookRoutes(mux)
 	mux.HandleFunc("GET /rooms/{event_id}/keys", o.write(10*time.Second, o.roomKeys))
+	return mux
+}
+
+// OfProcess serves the part of Handler that a gateway has too: probes, metrics and profiles.
+func (o *Ops) OfProcess(gatherer prometheus.Gatherer) *http.ServeMux {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /livez", o.livez)
+	mux.HandleFunc("GET /readyz", o.readyz)
+	if gatherer != nil {
+		mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+	}
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/cmdline", commandLine)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)

@@ -218,6 +218,16 @@ func Of(err error) *Problem {
 	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: err}
 }
 
+// Sentinel returns the engine's first error with a code, nil if it has none.
+func Sentinel(code string) error {
+	for i := range kinds {
+		if kinds[i].Code == code {
+			return kinds[i].err
+		}
+	}
+	return nil
+}
+
 // Panic is a panic as an error. If a write panics, its outcome is unknown.
 type Panic struct {
 	value any

@@ -2,7 +2,9 @@ package request
 
 import (
 	"fmt"
+	"iter"
 	"net/http"
+	"strings"
 
 	"github.com/usherhq/usher/transport/internal/problem"
 )
@@ -75,6 +77,33 @@ func HTTPHeader(h Header) http.Header {
 		all.Add(line.name, line.value[0])
 	}
 	return all
+}
+
+// Lines returns the names and values of h, which is an http.Header or a *HeaderList.
+func Lines(h Header) iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		if list, ok := h.(*HeaderList); ok {
+			for i := 0; i < len(list.lines) && yield(list.lines[i].name, list.lines[i].value[0]); i++ {
+			}
+			return
+		}
+		for name, values := range h.(http.Header) {
+			for _, value := range values {
+				if !yield(name, value) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// BearerToken returns the token in an Authorization header, "" if it has none.
+func BearerToken(authorization string) string {
+	scheme, token, _ := strings.Cut(authorization, " ")
+	if !strings.EqualFold(scheme, "Bearer") {
+		return ""
+	}
+	return strings.TrimSpace(token)
 }
 
 // IdempotencyKey returns the request's idempotency key, "" if it has none.

@@ -1,0 +1,152 @@
+package transport
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+)
+
+// With USHER_TEST_GATEWAY=1, newServer puts a gateway in front of each node.
+var throughGateway = os.Getenv("USHER_TEST_GATEWAY") != ""
+
+// ofNodes are the tests whose expectations cannot hold behind a gateway.
+var ofNodes = []string{
+	"TestSuitesThroughGateway", "TestGateway.*", // these start their own
+}
+
+// TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.
+func TestSuitesThroughGateway(t *testing.T) {
+	again := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^Test", "-test.skip=^("+strings.Join(ofNodes, "|")+")$")
+	again.Env = append(os.Environ(), "USHER_TEST_GATEWAY=1")
+	if out, err := again.CombinedOutput(); err != nil {
+		t.Errorf("with USHER_TEST_GATEWAY=1: %v\n%s", err, out)
+	}
+}
+
+// newGateway does what package gateway does, which these tests cannot import.
+func newGateway(c Config, to upstream.Config) *Server {
+	c.Engine = struct {
+		Engine
+		*upstream.Config
+	}{Config: &to}
+	return must(New(c))
+}
+
+// startBehindGateway divides a configuration between a node and a gateway, as an operator would.
+func (h *testServer) startBehindGateway(c Config) {
+	inner := c
+	inner.Page, inner.AllowedOrigins, inner.TLS, inner.TrustedProxies, inner.Registerer = nil, nil, nil, nil, nil
+	h.node = must(New(inner))
+	h.node.callers.gateway = func(context.Context) error { return nil } // a key for the gateway would close the API
+	node := h.serve(h.node.Handler())
+	h.Cleanup(h.node.Close)
+
+	c.Callers, c.TrustCallers, c.ClosedWithoutKeys, c.People, c.Checkup = nil, false, false, PeopleCheck{}, nil
+	h.server, h.settles = newGateway(c, upstream.Config{URLs: []string{node.url}, Dial: node.carrier.DialContext}), true
+	h.server.mirrors.Upstream.Presume(h.Context(), "") // waits for the link
+}
+
+// settle makes the gateway of newServer show what the test has changed directly in the engine. By itself, it would within a second.
+func (h *testServer) settle() {
+	if h.settles {
+		_ = h.server.mirrors.Upstream.RefreshPolicy(h.Context()) // fails if the test has stopped a server
+		h.server.mirrors.Upstream.Writes.Invalidate()
+	}
+}
+
+// network connects gateways to their upstreams by host name, and can fail.
+type network struct {
+	mu    sync.Mutex
+	hosts map[string]*testServer
+	conns map[string][]*cable
+}
+
+// cable is a gateway's connection. While it is mute, what the upstream sends is lost.
+type cable struct {
+	net.Conn
+	mute atomic.Bool
+}
+
+func (w *cable) Read(to []byte) (int, error) {
+	for {
+		if n, err := w.Conn.Read(to); err != nil || !w.mute.Load() {
+			return n, err
+		}
+	}
+}
+
+func newNetwork() *network {
+	return &network{hosts: map[string]*testServer{}, conns: map[string][]*cable{}}
+}
+
+// plug makes a server reachable. With nil, new connections to the host fail.
+func (n *network) plug(host string, h *testServer) *network {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.hosts[host] = h
+	return n
+}
+
+func (n *network) each(host string, f func(*cable)) {
+	n.plug(host, nil).mu.Lock()
+	defer n.mu.Unlock()
+	for _, w := range n.conns[host] {
+		f(w)
+	}
+}
+
+func (n *network) kill(host string) { n.each(host, func(w *cable) { w.Close() }) }
+func (n *network) mute(host string) { n.each(host, func(w *cable) { w.mute.Store(true) }) }
+
+func (n *network) dial(ctx context.Context, _, addr string) (net.Conn, error) {
+	host := strings.TrimSuffix(addr, ":80")
+	n.mu.Lock()
+	h := n.hosts[host]
+	n.mu.Unlock()
+	if h == nil {
+		return nil, syscall.ECONNREFUSED
+	}
+	c, err := h.carrier.DialContext(ctx, "tcp", h.addr())
+	if err != nil {
+		return nil, err
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	w := &cable{Conn: c}
+	n.conns[host] = append(n.conns[host], w)
+	return w, nil
+}
+
+// gateway starts a gateway for some hosts of a network, and returns a client for it once it has connected or failed to. key is an
+// Authorization header, or "". Clients can give their address in X-Forwarded-For.
+func (h *testServer) gateway(n *network, key string, hosts ...string) *testServer {
+	to := upstream.Config{Key: strings.TrimPrefix(key, "Authorization: Bearer "), Dial: n.dial}
+	for _, host := range hosts {
+		to.URLs = append(to.URLs, "http://"+host)
+	}
+	g, metrics := *h, prometheus.NewRegistry()
+	g.server = newGateway(Config{Registerer: metrics, Gatherer: metrics, TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, to)
+	g.node = g.server // for ops
+	defer h.Cleanup(g.server.Close)
+	g.server.mirrors.Upstream.Presume(h.Context(), "")
+	return g.opsFrom("127.0.0.1", asDescribed(h.T, g.server.Handler()))
+}
+
+// callsUpstream returns how many calls of a gateway its upstream has answered.
+func (h *testServer) callsUpstream() (n int) {
+	_, rest, _ := strings.Cut(string(h.ops().get("/metrics").body), `usher_gateway_calls_total{result="answered"} `)
+	must(fmt.Sscan(rest, &n))
+	return n
+}

@@ -1,0 +1,184 @@
+// Package forward has the routes of a gateway. They have a node's paths, and respond from memory or pass the call upstream.
+//
+//	forward   decides where each call is served
+//	backend   the mirrors, in place of an engine
+//	cache     public responses that all callers share
+//	stream    uploads and downloads
+//	throttle  repeats the nodes' rate-limit rejections, so that floods end here
+package forward
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// Forwarder serves a gateway's calls. Its methods are safe for concurrent use.
+type Forwarder struct {
+	Mirrors *Mirrors
+	// Seats is the node's route for seat maps, on the mirrors.
+	Seats dispatch.Route
+	// Client describes the sender of an HTTP request.
+	Client func(*dispatch.Request) link.Client
+	Budget budget.Budget
+
+	throttle throttle
+}
+
+type handler = func(*dispatch.Request) (dispatch.Response, error)
+
+// Routes returns the gateway's form of a node's routes.
+func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
+	for _, t := range ofNode {
+		routes = append(routes, t.Relayed(f.handlerOf(t)))
+	}
+	return routes
+}
+
+func (f *Forwarder) handlerOf(t dispatch.Route) handler {
+	switch {
+	case t.IsLong():
+		return f.stream
+	case t.Pattern == api.SeatsPath && t.Method == http.MethodGet:
+		return f.seats
+	case t.Needs == access.See:
+		return f.shared
+	case t.Method != http.MethodGet && (strings.HasPrefix(t.Pattern, "/v1/keys") || strings.HasSuffix(t.Pattern, "/origins")):
+		return f.changePolicy
+	}
+	return f.call
+}
+
+// seats serves a seat map from the mirror. That has only published events, and does not know each seat's exact version.
+func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
+	if !f.needsNode(r) {
+		if res, err := f.Seats.Handle(r); !errors.Is(err, engine.ErrUnknownEvent) {
+			return res, err
+		}
+	}
+	return f.call(r)
+}
+
+// needsNode reports whether a public read must not be served from memory.
+func (f *Forwarder) needsNode(r *dispatch.Request) bool {
+	if q := r.URL.RawQuery; strings.Contains(q, "consistency") || strings.Contains(q, "versions") || strings.Contains(q, "%") {
+		values, _ := url.ParseQuery(q)
+		if values.Has("versions") || values.Has("consistency") && values.Get("consistency") != "stale" {
+			return true
+		}
+	}
+	return f.Mirrors.Upstream.Policy().Closed
+}
+
+// shared serves a public read from the cache, if the caller would get the same response as everybody.
+func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
+	key, usual := keyOf(r)
+	if !usual || f.needsNode(r) {
+		return f.call(r)
+	}
+	c, err := f.Mirrors.cache.get(r.Context(), key)
+	if err != nil {
+		return dispatch.Response{}, err
+	}
+	if !c.shareable || !c.public && f.maySeeMore(r) {
+		return f.call(r)
+	}
+	return c.responseTo(r), nil
+}
+
+// maySeeMore reports whether a caller's credentials may show it more of an event than a visitor sees.
+func (f *Forwarder) maySeeMore(r *dispatch.Request) bool {
+	client, _ := f.clientOf(r)
+	return f.Mirrors.Upstream.Policy().OwnAuth || !access.SeesOnlyPublic(request.BearerToken(client.Authorization))
+}
+
+// changePolicy passes on a change of keys or origins, which takes effect at this gateway before its caller learns of it.
+func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error) {
+	res, err := f.call(r)
+	if err == nil && res.Status < http.StatusMultipleChoices {
+		_ = f.Mirrors.Upstream.RefreshPolicy(r.Context()) // or else with the next poll
+	}
+	return res, err
+}
+
+// clientOf returns for whom a call is made.
+func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string) {
+	switch {
+	case r.Caller.Name != "":
+		c, _ = link.DecodeClient(r.Caller.Name) // it was decoded or made when the caller was authenticated
+		return c, r.Caller.Name
+	case !r.Resource.FromServers:
+		c = f.Client(r)
+	}
+	return c, c.Encode()
+}
+
+func callOf(r *dispatch.Request, client string) *link.Call {
+	return &link.Call{Client: client, Method: r.Method, Target: r.URL.RequestURI(), Header: r.Header, Body: r.Text, Nested: r.Nested, Counted: r.Counted}
+}
+
+// call passes a call upstream, in a batch if it fits into one.
+func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
+	client, encoded := f.clientOf(r)
+	c, class := callOf(r, encoded), upstream.Write
+	switch {
+	case c.IsRead():
+		class = upstream.Read
+	case r.Resource.Pattern == api.JoinPath:
+		class = upstream.Join
+	}
+	if refusal, ok := f.throttle.find(&client, class); ok {
+		return responseOf(refusal), nil
+	}
+	if !c.IsRead() && c.Body == "" {
+		if _, length := r.Conn.OpenBody(request.MaxList); (length < 0 || length > budget.Small) && r.Conn.CanStream() == nil {
+			return f.stream(r)
+		} else if length != 0 {
+			body, err := r.OpaqueBody(request.MaxList)
+			if err != nil {
+				return dispatch.Response{}, err
+			}
+			c.Body = string(body)
+		}
+	}
+	res, err := f.Mirrors.Upstream.Call(r.Context(), class, client.Address, c)
+	if err == nil && res.Status == link.UseHTTP {
+		r.Counted, c.Counted = true, true
+		return f.longRead(r, client.Address, c)
+	}
+	f.throttle.note(&client, class, res)
+	return responseOf(res), err
+}
+
+// longRead repeats a read whose response is too long for a batch.
+func (f *Forwarder) longRead(r *dispatch.Request, from netip.Addr, c *link.Call) (dispatch.Response, error) {
+	if r.Conn.CanStream() == nil {
+		return f.stream(r)
+	}
+	ctx, cancel := context.WithTimeout(r.WithTurn(r.Context()), fetchTimeout)
+	defer cancel()
+	if err := r.TakeTurn(); err != nil { // bounds the bodies in memory
+		return dispatch.Response{}, err
+	}
+	res, err := readWhole(ctx, f.Mirrors.Upstream, from, c)
+	if err == errDownload { // the adapter says in its own words that it has no streams
+		return dispatch.Response{Type: res.Type, Stream: func(http.ResponseWriter, *http.Request) error { return err }}, nil
+	}
+	return responseOf(res), err
+}
+
+func responseOf(res link.Response) dispatch.Response {
+	return dispatch.Response{Status: res.Status, Type: res.Type, Location: res.Location, Header: res.Header, Body: res.Body}
+}

@@ -1,0 +1,140 @@
+package link
+
+import (
+	"context"
+	"encoding/binary"
+	"net/http"
+	"net/netip"
+
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// Client is what a gateway reports about a caller. It has credentials but no identity: nodes verify them for every call.
+type Client struct {
+	Authorization, Origin string
+	Address               netip.Addr // invalid if it is not known
+	// Foreign says that Origin is neither the gateway's own nor one that it lists.
+	Foreign bool
+	// Socket says that the credentials are those of a websocket, which can outlive them.
+	Socket bool
+	// Host and Header are those of the caller's request, if the node has [Policy.OwnAuth].
+	Host   string
+	Header http.Header
+}
+
+// Encode returns the form in which a client is sent.
+func (c *Client) Encode() string {
+	var buffer [512]byte
+	to := append(buffer[:0], flags(c.Foreign, c.Socket))
+	to = appendText(appendText(appendText(to, c.Authorization), c.Origin), c.Address.AsSlice())
+	return string(append(appendHeader(appendText(to, c.Host), c.Header), endOfHeader))
+}
+
+// DecodeClient reads the result of Encode.
+func DecodeClient(encoded string) (c Client, _ error) {
+	r := reader[string]{rest: encoded}
+	r.flags(&c.Foreign, &c.Socket)
+	c.Authorization, c.Origin = r.text(), r.text()
+	c.Address, _ = netip.AddrFromSlice([]byte(r.text()))
+	c.Host, c.Header = r.text(), r.header()
+	return c, r.err
+}
+
+// Complete returns a request as the client has sent it, given one with its method, URL and body.
+func (c *Client) Complete(ctx context.Context, r *http.Request) *http.Request {
+	r = r.WithContext(ctx)
+	r.Proto, r.ProtoMajor, r.ProtoMinor, r.RequestURI = "HTTP/1.1", 1, 1, r.URL.RequestURI()
+	r.TLS = nil // the gateway's certificate is not the client's
+	if r.Host, r.Header, r.RemoteAddr = c.Host, c.Header, ""; r.Header == nil {
+		r.Header = http.Header{}
+	}
+	if c.Authorization != "" {
+		r.Header.Set("Authorization", c.Authorization)
+	}
+	if c.Address.IsValid() {
+		r.RemoteAddr = netip.AddrPortFrom(c.Address, 0).String()
+	}
+	return r
+}
+
+// The headers of a call that is too long for the link, and so has an HTTP request of its own.
+const (
+	ClientHeader  = "Usher-Relay"         // the encoded Client, in base64
+	KeyHeader     = "Usher-Relay-Key"     // the gateway's key
+	CountedHeader = "Usher-Relay-Counted" // see Call.Counted
+)
+
+// Call is a client's request.
+type Call struct {
+	Client         string // encoded
+	Method, Target string
+	Header         request.Header
+	Body           string
+	Nested         bool // it came in a websocket frame
+	// Counted exempts a read from the rate limit, because it has been counted or is made for many callers.
+	Counted bool
+}
+
+// IsRead reports whether the call changes nothing, and so can be repeated.
+func (c *Call) IsRead() bool { return c.Method == http.MethodGet || c.Method == http.MethodHead }
+
+// Append appends the call's payload.
+func (c *Call) Append(to []byte) []byte {
+	to = appendText(appendText(appendText(append(to, flags(c.Nested, c.Counted)), c.Client), c.Method), c.Target)
+	for name, value := range request.Lines(c.Header) {
+		if Travels(name) {
+			to = appendLine(to, name, value)
+		}
+	}
+	return appendText(append(to, endOfHeader), c.Body)
+}
+
+// Travels reports whether a route may need a request header. The others are in the [Client], or are about the connection or the
+// browser. Unknown ones travel, because each payment provider has its own for signatures.
+func Travels(name string) bool {
+	switch name {
+	case "Authorization", "Origin", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader,
+		"Connection", "Keep-Alive", "Content-Length", "Transfer-Encoding", "Te", "Trailer", "Upgrade", "Expect", "Proxy-Authorization",
+		"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via",
+		"User-Agent", "Referer", "Priority", "Sec-Fetch-Site", "Sec-Fetch-Mode", "Sec-Fetch-Dest", "Sec-Ch-Ua", "Sec-Ch-Ua-Mobile", "Sec-Ch-Ua-Platform":
+		return false
+	}
+	return true
+}
+
+// DecodeCall copies a call out of a payload. Its header is added to h.
+func DecodeCall(payload []byte, h *request.HeaderList) (c Call, _ error) {
+	r := reader[string]{rest: string(payload)}
+	r.flags(&c.Nested, &c.Counted)
+	c.Client, c.Method, c.Target, c.Header = r.text(), r.text(), r.text(), h
+	r.lines(h.Add)
+	c.Body = r.text()
+	return c, r.err
+}
+
+// UseHTTP is the status of a read whose response is a stream, or so long that it would delay the other calls.
+const UseHTTP = 0
+
+// Response is the response to a Call.
+type Response struct {
+	Status         int
+	Type, Location string
+	Header         http.Header // may be nil
+	Body           []byte
+}
+
+// Append appends the response's payload. more has further headers.
+func (res *Response) Append(to []byte, more http.Header) []byte {
+	to = appendText(appendText(binary.AppendUvarint(to, uint64(res.Status)), res.Type), res.Location)
+	return appendText(append(appendHeader(appendHeader(to, more), res.Header), endOfHeader), res.Body)
+}
+
+// DecodeResponse reads a response, whose body is a part of the payload.
+func DecodeResponse(payload []byte) (Response, error) {
+	r := reader[[]byte]{rest: payload}
+	res := Response{int(r.number()), string(r.text()), string(r.text()), r.header(), r.text()}
+	if res.Status != UseHTTP && (res.Status < http.StatusOK || res.Status > 599) {
+		return res, errMalformed
+	}
+	return res, r.err
+}

@@ -1,0 +1,210 @@
+// Package link is the protocol between a gateway and its upstream: many concurrent requests over one websocket.
+//
+// Each binary message is a batch of records, and an empty one is a heartbeat. A record is its kind in one byte, and then an id and
+// a payload's length as uvarints, and the payload. The gateway chooses the ids. It begins an exchange with [KindCall], [KindQuery] or
+// [KindTunnel], and the upstream ends it with [KindResult], [KindError] or [KindRefused].
+//
+// Gateways and nodes of different releases talk to each other. So records of unknown kinds, unknown JSON members and bytes after
+// the last known field are ignored, and any other change needs a new [Protocol].
+package link
+
+import (
+	"encoding/binary"
+	"errors"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/transport/internal/conns"
+)
+
+// Where a link is opened, and its subprotocol.
+const (
+	Path     = "/v1/relay"
+	Protocol = "usher.relay.v1"
+)
+
+// Kind says what a record's payload is.
+type Kind byte
+
+// The records of a gateway.
+const (
+	KindCall   Kind = 1 // a Call
+	KindQuery  Kind = 2 // a query's name, a space, and its JSON
+	KindTunnel Kind = 3 // a TunnelRequest that opens a tunnel
+	KindMore   Kind = 4 // a further TunnelRequest
+	KindCancel Kind = 5 // nobody waits for the result
+)
+
+// The records of an upstream.
+const (
+	KindResult  Kind = 16 // a Response, or the JSON of a query's result
+	KindError   Kind = 17 // see EncodeError
+	KindRefused Kind = 18 // the request was not begun, because the upstream is stopping
+	KindFrame   Kind = 19 // a frame in a tunnel, as JSON
+	KindGoAway  Kind = 20 // the upstream is stopping; it has no id
+)
+
+// Record is one request or response.
+type Record struct {
+	Kind    Kind
+	ID      uint64
+	Payload []byte
+}
+
+const (
+	heartbeat = time.Second
+	// Silence is how long a peer may send nothing before it counts as dead.
+	Silence = 5 * time.Second
+	// linger is how long a busy link collects records for one message. Larger batches cost the node fewer system calls and
+	// log entries.
+	linger = time.Millisecond
+
+	// MaxBacklog is how many bytes may wait to be sent, and so the size of the largest message.
+	MaxBacklog = 128 << 20
+	keptBuffer = 1 << 20 // bytes up to which a buffer is reused
+	// BufferSize is for the buffers of the websocket, in bytes.
+	BufferSize = 64 << 10
+)
+
+var errMalformed = errors.New("link: a record is malformed")
+
+// Conn is either end of a link. Its methods are safe for concurrent use.
+type Conn struct {
+	ws   *websocket.Conn
+	wake chan struct{}
+
+	mu     sync.Mutex
+	out    []byte
+	closed bool
+}
+
+// New returns a link, which sends and receives while Run runs.
+func New(ws *websocket.Conn) *Conn {
+	ws.SetReadLimit(MaxBacklog)
+	return &Conn{ws: ws, wake: make(chan struct{}, 1)}
+}
+
+// Send queues a copy of a record, and never blocks. If it returns false, the link has ended and the peer will not get the record.
+// A peer that is more than MaxBacklog behind loses the link.
+func (c *Conn) Send(kind Kind, id uint64, payload []byte) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.closed && len(c.out)+len(payload)+1+2*binary.MaxVarintLen64 > MaxBacklog {
+		c.closed = true
+		go c.Close()
+	}
+	if c.closed {
+		return false
+	}
+	if len(c.out) == 0 {
+		select {
+		case c.wake <- struct{}{}:
+		default:
+		}
+	}
+	c.out = appendText(binary.AppendUvarint(append(c.out, byte(kind)), id), payload)
+	return true
+}
+
+// Backlog returns how many bytes wait to be sent.
+func (c *Conn) Backlog() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.out)
+}
+
+// Close ends the link at once.
+func (c *Conn) Close() {
+	c.mu.Lock()
+	c.closed, c.out = true, nil
+	c.mu.Unlock()
+	_ = conns.Below(c.ws.NetConn()).Close() // TLS would first write to a peer that may not read
+}
+
+// Run returns why the link has ended. It passes each message to receive, which must neither block nor keep the payloads. busy is
+// called before a batch is sent, and says whether waiting for more records is worth a millisecond.
+func (c *Conn) Run(receive func([]Record), busy func() bool) error {
+	ended := make(chan struct{})
+	var writer sync.WaitGroup
+	writer.Go(func() { c.write(ended, busy) })
+	defer writer.Wait()
+	defer close(ended)
+	defer c.Close()
+	var message []byte
+	var records []Record
+	for {
+		var err error
+		if message, err = c.read(message[:0]); err != nil {
+			return err
+		}
+		if records, err = split(records[:0], message); err != nil {
+			return err
+		}
+		receive(records)
+		if cap(message) > keptBuffer {
+			message, records = nil, nil
+		}
+	}
+}
+
+// read reads a message, which may take any time while its bytes keep coming.
+func (c *Conn) read(to []byte) ([]byte, error) {
+	_ = c.ws.SetReadDeadline(time.Now().Add(Silence))
+	_, from, err := c.ws.NextReader()
+	if err != nil {
+		return nil, err
+	}
+	for {
+		to = slices.Grow(to, BufferSize)
+		n, err := from.Read(to[len(to):cap(to)])
+		if to = to[:len(to)+n]; err == io.EOF {
+			return to, nil
+		} else if err != nil {
+			return nil, err
+		}
+		if len(to) > BufferSize {
+			_ = c.ws.SetReadDeadline(time.Now().Add(Silence))
+		}
+	}
+}
+
+func split(records []Record, message []byte) ([]Record, error) {
+	for r := (reader[[]byte]{rest: message}); len(r.rest) > 0; {
+		if records = append(records, Record{Kind(r.number()), r.number(), r.text()}); r.err != nil {
+			return nil, r.err
+		}
+	}
+	return records, nil
+}
+
+// write needs no deadline: a peer that does not read is silent too, or falls behind by MaxBacklog.
+func (c *Conn) write(ended <-chan struct{}, busy func() bool) {
+	defer c.Close()
+	beat := time.NewTicker(heartbeat)
+	defer beat.Stop()
+	var message []byte
+	for {
+		select {
+		case <-ended:
+			return
+		case <-beat.C:
+		case <-c.wake:
+			if busy() {
+				time.Sleep(linger)
+			}
+		}
+		c.mu.Lock()
+		message, c.out = c.out, message[:0]
+		c.mu.Unlock()
+		if c.ws.WriteMessage(websocket.BinaryMessage, message) != nil {
+			return
+		}
+		if cap(message) > keptBuffer {
+			message = nil
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package link
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Query names a request that a gateway makes for itself, and gives the types of its JSON.
+type Query[Request, Result any] string
+
+// The queries about the link and its callers. Those of the mirrors are in sources.go.
+const (
+	// GetPolicy is sent first, and then twice a second.
+	GetPolicy Query[PolicyRequest, Policy] = "policy"
+	// Identify authenticates an encoded Client.
+	Identify Query[[]byte, engine.Caller] = "identify"
+	// CatchUp returns when the upstream shows every write that any node has acknowledged.
+	CatchUp Query[struct{}, struct{}] = "catch-up"
+)
+
+// PolicyRequest lists the keys that a gateway's callers use, or that have signed their tokens.
+type PolicyRequest struct{ KeyIDs []string }
+
+// MaxKeyIDs bounds a PolicyRequest. A cluster has no more keys.
+const MaxKeyIDs = 10_000
+
+// Policy is what a gateway must know to treat its callers as a node would.
+type Policy struct {
+	Trusting bool // callers without a key may do everything
+	Closed   bool // even public reads are refused
+	OwnAuth  bool // an application authenticates callers, by any of their headers
+
+	Origins     map[string][]string // the venues that allow each origin
+	InvalidKeys map[string]string   // why keys of the request are no longer valid, by id
+
+	NotReady string   // why another upstream would be better; "" if this one is healthy
+	Path     []string // the ids of the gateways between here and the node, to detect loops
+}
+
+// TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
+type TunnelRequest struct {
+	Client []byte `json:",omitempty"` // encoded; replaces the tunnel's caller
+	Frame  []byte `json:",omitempty"` // the client's frame
+	Binary bool   `json:",omitempty"` // the client's subprotocol has binary frames
+}
+
+type remoteError struct {
+	problem.Kind
+	Detail     string
+	Extra      map[string]any `json:",omitempty"`
+	RetryAfter time.Duration  `json:",omitempty"`
+}
+
+// EncodeError returns what clients may know of an error.
+func EncodeError(err error) []byte {
+	p := problem.Of(err)
+	payload, _ := json.Marshal(remoteError{p.Kind, p.Detail, p.Extra, p.RetryAfter}) // the other side reports an empty one
+	return payload
+}
+
+// DecodeError returns a problem that wraps the engine's error with its code.
+func DecodeError(payload []byte) error {
+	var e remoteError
+	if json.Unmarshal(payload, &e) != nil || e.Status < 400 || e.Status > 599 {
+		return errMalformed
+	}
+	return &problem.Problem{Kind: e.Kind, Detail: e.Detail, Extra: e.Extra, RetryAfter: e.RetryAfter, Cause: problem.Sentinel(e.Code)}
+}

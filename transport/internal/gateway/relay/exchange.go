@@ -1,0 +1,102 @@
+package relay
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+const (
+	// maxRead is the longest response to a read that goes over the link, in bytes. Claims wait behind it.
+	maxRead = 128 << 10
+	// congested is the backlog in bytes from which only short responses to reads do.
+	congested = 4 << 20
+)
+
+// exchange is the [dispatch.Conn] of one call.
+type exchange struct {
+	dispatch.Request
+	session *session
+	id      uint64
+	call    link.Call
+	header  request.HeaderList
+
+	ctx      context.Context
+	caller   context.Context // ctx with the caller, if that is known already
+	answered atomic.Bool     // only for claims that are decided together
+}
+
+func (l *session) newExchange(r link.Record) (x *exchange, err error) {
+	x = &exchange{session: l, id: r.ID, ctx: l.ctx}
+	if x.call, err = link.DecodeCall(r.Payload, &x.header); err != nil {
+		return nil, err
+	}
+	if !x.begin() {
+		return nil, problem.BadField("query", "is malformed")
+	}
+	return x, nil
+}
+
+// begin prepares a pass through the pipeline. It returns false if the target is malformed.
+func (x *exchange) begin() bool {
+	c := &x.call
+	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: c.Header, Text: c.Body, Nested: c.Nested, Counted: c.Counted && c.IsRead()}
+	if !x.SetTarget(c.Target) {
+		return false
+	}
+	x.session.Pipeline.Match(&x.Request)
+	return true
+}
+
+func (x *exchange) serve(ctx context.Context) error {
+	x.ctx = ctx
+	x.session.Pipeline.Serve(&x.Request)
+	return nil
+}
+
+func (x *exchange) BaseContext() context.Context { return x.ctx }
+
+func (x *exchange) Authenticate() (context.Context, error) {
+	if x.caller != nil {
+		return x.caller, nil
+	}
+	caller, lapsed, err := x.session.Callers.OfCall(x.ctx, x.call.Client, &x.Request)
+	ctx := engine.WithCaller(x.ctx, caller)
+	if lapsed {
+		return dispatch.Expired(ctx, err), nil
+	}
+	return ctx, err
+}
+
+func (*exchange) OpenBody(int64) (io.Reader, int64) { return http.NoBody, 0 }
+
+func (*exchange) SetReadDeadline(time.Time) {}
+
+// Breaker has nothing to break, because Send does not wait.
+func (*exchange) Breaker() func() { return func() {} }
+
+// errStream is only seen by clients of a gateway that does not know a route's responses to be streams.
+var errStream = &problem.Problem{Kind: problem.OnlyHTTP, Detail: "an upload or a download does not fit into a gateway's batch"}
+
+func (*exchange) CanStream() error { return errStream }
+
+func (x *exchange) Send() error {
+	res, conn := &x.Response, x.session.conn
+	out := link.Response{Status: res.Status, Type: res.Type, Location: res.Location, Header: res.Header, Body: res.Body}
+	long := len(res.Body) > maxRead || len(res.Body) > budget.SmallFrame && conn.Backlog() > congested
+	if x.Sent = res.Status; x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
+		out, x.Sent = link.Response{Status: link.UseHTTP}, http.StatusContinue // the repeated call is the one to measure
+	}
+	var buffer [1 << 10]byte
+	conn.Send(link.KindResult, x.id, out.Append(buffer[:0], x.Headers()[0]))
+	return nil
+}

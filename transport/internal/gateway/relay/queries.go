@@ -1,0 +1,88 @@
+package relay
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/mirror"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// query serves a [link.Query], from JSON to JSON.
+type query func(context.Context, []byte) ([]byte, error)
+
+// queries returns all that a gateway may ask with its own key, by name.
+func (s *Server) queries(seats mirror.Source) map[string]query {
+	all := map[string]query{}
+	define(all, link.GetPolicy, s.Callers.Policy)
+	define(all, link.Identify, func(ctx context.Context, client []byte) (engine.Caller, error) {
+		caller, err := s.Callers.OfSocket(ctx, string(client))
+		caller.Name = "" // the gateway replaces it
+		return caller, err
+	})
+	define(all, link.CatchUp, func(ctx context.Context, none struct{}) (struct{}, error) { return none, s.CatchUp(ctx) })
+	define(all, link.Seats, seats.Seats)
+	define(all, link.Chart, seats.Chart)
+	define(all, link.Heat, seats.Heat)
+	define(all, link.Places, s.Lines.Places)
+	define(all, link.Progress, s.Lines.Progress)
+	return all
+}
+
+func define[Request, Result any](all map[string]query, q link.Query[Request, Result], serve func(context.Context, Request) (Result, error)) {
+	all[string(q)] = func(ctx context.Context, payload []byte) ([]byte, error) {
+		var r Request
+		if err := json.Unmarshal(payload, &r); err != nil {
+			return nil, problem.BadField("body", err.Error())
+		}
+		result, err := serve(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(result)
+	}
+}
+
+// maxQuery bounds a query's JSON, in bytes.
+const maxQuery = 2 << 20
+
+func (l *session) answer(r link.Record) {
+	name, payload, _ := bytes.Cut(r.Payload, []byte(" "))
+	serve := l.queries[string(name)]
+	if serve == nil || len(payload) > maxQuery {
+		l.fail(r.ID, &problem.Problem{Kind: problem.NotFound, Detail: fmt.Sprintf("the upstream does not take the query %.32q: upgrade nodes before gateways", name)})
+		return
+	}
+	payload = bytes.Clone(payload)
+	l.start(r.ID, func(ctx context.Context) error {
+		result, err := serve(ctx, payload)
+		if err == nil {
+			l.conn.Send(link.KindResult, r.ID, result)
+		}
+		return err
+	})
+}
+
+// catchUp is a node's CatchUp. The list of events waits for every group that has any.
+func (s *Server) catchUp(ctx context.Context) error {
+	_, err := s.Engine.Events(engine.WithConsistency(ctx, engine.Linearizable), engine.EventFilter{Limit: 1})
+	return err
+}
+
+// NotReady returns a node's [link.Policy.NotReady].
+func NotReady(e *backend.Backend) string {
+	if err := e.Ready(); err != nil {
+		return problem.Trimmed(err)
+	}
+	for _, g := range e.Status() {
+		if g.Leader == "" {
+			return fmt.Sprintf("it knows no leader of group %d", g.Group)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,129 @@
+// Package relay serves gateways, on a node or on another gateway. It is the adapter of package dispatch for their calls.
+//
+//	relay     accepts links, and ends them
+//	session   one link, and the requests in flight on it
+//	exchange  carries one call through the pipeline
+//	claims    lets the engine decide the claims of many buyers together
+//	queries   what a gateway asks for itself
+//	tunnel    subscriptions that are served here for a gateway's clients
+//
+// A gateway is trusted with its callers' addresses and origins, and with nothing else.
+package relay
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gorilla/websocket"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/lines"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/live"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Callers authenticates the clients of gateways. client is an encoded [link.Client]. Its methods are safe for concurrent use.
+type Callers interface {
+	// OfCall returns the caller of a call. lapsed says that the error is about a websocket's credentials, whose caller goes on
+	// as a visitor.
+	OfCall(ctx context.Context, client string, r *dispatch.Request) (_ engine.Caller, lapsed bool, _ error)
+	// OfSocket returns the caller of a websocket.
+	OfSocket(ctx context.Context, client string) (engine.Caller, error)
+	Policy(context.Context, link.PolicyRequest) (link.Policy, error)
+}
+
+// Config has what a Server needs.
+type Config struct {
+	Pipeline *dispatch.Pipeline
+	Live     *live.Server
+	Callers  Callers
+	// Claims decides claims together. It is nil if the engine cannot, or if Callers may wait even with a context that has ended.
+	Claims *api.API
+	Engine *backend.Backend
+	// Lines and CatchUp are nil on a node, whose Engine has both.
+	Lines   lines.Source
+	CatchUp func(context.Context) error
+	Tick    time.Duration // the minimum interval between two updates of a mirror
+	Drain   time.Duration // how long Close waits for calls in flight
+	Log     *slog.Logger
+}
+
+// Server has the links of all gateways.
+type Server struct {
+	Config
+	// Links is a metric.
+	Links prometheus.Gauge
+
+	mu       sync.Mutex
+	stopping context.Context
+	stop     context.CancelFunc
+	running  sync.WaitGroup
+}
+
+// New returns a Server. It starts no goroutine.
+func New(c Config) *Server {
+	s := &Server{Config: c, Links: prometheus.NewGauge(prometheus.GaugeOpts{Name: "usher_gateway_links", Help: "Gateways that are connected to this process."})}
+	if s.Lines == nil {
+		s.Lines, s.CatchUp = lines.NewSource(c.Engine), s.catchUp
+	}
+	s.stopping, s.stop = context.WithCancel(context.Background())
+	return s
+}
+
+// Open upgrades a gateway's request to a link. The link ends when allowed returns an error.
+func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() error) error {
+	if !websocket.IsWebSocketUpgrade(r) || !slices.Contains(websocket.Subprotocols(r), link.Protocol) {
+		w.Header().Set("Upgrade", "websocket")
+		w.Header().Set("Connection", "Upgrade")
+		return &problem.Problem{Kind: problem.UpgradeRequired, Detail: "only gateways connect here, with a websocket and the subprotocol " + link.Protocol}
+	}
+	if !s.enter() {
+		return engine.ErrClosed
+	}
+	defer s.running.Done()
+	var refused error
+	upgrader := websocket.Upgrader{
+		Subprotocols: []string{link.Protocol}, HandshakeTimeout: link.Silence, ReadBufferSize: link.BufferSize, WriteBufferSize: link.BufferSize,
+		Error: func(_ http.ResponseWriter, _ *http.Request, _ int, reason error) {
+			refused = &problem.Problem{Kind: problem.BadRequest, Detail: reason.Error()}
+		},
+	}
+	ws, err := upgrader.Upgrade(w, r, nil)
+	if err != nil {
+		return refused
+	}
+	s.Links.Inc()
+	s.running.Go(func() {
+		defer s.Links.Dec()
+		s.Log.Debug("the link of a gateway has ended", "address", ws.RemoteAddr(), "error", s.serve(link.New(ws), allowed))
+	})
+	return nil
+}
+
+// enter counts the caller in running, unless the Server has been closed.
+func (s *Server) enter() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stopping.Err() != nil {
+		return false
+	}
+	s.running.Add(1)
+	return true
+}
+
+// Close sends the gateways elsewhere, and returns when their calls in flight have ended.
+func (s *Server) Close() {
+	s.mu.Lock()
+	s.stop()
+	s.mu.Unlock()
+	s.running.Wait()
+}

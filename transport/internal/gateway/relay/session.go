@@ -1,0 +1,141 @@
+package relay
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/mirror"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// maxInFlight bounds the goroutines of one link, for tunnels and for everything else. A gateway's own limits are lower.
+const maxInFlight = 32768
+
+var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("this gateway already has %d such requests in flight", maxInFlight)}
+
+// session is the link of one gateway.
+type session struct {
+	*Server
+	conn    *link.Conn
+	ctx     context.Context // ends with the link
+	queries map[string]query
+	working sync.WaitGroup
+	leaving atomic.Bool // KindGoAway has been sent
+
+	mu      sync.Mutex
+	cancels map[uint64]context.CancelFunc // of the requests that have a goroutine
+	tunnels map[uint64]chan<- []byte
+}
+
+// serve returns why the link has ended.
+func (s *Server) serve(conn *link.Conn, allowed func() error) error {
+	ctx, cancel := context.WithCancel(context.Background())
+	seats := mirror.NewSource(s.Engine, s.Tick)
+	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]chan<- []byte{}}
+	defer seats.Close()
+	defer l.working.Wait()
+	defer cancel()
+	l.working.Go(l.drain)
+	return conn.Run(func(records []link.Record) {
+		if err := allowed(); err != nil { // heartbeats come here too
+			s.Log.Warn("a gateway's key is no longer valid", "error", err)
+			conn.Close()
+			return
+		}
+		l.receive(records)
+	}, func() bool { return false }) // the responses to a batch are ready together
+}
+
+// drain tells the gateway when the Server stops. The gateway closes the link once its calls have their responses.
+func (l *session) drain() {
+	select {
+	case <-l.ctx.Done():
+		return
+	case <-l.stopping.Done():
+	}
+	l.conn.Send(link.KindGoAway, 0, nil)
+	l.leaving.Store(true)
+	select {
+	case <-l.ctx.Done():
+	case <-time.After(l.Drain):
+		l.conn.Close()
+	}
+}
+
+func (l *session) receive(records []link.Record) {
+	var claims []*exchange
+	for _, r := range records {
+		switch {
+		case r.Kind == link.KindCancel:
+			l.cancel(r.ID)
+		case r.Kind == link.KindMore:
+			l.feedTunnel(r)
+		case l.leaving.Load():
+			l.conn.Send(link.KindRefused, r.ID, nil)
+		case r.Kind == link.KindQuery:
+			l.answer(r)
+		case r.Kind == link.KindTunnel:
+			l.openTunnel(r)
+		case r.Kind == link.KindCall:
+			if x, err := l.newExchange(r); err != nil {
+				l.fail(r.ID, err)
+			} else if l.isClaim(x) {
+				claims = append(claims, x)
+			} else {
+				l.start(x.id, x.serve)
+			}
+		}
+	}
+	l.decide(claims)
+}
+
+// start serves a request on a goroutine of its own. Unless serve returns an error, it has responded.
+func (l *session) start(id uint64, serve func(context.Context) error) (started bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.cancels)-len(l.tunnels) >= maxInFlight || len(l.tunnels) > maxInFlight || l.cancels[id] != nil {
+		l.fail(id, errFull)
+		return false
+	}
+	ctx, cancel := context.WithCancel(l.ctx)
+	l.cancels[id] = cancel
+	l.working.Go(func() {
+		defer l.forget(id)
+		defer cancel()
+		defer func() {
+			if v := recover(); v != nil {
+				l.fail(id, problem.OfPanic(v))
+			}
+		}()
+		if err := serve(ctx); err != nil {
+			l.fail(id, err)
+		}
+	})
+	return true
+}
+
+func (l *session) forget(id uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.cancels, id)
+	delete(l.tunnels, id)
+}
+
+func (l *session) cancel(id uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if cancel := l.cancels[id]; cancel != nil {
+		cancel()
+	}
+}
+
+func (l *session) fail(id uint64, err error) {
+	if p := problem.Of(err); p.Kind == problem.Internal {
+		l.Log.Error("a gateway's request failed", "error", p.Cause)
+	}
+	l.conn.Send(link.KindError, id, link.EncodeError(err))
+}

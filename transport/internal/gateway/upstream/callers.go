@@ -1,0 +1,164 @@
+package upstream
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// A gateway cannot verify credentials, and what it knows of a caller decides only its own limits and subscriptions.
+//
+// It has no idempotency keys to separate either. So on a gateway the Name of an [engine.Caller] is the encoded [link.Client] with
+// which calls are made for it. It is empty for a client's own HTTP request, which has that in its headers.
+
+// callers remembers what upstreams have said about keys. Only real keys get entries, so the cluster's limit bounds it.
+type callers struct {
+	mu      *sync.RWMutex
+	valid   map[string]error                       // by key id: nil, or why the key is no longer valid
+	secrets map[[sha256.Size]byte]*access.Identity // by the hash of a key's secret
+	lookups *rate.Limiter                          // of unknown secrets
+}
+
+// lookupsPerSecond bounds what a flood of invented keys costs the upstream before the rate limits have seen it.
+const lookupsPerSecond = 200
+
+func newCallers() callers {
+	return callers{new(sync.RWMutex), map[string]error{}, map[[sha256.Size]byte]*access.Identity{}, rate.NewLimiter(lookupsPerSecond, lookupsPerSecond)}
+}
+
+func (c *callers) keysInUse() (ids []string) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for id, err := range c.valid {
+		if err == nil {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func (c *callers) invalidate(reasons map[string]string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, why := range reasons {
+		c.valid[id] = &problem.Problem{Kind: problem.Unauthenticated, Detail: why, Cause: access.ErrUnauthenticated}
+	}
+}
+
+// Identify has a node authenticate a client. With an error, the caller has only its address.
+func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Caller, error) {
+	err := u.enter(login)
+	if err != nil {
+		return engine.Caller{Address: client.Address}, err
+	}
+	defer u.inFlight[login].Add(-1)
+	var caller engine.Caller
+	encoded := client.Encode()
+	if err := u.attempt(ctx, true, func(s *session) (err error) {
+		caller, err = askOn(ctx, s, link.Identify, []byte(encoded))
+		return err
+	}); err != nil {
+		return engine.Caller{Address: client.Address}, err
+	}
+	if i := caller.Identity; i != nil && i.KeyID != "" {
+		u.callers.mu.Lock()
+		u.callers.valid[i.KeyID] = nil // also if it was invalid, as before a restore
+		u.callers.mu.Unlock()
+	}
+	caller.Name = encoded
+	return caller, nil
+}
+
+// Recognizer returns a function that authenticates a token on a websocket that the caller has opened.
+func (u *Upstream) Recognizer(opener engine.Caller) func(context.Context, string) (engine.Caller, error) {
+	encoded := opener.Name
+	return func(ctx context.Context, token string) (engine.Caller, error) {
+		client, _ := link.DecodeClient(encoded) // this gateway has encoded it
+		client.Authorization = "Bearer " + token
+		return u.Identify(ctx, client)
+	}
+}
+
+var visitor = &access.Identity{Role: access.Nobody}
+
+// Presume returns as whom a bearer token counts for the gateway's limits, without a query for each call: as its key if it is one's
+// secret, and otherwise as a visitor. token may be "".
+func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
+	if !u.reached.Load() {
+		_, _ = u.current(ctx) // for the first policy
+	}
+	switch {
+	case u.Policy().Trusting && !access.IsOurs(token):
+		return nil
+	case !access.IsSecret(token):
+		return visitor
+	}
+	c, sum := &u.callers, sha256.Sum256([]byte(token))
+	c.mu.RLock()
+	i := c.secrets[sum]
+	c.mu.RUnlock()
+	if i != nil && u.StillValid(i) == nil {
+		return i
+	}
+	if !u.Connected() || !c.lookups.Allow() {
+		return visitor
+	}
+	caller, err := u.Identify(ctx, link.Client{Authorization: "Bearer " + token})
+	if err != nil {
+		return visitor
+	}
+	if i = caller.Identity; i != nil && i.KeyID != "" && !u.Policy().OwnAuth {
+		c.mu.Lock()
+		c.secrets[sum] = i
+		c.mu.Unlock()
+	}
+	return i
+}
+
+// StillValid is [access.Access.StillValid], as of the newest policy.
+func (u *Upstream) StillValid(i *access.Identity) error {
+	u.callers.mu.RLock()
+	err := u.callers.valid[i.KeyID]
+	u.callers.mu.RUnlock()
+	if err == nil && !i.Expires.IsZero() && !time.Now().Before(i.Expires) {
+		return fmt.Errorf("%w: it expired at %s", access.ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
+	}
+	return err
+}
+
+// VenuesOf is integration.Service.VenuesOf, as of the newest policy.
+func (u *Upstream) VenuesOf(origin string) (venues []string, anyOrigin bool) {
+	origins := u.Policy().Origins
+	return origins[origin], len(origins) > 0
+}
+
+// PolicyFor returns the policy for a gateway behind this one. From now on, this one asks about that gateway's keys too.
+func (u *Upstream) PolicyFor(_ context.Context, r link.PolicyRequest) (link.Policy, error) {
+	p, c := *u.Policy(), &u.callers
+	p.Path, p.InvalidKeys = append(slices.Clip(p.Path), u.id), map[string]string{}
+	if !u.Connected() {
+		p.NotReady = cmp.Or(p.NotReady, errNoUpstream.Detail)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, id := range r.KeyIDs {
+		if err, known := c.valid[id]; err != nil {
+			p.InvalidKeys[id] = problem.Of(err).Detail
+		} else if !known && len(c.valid) < link.MaxKeyIDs && len(id) <= request.MaxKey {
+			c.valid[id] = nil
+		}
+	}
+	return p, nil
+}

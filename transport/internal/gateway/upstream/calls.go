@@ -1,0 +1,119 @@
+package upstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"sync"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Class is a kind of call with its own limit, so that a flood of joins or reads keeps no admitted buyer from paying.
+type Class int
+
+// The classes.
+const (
+	Write Class = iota
+	Join
+	Read
+	Shared // a read whose response is for many callers
+	login  // a websocket's credentials
+	classes
+)
+
+var classNames = [classes]string{"writes", "joins", "reads", "shared reads", "authentications"}
+
+const (
+	// MaxInFlight is how many calls of one class a gateway has in flight. Further ones are rejected.
+	MaxInFlight = 4096
+	// maxBacklog is the bytes that wait to be sent from which calls are rejected, well before the link would end.
+	maxBacklog = link.MaxBacklog / 4
+	// maxAttempts bounds the upstreams that one call is offered to.
+	maxAttempts = 4
+)
+
+// Released clients know no_quorum, and retry it.
+var (
+	errNoUpstream = &problem.Problem{Kind: problem.Of(engine.ErrNoQuorum).Kind, Cause: engine.ErrNoQuorum, Detail: "the gateway cannot reach any node"}
+	errBroken     = &problem.Problem{Kind: errNoUpstream.Kind, Cause: engine.ErrNoQuorum, Partial: true, Detail: "the gateway lost its connection to the node before the response came"}
+	errBacklog    = &problem.Problem{Kind: problem.Overloaded, Detail: "the gateway's connection to the node is congested"}
+)
+
+// enter counts a call in. Unless it returns an error, the caller must count it out.
+func (u *Upstream) enter(class Class) error {
+	if u.inFlight[class].Add(1) > MaxInFlight {
+		u.inFlight[class].Add(-1)
+		return &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d %s are already in flight at this gateway", MaxInFlight, classNames[class])}
+	}
+	return nil
+}
+
+var payloads = sync.Pool{New: func() any { return new([2 << 10]byte) }}
+
+// Call makes a call for the client at an address. If the link breaks, a read goes to the next upstream. A write does so only if it
+// has certainly not begun; otherwise its error has an unknown outcome.
+func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *link.Call) (res link.Response, err error) {
+	defer func() { u.metrics.count(c, err) }()
+	if err := u.enter(class); err != nil {
+		return res, err
+	}
+	defer u.inFlight[class].Add(-1)
+	buffer := payloads.Get().(*[2 << 10]byte)
+	defer payloads.Put(buffer)
+	payload := c.Append(buffer[:0])
+	err = u.attempt(ctx, c.IsRead(), func(s *session) error {
+		if s.conn.Backlog() > maxBacklog {
+			return errBacklog
+		}
+		s.countCalls(1)
+		result, err := s.exchange(ctx, link.KindCall, payload)
+		s.countCalls(-1)
+		if err == nil {
+			res, err = link.DecodeResponse(result)
+		}
+		if !c.IsRead() {
+			u.wrote(ctx, s, from, err == nil)
+		}
+		return err
+	})
+	return res, err
+}
+
+// attempt calls try with the current link, and again with the next one while that is safe.
+func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*session) error) error {
+	for range maxAttempts {
+		s, err := u.current(ctx)
+		if err == nil {
+			err = try(s)
+		}
+		if err != errNotSent && (err != errBroken || !repeatable) {
+			return err
+		}
+	}
+	return errNoUpstream
+}
+
+// wrote is called before a client learns the result of a write that went over s.
+func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answered bool) {
+	if answered && s.usable.Err() != nil && len(u.config.URLs) > 1 { // the next upstream may have caught up before this write
+		if next, err := u.current(ctx); err == nil {
+			next.catchUp(ctx)
+		}
+	}
+	u.Writes.note(from)
+}
+
+// Ask makes a query. It is not repeated if the link breaks, so that mirrors learn when their upstream has lost their state.
+func Ask[Request, Result any](ctx context.Context, u *Upstream, q link.Query[Request, Result], r Request) (result Result, _ error) {
+	err := u.attempt(ctx, false, func(s *session) (err error) {
+		if result, err = askOn(ctx, s, q, r); errors.Is(err, engine.ErrClosed) {
+			return errNoUpstream // hubs would take it for the end of this process
+		}
+		return err
+	})
+	return result, err
+}

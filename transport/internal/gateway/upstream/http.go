@@ -1,0 +1,103 @@
+package upstream
+
+import (
+	"context"
+	"encoding/base64"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+func newTransport(c *Config) *http.Transport {
+	secure := c.TLS.Clone()
+	if secure != nil {
+		secure.NextProtos = nil // websockets need HTTP/1.1
+	}
+	return &http.Transport{
+		DialContext: c.Dial, TLSClientConfig: secure, TLSHandshakeTimeout: link.Silence,
+		DisableCompression:    true, // the client chooses
+		ExpectContinueTimeout: link.Silence,
+		MaxIdleConnsPerHost:   16,
+		IdleConnTimeout:       30 * time.Second, // less than a node's, so that no write meets a connection that is closing
+	}
+}
+
+// RoundTrip is Call for a request or response that is too long for the link. body replaces c.Body; its length is -1 if it is
+// not known. The response has only the headers that are meant for the client, and its body must be closed.
+func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call, body io.Reader, length int64) (res *http.Response, err error) {
+	err = u.attempt(ctx, c.IsRead(), func(s *session) (err error) {
+		if res, err = s.roundTrip(ctx, c, body, length); !c.IsRead() {
+			u.wrote(ctx, s, from, err == nil)
+		}
+		return err
+	})
+	u.metrics.count(c, err)
+	return res, err
+}
+
+func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, length int64) (*http.Response, error) {
+	var connected atomic.Bool
+	ctx, cancel := context.WithCancel(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}))
+	stop := context.AfterFunc(s.working, cancel) // only the link's heartbeats tell a frozen node from a slow download
+	end := func() { stop(); cancel() }
+	r, err := http.NewRequestWithContext(ctx, c.Method, s.base+c.Target, nil)
+	if err != nil {
+		end()
+		return nil, err
+	}
+	if r.Header = s.u.headerOf(c); length != 0 {
+		r.Body, r.ContentLength = io.NopCloser(body), length
+		r.Header.Set("Expect", "100-continue") // a node rejects most requests before it reads their bodies
+	}
+	res, err := s.u.http.RoundTrip(r)
+	if err != nil {
+		if end(); connected.Load() {
+			return nil, errBroken
+		}
+		return nil, errNotSent
+	}
+	res.Body = endingBody{res.Body, end}
+	dropOwnHeaders(res.Header)
+	return res, nil
+}
+
+func (u *Upstream) headerOf(c *link.Call) http.Header {
+	h := http.Header{link.ClientHeader: {base64.StdEncoding.EncodeToString([]byte(c.Client))}, link.KeyHeader: {u.config.Key}}
+	for name, value := range request.Lines(c.Header) {
+		if link.Travels(name) {
+			h.Add(name, value)
+		}
+	}
+	if c.Counted {
+		h.Set(link.CountedHeader, "1")
+	}
+	return h
+}
+
+// dropOwnHeaders removes the response headers that each server sets for itself.
+func dropOwnHeaders(h http.Header) {
+	for _, name := range [...]string{"Connection", "Keep-Alive", "Date", "Server", "Strict-Transport-Security", "X-Content-Type-Options", "Usher-Reads"} {
+		delete(h, name)
+	}
+	if h["Vary"] = slices.DeleteFunc(h["Vary"], func(v string) bool { return strings.EqualFold(v, "Origin") }); len(h["Vary"]) == 0 {
+		delete(h, "Vary")
+	}
+}
+
+type endingBody struct {
+	io.ReadCloser
+	end func()
+}
+
+func (b endingBody) Close() error {
+	defer b.end()
+	return b.ReadCloser.Close()
+}

@@ -1,0 +1,240 @@
+package upstream
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+)
+
+// session is one link.
+type session struct {
+	u           *Upstream
+	base        string // the upstream's URL
+	conn        *link.Conn
+	firstPolicy link.Policy
+
+	usable  context.Context // ends when the link takes no more requests
+	unuse   context.CancelCauseFunc
+	working context.Context // ends if the link breaks before it has been retired
+
+	mu      sync.Mutex
+	lastID  uint64
+	pending map[uint64]func(link.Record) // must not block; gets the zero Record if the link breaks
+	calls   int                          // of clients, in flight
+}
+
+var (
+	errRetired = errors.New("the upstream is stopping")
+	errLoop    = errors.New("it is this gateway, or behind it")
+	// errNotSent means that a request has had no effect, and can go to the next upstream.
+	errNotSent = errors.New("the link has ended")
+)
+
+// busyCalls is the number of calls in flight from which a link collects larger batches.
+const busyCalls = 16
+
+// dial opens a link that is ready for use.
+func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
+	ctx, cancel := context.WithTimeout(ctx, link.Silence+catchUpWait)
+	defer cancel()
+	ws, err := u.handshake(ctx, base)
+	if err != nil {
+		return nil, err
+	}
+	s := &session{u: u, base: base, conn: link.New(ws), pending: map[uint64]func(link.Record){}}
+	s.start()
+	if u.reached.Load() {
+		s.catchUp(ctx)
+	}
+	if s.firstPolicy, err = s.policy(ctx); err != nil {
+		s.conn.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+func (u *Upstream) handshake(ctx context.Context, base string) (*websocket.Conn, error) {
+	stop := func() bool { return false }
+	defer func() { stop() }()
+	dialer := websocket.Dialer{
+		Subprotocols: []string{link.Protocol}, TLSClientConfig: u.http.TLSClientConfig, HandshakeTimeout: link.Silence,
+		ReadBufferSize: link.BufferSize, WriteBufferSize: link.BufferSize,
+		NetDialContext: func(within context.Context, network, addr string) (net.Conn, error) {
+			c, err := u.config.Dial(within, network, addr)
+			if err == nil { // gorilla heeds a context's deadline, but not its cancellation
+				stop = context.AfterFunc(ctx, func() { _ = c.Close() })
+			}
+			return c, err
+		},
+	}
+	header := http.Header{}
+	if u.config.Key != "" {
+		header.Set("Authorization", "Bearer "+u.config.Key)
+	}
+	ws, res, err := dialer.DialContext(ctx, "ws"+base[len("http"):]+link.Path, header)
+	if err == nil || res == nil {
+		return ws, err
+	}
+	var doc struct{ Detail string }
+	if _ = json.NewDecoder(res.Body).Decode(&doc); res.StatusCode == http.StatusNotFound {
+		doc.Detail = "it accepts no gateways: use the main listener of a node of this release, without --no-calls"
+	}
+	return nil, errors.New(strings.TrimSuffix(res.Status+": "+doc.Detail, ": "))
+}
+
+func (s *session) start() {
+	working, broken := context.WithCancel(context.Background())
+	s.working = working
+	s.usable, s.unuse = context.WithCancelCause(s.u.ctx)
+	s.u.running.Go(func() {
+		defer context.AfterFunc(s.u.ctx, s.conn.Close)()
+		s.unuse(s.conn.Run(s.receive, s.busy))
+		if context.Cause(s.usable) != errRetired {
+			broken()
+		}
+		s.mu.Lock()
+		pending := s.pending
+		s.pending = nil
+		s.mu.Unlock()
+		for _, deliver := range pending {
+			deliver(link.Record{})
+		}
+	})
+}
+
+func (s *session) busy() bool {
+	s.u.metrics.batches.Inc()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.calls >= busyCalls
+}
+
+func (s *session) receive(records []link.Record) {
+	for _, r := range records {
+		switch r.Kind {
+		case link.KindGoAway:
+			s.retire()
+		case link.KindResult, link.KindError, link.KindRefused, link.KindFrame:
+			s.mu.Lock()
+			deliver := s.pending[r.ID]
+			if r.Kind != link.KindFrame {
+				delete(s.pending, r.ID)
+			}
+			s.mu.Unlock()
+			if deliver != nil {
+				deliver(r)
+			}
+		}
+	}
+}
+
+// retire closes the link once the clients' calls on it have their responses.
+func (s *session) retire() {
+	s.unuse(errRetired)
+	s.countCalls(0)
+}
+
+func (s *session) countCalls(change int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.calls += change; s.calls == 0 && s.usable.Err() != nil {
+		s.conn.Close()
+	}
+}
+
+// begin sends the first record of an exchange. Its only error is errNotSent.
+func (s *session) begin(kind link.Kind, payload []byte, deliver func(link.Record)) (id uint64, _ error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lastID++; s.usable.Err() != nil {
+		return 0, errNotSent
+	}
+	if !s.conn.Send(kind, s.lastID, payload) {
+		s.unuse(errNotSent)
+		return 0, errNotSent
+	}
+	s.pending[s.lastID] = deliver
+	return s.lastID, nil
+}
+
+// abandon ends an exchange early.
+func (s *session) abandon(id uint64) {
+	s.mu.Lock()
+	delete(s.pending, id)
+	s.mu.Unlock()
+	s.conn.Send(link.KindCancel, id, nil)
+}
+
+// exchange sends a request and returns its result. Errors: errNotSent, errBroken, the context's, and the upstream's.
+func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) ([]byte, error) {
+	ended := make(chan link.Record, 1)
+	id, err := s.begin(kind, payload, func(r link.Record) {
+		if r.Kind != link.KindFrame {
+			r.Payload = bytes.Clone(r.Payload)
+			ended <- r
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case <-ctx.Done():
+		s.abandon(id)
+		return nil, ctx.Err()
+	case r := <-ended:
+		return r.Payload, errorOf(r)
+	}
+}
+
+// errorOf returns the error of a record that ends an exchange.
+func errorOf(r link.Record) error {
+	switch r.Kind {
+	case link.KindResult:
+		return nil
+	case link.KindRefused:
+		return errNotSent
+	case link.KindError:
+		return link.DecodeError(r.Payload)
+	}
+	return errBroken
+}
+
+func askOn[Request, Result any](ctx context.Context, s *session, q link.Query[Request, Result], r Request) (result Result, _ error) {
+	payload, err := json.Marshal(r)
+	if err == nil {
+		payload, err = s.exchange(ctx, link.KindQuery, fmt.Appendf(nil, "%s %s", q, payload))
+	}
+	if err == nil {
+		err = json.Unmarshal(payload, &result)
+	}
+	return result, err
+}
+
+func (s *session) policy(ctx context.Context) (link.Policy, error) {
+	p, err := askOn(ctx, s, link.GetPolicy, link.PolicyRequest{KeyIDs: s.u.callers.keysInUse()})
+	if slices.Contains(p.Path, s.u.id) {
+		s.unuse(errLoop)
+		s.conn.Close()
+		return p, errLoop
+	}
+	s.u.callers.invalidate(p.InvalidKeys)
+	return p, err
+}
+
+// catchUp makes the upstream show the writes that earlier upstreams have acknowledged, if it can within catchUpWait.
+func (s *session) catchUp(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
+	defer cancel()
+	_, _ = askOn(ctx, s, link.CatchUp, struct{}{})
+}

@@ -1,0 +1,296 @@
+// Package upstream is a gateway's connection to the cluster.
+//
+//	upstream  keeps a link to one healthy upstream, and fails over
+//	session   one link, and the requests in flight on it
+//	calls     clients' calls and the gateway's queries: limits, retries and outcomes
+//	http      calls that are too long for the link
+//	tunnel    subscriptions that the upstream serves
+//	callers   what is known of credentials
+//	writes    which writes a caller's reads must show
+//
+// Everything goes to one upstream at a time. A node's reads show the writes that it has acknowledged, so callers read their own
+// writes without a version in each call. A new upstream first catches up.
+package upstream
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	mathrand "math/rand/v2"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// Config has the fields of gateway.Config that are about upstreams.
+type Config struct {
+	URLs []string
+	Key  string
+	TLS  *tls.Config
+	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
+}
+
+// ConfigOf returns the Config that is embedded in a value. That is how package gateway passes it as transport.Config.Engine.
+func ConfigOf(v any) (_ Config, ok bool) {
+	if has, ok := v.(interface{ config() Config }); ok {
+		return has.config(), true
+	}
+	return Config{}, false
+}
+
+func (c *Config) config() Config { return *c }
+
+// Validate returns an error that names an invalid field of gateway.Config.
+func (c *Config) Validate() error {
+	if len(c.URLs) == 0 {
+		return errors.New("gateway: Config.Upstreams is empty: list the URLs of nodes or gateways")
+	}
+	for _, text := range c.URLs {
+		u, err := url.Parse(text)
+		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || strings.ContainsAny(text, "?#") {
+			return fmt.Errorf("gateway: Config.Upstreams: %q is not a URL such as http://node1:8080", text)
+		}
+	}
+	if !request.Printable(c.Key) {
+		return errors.New("gateway: Config.Key has a line break or another character that no key has")
+	}
+	return nil
+}
+
+const (
+	pollEvery = 500 * time.Millisecond // for the policy
+	// patience is how long an upstream may be unready before others are tried. An election takes less.
+	patience = 3 * time.Second
+	// failoverWait is how long after the loss of a link calls wait for the next one. Later ones fail at once.
+	failoverWait = 5 * time.Second
+	// catchUpWait bounds the wait for a new upstream. Without a quorum it then serves what it has, marked stale.
+	catchUpWait = 4 * time.Second
+	// headStart is how long one upstream is dialled before the next one is too, so that a dead machine delays nobody.
+	headStart = 250 * time.Millisecond
+
+	minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
+)
+
+// Upstream is the connection. Its methods are safe for concurrent use.
+type Upstream struct {
+	Writes Writes
+
+	config  Config
+	id      string // see link.Policy.Path
+	log     *slog.Logger
+	metrics metrics
+	http    *http.Transport
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	state    atomic.Pointer[state]
+	policy   atomic.Pointer[link.Policy]
+	polling  chan struct{} // a lock, so that an older policy never replaces a newer one
+	reached  atomic.Bool
+	inFlight [classes]atomic.Int32
+	callers  callers
+}
+
+// state is replaced as a whole, and only by run.
+type state struct {
+	session  *session  // nil without a link
+	lost     time.Time // since when there is none
+	why      error     // there is none
+	replaced chan struct{}
+}
+
+// New returns an Upstream for a valid Config. It connects after Start. The only errors are the Registerer's, which may be nil.
+func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error) {
+	if c.Dial == nil {
+		c.Dial = (&net.Dialer{Timeout: link.Silence}).DialContext
+	}
+	c.URLs = slices.Clone(c.URLs)
+	u := &Upstream{config: c, id: rand.Text(), log: log, http: newTransport(&c), polling: make(chan struct{}, 1), callers: newCallers()}
+	u.ctx, u.cancel = context.WithCancel(context.Background())
+	u.state.Store(&state{lost: time.Now(), why: errors.New("connecting"), replaced: make(chan struct{})})
+	u.policy.Store(&link.Policy{})
+	return u, u.register(r)
+}
+
+// Start connects in the background, until Close.
+func (u *Upstream) Start() { u.running.Go(u.run) }
+
+// Close ends all requests, and returns when all goroutines have ended.
+func (u *Upstream) Close() {
+	u.cancel()
+	u.running.Wait()
+	u.http.CloseIdleConnections()
+}
+
+// Ready returns an error until an upstream has been reached. A gateway stays ready without one, because it still serves maps.
+func (u *Upstream) Ready() error {
+	if st := u.state.Load(); !u.reached.Load() {
+		return fmt.Errorf("no upstream has been reached yet: %w", st.why)
+	}
+	return nil
+}
+
+// Connected reports whether there is a link.
+func (u *Upstream) Connected() bool { return u.state.Load().session != nil }
+
+// Policy returns the newest policy, which must not be changed.
+func (u *Upstream) Policy() *link.Policy { return u.policy.Load() }
+
+func (u *Upstream) setState(st state) {
+	st.replaced = make(chan struct{})
+	close(u.state.Swap(&st).replaced)
+}
+
+func (u *Upstream) run() {
+	var s *session
+	for backoff, logged := minBackoff, ""; u.ctx.Err() == nil; {
+		var err error
+		if s == nil {
+			s, err = u.connect(nil)
+		}
+		if err == nil {
+			began := time.Now()
+			if s, logged = u.use(s), ""; s != nil || time.Since(began) > maxBackoff {
+				backoff = minBackoff
+				continue
+			}
+		} else if u.ctx.Err() == nil {
+			u.setState(state{lost: u.state.Load().lost, why: err})
+			if err.Error() != logged {
+				logged = err.Error()
+				u.log.Error("no upstream can be reached; retrying", "error", err)
+			}
+		}
+		select {
+		case <-u.ctx.Done():
+		case <-time.After(backoff/2 + mathrand.N(backoff/2)):
+		}
+		backoff = min(2*backoff, maxBackoff)
+	}
+}
+
+// use sends everything over s until it fails, or returns a better one.
+func (u *Upstream) use(s *session) (next *session) {
+	u.log.Info("connected to an upstream", "upstream", s.base)
+	u.metrics.connects.Inc()
+	u.policy.Store(&s.firstPolicy)
+	u.reached.Store(true)
+	u.setState(state{session: s})
+	defer s.retire()
+	poll := time.NewTicker(pollEvery)
+	defer poll.Stop()
+	for healthy := time.Now(); ; {
+		select {
+		case <-s.usable.Done():
+			why := context.Cause(s.usable)
+			if u.ctx.Err() == nil {
+				u.log.Warn("the link to an upstream has ended", "upstream", s.base, "error", why)
+			}
+			u.setState(state{lost: time.Now(), why: why})
+			return nil
+		case <-poll.C:
+		}
+		if err := u.RefreshPolicy(s.usable); err == nil && u.Policy().NotReady == "" {
+			healthy = time.Now()
+		} else if time.Since(healthy) > patience && s.usable.Err() == nil {
+			if next, _ = u.connect(s); next != nil {
+				u.log.Warn("leaving an upstream that is not ready", "upstream", s.base, "reason", u.Policy().NotReady)
+				return next
+			}
+			healthy = time.Now()
+		}
+	}
+}
+
+// RefreshPolicy asks the upstream for its policy now.
+func (u *Upstream) RefreshPolicy(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, link.Silence)
+	defer cancel()
+	select {
+	case u.polling <- struct{}{}:
+		defer func() { <-u.polling }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	s := u.state.Load().session
+	if s == nil {
+		return errNoUpstream
+	}
+	p, err := s.policy(ctx)
+	if err == nil {
+		u.policy.Store(&p)
+	}
+	return err
+}
+
+// connect returns a link to the first upstream that responds. They are tried in random order, which spreads gateways over the
+// nodes. To replace a link that still works, an upstream must be another one, and ready.
+func (u *Upstream) connect(replacing *session) (*session, error) {
+	ctx, cancel := context.WithCancel(u.ctx)
+	defer cancel()
+	var won atomic.Pointer[session]
+	var dialling sync.WaitGroup
+	errs := make([]error, len(u.config.URLs))
+	for _, i := range mathrand.Perm(len(errs)) {
+		base, ended := strings.TrimRight(u.config.URLs[i], "/"), make(chan struct{})
+		if replacing != nil && replacing.base == base || ctx.Err() != nil {
+			continue
+		}
+		dialling.Go(func() {
+			defer close(ended)
+			switch s, err := u.dial(ctx, base); {
+			case err != nil:
+				errs[i] = fmt.Errorf("%s: %w", base, err)
+			case (replacing == nil || s.firstPolicy.NotReady == "") && won.CompareAndSwap(nil, s):
+				cancel()
+			default:
+				s.retire()
+			}
+		})
+		select {
+		case <-ended:
+		case <-time.After(headStart):
+		}
+	}
+	dialling.Wait()
+	if s := won.Load(); s != nil {
+		return s, nil
+	}
+	return nil, errors.Join(append(errs, ctx.Err())...)
+}
+
+// current returns the link, and waits for one during a failover.
+func (u *Upstream) current(ctx context.Context) (*session, error) {
+	for {
+		st, wait := u.state.Load(), failoverWait
+		if st.session == nil {
+			wait -= time.Since(st.lost)
+		} else if st.session.usable.Err() == nil {
+			return st.session, nil
+		}
+		select {
+		case <-st.replaced:
+		case <-u.ctx.Done():
+			return nil, engine.ErrClosed
+		case <-time.After(wait):
+			return nil, errNoUpstream
+		case <-ctx.Done():
+			return nil, errNoUpstream // not the context's error, which would mean an unknown outcome
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package upstream
+
+import (
+	"context"
+	"hash/maphash"
+	"net/netip"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// Writes numbers the writes that have passed the gateway, so that only callers who have just written wait for a copy to be
+// refreshed. A copy that was requested when Count was n shows the writes up to n.
+//
+// Callers are told apart by address, because public reads have no credentials. Addresses that share a slot only wait more often.
+type Writes struct {
+	count atomic.Uint64
+	all   atomic.Uint64          // the last write that everybody must see
+	last  [1 << 16]atomic.Uint64 // by the hash of an address
+}
+
+var seed = maphash.MakeSeed()
+
+func (w *Writes) slot(a netip.Addr) *atomic.Uint64 {
+	return &w.last[maphash.Comparable(seed, a.As16())%uint64(len(w.last))]
+}
+
+func (w *Writes) note(from netip.Addr) { raise(w.slot(from), w.count.Add(1)) }
+
+// Invalidate makes all later reads show what the upstream has now.
+func (w *Writes) Invalidate() { raise(&w.all, w.count.Add(1)) }
+
+func raise(v *atomic.Uint64, to uint64) {
+	for old := v.Load(); old < to && !v.CompareAndSwap(old, to); old = v.Load() {
+	}
+}
+
+// Count returns the number of the last write.
+func (w *Writes) Count() uint64 { return w.count.Load() }
+
+// Of returns the number of the last write that the caller in ctx must see. One without an address, such as another gateway, may
+// have made any of them.
+func (w *Writes) Of(ctx context.Context) uint64 {
+	if a := engine.CallerFrom(ctx).Address; a.IsValid() {
+		return max(w.slot(a).Load(), w.all.Load())
+	}
+	return w.Count()
+}

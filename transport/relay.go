@@ -1,0 +1,211 @@
+package transport
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/forward"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/relay"
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// This file has both ends of authentication through a gateway: the gateway describes a caller as a [link.Client], and its upstream
+// authenticates that.
+
+// forwarder returns what serves a gateway's routes.
+func (s *Server) forwarder() *forward.Forwarder {
+	own := s.answers.Routes()
+	return &forward.Forwarder{
+		Mirrors: s.mirrors, Budget: s.pipeline.Budget,
+		Seats: own[slices.IndexFunc(own, func(t dispatch.Route) bool { return t.Pattern == api.SeatsPath })],
+		Client: func(r *dispatch.Request) link.Client {
+			return s.callers.clientOf(r.Header, r.Conn.(interface{ Host() string }).Host(), r.Caller.Address)
+		},
+	}
+}
+
+// clientOf describes the sender of a request to a gateway.
+func (c *callers) clientOf(h request.Header, host string, address netip.Addr) link.Client {
+	client := link.Client{
+		Authorization: request.First(h.Values("Authorization")), Origin: request.First(h.Values("Origin")),
+		Address: address, Foreign: !c.origins.trusts(h, host),
+	}
+	if c.ownAuth() {
+		client.Host, client.Header = host, request.HTTPHeader(h)
+	}
+	return client
+}
+
+// identified gives the handler of a websocket its real caller. On a gateway, the pipeline has only presumed one.
+func (s *Server) identified(h handler) handler {
+	if s.mirrors == nil {
+		return h
+	}
+	return func(w http.ResponseWriter, r *http.Request) (err error) {
+		u, caller := s.mirrors.Upstream, engine.CallerFrom(r.Context())
+		client := s.callers.clientOf(r.Header, r.Host, caller.Address)
+		if p := u.Policy(); client.Authorization != "" || p.OwnAuth || p.Closed {
+			if caller, err = u.Identify(r.Context(), client); err != nil {
+				return err
+			}
+		}
+		client.Socket = true
+		caller.Name = client.Encode()
+		return h(w, r.WithContext(engine.WithCaller(r.Context(), caller)))
+	}
+}
+
+// newRelay returns what serves the gateways in front of this server.
+func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
+	callers := relayedCallers{s.callers}
+	if callers.gateway = callers.checkGateway; cfg.NoCalls {
+		callers.gateway = func(context.Context) error { return errNoGateway }
+	}
+	c := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Engine: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
+	if m := s.mirrors; m != nil {
+		c.Lines, c.CatchUp = m.Lines, func(ctx context.Context) error {
+			defer m.Upstream.Writes.Invalidate()
+			_, err := upstream.Ask(ctx, m.Upstream, link.CatchUp, struct{}{})
+			return err
+		}
+	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
+		c.Claims = s.answers
+	}
+	return relay.New(c)
+}
+
+var errNoGateway = &problem.Problem{Kind: problem.Forbidden, Detail: "only a gateway may relay calls: give it a key from usher key create --role gateway"}
+
+// openLink serves a gateway's request for a link.
+func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
+	ctx := engine.WithCaller(context.Background(), engine.CallerFrom(r.Context()))
+	switch err := s.callers.gateway(ctx); {
+	case err != nil:
+		return err
+	case r.Header["Origin"] != nil || r.Header[dispatch.HolderHeader] != nil: // a page, or a buyer whom a proxy has authenticated
+		return errNoGateway
+	case s.mirrors != nil && !s.mirrors.Upstream.Connected():
+		return fmt.Errorf("%w: this gateway has no upstream itself", engine.ErrNoQuorum)
+	}
+	return s.relay.Open(w, r, func() error { return s.callers.gateway(ctx) })
+}
+
+// relayedCallers is the [relay.Callers] of a Server.
+type relayedCallers struct{ *callers }
+
+// checkGateway is callers.gateway. An application must name the role, because a gateway writes all the headers that its Callers
+// may rely on.
+func (c relayedCallers) checkGateway(ctx context.Context) error {
+	i := engine.CallerFrom(ctx).Identity
+	if i == nil && c.ownAuth() {
+		return errNoGateway
+	}
+	if !i.May(access.Relay) {
+		if i.Role == access.Nobody {
+			return fmt.Errorf("%w: %s", access.ErrUnauthenticated, errNoGateway.Detail)
+		}
+		return errNoGateway
+	}
+	return socketCallers{callers: c.callers}.still(ctx)
+}
+
+// ofRequest is callers.authenticate for a call that a gateway has sent as an HTTP request.
+func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
+	own := r.Clone(r.Context())
+	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
+	caller, err := c.of(own)
+	if err == nil {
+		err = c.gateway(engine.WithCaller(r.Context(), caller))
+	}
+	encoded, malformed := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
+	if _, invalid := link.DecodeClient(string(encoded)); err == nil && (malformed != nil || invalid != nil) {
+		err = problem.BadField(link.ClientHeader, "is malformed")
+	}
+	if caller = (engine.Caller{Address: caller.Address}); err == nil {
+		caller, _, err = c.ofClient(r.Context(), string(encoded), func() *http.Request { return own })
+	}
+	return engine.WithCaller(r.Context(), caller), err
+}
+
+func (c relayedCallers) OfCall(ctx context.Context, client string, r *dispatch.Request) (engine.Caller, bool, error) {
+	return c.ofClient(ctx, client, func() *http.Request {
+		call := &http.Request{Method: r.Method, URL: new(r.URL), ContentLength: int64(len(r.Text)), Body: io.NopCloser(strings.NewReader(r.Text))}
+		c.describe(call, r)
+		return call
+	})
+}
+
+func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Caller, error) {
+	if client, err := link.DecodeClient(encoded); err == nil && c.upstream != nil {
+		return c.upstream.Identify(ctx, client)
+	}
+	caller, _, err := c.ofClient(ctx, encoded, socketRequest)
+	return caller, err
+}
+
+func socketRequest() *http.Request {
+	return &http.Request{Method: http.MethodGet, URL: &url.URL{Path: livePath}, Pattern: livePath, Body: http.NoBody}
+}
+
+// ofClient is OfCall. call returns the client's request without its headers, for Config.Callers.
+func (c relayedCallers) ofClient(ctx context.Context, encoded string, call func() *http.Request) (caller engine.Caller, lapsed bool, _ error) {
+	client, err := link.DecodeClient(encoded)
+	switch {
+	case err != nil:
+		return caller, false, err
+	case c.check == nil:
+		caller, err = c.with(ctx, client.Authorization, client.Origin)
+	case client.Socket:
+		caller, err = c.of(client.Complete(ctx, socketRequest()))
+	default:
+		caller, err = c.of(client.Complete(ctx, call()))
+	}
+	if caller.Address = client.Address; c.upstream != nil {
+		caller.Name = encoded
+	} else if err == nil && client.Foreign {
+		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket { // a websocket stays confined
+			caller, err = c.origins.confine(caller, client.Origin)
+		}
+	}
+	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
+}
+
+func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
+	if c.upstream != nil {
+		return c.upstream.PolicyFor(ctx, r)
+	}
+	if err := c.knowsKeys(); err != nil {
+		return link.Policy{}, err
+	}
+	p := link.Policy{OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), Closed: c.shut(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
+	if venues := c.backend.Integrations; venues != nil {
+		p.Origins = venues.AllOrigins()
+	}
+	if c.access == nil || p.OwnAuth {
+		return p, nil
+	}
+	for _, id := range r.KeyIDs[:min(len(r.KeyIDs), link.MaxKeyIDs)] {
+		if err := c.access.CheckKey(id); errors.Is(err, access.ErrUnauthenticated) {
+			p.InvalidKeys[id] = problem.Trimmed(err)
+		}
+	}
+	has, err := c.access.HasKeys()
+	p.Trusting = !p.Closed && (!has || c.trust)
+	return p, err
+}
