@@ -95,7 +95,9 @@ func newNetwork() *network {
 func (n *network) plug(host string, h *testServer) *network {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.hosts[host] = h
+	if n.hosts[host] = nil; h != nil {
+		n.hosts[host] = h.unchecked() // the description is for clients
+	}
 	return n
 }
 

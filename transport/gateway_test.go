@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/gorilla/websocket"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
@@ -76,6 +78,8 @@ func TestGatewayKeyReadsOnlyPublicData(t *testing.T) {
 	}
 	n.get(testSeats, n.relay).is(200)
 	n.get(link.Path, n.relay).fails(426, "upgrade_required")
+	ws, _, err := (&websocket.Dialer{Subprotocols: []string{link.Protocol}}).Dial("ws://"+n.addr()+link.Path, headerOf([]string{n.relay}))
+	must(ws, err).Close()
 	n.patch(testEvent, `{"unpublished":true}`, n.shop).is(200)
 	n.get(testSeats, n.relay).fails(404, "unknown_event")
 	n.post("/v1/keys", `{"name":"x","role":"gateway","venues":["hall"]}`, n.admin).invalid("venues")

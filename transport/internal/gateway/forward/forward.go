@@ -143,9 +143,11 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 		return responseOf(refusal), nil
 	}
 	if !c.IsRead() && c.Body == "" {
-		if _, length := r.Conn.OpenBody(request.MaxList); (length < 0 || length > budget.Small) && r.Conn.CanStream() == nil {
-			return f.stream(r)
-		} else if length != 0 {
+		_, length := r.Conn.OpenBody(request.MaxList)
+		if (length < 0 || length > budget.Small || r.Header.Values("Expect") != nil) && r.Conn.CanStream() == nil {
+			return f.stream(r) // the node decides whether the body is read
+		}
+		if length != 0 {
 			body, err := r.OpaqueBody(request.MaxList)
 			if err != nil {
 				return dispatch.Response{}, err

@@ -93,10 +93,10 @@ func (c *Call) Append(to []byte) []byte {
 // browser. Unknown ones travel, because each payment provider has its own for signatures.
 func Travels(name string) bool {
 	switch name {
-	case "Authorization", "Origin", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader,
+	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader,
 		"Connection", "Keep-Alive", "Content-Length", "Transfer-Encoding", "Te", "Trailer", "Upgrade", "Expect", "Proxy-Authorization",
 		"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via",
-		"User-Agent", "Referer", "Priority", "Sec-Fetch-Site", "Sec-Fetch-Mode", "Sec-Fetch-Dest", "Sec-Ch-Ua", "Sec-Ch-Ua-Mobile", "Sec-Ch-Ua-Platform":
+		"User-Agent", "Referer", "Priority", "Sec-Fetch-Mode", "Sec-Fetch-Dest", "Sec-Ch-Ua", "Sec-Ch-Ua-Mobile", "Sec-Ch-Ua-Platform":
 		return false
 	}
 	return true

@@ -84,7 +84,8 @@ func (u *Upstream) headerOf(c *link.Call) http.Header {
 
 // dropOwnHeaders removes the response headers that each server sets for itself.
 func dropOwnHeaders(h http.Header) {
-	for _, name := range [...]string{"Connection", "Keep-Alive", "Date", "Server", "Strict-Transport-Security", "X-Content-Type-Options", "Usher-Reads"} {
+	for _, name := range [...]string{"Connection", "Keep-Alive", "Date", "Server", "Strict-Transport-Security", "X-Content-Type-Options", "Usher-Reads",
+		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers"} {
 		delete(h, name)
 	}
 	if h["Vary"] = slices.DeleteFunc(h["Vary"], func(v string) bool { return strings.EqualFold(v, "Origin") }); len(h["Vary"]) == 0 {
