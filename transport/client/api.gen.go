@@ -2820,6 +2820,126 @@ type ProblemSuggested struct {
 // ProblemType defines model for Problem.Type.
 type ProblemType string
 
+// Progress defines model for Progress.
+type Progress struct {
+	// Clock The clock by which tiers share admissions.
+	Clock int64 `json:"clock"`
+
+	// Epoch Changes after a restore from a backup. Places must then be read again.
+	Epoch string `json:"epoch"`
+
+	// FirstUseSeconds How long an admitted buyer has to start the session.
+	FirstUseSeconds int64 `json:"first_use_seconds"`
+
+	// InLobby The number of people who wait for the draw.
+	InLobby int64 `json:"in_lobby"`
+
+	// Lanes The general lane, then the tiers by name.
+	Lanes []ProgressLane `json:"lanes"`
+
+	// Near Buyers connect when they are fewer than this many positions from the front.
+	Near int64 `json:"near"`
+
+	// Nights The published events of the waiting room.
+	Nights []ProgressNight `json:"nights"`
+
+	// OpensAt When the sale and the draw begin.
+	OpensAt time.Time `json:"opens_at,omitzero"`
+
+	// Pace How fast the line moves.
+	Pace ProgressPace `json:"pace"`
+
+	// Paused Nobody is being admitted.
+	Paused bool `json:"paused,omitzero"`
+
+	// PausedReason The message from the operator.
+	PausedReason string `json:"paused_reason,omitzero"`
+
+	// Phase `before`, `drawing` or `line`.
+	Phase string `json:"phase"`
+
+	// PollSeconds The longest safe interval between two reads of this document.
+	PollSeconds int64 `json:"poll_seconds"`
+
+	// RatePerMinute Admissions per minute.
+	RatePerMinute int64 `json:"rate_per_minute"`
+
+	// ServerTime When the document was made. It advances even if nothing changes.
+	ServerTime time.Time `json:"server_time"`
+
+	// SpreadSeconds Buyers read their drawn place at a random moment within this time after `opens_at`.
+	SpreadSeconds int64 `json:"spread_seconds"`
+
+	// Version Grows with each change of the waiting room, within an epoch.
+	Version int64 `json:"version"`
+
+	// Waiting The number of people in line.
+	Waiting int64 `json:"waiting"`
+}
+
+// ProgressLane defines model for ProgressLane.
+type ProgressLane struct {
+	// Base The clock when people began to wait in this tier. Absent if 0.
+	Base *int64 `json:"base,omitempty"`
+
+	// CheckUpTo Places up to this one may have been admitted for an event that `nights` does not list.
+	CheckUpTo *int64 `json:"check_up_to,omitempty"`
+
+	// Every The *a* of the ratio `"a:b"`.
+	Every *int64 `json:"every,omitempty"`
+
+	// Fronts For each of `nights`, the first place that still waits for it, or else the first place not yet given.
+	Fronts []int64 `json:"fronts"`
+
+	// Runs Pairs of numbers, from place 1 on: the length of a stretch of places, and how many of them still wait.
+	Runs []int64 `json:"runs"`
+
+	// Served Admissions from this tier since then. Absent if 0.
+	Served *int64 `json:"served,omitempty"`
+
+	// Share The *b* of that ratio.
+	Share *int64 `json:"share,omitempty"`
+
+	// Tier Absent for the general lane.
+	Tier string `json:"tier,omitzero"`
+
+	// Waiting The number of people in this lane.
+	Waiting int64 `json:"waiting"`
+}
+
+// ProgressNight defines model for ProgressNight.
+type ProgressNight struct {
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// NothingLeft Nothing is free on public sale at the moment.
+	NothingLeft bool `json:"nothing_left,omitzero"`
+
+	// SaleOver The sale has ended.
+	SaleOver bool `json:"sale_over,omitzero"`
+}
+
+// ProgressPace How fast the line moves.
+type ProgressPace struct {
+	// Free How many buyers are admitted first, at `free_per_second`.
+	Free int64 `json:"free"`
+
+	// FreePerSecond Admissions per second until `max_active` is reached.
+	FreePerSecond float64 `json:"free_per_second"`
+
+	// GiveUp The fraction of those near the front that leaves each second.
+	GiveUp float64 `json:"give_up"`
+
+	// PerSecond Admissions per second.
+	PerSecond float64 `json:"per_second"`
+
+	// Share The fraction of the line for whom something is left.
+	Share float64 `json:"share"`
+
+	// Steady The rate was measured for a whole minute.
+	Steady bool `json:"steady,omitzero"`
+}
+
 // QuotaChange defines model for QuotaChange.
 type QuotaChange struct {
 	// ChartBytes Bytes of these versions as JSON.
@@ -4494,6 +4614,11 @@ func (p InviteParams) apply(c *call) error { return c.addQuery(p) }
 // WithdrawInvitation calls DELETE /v1/events/{event_id}/room/invitations/{code}: withdraw an invitation.
 func (c *Client) WithdrawInvitation(ctx context.Context, eventID string, code string, options ...Option) error {
 	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/events/{event_id}/room/invitations/{code}", ids: []string{eventID, code}, keyed: true}, options)
+}
+
+// Progress calls GET /v1/events/{event_id}/room/progress: read the progress of the line.
+func (c *Client) Progress(ctx context.Context, eventID string, options ...Option) (*Progress, error) {
+	return answer[Progress](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room/progress", ids: []string{eventID}}, options)
 }
 
 // SeatList calls GET /v1/events/{event_id}/seats: read the seats.

@@ -65,6 +65,7 @@ export class Backend extends Connection {
   async invite(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async invitations(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o); }
   async withdrawInvitation(event_id, code, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/room/invitations/${segment('code', code)}`, o, { keyed: true }); }
+  async progress(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/progress`, o); }
   async draw(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/draw`, o); }
   async entrants(event_id, o) { return this.download(`/v1/events/${segment('event_id', event_id)}/room/entrants`, o); }
   async feed(o) { return this.call('GET', '/v1/feed', o); }

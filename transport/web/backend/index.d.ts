@@ -217,6 +217,8 @@ export class Backend extends Connection {
     invitations(event_id: string, o?: CallOptions & Omit<Query<"invitations">, "format">): Promise<InvitationPage>;
     /** Withdraw an invitation: `DELETE /v1/events/{event_id}/room/invitations/{code}` */
     withdrawInvitation(event_id: string, code: string, o?: WriteOptions): Promise<void>;
+    /** Read the progress of the line: `GET /v1/events/{event_id}/room/progress` */
+    progress(event_id: string, o?: CallOptions): Promise<Progress>;
     /** Read the draw: `GET /v1/events/{event_id}/room/draw` */
     draw(event_id: string, o?: CallOptions & Query<"draw">): Promise<Draw>;
     /** List the entrants of the draw: `GET /v1/events/{event_id}/room/entrants` */
@@ -361,6 +363,10 @@ export type Point = Api["Point"];
 export type Price = Api["Price"];
 export type Prices = Api["Prices"];
 export type Problem = Api["Problem"];
+export type Progress = Api["Progress"];
+export type ProgressLane = Api["ProgressLane"];
+export type ProgressNight = Api["ProgressNight"];
+export type ProgressPace = Api["ProgressPace"];
 export type QuotaChange = Api["QuotaChange"];
 export type QuotaUse = Api["QuotaUse"];
 export type ReissueRequest = Api["ReissueRequest"];

@@ -2006,6 +2006,85 @@ export interface components {
 			/** The cursor for the next page. Absent on the last page. */
 			next?: string;
 		};
+		Progress: {
+			/** Changes after a restore from a backup. Places must then be read again. */
+			epoch: string;
+			/** Grows with each change of the waiting room, within an epoch. */
+			version: number;
+			/** When the document was made. It advances even if nothing changes. */
+			server_time: string;
+			/** `before`, `drawing` or `line`. */
+			phase: string;
+			/** When the sale and the draw begin. */
+			opens_at?: string;
+			/** Nobody is being admitted. */
+			paused?: boolean;
+			/** The message from the operator. */
+			paused_reason?: string;
+			/** The number of people who wait for the draw. */
+			in_lobby: number;
+			/** The number of people in line. */
+			waiting: number;
+			/** Admissions per minute. */
+			rate_per_minute: number;
+			/** How long an admitted buyer has to start the session. */
+			first_use_seconds: number;
+			/** The longest safe interval between two reads of this document. */
+			poll_seconds: number;
+			/** Buyers read their drawn place at a random moment within this time after `opens_at`. */
+			spread_seconds: number;
+			/** Buyers connect when they are fewer than this many positions from the front. */
+			near: number;
+			pace: components["schemas"]["ProgressPace"];
+			/** The clock by which tiers share admissions. */
+			clock: number;
+			/** The published events of the waiting room. */
+			nights: components["schemas"]["ProgressNight"][];
+			/** The general lane, then the tiers by name. */
+			lanes: components["schemas"]["ProgressLane"][];
+		};
+		/** How fast the line moves. */
+		ProgressPace: {
+			/** Admissions per second. */
+			per_second: number;
+			/** How many buyers are admitted first, at `free_per_second`. */
+			free: number;
+			/** Admissions per second until `max_active` is reached. */
+			free_per_second: number;
+			/** The fraction of the line for whom something is left. */
+			share: number;
+			/** The fraction of those near the front that leaves each second. */
+			give_up: number;
+			/** The rate was measured for a whole minute. */
+			steady?: boolean;
+		};
+		ProgressNight: {
+			event_id: components["schemas"]["EventID"];
+			/** Nothing is free on public sale at the moment. */
+			nothing_left?: boolean;
+			/** The sale has ended. */
+			sale_over?: boolean;
+		};
+		ProgressLane: {
+			/** Absent for the general lane. */
+			tier?: string;
+			/** The *a* of the ratio `"a:b"`. */
+			every?: number;
+			/** The *b* of that ratio. */
+			share?: number;
+			/** The clock when people began to wait in this tier. Absent if 0. */
+			base?: number;
+			/** Admissions from this tier since then. Absent if 0. */
+			served?: number;
+			/** The number of people in this lane. */
+			waiting: number;
+			/** Pairs of numbers, from place 1 on: the length of a stretch of places, and how many of them still wait. */
+			runs: number[];
+			/** For each of `nights`, the first place that still waits for it, or else the first place not yet given. */
+			fronts: number[];
+			/** Places up to this one may have been admitted for an event that `nights` does not list. */
+			check_up_to?: number;
+		};
 		Draw: {
 			/** SHA-256 of the seed, in hexadecimal. */
 			commitment: string;
@@ -3839,6 +3918,22 @@ export interface operations {
 				event_id: components["parameters"]["RoomEventID"];
 				/** Case, spaces and dashes are ignored. */
 				code: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	progress: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
+				"If-None-Match"?: components["parameters"]["IfNoneMatch"];
+			};
+			path: {
+				/** The event, or any event in a series that shares the waiting room. */
+				event_id: components["parameters"]["RoomEventID"];
 			};
 			cookie?: never;
 		};
