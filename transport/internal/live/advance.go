@@ -1,6 +1,7 @@
 package live
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -80,11 +81,11 @@ func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
 // the event has moved to another chart.
 func (h *hub) restart(cursor engine.Cursor) {
 	h.epoch, h.version, h.areas = cursor.Epoch, cursor.Version, nil
-	for s := range h.subs {
-		s.since = nil
+	for _, s := range h.subs {
+		s.since, s.place = nil, 0
 		h.pending = append(h.pending, s)
 	}
-	clear(h.subs)
+	h.subs = nil
 	h.heat.restart()
 }
 
@@ -126,7 +127,7 @@ func (h *hub) sendUpdates(n newcomers, snapshot *engine.SeatMap, changes engine.
 	h.pending = n.remaining
 	h.version = changes.Version
 	if current := newDelta(h.eventID, changes.Deltas[0]); !current.empty() {
-		for s := range h.subs {
+		for _, s := range h.inTurns() {
 			current.send(s)
 		}
 	}
@@ -181,9 +182,32 @@ func (h *hub) sendSnapshots(subs []*sub, m *engine.SeatMap, since engine.Delta) 
 	}
 }
 
+// inTurns returns the followers forwards and backwards in turns, so that nobody is always the last to learn of a change.
+// A random order would be as fair, but neighbors in subs tend to be neighbors in memory, also in the kernel's.
+func (h *hub) inTurns() iter.Seq2[int, *sub] {
+	if h.backwards = !h.backwards; h.backwards {
+		return slices.Backward(h.subs)
+	}
+	return slices.All(h.subs)
+}
+
+// removeFollower reports whether s was in subs.
+func (h *hub) removeFollower(s *sub) bool {
+	if s.place == 0 {
+		return false
+	}
+	last := len(h.subs) - 1
+	moved := h.subs[last]
+	h.subs[s.place-1], moved.place = moved, s.place
+	h.subs[last], s.place = nil, 0
+	h.subs = h.subs[:last]
+	return true
+}
+
 func (h *hub) addFollower(s *sub) {
 	s.since = nil
-	h.subs[s] = struct{}{}
+	h.subs = append(h.subs, s)
+	s.place = len(h.subs)
 	h.stale.sendIfStale(s)
 }
 

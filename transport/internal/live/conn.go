@@ -77,22 +77,23 @@ type closeFrame struct {
 // sub is one subscription. With ticket set it follows a queue ticket and has no hub. With holdID set it follows a hold,
 // with entryID an entry of a waiting list, otherwise an event's seats.
 type sub struct {
-	conn      *conn
+	// A broadcast reads only these four, which share a cache line.
+	conn          *conn
+	id            uint64
+	unsubscribed  bool // guarded by conn.mu: it gets no more frames
+	needsSnapshot bool // guarded by conn.mu: frames were dropped, so it gets no deltas before its next snapshot
+
 	caller    context.Context // has the caller who subscribed
-	id        uint64
 	hub       *hub
 	ticket    *ticketFollow
 	tunnel    *tunnel
 	holdID    string
 	entryID   string
 	heat      *heatFollow       // nil if the client did not ask for the event's heat
+	place     int               // used by the hub: its index in subs plus 1; 0 if it is not there
 	since     *knownVersion     // used by the hub: the version that the client has; nil if it has none
 	last      HoldBody          // used by the hub: what the client was last sent about the hold
 	lastState engine.WaitStatus // used by the hub: what the client was last sent about the entry
-
-	// Guarded by conn.mu.
-	unsubscribed  bool // it gets no more frames
-	needsSnapshot bool // frames were dropped: it gets no deltas before its next snapshot
 }
 
 // knownVersion is a client's position in an event's history.

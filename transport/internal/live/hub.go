@@ -49,11 +49,13 @@ type hub struct {
 	epoch   string
 	version uint64
 	areas   []engine.AreaFree // all areas at version; nil while not known
-	subs    map[*sub]struct{}
+	subs    []*sub
 	pending []*sub // not in subs yet: they need a snapshot, or the changes since their version
 	holds   holdSweep
 	heat    heatFeed
 	stale   staleFeed
+
+	backwards bool // the order of the last delta; see inTurns
 }
 
 // op is a request to a hub about one subscription.
@@ -84,7 +86,6 @@ func newHub(l *Server, eventID string, cursor engine.Cursor, w backend.Watcher) 
 		inbox:   newInbox[op](),
 		epoch:   cursor.Epoch,
 		version: cursor.Version,
-		subs:    map[*sub]struct{}{},
 	}
 	// A hub reads this replica's memory, and never waits for the leader.
 	h.ctx, h.stop = context.WithCancel(engine.WithConsistency(l.ctx, engine.Local))
@@ -148,7 +149,7 @@ func (h *hub) closeAll(reason string) {
 			s.conn.close(CloseRestart, reason)
 		}
 	}
-	for s := range h.subs {
+	for _, s := range h.subs {
 		s.conn.close(CloseRestart, reason)
 	}
 }
@@ -184,8 +185,7 @@ func (h *hub) handleOps() {
 		case o.verb == leave:
 			h.leave(o.sub)
 		case o.verb == rejoin:
-			if _, in := h.subs[o.sub]; in { // otherwise it already waits for a snapshot, or has left
-				delete(h.subs, o.sub)
+			if h.removeFollower(o.sub) { // otherwise it already waits for a snapshot, or has left
 				o.sub.since = nil
 				h.pending = append(h.pending, o.sub)
 			}
@@ -197,8 +197,7 @@ func (h *hub) handleOps() {
 
 // leave removes a subscription, whether it is in subs or pending.
 func (h *hub) leave(s *sub) {
-	if _, in := h.subs[s]; in {
-		delete(h.subs, s)
+	if h.removeFollower(s) {
 		return
 	}
 	if i := slices.Index(h.pending, s); i >= 0 {

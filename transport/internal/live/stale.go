@@ -67,7 +67,7 @@ func (f *staleFeed) frame(eventID string) frame {
 }
 
 func (f *staleFeed) sendAll(h *hub, said frame) {
-	for s := range h.subs {
+	for _, s := range h.subs {
 		said.sub = s
 		s.conn.send(said)
 	}

@@ -2,7 +2,6 @@ package live
 
 import (
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -14,7 +13,7 @@ func (h *hub) dropOutsiders() error {
 	if published, err := h.server.engine.Published(h.ctx, h.eventID); published || err != nil {
 		return err
 	}
-	for _, s := range slices.AppendSeq(slices.Clone(h.pending), maps.Keys(h.subs)) {
+	for _, s := range slices.Concat(h.pending, h.subs) {
 		ctx, _ := h.server.callers.Now(s.caller) // with an error, it has a caller without a key
 		_, err := h.server.engine.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {

@@ -29,6 +29,9 @@ type Socket struct {
 	plain bool            // nothing is between Conn and raw
 	id    uint64          // guarded by Poller.mu; 0 until it is first parked
 
+	mu     sync.Mutex // held while frames are written
+	failed error      // nothing may follow a close frame, or a frame that was cut off
+
 	// Used only by the reader.
 	BeforeWait func()       // called before a read has to wait; may be nil
 	input      bufio.Reader // from which the library reads; without a buffer while the socket is parked
@@ -37,8 +40,6 @@ type Socket struct {
 
 	deadline time.Time // of the library's next write; guarded by the library
 
-	mu     sync.Mutex // held while frames are written
-	failed error      // nothing may follow a close frame, or a frame that was cut off
 }
 
 // BufferSize is how many bytes are read or gathered for one system call.
