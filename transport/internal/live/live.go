@@ -228,6 +228,7 @@ func (l *Server) lookUpTicket(ctx context.Context, ticket string) (p engine.Plac
 	if !l.RunGuarded(func() {
 		var line backend.Line
 		if line, n, err = l.engine.Line(ctx, ticket); err == nil {
+			defer releaseTicket(line, n)
 			p, err = line.Place(engine.WithConsistency(ctx, engine.Local), n)
 		}
 	}) {
