@@ -40,6 +40,7 @@ type eventReader interface {
 // own, and a line here or in the struct of its group.
 type cli struct {
 	Serve    serveCmd          `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
+	Gateway  gatewayCmd        `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
 	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium on sale, with three replicas in this process and simulated buyers."`
 	Chart    events.ChartCmd   `cmd:"" help:"Seat maps."`
 	Event    events.EventCmd   `cmd:"" help:"Events."`

@@ -1,7 +1,7 @@
 // Command usher runs Usher: it serves the API and the page, shows a demo, measures the machine, operates a cluster, and
 // verifies stored data.
 //
-// cli.go lists the commands. Those that work on this machine's files, and serve, have a file here. The others are in packages:
+// cli.go lists the commands. Those that work on this machine's files, serve and gateway have a file here. The others are in packages:
 //
 //	internal/commands  the commands that call a server, by feature: events, sales, door, admin
 //	internal/bench     usher bench; its package harness has what all benchmarks share
@@ -12,8 +12,8 @@
 //	internal/client    calls a running server, and prints the response
 //	internal/term      input and output of a command
 //	internal/values    parses values of the command line
-//	internal/node      runs an engine with the HTTP server
-//	internal/settings  turns the flags of usher serve into an engine's configuration
+//	internal/node      runs the HTTP server, with an engine or as a gateway
+//	internal/settings  turns the flags of usher serve and usher gateway into their configuration
 //	internal/https     certificates for HTTPS, from files or by ACME
 //	internal/doctor    checks whether a node is ready for production
 //	internal/buyers    which seats simulated buyers like
@@ -44,8 +44,12 @@ func init() { version.Release = release }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	addThread()
-	tuneMemory(ctx)
+	if len(os.Args) > 1 && os.Args[1] == "gateway" {
+		tuneMemory(ctx, gatewaySlack)
+	} else {
+		addThread()
+		tuneMemory(ctx, gcSlack)
+	}
 	// The first signal stops usher gently. The second one is no longer caught and ends the process at once.
 	context.AfterFunc(ctx, stop)
 	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))

@@ -20,6 +20,8 @@ const (
 	// than a collection. The heap may always grow by gcLeast percent.
 	gcSlack = 1 << 30
 	gcLeast = 50
+	// gatewaySlack replaces gcSlack on a gateway. Its live data is connections, and growth multiplies the cost of each.
+	gatewaySlack = 16 << 20
 	// memoryShare is the part of the machine's memory beyond which the collector runs as often as necessary.
 	memoryShare = 0.6
 
@@ -28,10 +30,10 @@ const (
 
 // tuneMemory lets the heap grow for speed, within the machine's memory, until ctx ends. It leaves GOGC and GOMEMLIMIT
 // alone if they are set.
-func tuneMemory(ctx context.Context) {
+func tuneMemory(ctx context.Context, slack uint64) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
-		go followHeap(ctx)
+		go followHeap(ctx, slack)
 	}
 	var info unix.Sysinfo_t
 	if os.Getenv("GOMEMLIMIT") == "" && unix.Sysinfo(&info) == nil {
@@ -40,7 +42,7 @@ func tuneMemory(ctx context.Context) {
 }
 
 // followHeap adjusts the allowed growth of the heap to the live data.
-func followHeap(ctx context.Context) {
+func followHeap(ctx context.Context, slack uint64) {
 	tick := time.NewTicker(gcInterval)
 	defer tick.Stop()
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -52,14 +54,14 @@ func followHeap(ctx context.Context) {
 		}
 		metrics.Read(live)
 		// SetGCPercent stops all goroutines for a moment, so small changes are skipped.
-		if want := growth(live[0].Value.Uint64()); want < percent*4/5 || want > percent*5/4 {
+		if want := growth(live[0].Value.Uint64(), slack); want < percent*4/5 || want > percent*5/4 {
 			percent = want
 			debug.SetGCPercent(percent)
 		}
 	}
 }
 
-// growth returns by how many percent the heap may grow, given the bytes of live data.
-func growth(live uint64) int {
-	return int(min(max(gcSlack*100/max(live, 1), gcLeast), gcPercent))
+// growth returns by how many percent the heap may grow, given the bytes of live data and of slack.
+func growth(live, slack uint64) int {
+	return int(min(max(slack*100/max(live, 1), gcLeast), gcPercent))
 }

@@ -32,7 +32,7 @@ func (f KeyFlag) authenticate(a *API) error {
 	if f.KeyFile == "" {
 		return nil
 	}
-	secret, err := readKey(f.KeyFile)
+	secret, err := ReadKey(f.KeyFile)
 	if err != nil {
 		return fmt.Errorf("--key-file: %w", err)
 	}
@@ -41,8 +41,8 @@ func (f KeyFlag) authenticate(a *API) error {
 	return nil
 }
 
-// readKey reads a secret from a file, which may have all that usher key create printed. Errors never contain the file's text.
-func readKey(path string) (string, error) {
+// ReadKey reads a secret from a file, which may have all that usher key create printed. Errors never contain the file's text.
+func ReadKey(path string) (string, error) {
 	if secretForm.MatchString(path) {
 		return "", errors.New("it takes the name of a file with the secret, not the secret itself")
 	}

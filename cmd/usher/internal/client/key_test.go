@@ -47,7 +47,7 @@ func TestKeyFileAsPeopleSaveIt(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got, err := readKey(path)
+		got, err := ReadKey(path)
 		if err != nil {
 			got = err.Error()
 			if strings.Contains(got, "ABC") {
@@ -59,7 +59,7 @@ func TestKeyFileAsPeopleSaveIt(t *testing.T) {
 		}
 	}
 	for path, want := range map[string]string{dir: "is a directory", filepath.Join(dir, "none"): "no such file", secret: "not the secret itself"} {
-		if _, err := readKey(path); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "ABC") {
+		if _, err := ReadKey(path); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "ABC") {
 			t.Errorf("%s: %v, want %s", path, err, want)
 		}
 	}

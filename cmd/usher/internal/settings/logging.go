@@ -1,5 +1,6 @@
 // Package settings turns the flags of usher serve into an engine's configuration: payments and webhooks with their secrets,
 // the cluster, the disk's reserve, and logging. [InFlags] turns an engine's error about a field into one about its flag.
+// usher gateway shares [ServerFlags] and [LogFlags].
 package settings
 
 import (
@@ -34,7 +35,7 @@ func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 // LogsJSON reports whether a command line asks for logs as JSON. It reads the arguments before they
 // are parsed, so that errors in them are written as JSON too.
 func LogsJSON(args []string) bool {
-	if len(args) == 0 || args[0] != "serve" { // the only command with LogFlags
+	if len(args) == 0 || args[0] != "serve" && args[0] != "gateway" { // the only commands with LogFlags
 		return false
 	}
 	const flag = "--log-format"

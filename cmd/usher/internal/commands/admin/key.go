@@ -23,7 +23,7 @@ type KeyCmd struct {
 
 type keyCreateCmd struct {
 	Name    string   `required:"" help:"Who gets the key, e.g. web-shop. A key that replaces another has the same name."`
-	Role    string   `required:"" help:"The key's role: door, viewer, box-office, shop or admin."`
+	Role    string   `required:"" help:"The key's role: door, viewer, box-office, shop or admin; or gateway, for usher gateway."`
 	Venue   []string `placeholder:"ID" help:"Restrict the key to this venue. Repeatable. Default: all venues."`
 	Expires string   `placeholder:"DATE" help:"When the key expires: a time, or a date such as 2030-12-31, which means the end of that day in UTC. Default: never."`
 	Out     string   `placeholder:"FILE" help:"Write the secret to this new file, which only its owner can read, and do not print it."`
@@ -33,6 +33,8 @@ type keyCreateCmd struct {
 // Help is shown below the flags.
 func (c *keyCreateCmd) Help() string {
 	return `Create a server's first key on the server's own machine: the operations listener needs no key from local callers. From then on, callers need a key, unless usher serve has --trust-callers.
+
+A key with the role gateway reads only public data, and may report the addresses of the callers whose calls it passes on.
 
 To rotate a key without downtime, create another one with the same name, deploy it wherever the old one is used, and then run usher key revoke.`
 }

@@ -1,0 +1,173 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/https"
+	"github.com/usherhq/usher/cmd/usher/internal/node"
+	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/transport/gateway"
+)
+
+// gatewayCmd runs one gateway. Its listeners have no defaults, so that it never takes the ports of a node on the same machine.
+type gatewayCmd struct {
+	Upstream             []string `required:"" placeholder:"URL" help:"The --listen addresses of nodes or other gateways, separated by commas. One is used at a time. Name each node, not a load balancer."`
+	UpstreamCA           string   `name:"upstream-ca" placeholder:"FILE" help:"The CA of the upstreams' HTTPS certificates, if the system does not trust it."`
+	KeyFile              string   `placeholder:"FILE" help:"File with the secret of a key with the role gateway. Required once the cluster has keys. It is read only at startup."`
+	Listen               string   `required:"" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
+	AdminListen          string   `placeholder:"ADDR" help:"Address of the operations listener: probes, metrics, and profiles for callers on this machine. Default: none."`
+	TrustCallers         bool     `help:"Start without HTTPS or --key-file on a --listen address that other machines can reach. Whether callers need a key is still up to the nodes."`
+	StripePublishableKey string   `placeholder:"KEY" help:"Stripe's publishable key, pk_…, as on the nodes. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
+	ACMECache            string   `name:"acme-cache" placeholder:"DIR" help:"Directory that keeps the certificates of --acme-domain across restarts. Only for a domain that leads to this one gateway."`
+	settings.ServerFlags
+	settings.LogFlags
+}
+
+// Help is shown below the flags.
+func (c *gatewayCmd) Help() string {
+	return `To browsers and clients, a gateway looks like a node. It serves seat maps and queue positions from its own memory, and passes calls on with the caller's credentials. It stores nothing, and can be killed at any time.
+
+Create its key on a node's machine: usher key create --name gateways --role gateway --out gateway.key`
+}
+
+// Run serves until ctx ends.
+func (c *gatewayCmd) Run(ctx context.Context, t *term.Term) error {
+	log := c.Logger(t.Err)
+	if err := c.checkTrust(log); err != nil {
+		return err
+	}
+	cfg, err := c.link(log)
+	if err != nil {
+		return err
+	}
+	server, err := c.Server(c.StripePublishableKey)
+	if err != nil {
+		return err
+	}
+	certificates, err := c.certificates(log)
+	if err != nil {
+		return err
+	}
+	site, err := node.Listen(log, c.Listen, "", c.AdminListen, c.MonitorListen)
+	if err != nil {
+		return err
+	}
+	site.Config, site.HTTPS = server, certificates
+	g := node.Gateway{Site: site}
+	if err := g.Open(cfg); err != nil {
+		return settings.InFlags(err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var aside sync.WaitGroup
+	aside.Go(func() { announceGateway(ctx, t, g) })
+	err = g.Serve(ctx)
+	cancel()
+	aside.Wait()
+	return err
+}
+
+// announceGateway prints the gateway's addresses once whoever reads them can call it.
+func announceGateway(ctx context.Context, t *term.Term, g node.Gateway) {
+	late := time.AfterFunc(time.Second, func() { g.Log.Info("usher: waiting for an upstream", "listening", g.Addresses()) })
+	err := g.WaitReady(ctx)
+	late.Stop()
+	if err != nil {
+		return
+	}
+	if g.HTTPS != nil {
+		g.HTTPS.Wait(ctx)
+	}
+	t.Printf("usher: serving %s\n", g.Addresses())
+}
+
+// checkTrust refuses an address that other machines can reach without HTTPS or without a key, unless --trust-callers is set.
+// A node on loopback that has no keys trusts every caller, and a gateway must not open it to the world by accident.
+func (c *gatewayCmd) checkTrust(log *slog.Logger) error {
+	local, err := node.IsLoopback(c.Listen)
+	switch {
+	case err != nil:
+		return fmt.Errorf("--listen: %w", err)
+	case local:
+		return nil
+	case c.TrustCallers:
+		log.Warn("unless the nodes require keys, whoever reaches this gateway can act for any holder", "listen", c.Listen)
+		return nil
+	case c.KeyFile == "":
+		return fmt.Errorf("--listen %s can be reached from other machines, and a cluster without keys gives them full access: run usher key create --name gateways --role gateway --out gateway.key on a node's machine, and use --key-file. On a private network, --trust-callers starts without a key", c.Listen)
+	}
+	return c.CheckPublic("--listen", c.Listen)
+}
+
+// link returns the upstreams, and how the gateway and they authenticate each other.
+func (c *gatewayCmd) link(log *slog.Logger) (cfg gateway.Config, err error) {
+	if cfg.Upstreams, err = c.upstreams(log); err != nil {
+		return cfg, err
+	}
+	if c.KeyFile != "" {
+		if cfg.Key, err = client.ReadKey(c.KeyFile); err != nil {
+			return cfg, fmt.Errorf("--key-file: %w", err)
+		}
+	}
+	if c.UpstreamCA == "" {
+		return cfg, nil
+	}
+	if !slices.ContainsFunc(cfg.Upstreams, isHTTPS) {
+		return cfg, errors.New("--upstream-ca needs an --upstream that begins with https://")
+	}
+	cfg.UpstreamTLS, err = https.Trusting("--upstream-ca", c.UpstreamCA)
+	return cfg, err
+}
+
+// upstreams returns the base URLs in --upstream, each once.
+func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
+	const example = "https://n1.example:8443"
+	for _, given := range c.Upstream {
+		if strings.TrimSpace(given) == "" {
+			continue
+		}
+		api, err := client.At("--upstream", given, example)
+		if err != nil {
+			return nil, err
+		}
+		u, name := api.Base, api.Name()
+		local := isLocal(net.JoinHostPort(u.Hostname(), u.Port()))
+		switch {
+		case u.User != nil:
+			return nil, fmt.Errorf("--upstream %s has a user or a password: a gateway authenticates with --key-file", name)
+		case strings.HasSuffix(u.Path, "/v1"):
+			return nil, fmt.Errorf("--upstream %s ends in /v1: want an address such as %s", name, example)
+		case u.Host == c.Listen || local && c.Listen == ":"+u.Port():
+			return nil, fmt.Errorf("--upstream %s is this gateway's own address: give --listen another port than the node's", name)
+		case slices.Contains(urls, name):
+			continue
+		case !local && !isHTTPS(name):
+			log.Warn("usher: an upstream has no HTTPS, so keys and tickets can be read on the way to it", "upstream", name)
+		}
+		urls = append(urls, name)
+	}
+	if urls == nil {
+		return nil, fmt.Errorf("--upstream is empty: want an address such as %s", example)
+	}
+	return urls, nil
+}
+
+// certificates returns those for --listen, nil for plain HTTP.
+func (c *gatewayCmd) certificates(log *slog.Logger) (https.Certificates, error) {
+	switch {
+	case len(c.ACMEDomain) > 0 && c.ACMECache == "":
+		return nil, errors.New("--acme-domain needs --acme-cache DIR, or each start would order a new certificate until the authority refuses. If the domain leads to several gateways, use --tls-cert or --https-by-proxy instead")
+	case len(c.ACMEDomain) == 0 && c.ACMECache != "":
+		return nil, errors.New("--acme-cache needs --acme-domain")
+	}
+	return c.Certificates(c.ACMECache, log)
+}
