@@ -34,15 +34,6 @@ type directConn struct {
 	header request.HeaderList
 }
 
-// BaseContext ends when the client has gone. That of a claim never ends: a claim is decided sooner than that is noticed, and
-// a context that can end would make it slower.
-func (d *directConn) BaseContext() context.Context {
-	if d.Method == http.MethodPost && d.URL.Path == api.ClaimPath {
-		return context.Background()
-	}
-	return d.server.conns.Context(d.socket)
-}
-
 func (d *directConn) SetReadDeadline(t time.Time) { _ = d.socket.SetReadDeadline(t) }
 
 func (d *directConn) Breaker() func() {
@@ -54,6 +45,30 @@ func (d *directConn) first(header string) string { return request.First(d.header
 
 func (d *directConn) sender() (addr netip.Addr, known bool) {
 	return sender.OfPeer(d.socket.RemoteAddr(), d.header.Values, d.server.trusted)
+}
+
+// addHeaders is [dispatch.Request.CopyHeaders] without a map. It may leave out Content-Length.
+func (d *directConn) addHeaders(add func(name, value string)) {
+	res, caching := &d.Response, false
+	for _, header := range d.Headers() {
+		for name, values := range header {
+			if name == "Content-Type" && res.Type != "" || name == "Location" && res.Location != "" {
+				continue
+			}
+			caching = caching || name == "Cache-Control"
+			for _, value := range values {
+				add(name, value)
+			}
+		}
+	}
+	if res.Location != "" {
+		add("Location", res.Location)
+	}
+	if res.Type != "" {
+		if add("Content-Type", res.Type); !caching {
+			add("Cache-Control", "no-store")
+		}
+	}
 }
 
 func (d *directConn) reset() {
@@ -163,6 +178,15 @@ func (f *fastConn) free() {
 	fastConns.Put(f)
 }
 
+// BaseContext ends when the client has gone. That of a claim never ends: a claim is decided sooner than that is noticed, and
+// a context that can end would make it slower.
+func (f *fastConn) BaseContext() context.Context {
+	if f.Method == http.MethodPost && f.URL.Path == api.ClaimPath {
+		return context.Background()
+	}
+	return f.server.conns.Context(f.socket)
+}
+
 func (f *fastConn) Authenticate() (context.Context, error) {
 	ctx, s, origin := f.BaseContext(), f.server, f.first("Origin")
 	caller, err := f.caller(ctx, origin)
@@ -243,22 +267,7 @@ func (f *fastConn) Send() error {
 	if res.Stream != nil {
 		return f.CanStream()
 	}
-	for _, header := range f.Headers() {
-		for name, values := range header {
-			for _, value := range values {
-				out.Header.Add(name, value)
-			}
-		}
-	}
-	if res.Location != "" {
-		out.Header.Set("Location", res.Location)
-	}
-	if res.Type != "" {
-		out.Header.SetContentType(res.Type)
-		if res.Header["Cache-Control"] == nil {
-			out.Header.Set("Cache-Control", "no-store")
-		}
-	}
+	f.addHeaders(out.Header.Add)
 	if res.Pooled() {
 		out.SetBody(res.Body)
 	} else {
@@ -306,14 +315,12 @@ func (s *Server) serveHot(x *front.Exchange) {
 		return
 	}
 	h.server, h.socket, h.x, h.host = s, x.Conn(), x, host
-	h.Conn, h.Method, h.Header = h, http.MethodGet, &h.header
-	s.requireHTTPS(x.Header, host)
-	s.cors(&h.Request, "", x.Header.Add)
-	x.Header["X-Content-Type-Options"] = noSniff
+	h.Conn, h.Method, h.Header, h.WritesFirst = h, http.MethodGet, &h.header, true
+	s.requireHTTPS(host, x.Add)
+	s.cors(&h.Request, "", x.Add)
+	x.Add("X-Content-Type-Options", "nosniff")
 	s.pipeline.Serve(&h.Request)
 }
-
-var noSniff = []string{"nosniff"}
 
 func (h *hotConn) free() {
 	h.reset()
@@ -322,6 +329,8 @@ func (h *hotConn) free() {
 }
 
 func (h *hotConn) Host() string { return h.host }
+
+func (h *hotConn) BaseContext() context.Context { return h.x.Context() }
 
 func (h *hotConn) Authenticate() (context.Context, error) {
 	ctx, s, origin := h.BaseContext(), h.server, h.first("Origin")
@@ -347,8 +356,8 @@ func (h *hotConn) Send() error {
 	if res.Stream != nil || res.Parts != nil {
 		return errHotStream
 	}
-	h.CopyHeaders(h.x.Header)
+	h.addHeaders(h.x.Add)
 	h.Sent = res.Status
-	h.x.Send(res.Status, res.Body)
+	h.x.Send(res.Status, res.Body, h.CountUnread)
 	return nil
 }

@@ -66,14 +66,14 @@ func (s *Server) onMainPort(h http.Handler) http.Handler {
 		if !s.proxyNoted.Load() && sender.Forwarded(r) {
 			s.noteProxy(sender.Of(r, s.trusted))
 		}
-		s.requireHTTPS(w.Header(), r.Host)
+		s.requireHTTPS(r.Host, w.Header().Set)
 		h.ServeHTTP(w, r)
 	})
 }
 
-func (s *Server) requireHTTPS(response http.Header, host string) {
+func (s *Server) requireHTTPS(host string, add func(name, value string)) {
 	if s.tls != nil && onUsualPort(host) {
-		response.Set("Strict-Transport-Security", strictTransport)
+		add("Strict-Transport-Security", strictTransport)
 	}
 }
 

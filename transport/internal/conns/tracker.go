@@ -39,11 +39,12 @@ type Tracker struct {
 	Most    int            // connections; above that, idle ones are closed
 	Proxies []netip.Prefix // whose connections carry the requests of many clients
 
-	all sync.Map   // of net.Conn to *conn
+	all sync.Map   // of net.Conn to *Conn
 	mu  sync.Mutex // held while the connections are examined
 }
 
-type conn struct {
+// Conn is a tracked connection. A nil Conn is one that is not tracked.
+type Conn struct {
 	below net.Conn // without TLS, whose Close may block
 	// phase is raised with each change between idle and busy. It is odd while the connection is busy.
 	phase atomic.Uint64
@@ -62,13 +63,13 @@ type cancelable struct {
 
 // Opened adds a connection, which is idle.
 func (t *Tracker) Opened(c net.Conn) {
-	t.all.Store(c, &conn{below: Below(c), since: time.Now()})
+	t.all.Store(c, &Conn{below: Below(c), since: time.Now()})
 }
 
 // Closed removes a connection that has been closed, or has become a websocket, and ends its Context.
 func (t *Tracker) Closed(c net.Conn) {
 	if e, found := t.all.LoadAndDelete(c); found {
-		if ctx := e.(*conn).ctx.Load(); ctx != nil {
+		if ctx := e.(*Conn).ctx.Load(); ctx != nil {
 			ctx.cancel()
 		}
 	}
@@ -83,22 +84,28 @@ func (t *Tracker) Len() (n int) {
 }
 
 // SetBusy says whether a connection has a request in flight. Only the connection's goroutine calls it.
-func (t *Tracker) SetBusy(c net.Conn, busy bool) {
-	if e := t.find(c); e != nil && e.phase.Load()%2 == 1 != busy {
+func (t *Tracker) SetBusy(c net.Conn, busy bool) { t.Find(c).SetBusy(busy) }
+
+// SetBusy is [Tracker.SetBusy] without the lookup.
+func (e *Conn) SetBusy(busy bool) {
+	if e != nil && e.phase.Load()%2 == 1 != busy {
 		e.phase.Add(1)
 	}
 }
 
-func (t *Tracker) find(c net.Conn) *conn {
+// Find returns the entry of a connection, nil if it has none.
+func (t *Tracker) Find(c net.Conn) *Conn {
 	found, _ := t.all.Load(c)
-	e, _ := found.(*conn)
+	e, _ := found.(*Conn)
 	return e
 }
 
 // Context returns a context that ends soon after the client has closed the connection during a request. It is for fasthttp
 // and package front, which do not watch a connection while a handler runs. Only the connection's goroutine calls it.
-func (t *Tracker) Context(c net.Conn) context.Context {
-	e := t.find(c)
+func (t *Tracker) Context(c net.Conn) context.Context { return t.Find(c).Context() }
+
+// Context is [Tracker.Context] without the lookup.
+func (e *Conn) Context() context.Context {
 	if e == nil {
 		return context.Background()
 	}
@@ -132,7 +139,7 @@ func (t *Tracker) sweep() (n int) {
 	now := time.Now()
 	for _, v := range t.all.Range {
 		n++
-		e := v.(*conn)
+		e := v.(*Conn)
 		if phase := e.phase.Load(); phase != e.seen {
 			e.seen, e.since = phase, now
 		} else if ctx := e.ctx.Load(); ctx != nil && phase%2 == 1 && hungUp(e.below) {
@@ -147,9 +154,9 @@ func (t *Tracker) sweep() (n int) {
 func (t *Tracker) Shed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	byNetwork, total := map[netip.Prefix][]*conn{}, 0
+	byNetwork, total := map[netip.Prefix][]*Conn{}, 0
 	for _, v := range t.all.Range {
-		e := v.(*conn)
+		e := v.(*Conn)
 		network := t.networkOf(e)
 		byNetwork[network] = append(byNetwork[network], e)
 		total++
@@ -159,7 +166,7 @@ func (t *Tracker) Shed() {
 	for _, network := range networks {
 		list := byNetwork[network]
 		hoards := network.IsValid() && len(list) > max(total/2, fewConns)
-		slices.SortFunc(list, func(a, b *conn) int { return cmp.Or(cmp.Compare(a.seen%2, b.seen%2), a.since.Compare(b.since)) })
+		slices.SortFunc(list, func(a, b *Conn) int { return cmp.Or(cmp.Compare(a.seen%2, b.seen%2), a.since.Compare(b.since)) })
 		for _, e := range list {
 			if hoards || e.seen%2 == 0 && e.phase.Load() == e.seen && now.Sub(e.since) >= minIdle {
 				_ = e.below.Close() // its server notices, and calls Closed
@@ -172,7 +179,7 @@ func (t *Tracker) Shed() {
 }
 
 // networkOf returns the network of a connection's client. It is invalid for a proxy.
-func (t *Tracker) networkOf(e *conn) netip.Prefix {
+func (t *Tracker) networkOf(e *Conn) netip.Prefix {
 	peer, _ := e.below.RemoteAddr().(*net.TCPAddr)
 	if addr := peer.AddrPort().Addr().Unmap(); !sender.Within(t.Proxies, addr) {
 		return sender.Network(addr)

@@ -18,19 +18,25 @@ import (
 // The front thus runs on the goroutine of net/http and reads into its buffer, and costs a connection neither of its own.
 type conn struct {
 	net.Conn
-	server *Server
-	phase  atomic.Int32
+	server  *Server
+	direct  *direct // nil unless Conn is a TCP socket
+	tracked *conns.Conn
+	phase   atomic.Int32
 
 	// net/http never runs two calls of Read and changed at once.
-	between bool      // net/http waits for the first byte of a request
-	reused  bool      // there has been a request
-	left    int64     // bytes of the current request that net/http has yet to read, or unframed
-	unread  []byte    // has been read from the socket, and is neither served nor passed on
-	headBy  time.Time // the deadline of a head that was passed on incomplete; otherwise zero
+	between  bool      // net/http waits for the first byte of a request
+	reused   bool      // there has been a request
+	left     int64     // bytes of the current request that net/http has yet to read, or unframed
+	unread   []byte    // has been read from the socket, and is neither served nor passed on
+	headBy   time.Time // the deadline of a head that was passed on incomplete; otherwise zero
+	idleFrom time.Time // the start of the idle timeout, if the front has set that as the read deadline; otherwise zero
 }
 
 // unframed is conn.left once the connection is net/http's alone.
 const unframed = -1
+
+// idleSlack is how much too early an idle connection may be closed, so that a busy one seldom moves its timer.
+const idleSlack = 100 * time.Millisecond
 
 // The phases of a connection.
 const (
@@ -64,7 +70,7 @@ func (c *conn) outer() net.Conn {
 func (c *conn) changed(state http.ConnState) {
 	switch state {
 	case http.StateNew:
-		c.between = true
+		c.between, c.tracked = true, c.server.tracker.Find(c.outer())
 		c.server.add(c)
 	case http.StateActive:
 		c.headBy = time.Time{}
@@ -87,7 +93,7 @@ func (c *conn) Read(to []byte) (int, error) {
 		if err := c.serveRequests(to); err != nil {
 			c.unread, c.left = nil, unframed
 			_ = c.Close()
-			return 0, err
+			return 0, io.EOF // net/http would answer most other errors with a 400
 		}
 		defer func() { c.unread = slices.Clone(c.unread) }() // it may be a part of to
 	case c.left == 0:
@@ -132,6 +138,7 @@ func (c *conn) watch(scratch []byte) error {
 // serveRequests serves requests until unread begins with one for net/http, and sets left. unread may then be a part of buffer.
 func (c *conn) serveRequests(buffer []byte) error {
 	defer c.phase.Store(passing)
+	c.idleFrom = time.Time{}
 	for {
 		if c.phase.Store(waiting); c.server.stopping.Load() {
 			return io.EOF
@@ -147,17 +154,20 @@ func (c *conn) serveRequests(buffer []byte) error {
 		if !c.phase.CompareAndSwap(waiting, serving) {
 			return io.EOF
 		}
-		served, err := c.offer(h)
+		sent, err := c.offer(h)
 		if err != nil {
-			return io.EOF // net/http would answer any other error with a 400
+			return err
 		}
-		if !served {
+		if sent.IsZero() {
 			c.left = int64(h.size) + h.body
 			return nil
 		}
 		c.unread = c.unread[h.size:]
-		c.server.tracker.SetBusy(c.outer(), false)
-		_ = c.SetReadDeadline(time.Now().Add(c.server.http.IdleTimeout))
+		c.tracked.SetBusy(false)
+		if sent.Sub(c.idleFrom) > idleSlack {
+			c.idleFrom = sent
+			_ = c.SetReadDeadline(sent.Add(c.server.http.IdleTimeout))
+		}
 	}
 }
 
@@ -171,7 +181,11 @@ const (
 func (c *conn) readHead(buffer []byte) (head, error) {
 	if len(c.unread) == 0 {
 		c.unread = nil // not kept while the connection is idle
-		n, err := io.ReadAtLeast(c.Conn, buffer, 1)
+		var from io.Reader = c.Conn
+		if c.direct != nil {
+			from = c.direct
+		}
+		n, err := io.ReadAtLeast(from, buffer, 1)
 		if err != nil {
 			return head{}, err
 		}
@@ -185,7 +199,7 @@ func (c *conn) readHead(buffer []byte) (head, error) {
 			return h, nil
 		}
 		if c.reused && c.headBy.IsZero() && len(c.unread) >= headBegun { // the time for the first head runs from the start of the connection
-			c.headBy = time.Now().Add(c.server.http.ReadHeaderTimeout)
+			c.headBy, c.idleFrom = time.Now().Add(c.server.http.ReadHeaderTimeout), time.Time{}
 			_ = c.SetReadDeadline(c.headBy)
 		}
 		if h.size == unusual || len(c.unread) >= most || reads == maxReads || !c.readMore() {

@@ -1,6 +1,8 @@
 package front
 
 import (
+	"bytes"
+	"context"
 	"net"
 	"net/http"
 	"net/textproto"
@@ -17,42 +19,42 @@ import (
 // Exchange is a GET request without a body, and its response. It is valid only during the call that it is passed to, but its
 // strings may be kept.
 type Exchange struct {
-	Target string      // the path and the query, as they were sent
-	Header http.Header // of the response
+	Target string // the path and the query, as they were sent
 
 	conn  *conn
 	lines []byte
-	sent  bool
-	err   error // of writing
+	sent  time.Time // when the response was written; zero until then
+	err   error     // of writing
 
 	// Kept for the next response.
+	header []byte // the lines of Add
 	text   []byte
-	parts  [2][]byte
-	vector net.Buffers // of parts
-	date   []byte      // the Date header
-	dated  int64       // its Unix time
+	date   []byte // the Date header
+	dated  int64  // its Unix time
 }
 
-var exchanges = sync.Pool{New: func() any { return &Exchange{Header: http.Header{}} }}
+var exchanges = sync.Pool{New: func() any { return new(Exchange) }}
 
-// offer lets the server's function serve a request, if it is one for the front.
-func (c *conn) offer(h head) (served bool, err error) {
+// offer lets the server's function serve a request, if it is one for the front. sent is zero if it was not served.
+func (c *conn) offer(h head) (sent time.Time, err error) {
 	if h.target == nil {
-		return false, nil
+		return sent, nil
 	}
-	c.server.tracker.SetBusy(c.outer(), true)
+	c.tracked.SetBusy(true)
 	x := exchanges.Get().(*Exchange)
 	x.conn, x.Target, x.lines = c, string(h.target), h.lines
 	c.server.serve(x)
-	served, err = x.sent, x.err
-	clear(x.Header)
-	x.conn, x.lines, x.sent, x.err, x.parts = nil, nil, false, nil, [2][]byte{}
+	sent, err = x.sent, x.err
+	x.conn, x.lines, x.sent, x.err, x.header = nil, nil, time.Time{}, nil, x.header[:0]
 	exchanges.Put(x)
-	return served, err
+	return sent, err
 }
 
-// Conn returns the connection, as the tracker knows it.
-func (x *Exchange) Conn() net.Conn { return x.conn.outer() }
+// Conn returns the connection.
+func (x *Exchange) Conn() net.Conn { return x.conn.Conn }
+
+// Context ends soon after the client has gone.
+func (x *Exchange) Context() context.Context { return x.conn.tracked.Context() }
 
 // ReadHeader adds the request's headers to a list, except for the host. Unless there is exactly one valid host, it returns
 // false, and the request must be left to net/http.
@@ -69,30 +71,49 @@ func (x *Exchange) ReadHeader(to *request.HeaderList) (host string, ok bool) {
 	return host, hosts == 1 && httpguts.ValidHostHeader(host)
 }
 
-// How many bytes of a response are copied, to be written together with its head.
-const (
-	worthCopying = 4 << 10  // writev is cheaper for more
-	tlsRecord    = 16 << 10 // where there is no writev
-)
+// Add adds a header to the response, unless it is one that Send decides. Line breaks become spaces, as with net/http.
+func (x *Exchange) Add(name, value string) {
+	switch name {
+	case "Content-Length", "Transfer-Encoding", "Connection", "Date":
+		return
+	}
+	b := append(x.header, "\r\n"...)
+	x.header = append(append(append(b, name...), ": "...), value...)
+	if line := x.header[len(b):]; bytes.IndexByte(line, '\r') >= 0 || bytes.IndexByte(line, '\n') >= 0 {
+		copy(line, lineBreaks.Replace(string(line)))
+	}
+}
 
-// Send writes the response, on a TCP connection with one system call. If that fails, the connection is closed.
-func (x *Exchange) Send(status int, body []byte) {
-	socket, now := x.conn.Conn, time.Now()
+var lineBreaks = strings.NewReplacer("\r", " ", "\n", " ")
+
+// tlsRecord is how many bytes are copied into one write where there is no writev.
+const tlsRecord = 16 << 10
+
+// Send writes the response, on a TCP socket usually with one system call. It calls mayWait before a write that can wait for
+// the client. If writing fails, the connection is closed.
+func (x *Exchange) Send(status int, body []byte, mayWait func()) {
+	c, now := x.conn, time.Now()
 	if !hasBody(status) {
 		body = nil
 	}
-	x.sent, x.text = true, x.appendHead(x.text[:0], status, len(body), now)
-	if _, vectored := socket.(*net.TCPConn); !vectored || len(body) <= worthCopying {
+	x.sent, x.text = now, x.appendHead(x.text[:0], status, len(body), now)
+	var first []byte
+	if c.direct == nil {
 		n := min(len(body), max(0, tlsRecord-len(x.text)))
-		x.text, body = append(x.text, body[:n]...), body[n:]
-	}
-	_ = socket.SetWriteDeadline(now.Add(x.conn.server.http.WriteTimeout))
-	if len(body) == 0 {
-		_, x.err = socket.Write(x.text)
+		x.text = append(x.text, body[:n]...)
+		first, body = x.text, body[n:]
+	} else if first, body = c.direct.tryWrite(x.text, body); len(first)+len(body) == 0 {
 		return
 	}
-	x.vector = append(x.parts[:0], x.text, body)
-	_, x.err = x.vector.WriteTo(socket)
+	mayWait()
+	_ = c.SetWriteDeadline(now.Add(c.server.http.WriteTimeout))
+	for _, part := range [...][]byte{first, body} {
+		if len(part) > 0 && x.err == nil {
+			_, x.err = c.Write(part)
+		}
+	}
+	_ = c.SetWriteDeadline(time.Time{})
+	x.sent = time.Now()
 }
 
 func hasBody(status int) bool {
@@ -102,19 +123,7 @@ func hasBody(status int) bool {
 func (x *Exchange) appendHead(b []byte, status, length int, now time.Time) []byte {
 	b = strconv.AppendInt(append(b, "HTTP/1.1 "...), int64(status), 10)
 	b = append(append(b, ' '), http.StatusText(status)...)
-	for name, values := range x.Header {
-		switch name {
-		case "Content-Length", "Transfer-Encoding", "Connection", "Date":
-			continue
-		case "Content-Type":
-			if status == http.StatusNotModified {
-				continue
-			}
-		}
-		for _, value := range values {
-			b = appendHeader(b, name, value)
-		}
-	}
+	b = append(b, x.header...)
 	if hasBody(status) {
 		b = strconv.AppendInt(append(b, "\r\nContent-Length: "...), int64(length), 10)
 	}
@@ -125,17 +134,4 @@ func (x *Exchange) appendHead(b []byte, status, length int, now time.Time) []byt
 		x.dated, x.date = now.Unix(), now.UTC().AppendFormat(append(x.date[:0], "\r\nDate: "...), http.TimeFormat)
 	}
 	return append(append(b, x.date...), "\r\n\r\n"...)
-}
-
-// appendHeader begins a new line with a header. Line breaks within it become spaces, as with net/http.
-func appendHeader(b []byte, name, value string) []byte {
-	b = append(b, "\r\n"...)
-	start := len(b)
-	b = append(append(append(b, name...), ": "...), value...)
-	for i, c := range b[start:] {
-		if c == '\r' || c == '\n' {
-			b[start+i] = ' '
-		}
-	}
-	return b
 }

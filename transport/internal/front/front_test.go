@@ -3,6 +3,7 @@ package front
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -48,9 +50,9 @@ func echoHot(x *Exchange) {
 	var header request.HeaderList
 	host, ok := x.ReadHeader(&header)
 	if _, err := url.ParseRequestURI(x.Target); ok && err == nil && strings.HasPrefix(x.Target, "/hot") {
-		x.Header.Set("Content-Type", "text/plain")
-		x.Header.Set("Lines", "a\r\nb: c")
-		x.Send(200, describe("GET", x.Target, host, request.HTTPHeader(&header), nil))
+		x.Add("Content-Type", "text/plain")
+		x.Add("Lines", "a\r\nb: c")
+		x.Send(200, describe("GET", x.Target, host, request.HTTPHeader(&header), nil), func() {})
 	}
 }
 
@@ -128,7 +130,7 @@ func compare(t *testing.T, text string, step int) int {
 	synctest.Test(t, func(t *testing.T) { want = converse(t, newHTTP(echo), text, step) })
 	synctest.Test(t, func(t *testing.T) {
 		got = converse(t, New(newHTTP(echo), new(conns.Tracker), func(x *Exchange) {
-			if echoHot(x); x.sent {
+			if echoHot(x); !x.sent.IsZero() {
 				served.Add(1)
 			}
 		}), text, step)
@@ -258,6 +260,34 @@ func TestUnreadResponseTimesOut(t *testing.T) {
 	})
 }
 
+// TestLongResponsesOverTCP has a response that the socket takes at once, and one that it does not.
+func TestLongResponsesOverTCP(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	body := make([]byte, 4*maxDirect)
+	rand.Read(body)
+	var waited atomic.Bool
+	s := New(newHTTP(echo), new(conns.Tracker), func(x *Exchange) {
+		n, _ := strconv.Atoi(x.Target[1:])
+		x.Send(200, body[:n], func() { waited.Store(true) })
+	})
+	go s.Serve(l)
+	defer s.Close()
+	for _, n := range []int{0, 1000, len(body), 1000} {
+		res, err := http.Get(fmt.Sprintf("http://%s/%d", l.Addr(), n))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := io.ReadAll(res.Body)
+		res.Body.Close()
+		if long := waited.Swap(false); err != nil || !slices.Equal(got, body[:n]) || long != (n == len(body)) {
+			t.Errorf("%d bytes: got %d, %v; waited: %v", n, len(got), err, long)
+		}
+	}
+}
+
 func TestShutdown(t *testing.T) {
 	const takes = 10 * time.Second
 	slow := message("GET /hot/slow", "")
@@ -283,7 +313,7 @@ func TestShutdown(t *testing.T) {
 				if x.Target == "/hot/slow" {
 					select {
 					case <-time.After(takes):
-					case <-tracker.Context(x.Conn()).Done():
+					case <-x.Context().Done():
 					}
 				}
 				echoHot(x)

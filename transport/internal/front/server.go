@@ -5,6 +5,7 @@
 //	conn      the connection that net/http reads from: it passes on one request at a time
 //	head      finds the end of a request, if there can be no doubt about it
 //	exchange  a request that the front serves, and its response
+//	direct    the system calls for a TCP socket
 //	upgrade   gives a websocket the bare connection
 //
 // Two parsers on one connection must agree on where each request ends, or a request could be smuggled in another. So the
@@ -76,7 +77,7 @@ func (s *Server) Serve(l net.Listener) error {
 			case interface{ ConnectionState() tls.ConnectionState }: // an application's own TLS
 				ready.put(c.(net.Conn))
 			default:
-				ready.put(&conn{Conn: c, server: s})
+				ready.put(&conn{Conn: c, server: s, direct: newDirect(c)})
 			}
 		}
 	})
