@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/front"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -297,7 +298,7 @@ var hotConns = sync.Pool{New: func() any { return new(hotConn) }}
 // isHot reports whether a resource is one that a whole crowd reads. Its responses must be complete documents.
 func isHot(r *dispatch.Resource) bool {
 	switch r.Pattern {
-	case "/v1/events/{event_id}", "/v1/events/{event_id}/seats", "/v1/events/{event_id}/heat", "/v1/events/{event_id}/room/progress":
+	case "/v1/events/{event_id}", api.SeatsPath, "/v1/events/{event_id}/heat", "/v1/events/{event_id}/room/progress":
 		return true
 	}
 	return false
@@ -311,7 +312,7 @@ func (s *Server) serveHot(x *front.Exchange) {
 		return
 	}
 	host, ok := x.ReadHeader(&h.header)
-	if !ok || h.header.Values("Usher-Relay") != nil {
+	if !ok || h.header.Values(link.ClientHeader) != nil {
 		return
 	}
 	h.server, h.socket, h.x, h.host = s, x.Conn(), x, host

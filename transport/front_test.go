@@ -35,6 +35,7 @@ func TestFrontReadsLikeNetHTTP(t *testing.T) {
 	}))
 	h.put("/v1/venues/arena/origins", `{"origins":["https://arena.example"]}`).is(200)
 	hidden, plain := h.event("2030-06-01", `,"unpublished":true`), h.unchecked()
+	_, room := h.roomEvent("2030-07-01", "", `{"max_active":10,"new_per_minute":600}`)
 	port, slow := h.countingPort()
 	admin := h.keyOf(access.Admin)
 	callers := [][]string{
@@ -45,7 +46,7 @@ func TestFrontReadsLikeNetHTTP(t *testing.T) {
 		for _, path := range []string{
 			testEvent, testEvent + "?consistency=leader", testHeat, testSeats, testSeats + "?format=packed", testSeats + "?section=S1",
 			testSeats + "?min_version=99", testSeats + "?unknown=%zz", strings.ReplaceAll(testSeats, ":", "%3A"), "/v1/events/a%2Fb/seats",
-			"/v1/events/" + hidden, "/v1/events/" + hidden + "/seats",
+			testSeats + "?versions=1", testRoom + "/progress", "/v1/events/" + hidden, "/v1/events/" + hidden + "/seats",
 		} {
 			headers := append([]string{"Accept-Encoding: identity"}, caller...)
 			port.get(path, headers...) // a body is compressed from the second request on
@@ -55,6 +56,7 @@ func TestFrontReadsLikeNetHTTP(t *testing.T) {
 		}
 		port.post("/v1/reservations", strings.Replace(reservation(fmt.Sprint("s", i)), testEventID, hidden, 1), admin)
 		h.block(i)
+		port.get(room+"/room/progress", caller[0]) // changes with time, so it is only counted
 	}
 	if got := int(slow.Load()); got != len(callers) {
 		t.Errorf("net/http got %d requests, want only the %d claims", got, len(callers))
