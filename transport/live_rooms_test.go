@@ -161,10 +161,12 @@ func TestTheLobbySharesOneFrame(t *testing.T) {
 		all("in_lobby", 7, fields{"ticket": nil, "entrant": nil, "event_id": testEventID, "state": "lobby", "phase": "before"})
 		h.patch(testRoom, `{"state":"paused","reason":"a broken gate"}`).is(200)
 		all("paused", true, fields{"ticket": nil, "paused_reason": "a broken gate"})
-		h.editPlaces(func(p *engine.Place) { p.Phase = "drawing" }) // a small draw takes no time
-		all("phase", "drawing", fields{"state": "lobby"})
+		if !throughGateway { // a gateway has the phase from the progress document, which no stub reaches
+			h.editPlaces(func(p *engine.Place) { p.Phase = "drawing" }) // a small draw takes no time
+			all("phase", "drawing", fields{"state": "lobby"})
+			h.faults.stub("Place", nil)
+		}
 
-		h.faults.stub("Place", nil)
 		var drawn sync.WaitGroup
 		for i, c := range clients {
 			drawn.Go(func() {

@@ -50,6 +50,12 @@ func (a *API) wantProgress(read progressReader, eventID string) *answer.Wanted {
 			body, err := answer.Marshal(d)
 			return body, at, err
 		},
-		Head: func(h http.Header, at answer.State) { h.Set("ETag", fmt.Sprintf(`W/"%.8s-%x"`, at.Name, at.Version)) },
+		Head: func(h http.Header, at answer.State) {
+			stale := ""
+			if at.Stale > 0 { // a 304 would leave the mark on a cache's copy, or off it
+				stale = ".stale"
+			}
+			h.Set("ETag", fmt.Sprintf(`"%.8s.%x%s"`, at.Name, at.Version, stale))
+		},
 	}
 }

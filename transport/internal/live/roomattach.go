@@ -13,6 +13,8 @@ import (
 type mirroredLine interface {
 	// Release undoes the call of Line that returned n.
 	Release(n uint32)
+	// Number returns the number of the ticket on the nodes. n itself differs with each call of Line.
+	Number(n uint32) uint32
 	// Ahead reports whether the place of ticket n may be newer than those of the others.
 	Ahead(n uint32) bool
 }
@@ -21,6 +23,20 @@ func releaseTicket(line backend.Line, n uint32) {
 	if m, ok := line.(mirroredLine); ok {
 		m.Release(n)
 	}
+}
+
+// peekTicket returns the place of a queue ticket and its number in its waiting room, without following it.
+func (l *Server) peekTicket(ctx context.Context, ticket string) (engine.Place, uint32, error) {
+	line, n, err := l.engine.Line(ctx, ticket)
+	if err != nil {
+		return engine.Place{}, 0, err
+	}
+	p, err := line.Place(engine.WithConsistency(ctx, engine.Local), n)
+	if m, ok := line.(mirroredLine); ok {
+		defer m.Release(n)
+		return p, m.Number(n), err
+	}
+	return p, n, err
 }
 
 // subscribeTicket starts to follow a queue ticket, in place of an earlier subscription to it. The ticket is its

@@ -55,7 +55,7 @@ func TestOnlyChangedTicketsAreFetchedThroughAChain(t *testing.T) {
 
 func TestAfterTheDrawTheAdmittedComeFirst(t *testing.T) {
 	inBubble(t, func(w *world) {
-		const people, admitted = 4000, 20
+		const people, admitted = 5000, 20
 		w.set(engine.RoomChange{MaxActive: new(admitted)})
 		subs := w.follow(w.queueUp(people)...)
 		pass(time.Second)
@@ -70,6 +70,11 @@ func TestAfterTheDrawTheAdmittedComeFirst(t *testing.T) {
 		}
 		if states[engine.QueueAdmitted] != admitted || states[engine.QueueLobby] < people-admitted-2*maxBatch {
 			w.Errorf("one poll after the draw: %v", states)
+		}
+		pass(2 * onePoll) // the document shows the line by now, but not all places are fetched
+		last := subs[slices.IndexFunc(subs, func(s subscription) bool { return s.place().State == engine.QueueLobby })].place()
+		if last.Phase != "drawing" || last.InLobby != people {
+			w.Errorf("a holder whose place is not fetched yet: %+v", last)
 		}
 		pass(3 * time.Second)
 		if w.same(subs...); w.places.Load() > 2*people+admitted {
@@ -127,7 +132,7 @@ func TestAnOutageLosesNothing(t *testing.T) {
 	for name, admitted := range map[string]int{"short": 3, "longer than the node remembers": 17_000} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(w *world) {
-				tickets := w.queueUp(admitted + 3)
+				tickets := slices.Concat(w.queueUp(2), w.queueUp(admitted-2), w.queueUp(3)) // a long list may join out of order
 				subs := w.follow(tickets[1], tickets[admitted+1], tickets[admitted+2])
 				pass(time.Second)
 				w.use(stuck{err: engine.ErrNoQuorum})
@@ -228,7 +233,9 @@ func TestARestore(t *testing.T) {
 		_, err := subs[1].Place(t.Context(), subs[1].n)
 		return errors.Is(err, engine.ErrUnknownTicket) && !subs[0].Ahead(subs[0].n) && !heir.Ahead(heir.n)
 	})
-	w.same(subs[0], heir)
+	if w.same(subs[0], heir); heir.Number(heir.n) != 3 || subs[1].Number(subs[1].n) != 3 {
+		t.Error("the two tickets do not share a number")
+	}
 }
 
 func TestBadRequests(t *testing.T) {

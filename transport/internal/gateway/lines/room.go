@@ -81,6 +81,16 @@ func (r *room) Release(n uint32) {
 	}
 }
 
+// Number returns the number that the ticket of subscription n has on the nodes, or 0 after Release.
+func (r *room) Number(n uint32) uint32 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if f := r.followers[n]; f != nil {
+		return f.number
+	}
+	return 0
+}
+
 // Ahead reports whether the place of n is newer than the progress document.
 func (r *room) Ahead(n uint32) bool {
 	r.mu.Lock()
