@@ -59,7 +59,7 @@ func (c *conn) asNow() context.Context {
 // authenticate makes the client the caller whom its token names. After an error it stays the one that it was. The caller holds
 // following.
 func (c *conn) authenticate(req clientFrame) error {
-	ctx, cancel := context.WithTimeout(c.life, askTimeout)
+	ctx, cancel := c.asking(c.life)
 	defer cancel()
 	caller, err := c.recognise(ctx, req.token)
 	if err != nil {

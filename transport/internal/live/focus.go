@@ -36,7 +36,7 @@ func (c *conn) focus(req clientFrame) error {
 		s.tunnel.Send(req.text)
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, askTimeout)
+	ctx, cancel := c.asking(c.ctx)
 	defer cancel()
 	viewer, err := c.viewer(ctx, req.eventID)
 	if err != nil {

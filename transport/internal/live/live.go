@@ -197,7 +197,8 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 		}
 		return refused
 	}
-	c := newConn(engine.WithCaller(l.ctx, engine.CallerFrom(r.Context())), l, ws, protocol == ProtocolBin)
+	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
+	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context())) // not in life, which would keep it beside the next caller
 	c.opened = calls.Inherited(r.Header)
 	c.recognise, c.uncount, c.slot = l.callers.Opened(r), uncount, slot
 	c.watchToken()

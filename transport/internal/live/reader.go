@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -100,7 +101,7 @@ func (c *conn) readFrames() (parked bool) {
 		if frame.Cap() <= keptFrame {
 			frames.Put(frame)
 		}
-		if paced && c.pace.Wait(c.ctx) != nil {
+		if paced && !c.pace.Allow() && c.pace.Wait(c.ctx) != nil {
 			return false
 		}
 	}
@@ -114,6 +115,15 @@ func (c *conn) finish() {
 	c.unsubscribeAll()
 	c.server.tokens.forget(c)
 	c.unfocusAll()
+}
+
+// asking returns the context for a request that the reader handles itself. A websocket's life does not cancel it, since it is
+// the reader that notices the end, and a context that has once had a child keeps 400 bytes for more.
+func (c *conn) asking(ctx context.Context) (context.Context, context.CancelFunc) {
+	if c.sink == nil {
+		ctx = context.WithoutCancel(ctx)
+	}
+	return context.WithTimeout(ctx, askTimeout)
 }
 
 // takeFrame handles a frame, and reports whether that is a call.

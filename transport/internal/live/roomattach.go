@@ -1,8 +1,6 @@
 package live
 
 import (
-	"context"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -45,7 +43,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, askTimeout)
+	ctx, cancel := c.asking(c.ctx)
 	defer cancel()
 	if err := c.server.callers.May(c.ctx, access.Buy); err != nil {
 		return err

@@ -1,7 +1,6 @@
 package live
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -166,7 +165,7 @@ func (c *conn) subscribe(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, askTimeout)
+	ctx, cancel := c.asking(c.ctx)
 	defer cancel()
 	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, since: req.since, heat: c.heatOf(req)}
 	if s.isSwept() && c.server.Tunnels != nil {

@@ -18,7 +18,7 @@ func (h *hub) dropOutsiders() error {
 		_, err := h.server.engine.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
 			var sent engine.Cursor
-			if follows := s.place > 0; follows {
+			if s.place > 0 {
 				sent = engine.Cursor{Epoch: h.epoch, Version: h.version}
 			}
 			h.heat.handleOp(op{verb: leave, sub: s})
