@@ -1,5 +1,6 @@
 /** Usher's own page: it chooses the event, shows its name, and leaves all else to the three elements. */
 import './elements.js';
+import { pollDelay } from './client/backoff.js';
 import { browserStorage } from './client/kept.js';
 import { h } from './elements/dom.js';
 import { isOver } from './event/sale.js';
@@ -41,7 +42,7 @@ async function waitForEvents(whenWorded) {
     $('notice').hidden = !failed && (found.length > 0 || Boolean(parameters.get('event')));
     if (!failed && $('notice').hidden) return found;
     $('notice').textContent = failed ? words.explain(found) : words.text('page.no_event');
-    await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN));
+    await new Promise((resolve) => setTimeout(resolve, pollDelay(LOOK_AGAIN, failed ? found : null)));
   }
 }
 

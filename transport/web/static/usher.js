@@ -11,8 +11,9 @@
  */
 import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TOKEN, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';
-import { Http, noAddress } from './client/http.js';
+import { Http, noAddress, segment } from './client/http.js';
 import { Live } from './client/live.js';
+import { Polls } from './client/polls.js';
 import { Token } from './client/token.js';
 import { UsherError } from './client/errors.js';
 import { withHolder } from './client/holder.js';
@@ -121,8 +122,6 @@ const PACKED = 'application/vnd.usher.seats';
 /** Errors that the API calls retryable, but that `book` and `move` do not retry: only the buyer may decide to pay again. */
 const NOT_RETRIED_BY_BOOK = new Set(['payment_failed', 'payment_in_progress']);
 const mayPayAgain = (/** @type {UsherError} */ error) => !NOT_RETRIED_BY_BOOK.has(error.code);
-/** Encodes a path segment. The colons of an event_id stay: a path may have them, and logs are easier to read. */
-const segment = (/** @type {string} */ id) => encodeURIComponent(id).replaceAll('%3A', ':');
 
 /**
  * The API client.
@@ -138,6 +137,7 @@ export class Usher {
   /** @type {Live|null} */
   #live = null;
   #options;
+  #polls;
   /** @type {Token|undefined} */
   #token;
 
@@ -161,6 +161,7 @@ export class Usher {
       // A proxy that needs the application's own headers, such as Authorization, cannot see calls on the websocket.
       calls: () => (o.headers ? undefined : this.#live?.calls),
     });
+    this.#polls = new Polls(this.#http);
   }
 
   /** Where this client reads: the option `reads`, or the origin that the server advertises to its own page; '' if that is `base`. */
@@ -769,7 +770,7 @@ export class Usher {
    */
   async joinQueue(eventId, who, o = {}) {
     check('joinQueue(eventId, who, o)', [eventId, EVENT_ID], [who, this.#token ? OBJECT : HOLDER], [o, OPTIONS]);
-    return this.#http.json('POST', `/v1/events/${segment(eventId)}/queue`, { ...o, body: who });
+    return this.#notePlace(await this.#http.json('POST', `/v1/events/${segment(eventId)}/queue`, { ...o, body: who }));
   }
 
   /**
@@ -782,7 +783,14 @@ export class Usher {
   async queue(ticket, o = {}) {
     check('queue(ticket, o)', [ticket, TICKET], [o, OPTIONS]);
     const { returnUrl, ...rest } = o;
-    return this.#http.json('GET', `/v1/queue/${segment(ticket)}`, { ...rest, query: { return_url: returnUrl } });
+    return this.#notePlace(await this.#http.json('GET', `/v1/queue/${segment(ticket)}`, { ...rest, query: { return_url: returnUrl } }));
+  }
+
+  /** Lets `watchTicket` know a place without a websocket. @param {import('./client/queue.js').Place} place */
+  #notePlace(place) {
+    this.#polls.last = { place, at: Date.now() };
+    this.#live?.notePlace(place);
+    return place;
   }
 
   /**
@@ -794,7 +802,10 @@ export class Usher {
    */
   async leaveQueue(ticket, o = {}) {
     check('leaveQueue(ticket, o)', [ticket, TICKET], [o, OPTIONS]);
-    return this.#http.json('DELETE', `/v1/queue/${segment(ticket)}`, o);
+    await this.#http.json('DELETE', `/v1/queue/${segment(ticket)}`, o);
+    this.#polls.last = null;
+    this.#live?.noteLeft(ticket);
+    return null;
   }
 
   /**
@@ -877,6 +888,7 @@ export class Usher {
     const options = { url: url.href };
     if (this.#options.WebSocket) options.WebSocket = this.#options.WebSocket;
     this.#live = new Live(options);
+    this.#live.polls = this.#polls;
     if (this.#token) this.#live.identify(this.#token);
     return this.#live;
   }

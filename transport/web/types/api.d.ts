@@ -17,6 +17,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/relay": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["relay"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/charts/{chart_id}": {
         parameters: {
             query?: never;
@@ -3448,7 +3464,7 @@ export interface components {
         KeyRequest: {
             /** Identifies the key's owner. A replacement key should have the same name. */
             name: string;
-            /** `door`, `viewer`, `box-office`, `shop` or `admin`. */
+            /** `door`, `viewer`, `box-office`, `shop`, `admin` or `gateway`. */
             role: string;
             /** The `venue_id`s that the key is scoped to. Defaults to all venues. */
             venues?: string[];
@@ -3458,7 +3474,7 @@ export interface components {
         Key: {
             key_id: string;
             name: string;
-            role: "door" | "viewer" | "box-office" | "shop" | "admin";
+            role: "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
             /** Empty for all venues. */
             venues: string[];
             status: "active" | "expired" | "revoked";
@@ -3472,7 +3488,7 @@ export interface components {
         NewKey: {
             key_id: string;
             name: string;
-            role: "door" | "viewer" | "box-office" | "shop" | "admin";
+            role: "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
             /** Empty for all venues. */
             venues: string[];
             status: "active";
@@ -3515,7 +3531,7 @@ export interface components {
             /**
              * Absent for callers without a key.
              */
-            role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin";
+            role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
             key_id?: string;
             /** The key's name. */
             name?: string;
@@ -3948,6 +3964,16 @@ export interface operations {
                 /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    relay: {
+        parameters: {
+            query?: never;
+            header?: never;
             path?: never;
             cookie?: never;
         };

@@ -96,14 +96,6 @@ export declare class HeatMap {
 		sections: number[];
 	} | null;
 }
-export type Refusal = {
-	code: string;
-	message: string;
-};
-export type Interruption = {
-	reason: string;
-	final: boolean;
-};
 export interface components {
 	schemas: {
 		/** The event id: `venue_id:event_date[:show_time]`. */
@@ -2252,7 +2244,7 @@ export interface components {
 		KeyRequest: {
 			/** Identifies the key's owner. A replacement key should have the same name. */
 			name: string;
-			/** `door`, `viewer`, `box-office`, `shop` or `admin`. */
+			/** `door`, `viewer`, `box-office`, `shop`, `admin` or `gateway`. */
 			role: string;
 			/** The `venue_id`s that the key is scoped to. Defaults to all venues. */
 			venues?: string[];
@@ -2262,7 +2254,7 @@ export interface components {
 		Key: {
 			key_id: string;
 			name: string;
-			role: "door" | "viewer" | "box-office" | "shop" | "admin";
+			role: "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
 			/** Empty for all venues. */
 			venues: string[];
 			status: "active" | "expired" | "revoked";
@@ -2276,7 +2268,7 @@ export interface components {
 		NewKey: {
 			key_id: string;
 			name: string;
-			role: "door" | "viewer" | "box-office" | "shop" | "admin";
+			role: "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
 			/** Empty for all venues. */
 			venues: string[];
 			status: "active";
@@ -2319,7 +2311,7 @@ export interface components {
 			/**
 			 * Absent for callers without a key.
 			 */
-			role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin";
+			role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
 			key_id?: string;
 			/** The key's name. */
 			name?: string;
@@ -2751,6 +2743,16 @@ export interface operations {
 				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	relay: {
+		parameters: {
+			query?: never;
+			header?: never;
 			path?: never;
 			cookie?: never;
 		};
@@ -4723,7 +4725,7 @@ export type Place = components["schemas"]["Place"] & {
  */
 export declare class Queue {
 	#private;
-	/** The place, as last reported by the server; null if there is none. @type {Place|null} */
+	/** The place, as last reported by the server or computed from its progress document; null if there is none. @type {Place|null} */
 	place: Place | null;
 	/** The last milestone reached: `next_1000`, `next_100`, `next_10`, `next`, or ''. */
 	milestone: string;
@@ -4779,6 +4781,33 @@ export declare class Queue {
 	/** Stops following the place. The buyer keeps it. */
 	close(): void;
 }
+export type Check = {
+	kind: "work" | "verifier";
+	/**
+	 * with `work`: the ALTCHA challenge
+	 */
+	challenge?: any;
+	/**
+	 * with `verifier`: the name of the service, such as `turnstile`
+	 */
+	verifier?: string;
+	/**
+	 * what the service's widget needs
+	 */
+	site_key?: string;
+	/**
+	 * the action to give the widget, if the server requires one
+	 */
+	action?: string;
+};
+export type Refusal = {
+	code: string;
+	message: string;
+};
+export type Interruption = {
+	reason: string;
+	final: boolean;
+};
 export type EventHandlers = {
 	/**
 	 * the whole map: initially, and again after too many missed changes
@@ -4947,7 +4976,7 @@ export type LiveOptions = {
 	answerMs?: number;
 	/**
 	 * reconnection backoff in milliseconds: a random delay up
-	 * to `base`, which doubles with each attempt up to `cap`
+	 * to `base`, which doubles with each attempt up to `cap`. By default it also depends on what is watched: buyers reconnect first
 	 */
 	backoff?: {
 		base?: number;
@@ -4963,7 +4992,8 @@ export type LiveOptions = {
  *     map.close(); // no longer needed
  *
  * It connects on the first subscription. After a disconnect it keeps reconnecting, and fetches only what it missed. Watching the same
- * thing twice is free: a second watcher of an event gets the map that is already loaded.
+ * thing twice is free: a second watcher of an event gets the map that is already loaded. While all that it watches is a place far back
+ * in a queue, it closes the websocket and polls.
  */
 export declare class Live {
 	#private;
@@ -5022,7 +5052,8 @@ export declare class Live {
 	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
 	 * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
-	 * the place for the next visit, and polls over HTTP while there is no websocket.
+	 * the place for the next visit, and polls over HTTP while there is no websocket. Far back in a queue, and in a large lobby, the place is
+	 * computed from the waiting room's progress document, and needs no websocket.
 	 *
 	 *     const place = await usher.joinQueue(event_id, { holder_id });
 	 *     usher.live().watchTicket(place.ticket, ({ state, position }) => show(state, position));
@@ -5035,7 +5066,7 @@ export declare class Live {
 	 */
 	watchTicket(ticket: string, onQueue: (place: PlaceNews) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
-	 * Subscribes to the connection's state: `idle` until something is watched, then `connecting`, `live`, and `reconnecting` after a
+	 * Subscribes to the connection's state: `idle` while nothing needs the websocket, then `connecting`, `live`, and `reconnecting` after a
 	 * disconnect. `closed` is final.
 	 *
 	 * @param {(state: LiveState) => void} fn  called immediately, and at every change
@@ -5089,25 +5120,6 @@ export declare function decodeFrame(data: ArrayBuffer | Uint8Array): {
  * @returns {string}
  */
 export declare function newKey(): string;
-export type Check = {
-	kind: "work" | "verifier";
-	/**
-	 * with `work`: the ALTCHA challenge
-	 */
-	challenge?: any;
-	/**
-	 * with `verifier`: the name of the service, such as `turnstile`
-	 */
-	verifier?: string;
-	/**
-	 * what the service's widget needs
-	 */
-	site_key?: string;
-	/**
-	 * the action to give the widget, if the server requires one
-	 */
-	action?: string;
-};
 export type Api = components["schemas"];
 export type Operations = operations;
 export type Money = Api["Money"];

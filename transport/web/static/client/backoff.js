@@ -10,6 +10,15 @@ export function jitter(attempt, { base = 250, cap = 8000, random = Math.random }
   return random() * Math.min(cap, base * 2 ** Math.min(attempt, 30));
 }
 
+/**
+ * Returns the wait before the next poll: two thirds to all of the interval, so that pages drift apart, or longer after a Retry-After.
+ *
+ * @param {number} every  milliseconds @param {{retryAfter?: number}|null} [error]  of the last poll
+ */
+export function pollDelay(every, error) {
+  return Math.max((every * 2) / 3, error?.retryAfter ?? 0) + (Math.random() * every) / 3;
+}
+
 /** @param {number} ms @param {AbortSignal} [signal] aborting it rejects with its reason */
 export function sleep(ms, signal) {
   return /** @type {Promise<void>} */ (new Promise((resolve, reject) => {

@@ -13,9 +13,10 @@ import { Checks } from './solve.js';
  * @property {(error: UsherError) => boolean} [again]  whether the call may be retried after this error; default: yes
  * @property {boolean} [overHttp]        never over the websocket: the response may be cached, or the websocket cannot carry it
  * @property {boolean} [shared]          the response is the same for everyone, so the API-only listener serves it too
+ * @property {boolean} [anonymous]       over HTTP, without token, cookies or the application's headers: needs no preflight, and any cache may serve it
  */
 
-/** @typedef {{method: string, headers: Record<string, string>, body?: any, json?: unknown}} Sent  `json`: the body before it became text */
+/** @typedef {{method: string, headers: Record<string, string>, body?: any, json?: unknown, credentials?: 'omit'}} Sent  `json`: the body before it became text */
 
 /**
  * How many challenges a call solves: a second if the first solution was for another event, and a third if a verification service was
@@ -68,14 +69,15 @@ export class Http {
     const request = this.#request(method, call, key);
     const target = path + queryString(call.query);
     const attempts = call.attempts ?? this.o.attempts;
+    const proves = !call.shared && !call.anonymous;
     let renewed = false;
     let checks = 0;
     let lost = false; // whether an attempt may have been executed
     for (let attempt = 0; ; attempt++) {
-      const token = call.shared ? '' : await this.#prove(request);
+      const token = proves ? await this.#prove(request) : '';
       Object.assign(request.headers, this.checks.headers(method, path));
       // After an error the call is retried over HTTP, where it may reach another server.
-      const calls = attempt > 0 || call.overHttp ? undefined : this.o.calls?.();
+      const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : '';
       const error = await this.#attempt((elsewhere || this.o.base) + target, target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
       if (error instanceof Response) return error;
@@ -83,7 +85,7 @@ export class Http {
       // An attempt that is rejected up front says nothing about an earlier one.
       if (lost && ((error.retryable && mayRepeat) || UNHEARD.has(error.code))) error.outcome = 'unknown';
       lost ||= error.outcome === 'unknown';
-      if (error.code === 'unauthenticated' && !call.shared) {
+      if (error.code === 'unauthenticated' && proves) {
         if (renewed || !(await this.o.token?.renew(token, error))) throw error;
         renewed = true;
         continue;
@@ -130,6 +132,7 @@ export class Http {
 
   /** @param {string} method @param {CallOptions} call @param {string} key @returns {Sent} */
   #request(method, call, key) {
+    if (call.anonymous) return { method, headers: { Accept: 'application/json' }, credentials: 'omit' };
     /** @type {Record<string, string>} */
     const headers = { Accept: 'application/json', ...this.o.headers(), ...call.headers };
     if (key) headers['Idempotency-Key'] = key;
@@ -190,6 +193,9 @@ export class Http {
 export function noAddress(url, cause) {
   return new TypeError(`usher: "${url}" is not an absolute URL. Set the server's URL with the base option: new Usher({ base: "https://tickets.example.com" })`, { cause });
 }
+
+/** Encodes a path segment. The colons of an event_id stay: a path may have them, and logs are easier to read. */
+export const segment = (/** @type {string} */ id) => encodeURIComponent(id).replaceAll('%3A', ':');
 
 /** @param {CallOptions['query']} query */
 function queryString(query) {

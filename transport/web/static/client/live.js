@@ -3,6 +3,7 @@ import { Calls } from './calls.js';
 import { ENTRY_ID, EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, TICKET, check, maybe } from './check.js';
 import { decodeFrame } from './frames.js';
 import { PackedMap } from './packed.js';
+import { Standby } from './standby.js';
 import { UsherError } from './errors.js';
 import { EventTopic, TicketTopic, Topic } from './topic.js';
 
@@ -72,7 +73,7 @@ import { EventTopic, TicketTopic, Topic } from './topic.js';
  * @property {number} [idleMs]       silence, in milliseconds, after which the connection is tested; browsers hide the server's pings
  * @property {number} [answerMs]     how long such a test, or an attempt to connect, may take, in milliseconds
  * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  reconnection backoff in milliseconds: a random delay up
- *   to `base`, which doubles with each attempt up to `cap`
+ *   to `base`, which doubles with each attempt up to `cap`. By default it also depends on what is watched: buyers reconnect first
  */
 
 const PROTOCOLS = ['usher.v1.bin', 'usher.v1.json'];
@@ -81,6 +82,12 @@ const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node 22
 
 /** After a connection has lasted this long, the backoff is reset. */
 const GOOD_MS = 5000;
+
+/** What a client waits before it first reconnects, besides its backoff: the least and the most milliseconds. A server's clients all lose it at once. */
+const STAGGER = { buyer: [0, 0], near: [500, 2000], watcher: [2000, 10_000] };
+
+/** Offered with a queue ticket appended. A full server has websockets in reserve for those who are admitted or near the front. */
+const TICKET_PROTOCOL = 'usher.ticket.';
 
 /** Transient errors: a subscription that was rejected with one of these is retried. */
 const PASSING = new Set(['starting', 'no_quorum', 'overloaded', 'closing']);
@@ -96,7 +103,8 @@ const isFinal = (/** @type {number} */ code) => code >= 4500 && code <= 4999;
  *     map.close(); // no longer needed
  *
  * It connects on the first subscription. After a disconnect it keeps reconnecting, and fetches only what it missed. Watching the same
- * thing twice is free: a second watcher of an event gets the map that is already loaded.
+ * thing twice is free: a second watcher of an event gets the map that is already loaded. While all that it watches is a place far back
+ * in a queue, it closes the websocket and polls.
  */
 export class Live {
   // Subscriptions are kept here, not in the connection: a new connection subscribes to all of them again, to events with `since`.
@@ -134,8 +142,18 @@ export class Live {
     this.proof = { id: 0, token: '' };
     /** @internal @type {import('./token.js').Token|undefined} */
     this.token = undefined;
+    /** @internal Without it, tickets always use the websocket. @type {import('./polls.js').Polls|undefined} */
+    this.polls = undefined;
+    this.#staggers = !o.backoff;
     this.#listenToTheDevice();
   }
+
+  #staggers;
+  #mapsCanWait = false;
+  /** Whether the reconnect is waiting for a Retry-After. */
+  #turnedAway = false;
+  /** The rank with which the client last connected or began to wait. */
+  #ranked = '';
 
   /**
    * Subscribes to an event's seats: `onSnapshot` receives the whole map, and `onDelta` each change.
@@ -210,7 +228,8 @@ export class Live {
 
   /**
    * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
-   * the place for the next visit, and polls over HTTP while there is no websocket.
+   * the place for the next visit, and polls over HTTP while there is no websocket. Far back in a queue, and in a large lobby, the place is
+   * computed from the waiting room's progress document, and needs no websocket.
    *
    *     const place = await usher.joinQueue(event_id, { holder_id });
    *     usher.live().watchTicket(place.ticket, ({ state, position }) => show(state, position));
@@ -224,11 +243,12 @@ export class Live {
   watchTicket(ticket, onQueue, onError) {
     check('watchTicket(ticket, onQueue, onError)', [ticket, TICKET], [onQueue, FUNCTION], [onError, maybe(FUNCTION)]);
     const topic = this.#topic(`ticket ${ticket}`, () => new TicketTopic(ticket));
+    this.#standBy(topic);
     return this.#watch(topic, { onMessage: onQueue, onError });
   }
 
   /**
-   * Subscribes to the connection's state: `idle` until something is watched, then `connecting`, `live`, and `reconnecting` after a
+   * Subscribes to the connection's state: `idle` while nothing needs the websocket, then `connecting`, `live`, and `reconnecting` after a
    * disconnect. `closed` is final.
    *
    * @param {(state: LiveState) => void} fn  called immediately, and at every change
@@ -244,8 +264,73 @@ export class Live {
   /** Permanently closes the connection and ends all subscriptions. The next `usher.live()` creates a new one. */
   close() {
     this.#setState('closed');
-    this.#clearTimers();
     this.#forgetTheDevice?.();
+    this.#hangUp();
+  }
+
+  // ---- waiting without a websocket
+
+  /** @internal While `on`, maps use the websocket only if something else needs it. Their watchers poll while it is `idle`. @param {boolean} on */
+  letMapsWait(on) {
+    this.#mapsCanWait = on;
+    this.#settle();
+  }
+
+  /** @internal Takes a place that a call has returned. @param {import('./queue.js').Place} place */
+  notePlace(place) {
+    this.#ticket(place.ticket)?.note(place);
+    this.#settle();
+  }
+
+  /** @internal @param {string} ticket  that a call has taken out of the queue */
+  noteLeft(ticket) {
+    this.#ticket(ticket)?.standby?.doubt();
+  }
+
+  /** @internal Reports whether the progress document keeps a ticket's place current. @param {string} ticket */
+  isFar(ticket) {
+    return Boolean(this.#ticket(ticket)?.standby?.far);
+  }
+
+  /** @param {string} ticket */
+  #ticket(ticket) {
+    return /** @type {TicketTopic|undefined} */ (this.topics.get(`ticket ${ticket}`));
+  }
+
+  get #allTickets() {
+    return [...this.topics.values()].filter((t) => t instanceof TicketTopic);
+  }
+
+  /** The topics that a websocket is kept for, unless the only one is a ticket far back. */
+  get #essential() {
+    return [...this.topics.values()].filter((t) => !(this.#mapsCanWait && t instanceof EventTopic));
+  }
+
+  /** @param {TicketTopic} topic */
+  #standBy(topic) {
+    if (!this.polls || topic.standby || this.state === 'closed') return;
+    topic.standby = new Standby({ topic, polls: this.polls, connected: () => this.state === 'live', alone: () => this.#essential.length === 1, onChange: () => this.#settle() });
+    topic.standby.start();
+  }
+
+  /** Opens or closes the websocket, as the topics require. Without topics it stays as it is, and carries calls. */
+  #settle() {
+    if (this.state === 'closed' || this.topics.size === 0) return;
+    const [first, second] = this.#essential;
+    const needed = second || (first && !this.isFar(first.value));
+    if (!needed) {
+      if (this.state === 'idle') return;
+      this.#hangUp();
+      this.failures = 0;
+      this.#setState('idle');
+      for (const topic of this.topics.values()) topic.stale({ reason: 'waiting without a connection', final: false });
+    } else if (this.state === 'idle' || (this.timers.retry && this.#rank !== this.#ranked && this.#rank !== 'watcher')) {
+      this.#connect(); // a wait that began as a watcher's does not apply to a buyer
+    }
+  }
+
+  #hangUp() {
+    this.#clearTimers();
     const { socket } = this;
     this.socket = null;
     socket?.close(1000);
@@ -256,6 +341,8 @@ export class Live {
 
   /** @template {Topic} T @param {string} name @param {() => T} make @returns {T} */
   #topic(name, make) {
+    // Not in the constructor: a page that is rendered on a server makes its client there, and watches only in the browser.
+    if (typeof this.o.WebSocket !== 'function') throw new TypeError(NO_WEBSOCKET);
     const known = this.topics.get(name);
     if (known) return /** @type {T} */ (known);
     const topic = make();
@@ -267,11 +354,9 @@ export class Live {
 
   /** @param {any} topic @param {object} handlers @returns {Watch} */
   #watch(topic, handlers) {
-    // Not in the constructor: a page that is rendered on a server makes its client there, and watches only in the browser.
-    if (typeof this.o.WebSocket !== 'function') throw new TypeError(NO_WEBSOCKET);
     topic.watchers.add(handlers);
     if (topic.watchers.size === 1 || (topic.wantsHeat && !topic.heat)) this.#subscribe(topic);
-    if (this.state === 'idle') this.#connect();
+    this.#settle();
     return {
       close: () => {
         if (!topic.watchers.delete(handlers)) return;
@@ -283,6 +368,8 @@ export class Live {
         this.foci.delete(topic.value); // unsubscribing ends the focus at the server too
         this.byId.delete(topic.id);
         this.#send({ id: topic.id, unsubscribe: topic.subject() });
+        topic.standby?.close();
+        queueMicrotask(() => this.#settle()); // the caller may watch something else at once
       },
     };
   }
@@ -304,10 +391,11 @@ export class Live {
     if (this.state === 'closed') return;
     this.#clearTimers();
     this.#setState(this.state === 'idle' ? 'connecting' : 'reconnecting');
+    this.#ranked = this.#rank;
     /** @type {WebSocket} */
     let socket;
     try {
-      socket = new this.o.WebSocket(this.o.url, this.o.protocols);
+      socket = new this.o.WebSocket(this.o.url, this.#protocols());
     } catch (error) {
       // The browser rejects this URL (mixed content, a bad address). A retry would not help.
       this.#end(String(error), true);
@@ -323,6 +411,20 @@ export class Live {
     socket.addEventListener('message', ours((event) => this.#received(event.data)));
     socket.addEventListener('close', ours((event) => this.#closed(event.code, event.reason)));
     this.timers.answer = setTimeout(() => this.#drop('the connection attempt timed out'), this.o.answerMs);
+  }
+
+  #protocols() {
+    const { protocols } = this.o;
+    const urgent = this.#allTickets.filter((t) => t.urgent);
+    const ticket = urgent.find((t) => t.state === 'admitted') ?? urgent[0];
+    return ticket && protocols?.length ? [protocols, TICKET_PROTOCOL + ticket.value].flat() : protocols;
+  }
+
+  /** @returns {keyof typeof STAGGER} */
+  get #rank() {
+    const tickets = this.#allTickets;
+    if (tickets.some((t) => t.state === 'admitted') || this.#essential.some((t) => t.field === 'hold_id')) return 'buyer';
+    return tickets.some((t) => t.urgent) ? 'near' : 'watcher';
   }
 
   #opened() {
@@ -395,6 +497,7 @@ export class Live {
 
   /** @param {string} reason @param {boolean} final */
   #end(reason, final) {
+    const wasLive = this.state === 'live';
     this.#clearTimers();
     this.calls.closed();
     for (const topic of this.topics.values()) topic.stale({ reason, final });
@@ -402,14 +505,30 @@ export class Live {
       this.#setState('closed');
       return;
     }
+    if (this.state === 'idle') return; // a watcher no longer needs the connection
     this.#setState('reconnecting');
-    this.timers.retry = setTimeout(() => this.#connect(), jitter(this.failures++, this.o.backoff));
+    this.#reconnect(wasLive);
+  }
+
+  /** @param {boolean} wasLive  false if the handshake failed */
+  async #reconnect(wasLive) {
+    const { timers } = this;
+    this.#ranked = this.#rank;
+    const [least, most] = STAGGER[wasLive && this.#staggers ? this.#rank : 'buyer'];
+    const delay = least + Math.random() * (most - least) + jitter(this.failures++, this.o.backoff);
+    // The Retry-After is a newcomer's. A holder who may use the reserve tries a few times first.
+    const asks = !wasLive && (this.failures > 3 || !this.#allTickets.some((t) => t.urgent));
+    const retryAfter = asks && this.polls ? await this.polls.retryAfter() : 0;
+    if (this.timers !== timers || this.state !== 'reconnecting') return;
+    this.#turnedAway = retryAfter > 0;
+    timers.retry = setTimeout(() => this.#connect(), retryAfter + delay);
   }
 
   /** @param {LiveState} state */
   #setState(state) {
     if (this.state === state || this.state === 'closed') return;
     this.state = state;
+    if (state === 'closed') for (const topic of this.#allTickets) topic.standby?.close();
     for (const fn of this.listeners) fn(state);
   }
 
@@ -440,9 +559,10 @@ export class Live {
     const target = globalThis.window;
     if (!target?.addEventListener) return;
     const wake = () => {
+      for (const topic of this.#allTickets) topic.standby?.step();
       if (globalThis.document?.visibilityState === 'hidden') return;
       if (this.state === 'live') this.#probe();
-      else if (this.state === 'reconnecting' && !this.socket) this.#connect();
+      else if (this.state === 'reconnecting' && !this.socket && !this.#turnedAway) this.#connect();
     };
     target.addEventListener('online', wake);
     target.document?.addEventListener('visibilitychange', wake);
@@ -533,7 +653,7 @@ export class Live {
   #tickets(id, queue) {
     const named = this.byId.get(id) ?? this.topics.get(`ticket ${queue.ticket}`);
     if (named || queue.ticket) return named ? [named] : [];
-    const tickets = [...this.topics.values()].filter((t) => t instanceof TicketTopic);
+    const tickets = this.#allTickets;
     return tickets.length === 1 ? tickets : tickets.filter((t) => t.state === 'lobby' && t.eventId === queue.event_id);
   }
 

@@ -1,5 +1,7 @@
+import { pollDelay } from './backoff.js';
 import { UsherError } from './errors.js';
 import { browserStorage } from './kept.js';
+import { isEstimate } from './progress.js';
 
 /** The polling interval while there is no websocket, in milliseconds. */
 const POLL_EVERY = 5000;
@@ -59,7 +61,7 @@ export class Queue {
     this.onChange = o.onChange;
     /** @internal */
     this.pollEvery = o.pollEvery ?? POLL_EVERY;
-    /** The place, as last reported by the server; null if there is none. @type {Place|null} */
+    /** The place, as last reported by the server or computed from its progress document; null if there is none. @type {Place|null} */
     this.place = null;
     /** @internal The first position that was seen. Progress is measured from here. */
     this.first = 0;
@@ -141,7 +143,9 @@ export class Queue {
     await this.#act(async () => {
       const { ticket } = place;
       const session = await this.usher.verifyAdmission({ event_id: this.eventId, holder_id: this.holderId, admission_token: this.token, start: true });
-      if (this.place?.ticket === ticket && this.state === 'admitted') this.place = { ...this.place, session_started: true, expires_at: session.expires_at, server_time: session.server_time ?? this.place.server_time };
+      if (this.place?.ticket !== ticket || this.state !== 'admitted') return;
+      this.place = { ...this.place, session_started: true, expires_at: session.expires_at, server_time: session.server_time ?? this.place.server_time };
+      this.#reportedAt = Date.parse(this.place.server_time);
     });
     if (this.error?.status === 403) await this.ask();
   }
@@ -178,7 +182,9 @@ export class Queue {
   #apply(news) {
     const { place } = this;
     const same = place && (!news.ticket || news.ticket === place.ticket);
-    if (same && Date.parse(news.server_time) < Date.parse(place.server_time)) return; // older than what we have
+    // An estimate's time is a guess, and must not make an admission look outdated.
+    if (isEstimate(news) ? !this.waits : same && Date.parse(news.server_time) < this.#reportedAt) return; // older than what we have
+    if (!isEstimate(news)) this.#reportedAt = Date.parse(news.server_time);
     const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => OWN.includes(name))) : {};
     const now = /** @type {Place} */ ({ ...own, ...news });
     this.place = now;
@@ -199,13 +205,16 @@ export class Queue {
     this.#followed = ticket;
     this.watch = this.live.watchTicket(ticket, (q) => this.#followed === ticket && this.#apply(q), () => this.ask(ticket));
     const poll = async () => {
-      if (this.live.state !== 'live') await this.ask(ticket);
-      if (this.#followed === ticket) this.timer = setTimeout(poll, this.pollEvery);
+      if (this.live.state !== 'live' && !this.live.isFar?.(ticket)) await this.ask(ticket);
+      if (this.#followed === ticket) this.timer = setTimeout(poll, pollDelay(this.pollEvery, this.error));
     };
-    this.timer = setTimeout(poll, this.pollEvery);
+    this.timer = setTimeout(poll, pollDelay(this.pollEvery));
   }
 
   #followed = '';
+
+  /** When a server last reported the place, in milliseconds on its clock. */
+  #reportedAt = 0;
 
   /** Why `ask` failed last. An update of the place clears this error, but not one from an action of the buyer. @type {UsherError|null} */
   #askError = null;
@@ -222,7 +231,7 @@ export class Queue {
     this.error = this.#askError = error;
     if (this.#followed || !error.retryable) return;
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.ask(ticket), this.pollEvery);
+    this.timer = setTimeout(() => this.ask(ticket), pollDelay(this.pollEvery, error));
   }
 
   // ---- storage

@@ -1,6 +1,7 @@
 import { fromBase64 } from './frames.js';
 import { HeatMap } from './heat.js';
 import { PackedMap } from './packed.js';
+import { CROWD } from './progress.js';
 
 /**
  * @typedef {{code: string, message: string}} Refusal      why the server ended the subscription
@@ -75,6 +76,9 @@ export class Topic {
   }
 }
 
+/** @type {[number, string][]} positions, from the front */
+const MILESTONES = [[1, 'next'], [10, 'next_10'], [100, 'next_100'], [1000, 'next_1000']];
+
 /** A place in a queue. Messages to the whole lobby name the event and no ticket. */
 export class TicketTopic extends Topic {
   /** @param {string} ticket */
@@ -82,13 +86,38 @@ export class TicketTopic extends Topic {
     super('ticket', ticket);
     this.eventId = '';
     this.state = '';
+    /** The best position that the watchers have seen; Infinity before the first. */
+    this.best = Infinity;
+    /** Follows the ticket while it is far back. @type {import('./standby.js').Standby|undefined} */
+    this.standby = undefined;
+  }
+
+  /** Whether the buyer is admitted, or soon will be. */
+  get urgent() {
+    return this.state === 'admitted' || (this.state === 'waiting' && (this.best <= CROWD || Boolean(this.standby?.near)));
   }
 
   /** @param {any} body */
   handle(body) {
-    this.eventId = body.event_id ?? this.eventId;
-    this.state = body.state;
-    super.handle(body);
+    this.answered();
+    this.note(body);
+    this.report(body);
+  }
+
+  /** Takes a place from a server, over the websocket or HTTP. @param {any} place */
+  note(place) {
+    this.eventId = place.event_id ?? this.eventId;
+    this.state = place.state;
+    this.standby?.note(place);
+  }
+
+  /** Tells the watchers. Servers report only the milestones that are reached during a subscription, so the others are added. @param {any} place */
+  report(place) {
+    const { best } = this;
+    this.best = Math.min(best, place.position ?? Infinity);
+    const reached = best < Infinity && MILESTONES.find(([position]) => this.best <= position && position < best);
+    if (reached) place.milestone ??= reached[1];
+    this.notify('onMessage', place);
   }
 }
 

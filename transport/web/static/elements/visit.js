@@ -1,4 +1,5 @@
 import { Checkout } from '../checkout/checkout.js';
+import { pollDelay } from '../client/backoff.js';
 import { browserStorage } from '../client/kept.js';
 import { readChart } from '../event/chart.js';
 import { ServerClock } from '../event/clock.js';
@@ -6,6 +7,7 @@ import { feed } from '../event/feed.js';
 import { Seats } from '../event/seats.js';
 import { Settings } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
+import { Crowd } from '../queue/crowd.js';
 import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
 import { PackedMap, Usher, UsherError } from '../usher.js';
@@ -156,6 +158,7 @@ export class Visit {
     const looked = () => document.visibilityState === 'visible' && this.checkout.isOpen(); // not the crowd in a queue
     settings.follow(looked, signal);
     document.addEventListener('visibilitychange', () => looked() && settings.ask(), { signal });
+    if (this.event.waiting_room) this.crowd = new Crowd({ live: this.live, eventId: o.eventId, queue: this.room?.queue, signal });
     this.#followSeats(first);
     this.#changed();
     Promise.resolve(this.roomStarted).then(() => (signal.aborted ? undefined : this.checkout.restore())); // the request for a hold may need the admission
@@ -169,6 +172,7 @@ export class Visit {
   }
 
   #changed() {
+    this.crowd?.update();
     if (this.checkout && !this.signal.aborted) {
       const { seat_ids, ...chosen } = this.checkout.choice.request();
       const request = { event_id: this.o.eventId, ...(seat_ids && { seats: seat_ids.map((seat_id) => ({ seat_id })) }), ...chosen };
@@ -234,7 +238,7 @@ export class Visit {
       } catch (error) {
         if (!error.retryable || this.signal.aborted) throw error;
         await this.#showError(error);
-        await new Promise((resolve) => later(resolve, ASK_AGAIN, this.signal));
+        await new Promise((resolve) => later(resolve, pollDelay(ASK_AGAIN, error), this.signal));
       }
     }
   }

@@ -1,15 +1,18 @@
+import { pollDelay } from '../client/backoff.js';
 import { later } from '../elements/dom.js';
 
 /** @typedef {"live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed"} Link  how the seats are kept current */
 
 /** The polling interval for the map while there is no websocket, in milliseconds. The requests are conditional and cacheable. */
 const POLL_EVERY = 2500;
+/** The same for the crowd in a waiting room, who can only look. */
+const CROWD_EVERY = 45_000;
 /** How long to wait for a new live connection before the map is fetched, milliseconds. */
 const PATIENCE = 1500;
 
 /**
  * Keeps the event's map current: over the live connection or, without one, by polling. So if a proxy breaks websockets, the map is a
- * few seconds old, but the page works.
+ * few seconds old, but the page works. The crowd in a waiting room has no connection, and polls rarely.
  *
  * @param {object} o
  * @param {import('../usher.js').Usher} o.usher
@@ -31,33 +34,52 @@ export function feed(o) {
   let etag = '';
   let known = false;
   let over = false;
+  /** The seats and areas as the live connection knows them. It resumes from these, whatever was polled meanwhile. */
+  const streamed = { map: null, version: 0, areas: null, shown: true };
 
   const live = () => {
     current = true;
+    etag = '';
+    if (!streamed.shown && !over) {
+      o.onMap(streamed.map.bytes, streamed.version);
+      if (streamed.areas) o.onAreas(streamed.areas);
+    }
+    streamed.shown = true;
     clearTimeout(timer);
-    timer = null;
     o.onState('live');
+  };
+  const inCrowd = () => o.live.state === 'idle';
+  const pollIn = (ms, error) => {
+    clearTimeout(timer);
+    timer = later(poll, pollDelay(inCrowd() && known ? CROWD_EVERY : ms, error), o.signal);
   };
   const notLive = (state) => {
     current = false;
-    o.onState(state);
-    timer ??= later(poll, PATIENCE, o.signal);
+    o.onState(inCrowd() ? 'polling' : state);
+    pollIn(PATIENCE);
   };
   const poll = async () => {
+    if (inCrowd() && known && document.visibilityState === 'hidden') return pollIn(POLL_EVERY);
+    let failure;
     try {
-      const seats = await o.usher.seats(o.event.event_id, { etag, attempts: 1 });
+      // From another origin, an ETag costs a preflight. Without one the browser revalidates its own copy.
+      const seats = await o.usher.seats(o.event.event_id, { ...(inCrowd() ? { format: 'packed' } : { etag }), attempts: 1 });
       if (current) return;
-      if (seats) {
+      if (seats && (!etag || seats.etag !== etag)) {
         ({ etag } = seats);
+        streamed.shown = false;
         show(seats);
         o.onDelayed(seats.stale > 0);
-        if (o.event.areas?.length) o.onAreas((await o.usher.event(o.event.event_id, { attempts: 1 })).areas.map((a) => a.free));
+        const event = o.event.areas?.length && (await o.usher.event(o.event.event_id, { attempts: 1 }));
+        if (current) return;
+        if (event) o.onAreas(event.areas.map((a) => a.free));
       }
       o.onState('polling');
-    } catch {
+    } catch (error) {
+      failure = error;
       if (!current) o.onState('stale');
     }
-    if (!current) timer = later(poll, POLL_EVERY, o.signal);
+    if (!current) pollIn(POLL_EVERY, failure);
   };
 
   const show = ({ packed, version, epoch }) => {
@@ -72,15 +94,30 @@ export function feed(o) {
   };
 
   if (o.event.areas?.length) o.onAreas(o.event.areas.map((a) => a.free));
-  notLive('connecting');
-  o.first.then((seats) => seats && !known && show(seats));
+  o.first.then((seats) => {
+    if (!seats || known) return;
+    show(seats);
+    if (inCrowd()) pollIn(POLL_EVERY);
+  });
   o.live.watchEvent(o.event.event_id, {
-    onSnapshot: (s) => show({ packed: s.map.bytes, version: s.version, epoch: s.epoch }),
-    onDelta: (d) => over || o.onDelta(d.seats, d.to),
-    onAreas: (a) => over || o.onAreas(a.areas),
+    onSnapshot: ({ map, version, epoch }) => {
+      Object.assign(streamed, { map, version, shown: true });
+      show({ packed: map.bytes, version, epoch });
+    },
+    onDelta: ({ seats, to }) => {
+      for (const [index, state] of seats) streamed.map.set(index, state);
+      streamed.version = to;
+      if (!over) o.onDelta(seats, to);
+    },
+    onAreas: ({ areas }) => {
+      streamed.areas = areas;
+      if (!over) o.onAreas([...areas]);
+    },
     onDelayed: (d) => o.onDelayed(d.delayed),
     onLive: live,
     onStale: (why) => notLive(why.final ? 'closed' : 'reconnecting'),
     onError: o.onError,
   });
+  if (!current) notLive('connecting');
+  o.live.onState((state) => (state === 'idle' || state === 'connecting') && notLive('connecting'));
 }

@@ -168,6 +168,11 @@ export class MapPanel {
       focus.away(true);
     });
     toggle.restore();
+    const stop = visit.live.onState((state) => {
+      this.heatBox.hidden = state === 'idle'; // the crowd in a waiting room has no connection to get the heat from
+      if (toggle.on) map.showHeat(state !== 'idle');
+    });
+    signal.addEventListener('abort', stop);
   }
 
   // ---- what the buyer does

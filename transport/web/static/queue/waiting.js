@@ -86,7 +86,7 @@ export class WaitingRoom {
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
       this.phase = this.queue.place.phase;
-      this.#learnDraw();
+      if (!this.draw || this.phase === 'line') this.#learnDraw(); // until then it has nothing new, and is not cacheable
     }
     this.onChange();
     return this.#enter();

@@ -105,7 +105,7 @@ export default {
   'status.connection.live': 'مباشر',
   'status.connection.connecting': 'جارٍ الاتصال',
   'status.connection.reconnecting': 'جارٍ إعادة الاتصال',
-  'status.connection.polling': 'انقطع الاتصال المباشر، جارٍ التحديث',
+  'status.connection.polling': 'يتم التحديث دوريًا',
   'status.connection.stale': 'البيانات غير محدّثة، جارٍ إعادة المحاولة',
   'status.connection.closed': 'انقطع الاتصال',
   'status.delayed': 'البيانات المباشرة متأخرة',

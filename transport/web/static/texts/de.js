@@ -105,7 +105,7 @@ export default {
   'status.connection.live': 'Live',
   'status.connection.connecting': 'Verbindung wird hergestellt',
   'status.connection.reconnecting': 'Verbindung wird wiederhergestellt',
-  'status.connection.polling': 'Keine Live-Verbindung, wird regelmäßig aktualisiert',
+  'status.connection.polling': 'Wird regelmäßig aktualisiert',
   'status.connection.stale': 'Nicht aktuell, neuer Versuch läuft',
   'status.connection.closed': 'Verbindung getrennt',
   'status.delayed': 'Live-Daten sind verzögert',

@@ -113,7 +113,7 @@ export default {
   'status.connection.live': 'Live',
   'status.connection.connecting': 'Connecting',
   'status.connection.reconnecting': 'Reconnecting',
-  'status.connection.polling': 'Live connection lost, refreshing',
+  'status.connection.polling': 'Auto-refresh',
   'status.connection.stale': 'Out of date, trying again',
   'status.connection.closed': 'Disconnected',
   'status.delayed': 'Live data is delayed',

@@ -105,7 +105,7 @@ export default {
   'status.connection.live': 'En directo',
   'status.connection.connecting': 'Conectando',
   'status.connection.reconnecting': 'Reconectando',
-  'status.connection.polling': 'Sin conexión en directo, actualizando',
+  'status.connection.polling': 'Actualización periódica',
   'status.connection.stale': 'Datos desactualizados, reintentando',
   'status.connection.closed': 'Desconectado',
   'status.delayed': 'Los datos en directo llegan con retraso',

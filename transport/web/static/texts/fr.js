@@ -105,7 +105,7 @@ export default {
   'status.connection.live': 'En direct',
   'status.connection.connecting': 'Connexion en cours',
   'status.connection.reconnecting': 'Reconnexion en cours',
-  'status.connection.polling': 'Direct interrompu, actualisation en cours',
+  'status.connection.polling': 'Actualisation périodique',
   'status.connection.stale': 'Plan non à jour, nouvel essai en cours',
   'status.connection.closed': 'Connexion coupée',
   'status.delayed': 'Les données en direct sont en retard',

@@ -1,0 +1,1 @@
+export { $polls_Polls as Polls } from '../usher.js';

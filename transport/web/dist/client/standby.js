@@ -1,0 +1,1 @@
+export { $standby_Standby as Standby } from '../usher.js';

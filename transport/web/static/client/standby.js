@@ -1,0 +1,220 @@
+import { pollDelay } from './backoff.js';
+import { CROWD, estimate, outlookOf } from './progress.js';
+
+/** @typedef {import('./queue.js').Place} Place */
+
+/** The interval between steps while no document sets one, in milliseconds. */
+const STEP = 5000;
+/** How much older than its polling interval a document may be, in milliseconds. */
+const CACHE_SLACK = 5000;
+/** How late a hidden tab may act, in seconds: browsers run its timers once a minute, and the requests take time too. */
+const THROTTLED = 80;
+/** The least `first_use_seconds` with which polling notices a turn in time, even if a cache gets stuck. */
+const MIN_FIRST_USE = { visible: 20, hidden: 120 };
+
+const isHidden = () => globalThis.document?.visibilityState === 'hidden';
+const waits = (/** @type {Place} */ place) => place.state === 'lobby' || place.state === 'waiting';
+const identityOf = (/** @type {import('./progress.js').Progress} */ doc) => [doc.epoch, ...doc.nights.map((n) => n.event_id)].join();
+
+/**
+ * Follows a queue ticket without a websocket while its turn is far off, by polling the waiting room's progress document.
+ *
+ * Invariant: steps are at most `poll_seconds` apart, and after each one either a recent document shows that admission has not reached the
+ * place, or the place itself has been requested. So a turn is noticed however fast the line moves: nothing depends on the estimated wait.
+ *
+ * Times are in milliseconds on the server's clock.
+ */
+export class Standby {
+  /** The place as a server reported it last. @type {Place|null} */
+  #place = null;
+  /** @type {import('./progress.js').Progress|null} */
+  #doc = null;
+  /** The server's clock minus this device's. The monotonic clock would stop while a phone sleeps, and old documents would look recent. */
+  #offset = 0;
+  /** Until when the ticket is known not to have been admitted. */
+  #checkedAt = 0;
+  /** When to read a place that may have changed, as by a restore. */
+  #rereadAt = Infinity;
+  /** When each request's Retry-After ends. */
+  #notBefore = { progress: 0, place: 0 };
+  /** Where in the crowd's window this buyer reads the place, 0…1. */
+  #slot = Math.random();
+  /** Whether to rely on the document before one has arrived: only if no websocket has to be closed for that. */
+  #optimistic = false;
+  #unsupported = false;
+  #busy = false;
+  #closed = false;
+  /** @type {ReturnType<typeof setTimeout>[]} */
+  #timers = [];
+
+  /**
+   * @param {object} o
+   * @param {import('./topic.js').TicketTopic} o.topic  receives the places
+   * @param {import('./polls.js').Polls} o.polls
+   * @param {() => boolean} o.connected
+   * @param {() => boolean} o.alone    whether nothing else needs the websocket
+   * @param {() => void} o.onChange    `far` may have changed
+   */
+  constructor(o) {
+    this.o = o;
+    /** Whether the turn is near. It stays set, so that a wavering position does not open and close websockets. */
+    this.near = false;
+  }
+
+  /** Starts from the place that the client has just read, if any; else the websocket brings it. */
+  start() {
+    const { polls, topic, connected } = this.o;
+    const place = polls.recent(topic.value);
+    this.#optimistic = Boolean(place) && !connected();
+    if (place) topic.note(place);
+    queueMicrotask(() => {
+      if (place && this.far) this.#report(place);
+      this.step();
+    });
+  }
+
+  close() {
+    this.#closed = true;
+    this.#timers.forEach(clearTimeout);
+  }
+
+  /** Whether the ticket can do without a websocket. */
+  get far() {
+    if (!this.#inCrowd) return false;
+    if (!this.#doc) return this.#optimistic;
+    return Boolean(this.#outlook) && this.#doc.first_use_seconds >= MIN_FIRST_USE[isHidden() ? 'hidden' : 'visible'];
+  }
+
+  /** Takes a place from a server. @param {Place} news  a message to the whole lobby lacks the ticket's own fields */
+  note(news) {
+    const at = Date.parse(news.server_time);
+    if (this.#place && waits(news) && at < Date.parse(this.#place.server_time)) return;
+    this.#place = news.ticket ? news : { ...this.#place, ...news };
+    this.#offset = at - Date.now();
+    this.#checkedAt = at;
+    this.#rereadAt = Infinity;
+    this.near ||= (news.position ?? Infinity) <= CROWD;
+  }
+
+  /** Reads the place at the next step: it has changed in a way that the document does not show. */
+  doubt() {
+    this.#rereadAt = 0;
+    this.#timers.push(setTimeout(() => this.step(), 0)); // by then a Queue has stopped watching
+  }
+
+  /** Polls what is due, and schedules the next step. */
+  async step() {
+    if (this.#busy || this.#closed) return;
+    this.#busy = true;
+    const { connected, alone, onChange } = this.o;
+    const began = Date.now();
+    const polling = this.#inCrowd && (!connected() || (alone() && !this.#doc)); // with a document, `far` decides
+    if (polling) await this.#readProgress();
+    if (!connected() && !this.#closed && this.#needsPlace()) await this.#readPlace();
+    this.#busy = false;
+    if (this.#closed) return;
+    if (!this.#place || waits(this.#place)) this.#schedule(polling, Math.max(0, Date.now() - began));
+    onChange();
+  }
+
+  get #now() {
+    return Date.now() + this.#offset;
+  }
+
+  get #inCrowd() {
+    const place = this.#place;
+    return place !== null && waits(place) && !this.near && !this.#unsupported && (place.position ?? place.in_lobby ?? 0) > CROWD;
+  }
+
+  get #outlook() {
+    return this.#doc && this.#place && outlookOf(this.#doc, this.#place);
+  }
+
+  get #pollEvery() {
+    return this.#doc ? this.#doc.poll_seconds * 1000 : STEP;
+  }
+
+  /** This buyer's delay when the whole crowd has to read its places. */
+  get #spread() {
+    const { spread_seconds = 0, first_use_seconds = 0 } = this.#doc ?? {};
+    return 1000 * this.#slot * (isHidden() ? Math.max(0, Math.min(spread_seconds, first_use_seconds - THROTTLED)) : spread_seconds);
+  }
+
+  /** When the lobby ends; Infinity for a buyer who is in line. */
+  get #opensAt() {
+    return this.#place?.state === 'lobby' && this.#doc ? Date.parse(this.#doc.opens_at ?? '') || 0 : Infinity;
+  }
+
+  async #readProgress() {
+    if (!this.#place || this.#now < this.#notBefore.progress) return;
+    try {
+      this.#accept(await this.o.polls.progress(this.#place.event_id));
+    } catch (/** @type {any} */ error) {
+      this.#notBefore.progress = this.#now + (error.retryAfter ?? 0);
+      if (this.#doc) return;
+      // An older server, or a proxy that wants credentials. To a page of another origin, either may look like a network error.
+      this.#unsupported = !error.retryable;
+      this.#optimistic &&= error.status > 0;
+    }
+  }
+
+  /** @param {{doc: import('./progress.js').Progress, age: number}} response */
+  #accept({ doc, age }) {
+    const old = this.#doc;
+    if (old?.epoch === doc.epoch && doc.version < old.version) return; // from a cache or a replica that is behind
+    const at = Date.parse(doc.server_time);
+    this.#doc = doc;
+    this.#offset = Math.max(this.#offset, at - Date.now());
+    if (old && identityOf(old) !== identityOf(doc)) this.#rereadAt = Math.min(this.#rereadAt, this.#now + this.#spread);
+    const outlook = this.#outlook;
+    if (!outlook || this.#rereadAt < Infinity) return;
+    this.near ||= outlook.near || (outlook.position > 0 && outlook.position <= CROWD);
+    this.#checkedAt = outlook.passed ? 0 : Math.max(this.#checkedAt, Math.min(at, this.#now - age));
+    if (!outlook.passed && at > Date.parse(this.#place?.server_time ?? '')) this.#reportEstimate();
+  }
+
+  #needsPlace() {
+    const [place, doc, now] = [this.#place, this.#doc, this.#now];
+    if (!place || !waits(place) || now < this.#notBefore.place) return false;
+    if (!this.far) return Boolean(doc) && now - this.#checkedAt > 2 * STEP; // the websocket may be hard to get back
+    if (now >= this.#rereadAt || now - this.#checkedAt > this.#pollEvery + CACHE_SLACK) return true;
+    return now >= this.#opensAt + this.#spread && (doc?.phase === 'line' || (doc?.phase === 'drawing' && place.phase === 'before'));
+  }
+
+  async #readPlace() {
+    const { polls, topic } = this.o;
+    try {
+      const place = await polls.place(topic.value);
+      topic.note(place);
+      this.#report(place);
+    } catch (/** @type {any} */ error) {
+      this.#notBefore.place = this.#now + (error.retryable ? error.retryAfter : this.#pollEvery);
+      if (error.status === 404 && !this.#closed) topic.refused({ code: error.code, message: error.message });
+    }
+  }
+
+  #reportEstimate() {
+    const [doc, place, outlook] = [this.#doc, this.#place, this.#outlook];
+    if (doc && place && outlook && waits(place)) this.#report(estimate(doc, place, outlook, this.#now));
+  }
+
+  /** @param {Place} place */
+  #report(place) {
+    if (!this.#closed && !this.o.connected()) this.o.topic.report(place);
+  }
+
+  /** @param {boolean} polling  whether this step has polled the document @param {number} spent  the milliseconds that it took */
+  #schedule(polling, spent) {
+    const now = this.#now;
+    const lead = this.#place?.state === 'waiting' ? (this.#outlook?.eta?.low ?? Infinity) * 1000 : Infinity;
+    const interval = polling && this.#inCrowd ? Math.min(Math.max(this.#pollEvery, STEP), Math.max(lead / 20, 3000)) : STEP;
+    const due = polling ? Math.min(this.#rereadAt, this.#opensAt + this.#spread) - now : Infinity;
+    const overdue = (1000 - due / 4) * (1 + Math.random()); // backs off while the draw or the server takes its time
+    const delay = Math.min(Math.max(pollDelay(interval) - spent, 1000), due > 0 ? Math.ceil(due) : overdue);
+    this.#timers.forEach(clearTimeout);
+    this.#timers = [setTimeout(() => this.step(), delay)];
+    // A countdown that stood at zero until the next poll would make people reload.
+    const opensIn = this.#opensAt - now;
+    if (opensIn > 0 && opensIn < delay) this.#timers.push(setTimeout(() => this.#reportEstimate(), opensIn + 1));
+  }
+}

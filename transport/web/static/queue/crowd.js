@@ -1,0 +1,49 @@
+import { pollDelay } from '../client/backoff.js';
+import { CROWD } from '../client/progress.js';
+import { later } from '../elements/dom.js';
+
+/** How often a visitor without a place checks whether there is a crowd, in milliseconds. */
+const CHECK_EVERY = 60_000;
+
+/**
+ * Keeps the map of a crowded event from opening a websocket. A buyer in the queue has a live map whenever the ticket has a websocket. A
+ * visitor without a place has one unless a crowd is waiting: otherwise everybody would connect before joining.
+ */
+export class Crowd {
+  /** Assumed until the progress document says otherwise. */
+  #crowded = true;
+
+  /**
+   * @param {object} o
+   * @param {import('../client/live.js').Live} o.live
+   * @param {string} o.eventId
+   * @param {import('../client/queue.js').Queue} [o.queue]  absent for a guest
+   * @param {AbortSignal} o.signal
+   */
+  constructor(o) {
+    this.o = o;
+    this.update();
+    this.#check();
+  }
+
+  /** Call it when the place has changed. */
+  update() {
+    this.o.live.letMapsWait(this.#crowded || Boolean(this.o.queue?.waits));
+  }
+
+  async #check() {
+    const { live, eventId, queue, signal } = this.o;
+    let failure;
+    try {
+      const { doc } = await live.polls.progress(eventId);
+      this.#crowded = doc.in_lobby + doc.waiting > CROWD;
+    } catch (error) {
+      failure = error;
+      this.#crowded &&= Boolean(error.retryable) && error.code !== 'network'; // only an overloaded server suggests a crowd
+    }
+    this.update();
+    if (failure && !failure.retryable) return; // an older server
+    const again = () => later(() => (queue?.waits ? again() : this.#check()), pollDelay(CHECK_EVERY, failure), signal);
+    again();
+  }
+}
