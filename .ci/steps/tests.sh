@@ -72,6 +72,7 @@ browser() { go_test_slow ./proptest/browser -run '^TestBrowser$'; }
 # slow runs all tests that no step before it has run.
 slow() {
 	local rc=0 list
+	have nginx || unpack nginx # for proptest/browser
 	list=$(pending "$PASSED" slow)
 	{ grep -Ev "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow || rc=1
 	{ grep -E "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow -p 2 || rc=1
