@@ -1,6 +1,8 @@
 package live
 
 import (
+	"context"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
