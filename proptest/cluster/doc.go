@@ -36,6 +36,13 @@
 //
 //	TestClusterLobbySurvivesLeaders
 //
+// The same clients buy through gateways, one of them behind another, with API keys. Websockets follow the map at each.
+//
+//	TestGatewaysSurviveUpstreams   SIGKILL and SIGSTOP of the node that a gateway uses
+//	TestGatewayKilled              its watchers resume by version at other gateways and at nodes
+//	TestGatewaysWithoutNodes       stale maps while all nodes are down
+//	TestGatewaysAfterRestore, TestGatewayKeyRevoked, TestGatewayKeepsOrganizersApart
+//
 // For longer:
 //
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times

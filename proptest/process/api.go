@@ -23,6 +23,7 @@ var client = &http.Client{Timeout: RequestTimeout, Transport: &http.Transport{Ma
 type API struct {
 	Base    string   // http://host:port
 	Sockets *Sockets // if not nil, calls with JSON go over websockets
+	Secret  string   // of requests that have none, and of the websockets
 }
 
 // Request is a request to the API.
@@ -66,7 +67,7 @@ type Response struct {
 // Do sends a request. An error means that there was no response.
 func (a API) Do(w Request) (Response, error) {
 	if a.Sockets != nil && w.MediaType == "" {
-		return a.Sockets.do(a.Base, w)
+		return a.Sockets.do(a, w)
 	}
 	req, err := http.NewRequest(w.Method, a.Base+w.Path, strings.NewReader(w.Body))
 	if err != nil {
@@ -80,8 +81,8 @@ func (a API) Do(w Request) (Response, error) {
 		// The tests must do the retrying, because the response to a second request does not show how the first one ended.
 		req.Header["idempotency-key"] = []string{w.Key}
 	}
-	if w.Secret != "" {
-		req.Header.Set("Authorization", "Bearer "+w.Secret)
+	if secret := cmp.Or(w.Secret, a.Secret); secret != "" {
+		req.Header.Set("Authorization", "Bearer "+secret)
 	}
 	if w.Admission != "" {
 		req.Header.Set("Admission-Token", w.Admission)

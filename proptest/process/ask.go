@@ -3,10 +3,15 @@ package process
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 )
 
 // Groups returns the state of a node's replicas. It fails if the node is not ready.
@@ -54,4 +59,41 @@ func (c *Cluster) Status(n *Node) (v engine.ClusterView, err error) {
 		err = json.Unmarshal([]byte(out), &v)
 	}
 	return v, err
+}
+
+// Metric returns the value of a series, named as /metrics shows it.
+func (n *Node) Metric(series string) (float64, error) {
+	res, err := n.Admin().Expect(http.StatusOK, Get("/metrics"), nil)
+	if err != nil {
+		return 0, err
+	}
+	for line := range strings.Lines(res.Body) {
+		if value, ok := strings.CutPrefix(line, series+" "); ok {
+			return strconv.ParseFloat(strings.TrimSpace(value), 64)
+		}
+	}
+	return 0, fmt.Errorf("%s has no metric %s", n.ID, series)
+}
+
+// Key is an API key.
+type Key struct {
+	access.Created
+	File string // for --key-file
+}
+
+// CreateKey creates a key that is named after its role. flags are further ones of usher key create.
+func (c *Cluster) CreateKey(role string, flags ...string) (k Key) {
+	c.T.Helper()
+	out, err := c.Usher(append([]string{"key", "create", "--admin", c.Running()[0].Ops, "--name", role, "--role", role, "--json"}, flags...)...)
+	if err == nil {
+		err = json.Unmarshal([]byte(out), &k.Created)
+	}
+	if err == nil {
+		k.File = filepath.Join(c.Folder, k.KeyID)
+		err = os.WriteFile(k.File, []byte(k.Secret), 0o600)
+	}
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	return k
 }

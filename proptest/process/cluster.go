@@ -27,10 +27,11 @@ type Config struct {
 // Cluster is a cluster of real processes on loopback addresses.
 type Cluster struct {
 	Config
-	T      testing.TB
-	Folder string
-	Nodes  []*Node
-	join   string
+	T        testing.TB
+	Folder   string
+	Nodes    []*Node
+	Gateways []*Node
+	join     string
 }
 
 // Start bootstraps a cluster, and waits until its nodes are ready. They are killed when the test ends.
@@ -124,7 +125,8 @@ func (c *Cluster) Grow(id string) *Node {
 
 // end leaves no process behind. If the test has failed, it shows the end of each node's log.
 func (c *Cluster) end() {
-	for _, n := range c.Nodes {
+	all := slices.Concat(c.Gateways, c.Nodes)
+	for _, n := range all {
 		n.end()
 	}
 	if c.Wires != nil {
@@ -133,7 +135,7 @@ func (c *Cluster) end() {
 	if !c.T.Failed() {
 		return
 	}
-	for _, n := range c.Nodes {
+	for _, n := range all {
 		text := n.LogFrom(0)
 		c.T.Logf("the end of what node %s logged:\n%s", n.ID, text[max(0, len(text)-8<<10):])
 	}

@@ -14,12 +14,12 @@ import (
 	"time"
 )
 
-// Node is one process of `usher serve`, which can be started, stopped and killed repeatedly. Its
+// Node is one process of `usher serve` or `usher gateway`, which can be started, stopped and killed repeatedly. Its
 // addresses stay the same. Only the test's goroutine may call the methods that concern the process.
 type Node struct {
 	Binary string // the binary that Start starts
 	ID     string
-	Dir    string
+	Dir    string // empty for a gateway
 	log    string // file that all its processes write to
 	API    string // http://host:port, like Ops
 	Ops    string
@@ -27,6 +27,7 @@ type Node struct {
 	Addr   string   // host:port at which other nodes reach Raft
 	peers  []string // flags by which nodes authenticate each other
 	Flags  []string
+	Secret string // of the key with which Public calls
 
 	cmd  *exec.Cmd
 	done chan struct{} // closed when the process has ended; err is the reason
@@ -34,7 +35,7 @@ type Node struct {
 }
 
 // Public returns a client for the node's API.
-func (n *Node) Public() API { return API{Base: n.API} }
+func (n *Node) Public() API { return API{Base: n.API, Secret: n.Secret} }
 
 // Admin returns a client for the node's operations listener.
 func (n *Node) Admin() API { return API{Base: n.Ops} }
@@ -47,7 +48,11 @@ func (n *Node) Start(t testing.TB) {
 		t.Fatal(err)
 	}
 	defer out.Close() // the process has a copy of its own
-	args := []string{"serve", "--data", n.Dir, "--listen", HostOf(n.API), "--admin-listen", HostOf(n.Ops)}
+	args := []string{"serve", "--data", n.Dir}
+	if n.Dir == "" {
+		args = []string{"gateway"}
+	}
+	args = append(args, "--listen", HostOf(n.API), "--admin-listen", HostOf(n.Ops))
 	if n.Raft != "" {
 		args = append(args, "--node-id", n.ID, "--raft-listen", n.Raft, "--raft-advertise", n.Addr)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"strings"
 	"sync"
 	"time"
@@ -29,8 +30,8 @@ type socket struct {
 
 // do makes a call. As with HTTP, a net.OpError of a dial means that the call was not made. After any other error it may
 // have had an effect.
-func (s *Sockets) do(base string, w Request) (Response, error) {
-	to, err := s.to(base)
+func (s *Sockets) do(api API, w Request) (Response, error) {
+	to, err := s.to(api)
 	if err != nil {
 		return Response{}, &net.OpError{Op: "dial", Net: "websocket", Err: err}
 	}
@@ -51,14 +52,13 @@ func (s *Sockets) do(base string, w Request) (Response, error) {
 }
 
 // to returns the websocket to a server, and opens it if necessary.
-func (s *Sockets) to(base string) (*socket, error) {
+func (s *Sockets) to(api API) (*socket, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c := s.open[base]; c != nil && !c.broken() {
+	if c := s.open[api.Base]; c != nil && !c.broken() {
 		return c, nil
 	}
-	dialer := websocket.Dialer{HandshakeTimeout: 5 * time.Second}
-	ws, _, err := dialer.Dial("ws"+strings.TrimPrefix(base, "http")+"/v1/live", nil)
+	ws, err := api.dial()
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +66,19 @@ func (s *Sockets) to(base string) (*socket, error) {
 	if s.open == nil {
 		s.open = map[string]*socket{}
 	}
-	s.open[base] = c
+	s.open[api.Base] = c
 	go c.read() // ends with the connection
 	return c, nil
+}
+
+func (a API) dial() (*websocket.Conn, error) {
+	header := http.Header{}
+	if a.Secret != "" {
+		header.Set("Authorization", "Bearer "+a.Secret)
+	}
+	dialer := websocket.Dialer{HandshakeTimeout: 5 * time.Second}
+	ws, _, err := dialer.Dial("ws"+strings.TrimPrefix(a.Base, "http")+"/v1/live", header)
+	return ws, err
 }
 
 // Close closes all websockets.

@@ -1,0 +1,106 @@
+package process
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+)
+
+// LiveMap is what a websocket has received about the seats of an event. The zero value has received nothing.
+type LiveMap struct {
+	Epoch     string
+	Version   uint64
+	Seats     []byte // two bits for each
+	Stale     bool
+	Recovered bool  // the subscription was resumed without a snapshot
+	Err       error // why the subscription has ended
+}
+
+// Status returns the status of the seat with an index in the chart.
+func (m *LiveMap) Status(seat int) string {
+	return [...]string{"available", "held", "booked", "blocked"}[m.Seats[seat/4]>>(seat%4*2)&3]
+}
+
+// Watcher follows a seat map as a visitor's browser does, but never reconnects.
+type Watcher struct {
+	At    *Node
+	Event string
+
+	mu  sync.Mutex
+	now LiveMap
+}
+
+// Watch subscribes to an event until the test ends. It resumes from since, unless that is the zero value.
+func (n *Node) Watch(t testing.TB, event string, since LiveMap) *Watcher {
+	t.Helper()
+	ws, err := API{Base: n.API}.dial()
+	if err != nil {
+		t.Fatalf("a websocket to %s: %v", n.ID, err)
+	}
+	t.Cleanup(func() { _ = ws.Close() }) // the server may be gone
+	subscribe := map[string]any{"event_id": event}
+	if since.Epoch != "" {
+		subscribe["since"] = map[string]any{"epoch": since.Epoch, "version": since.Version}
+	}
+	if err := ws.WriteJSON(map[string]any{"id": 1, "subscribe": subscribe}); err != nil {
+		t.Fatal(err)
+	}
+	w := &Watcher{At: n, Event: event, now: LiveMap{Epoch: since.Epoch, Version: since.Version, Seats: slices.Clone(since.Seats)}}
+	go func() {
+		for err := error(nil); err == nil; {
+			var f liveFrame
+			err = ws.ReadJSON(&f)
+			w.mu.Lock()
+			if err == nil {
+				err = w.now.apply(&f)
+			}
+			w.now.Err = err
+			w.mu.Unlock()
+		}
+	}()
+	return w
+}
+
+// Map returns a copy of the current map.
+func (w *Watcher) Map() LiveMap {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	m := w.now
+	m.Seats = slices.Clone(m.Seats)
+	return m
+}
+
+type liveFrame struct {
+	Snapshot *LiveMap
+	Delta    *struct {
+		From, To uint64
+		Seats    [][2]int
+	}
+	Recovered, Stale, Fresh, Error any
+}
+
+// apply returns an error for a refusal, a gap, or a version that goes back within its epoch.
+func (m *LiveMap) apply(f *liveFrame) error {
+	switch s, d := f.Snapshot, f.Delta; {
+	case f.Error != nil:
+		return fmt.Errorf("refused: %v", f.Error)
+	case s != nil && s.Epoch == m.Epoch && s.Version < m.Version:
+		return fmt.Errorf("a snapshot of version %d follows version %d", s.Version, m.Version)
+	case s != nil:
+		m.Epoch, m.Version, m.Seats = s.Epoch, s.Version, s.Seats
+	case d != nil && (d.From != m.Version || d.To < d.From):
+		return fmt.Errorf("a delta from %d to %d follows version %d", d.From, d.To, m.Version)
+	case d != nil:
+		m.Version = d.To
+		for _, change := range d.Seats {
+			at, shift := &m.Seats[change[0]/4], change[0]%4*2
+			*at = *at&^(3<<shift) | byte(change[1])<<shift
+		}
+	case f.Recovered != nil:
+		m.Recovered = true
+	case f.Stale != nil || f.Fresh != nil:
+		m.Stale = f.Stale != nil
+	}
+	return nil
+}
