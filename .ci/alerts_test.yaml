@@ -158,3 +158,63 @@ tests:
           - {labels: '{instance="77 of 90 days gone"}', value: 1}
           - {labels: '{instance="missing"}', value: 1}
           - {labels: '{instance="older release"}', value: 1}
+
+  - name: a gateway that fails over once has no alert
+    interval: 1m
+    input_series:
+      - series: usher_group_term{job="usher", instance="n1", group="0"}
+        values: 1x20
+      - series: usher_budget_used{job="usher", instance="n1", budget="websockets"}
+        values: 45000x20
+      - series: usher_budget_size{job="usher", instance="n1", budget="websockets"}
+        values: 50000x20
+      - series: usher_gateway_upstream_connected{job="gateways", instance="g1"}
+        values: 1x9 0 1x9
+      - series: usher_gateway_upstream_connects_total{job="gateways", instance="g1"}
+        values: 1x10 2x9
+      - series: usher_gateway_calls_total{job="gateways", instance="g1", result="answered"}
+        values: 0+1000x20
+      - series: usher_gateway_calls_total{job="gateways", instance="g1", result="unknown"}
+        values: 0x9 200x10
+      - series: usher_budget_used{job="gateways", instance="g1", budget="websockets"}
+        values: 30000x20
+      - series: usher_budget_size{job="gateways", instance="g1", budget="websockets"}
+        values: 50000x20
+    promql_expr_test:
+      - expr: count by (alertname, job) (max_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: []
+
+  - name: a full gateway that keeps losing its upstream
+    interval: 1m
+    input_series:
+      - series: usher_group_term{job="usher", instance="n1", group="0"}
+        values: 1x20
+      - series: usher_budget_used{job="usher", instance="n1", budget="websockets"}
+        values: 45000x20
+      - series: usher_budget_size{job="usher", instance="n1", budget="websockets"}
+        values: 50000x20
+      - series: usher_gateway_upstream_connected{job="gateways", instance="g1"}
+        values: 1x15 0x4
+      - series: usher_gateway_upstream_connects_total{job="gateways", instance="g1"}
+        values: 0+2x20
+      - series: usher_gateway_calls_total{job="gateways", instance="g1", result="answered"}
+        values: 0+1000x20
+      - series: usher_gateway_calls_total{job="gateways", instance="g1", result="unknown"}
+        values: 0+50x20
+      - series: usher_budget_used{job="gateways", instance="g1", budget="websockets"}
+        values: 40000x20
+      - series: usher_budget_size{job="gateways", instance="g1", budget="websockets"}
+        values: 50000x20
+    promql_expr_test:
+      - expr: count by (alertname, job) (max_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="UsherGatewayCutOff", job="gateways"}'
+            value: 1
+          - labels: '{alertname="UsherGatewayFlapping", job="gateways"}'
+            value: 1
+          - labels: '{alertname="UsherGatewayCallsFail", job="gateways"}'
+            value: 1
+          - labels: '{alertname="UsherGatewaysFull", job="gateways"}'
+            value: 1

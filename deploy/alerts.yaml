@@ -1,5 +1,5 @@
 # Prometheus alerts: list this file under rule_files. docs/operations/monitoring.md says what to do about each alert.
-# The targets of one job are assumed to be the nodes of one cluster.
+# The targets of one job are assumed to be the nodes of one cluster, or its gateways.
 groups:
   - name: usher
     rules:
@@ -124,3 +124,31 @@ groups:
         expr: sum by (job, hook) (usher_hook_set_aside) > 0
         annotations:
           summary: The webhook {{ $labels.hook }} has {{ $value }} dead-lettered messages that need an operator.
+  # UsherNodeNotReady, UsherRequestsFail and UsherHTTPSCertificateEnds cover gateways too. A single gateway that is gone
+  # needs no alert.
+  - name: usher-gateways
+    rules:
+      - alert: UsherGatewayCutOff
+        expr: usher_gateway_upstream_connected == 0
+        for: 1m
+        annotations:
+          summary: '{{ $labels.instance }} reaches no upstream. Its maps are stale, and its clients cannot buy.'
+      # A rolling restart moves a gateway at most once for each of up to nine nodes.
+      - alert: UsherGatewayFlapping
+        expr: increase(usher_gateway_upstream_connects_total[10m]) > 10
+        annotations:
+          summary: '{{ $labels.instance }} keeps losing its upstream.'
+      - alert: UsherGatewayCallsFail
+        expr: >-
+          sum by (job, instance) (rate(usher_gateway_calls_total{result!="answered"}[2m]))
+          > 0.01 * sum by (job, instance) (rate(usher_gateway_calls_total[2m]))
+        for: 3m
+        annotations:
+          summary: More than 1 % of the calls through {{ $labels.instance }} get no response from a node.
+      - alert: UsherGatewaysFull
+        expr: >-
+          sum by (job) (usher_budget_used{budget="websockets"} and on (job, instance) usher_gateway_upstream_connected)
+          / sum by (job) (usher_budget_size{budget="websockets"} and on (job, instance) usher_gateway_upstream_connected) > 0.75
+        for: 1m
+        annotations:
+          summary: The gateways use {{ $value | humanizePercentage }} of their websockets. Add gateways.

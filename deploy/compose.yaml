@@ -1,10 +1,10 @@
-# A three-node cluster on one machine, for experiments. It is reachable only from this machine. From the repository's
-# root:
+# A three-node cluster and two gateways on one machine, for experiments. They are reachable only from this machine. From
+# the repository's root:
 #
 #   docker compose -f deploy/compose.yaml up --build
 #
-# Any node serves the API: http://127.0.0.1:8081, :8082 and :8083; operations on :9091, :9092, :9093. Kill one, and the
-# others keep running:
+# Any node serves the API: http://127.0.0.1:8081, :8082 and :8083; operations on :9091, :9092, :9093. So do the gateways,
+# on :8091 and :8092, with probes and metrics on :9191 and :9192. Kill any of them, and the others keep running:
 #
 #   docker compose -f deploy/compose.yaml kill usher-1
 #
@@ -45,6 +45,20 @@ x-node: &node
   stop_grace_period: 60s
   # A node that stops because of corrupt data stays down after a few restarts: check its log.
   restart: "on-failure:5"
+
+# The gateways need no key, because these nodes have --trust-callers. They wait for the nodes by themselves.
+x-gateway: &gateway
+  <<: *base
+  command:
+    - gateway
+    - --upstream=http://usher-1:8080,http://usher-2:8080,http://usher-3:8080
+    - --listen=:8080
+    - --trust-callers
+    - --monitor-listen=:9091
+  ulimits:
+    nofile: 131072
+  stop_grace_period: 30s
+  restart: on-failure
 
 services:
   cert-ca:
@@ -106,6 +120,18 @@ services:
     volumes:
       - data-3:/data
       - certs:/certs:ro
+
+  gateway-1:
+    <<: *gateway
+    ports:
+      - "127.0.0.1:8091:8080"
+      - "127.0.0.1:9191:9091"
+
+  gateway-2:
+    <<: *gateway
+    ports:
+      - "127.0.0.1:8092:8080"
+      - "127.0.0.1:9192:9091"
 
 volumes:
   ca:

@@ -36,6 +36,12 @@ func compose(ctx context.Context, l *findings, path string) ([]call, error) {
 	}
 	checkCluster(l, path, nodes, project.ServiceNames())
 	checkIssued(l, calls, nodes)
+	for _, c := range calls {
+		if c.is("gateway") {
+			c.checkPorts(l)
+			c.checkUpstreams(l, nodes)
+		}
+	}
 	return calls, nil
 }
 

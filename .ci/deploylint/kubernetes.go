@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -31,12 +32,16 @@ func kubernetes(l *findings, dir string) ([]call, error) {
 	if err != nil {
 		return nil, err
 	}
+	optional, err := filepath.Glob(filepath.Join(dir, "*", "*.yaml"))
+	if err != nil {
+		return nil, err
+	}
 	decode, err := newDecoder()
 	if err != nil {
 		return nil, err
 	}
 	m := &manifests{}
-	for _, path := range files {
+	for _, path := range append(files, optional...) {
 		raw, err := os.ReadFile(path)
 		if err != nil {
 			return nil, err
@@ -57,7 +62,7 @@ func kubernetes(l *findings, dir string) ([]call, error) {
 
 func newDecoder() (func(path string, raw []byte) ([]object, error), error) {
 	scheme := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, appsv1.AddToScheme, policyv1.AddToScheme, networkingv1.AddToScheme} {
+	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, appsv1.AddToScheme, autoscalingv2.AddToScheme, policyv1.AddToScheme, networkingv1.AddToScheme} {
 		if err := add(scheme); err != nil {
 			return nil, err
 		}

@@ -17,6 +17,7 @@ Flags:
 Commands:
   serve        Run one durable node: the API, the page, and the operations
                listener.
+  gateway      Run a gateway.
   backup       Copy all.
   restore      Create a data directory.
   cert ca      Make a CA.
@@ -42,6 +43,14 @@ Commands:
       --peer-key=FILE             ($USHER_PEER_KEY).
       --peer-ca=FILE              ($USHER_PEER_CA).
       --log-format="text"         ($USHER_LOG_FORMAT).
+`,
+	"gateway --help": `      --upstream=URL,...       ($USHER_UPSTREAM).
+      --key-file=FILE          ($USHER_KEY_FILE).
+      --listen=ADDR            ($USHER_LISTEN).
+      --monitor-listen=ADDR    ($USHER_MONITOR_LISTEN).
+      --trust-callers          ($USHER_TRUST_CALLERS).
+      --https-by-proxy         ($USHER_HTTPS_BY_PROXY).
+      --log-format="text"      ($USHER_LOG_FORMAT).
 `,
 	"backup --help": `      --out=FILE    Where to ($USHER_OUT).
 `,
@@ -106,7 +115,7 @@ func TestFilesAsTheyAre(t *testing.T) {
 	if !l.report(&said) {
 		t.Error(said.String())
 	}
-	if l.objects != 7 || l.services != 5 || l.nodes != 6 || l.units != 1 || l.flags < 50 || l.variables < 50 {
+	if l.objects != 12 || l.services != 7 || l.gateways != 3 || l.nodes != 6 || l.units != 1 || l.flags < 50 || l.variables < 50 {
 		t.Error(l.summary())
 	}
 }
@@ -115,6 +124,7 @@ func TestFilesAsTheyAre(t *testing.T) {
 func TestHarm(t *testing.T) {
 	const set, services, budget = "kubernetes/statefulset.yaml", "kubernetes/services.yaml", "kubernetes/disruption.yaml"
 	const network = "kubernetes/network.yaml"
+	const gateways, autoscaler = "kubernetes/gateway/deployment.yaml", "kubernetes/gateway/autoscaler.yaml"
 	const dc, svc, image, readme = "compose.yaml", "usher.service", "Containerfile", "README.md"
 	for _, c := range []struct{ file, from, to, want string }{
 		{set, "serviceName:", "servicename:", `unknown field "spec.servicename"`},
@@ -164,6 +174,15 @@ func TestHarm(t *testing.T) {
 		{budget, "    matchLabels:\n      app.kubernetes.io/name: usher", "    matchLabels:\n      app.kubernetes.io/name: ushers", "PodDisruptionBudget usher: it selects no pods"},
 		{budget, "maxUnavailable: 1", "minAvailable: 1", "maxUnavailable is <nil>, not 1"},
 		{budget, "maxUnavailable: 1", "maxUnavailable: 2", "maxUnavailable is 2, not 1"},
+		{gateways, "usher-1.usher-peers:8080", "usher:8080", "but the nodes are at"},
+		{gateways, "mountPath: /key", "mountPath: /secret", "--key-file /key/gateway.key is on none"},
+		{gateways, "  strategy:", "  replicas: 3\n  strategy:", "override the autoscaler's"},
+		{gateways, `cpu: "2"`, "", "needs a request for cpu"},
+		{gateways, "      labels:\n        app.kubernetes.io/name: usher-gateway", "      labels:\n        app.kubernetes.io/name: usher", "the labels of the nodes"},
+		{autoscaler, "kind: Deployment", "kind: StatefulSet", "no autoscaler targets it"},
+		{autoscaler, "minReplicas: 2", "minReplicas: 1", "a single gateway"},
+		{"kubernetes/gateway/network.yaml", "port: 8080", "port: 7000", "connect to the API of usher"},
+		{dc, "http://usher-2:8080", "http://usher-2:9090", "but the nodes are at"},
 		{"restore.yaml", "name: data-usher-0", "name: data-usher-1", "the first node's is data-usher-0"},
 		{"restore.yaml", "storage: 20Gi", "storage: 10Gi", "not the one that the set would make"},
 		{"restore.yaml", "--data=/data/usher", "--data=/data", "the node opens /data/usher"},

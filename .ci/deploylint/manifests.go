@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -13,10 +14,13 @@ import (
 
 // manifests are the objects by kind.
 type manifests struct {
-	services map[string]*corev1.Service
-	sets     []*appsv1.StatefulSet
-	budgets  []*policyv1.PodDisruptionBudget
-	policies []*networkingv1.NetworkPolicy
+	services    map[string]*corev1.Service
+	sets        []*appsv1.StatefulSet
+	deployments []*appsv1.Deployment
+	autoscalers []*autoscalingv2.HorizontalPodAutoscaler
+	pods        []*corev1.PodTemplateSpec // of sets and deployments
+	budgets     []*policyv1.PodDisruptionBudget
+	policies    []*networkingv1.NetworkPolicy
 }
 
 func (m *manifests) take(o object) error {
@@ -27,7 +31,11 @@ func (m *manifests) take(o object) error {
 		}
 		m.services[is.Name] = is
 	case *appsv1.StatefulSet:
-		m.sets = append(m.sets, is)
+		m.sets, m.pods = append(m.sets, is), append(m.pods, &is.Spec.Template)
+	case *appsv1.Deployment:
+		m.deployments, m.pods = append(m.deployments, is), append(m.pods, &is.Spec.Template)
+	case *autoscalingv2.HorizontalPodAutoscaler:
+		m.autoscalers = append(m.autoscalers, is)
 	case *policyv1.PodDisruptionBudget:
 		m.budgets = append(m.budgets, is)
 	case *networkingv1.NetworkPolicy:
@@ -44,9 +52,9 @@ func (m *manifests) check(l *findings, dir string) []call {
 	for _, set := range m.sets {
 		where := dir + ": StatefulSet " + set.Name
 		m.checkSet(l, where, set)
-		m.checkPolicies(l, where, set)
+		m.checkPolicies(l, where, &set.Spec.Template)
 		checkUpdate(l, where, set)
-		checkPod(l, where, set)
+		checkPod(l, where, &set.Spec.Template, set.Spec.VolumeClaimTemplates)
 		nodes, hosts := podCalls(l, where, set)
 		for i := range nodes {
 			nodes[i].checkMounts(l)
@@ -55,6 +63,10 @@ func (m *manifests) check(l *findings, dir string) []call {
 		}
 		checkCluster(l, where, nodes, hosts)
 		calls = append(calls, nodes...)
+	}
+	nodes := calls
+	for _, d := range m.deployments {
+		calls = append(calls, m.checkGateways(l, dir+": Deployment "+d.Name, d, nodes)...)
 	}
 	for name, s := range m.services {
 		m.checkService(l, dir+": Service "+name, s)
@@ -94,14 +106,14 @@ func (m *manifests) checkSet(l *findings, where string, set *appsv1.StatefulSet)
 // checkService checks that the Service selects pods that have its ports.
 func (m *manifests) checkService(l *findings, where string, s *corev1.Service) {
 	found := false
-	for _, set := range m.sets {
-		if !selects(s, set.Spec.Template.Labels) {
+	for _, pod := range m.pods {
+		if !selects(s, pod.Labels) {
 			continue
 		}
 		found = true
 		for _, port := range s.Spec.Ports {
-			if !hasPort(set.Spec.Template.Spec.Containers, port.TargetPort) {
-				l.add(where, "the pods of %s have no port %s", set.Name, port.TargetPort.String())
+			if !hasPort(pod.Spec.Containers, port.TargetPort) {
+				l.add(where, "its pods have no port %s", port.TargetPort.String())
 			}
 		}
 	}
@@ -111,8 +123,8 @@ func (m *manifests) checkService(l *findings, where string, s *corev1.Service) {
 }
 
 func (m *manifests) selectsSome(l *findings, where string, selector *metav1.LabelSelector) bool {
-	for _, set := range m.sets {
-		if takes(l, where, selector, set.Spec.Template.Labels) {
+	for _, pod := range m.pods {
+		if takes(l, where, selector, pod.Labels) {
 			return true
 		}
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -11,10 +10,10 @@ import (
 // peersPort is the name of the port between nodes.
 const peersPort = "peers"
 
-// checkPolicies checks that NetworkPolicies apply to the pods of a set, and allow connections to each of their ports. Only
+// checkPolicies checks that NetworkPolicies apply to the pods of a template, and allow connections to each of their ports. Only
 // the pods themselves may connect to the port between nodes.
-func (m *manifests) checkPolicies(l *findings, where string, set *appsv1.StatefulSet) {
-	pod := labels.Set(set.Spec.Template.Labels)
+func (m *manifests) checkPolicies(l *findings, where string, template *corev1.PodTemplateSpec) {
+	pod := labels.Set(template.Labels)
 	var rules []networkingv1.NetworkPolicyIngressRule
 	behind := false
 	for _, p := range m.policies {
@@ -28,7 +27,7 @@ func (m *manifests) checkPolicies(l *findings, where string, set *appsv1.Statefu
 				l.add(where, "the NetworkPolicy %s has a rule for all ports", p.Name)
 			}
 			for _, port := range r.Ports {
-				if port.Port == nil || !hasPort(set.Spec.Template.Spec.Containers, *port.Port) {
+				if port.Port == nil || !hasPort(template.Spec.Containers, *port.Port) {
 					l.add(where, "the NetworkPolicy %s names port %v, which the pods do not have", p.Name, port.Port)
 				}
 			}
@@ -38,7 +37,7 @@ func (m *manifests) checkPolicies(l *findings, where string, set *appsv1.Statefu
 		l.add(where, "no NetworkPolicy is about its pods")
 		return
 	}
-	for _, c := range set.Spec.Template.Spec.Containers {
+	for _, c := range template.Spec.Containers {
 		for _, port := range c.Ports {
 			checkPort(l, where, port, rules, pod)
 		}

@@ -12,13 +12,13 @@ import (
 )
 
 // checkPod checks that the parts of a pod fit together: volumes and their mounts, probes and ports.
-func checkPod(l *findings, where string, set *appsv1.StatefulSet) {
-	pod := &set.Spec.Template.Spec
+func checkPod(l *findings, where string, template *corev1.PodTemplateSpec, claims []corev1.PersistentVolumeClaim) {
+	pod := &template.Spec
 	volumes := map[string]int{}
 	for _, v := range pod.Volumes {
 		volumes[v.Name] = 0
 	}
-	for _, claim := range set.Spec.VolumeClaimTemplates {
+	for _, claim := range claims {
 		volumes[claim.Name] = 0
 	}
 	for i := range pod.Containers {
@@ -30,7 +30,9 @@ func checkPod(l *findings, where string, set *appsv1.StatefulSet) {
 			}
 			volumes[mount.Name]++
 		}
-		checkProbe(l, at, pod.Containers, "startup", "/livez", c.StartupProbe)
+		if len(claims) > 0 { // only a pod with data takes long to start
+			checkProbe(l, at, pod.Containers, "startup", "/livez", c.StartupProbe)
+		}
 		checkProbe(l, at, pod.Containers, "liveness", "/livez", c.LivenessProbe)
 		checkProbe(l, at, pod.Containers, "readiness", "/readyz", c.ReadinessProbe)
 	}
@@ -40,7 +42,7 @@ func checkPod(l *findings, where string, set *appsv1.StatefulSet) {
 		}
 	}
 	for _, term := range antiAffinity(pod) {
-		if !takes(l, where, term.LabelSelector, set.Spec.Template.Labels) {
+		if !takes(l, where, term.LabelSelector, template.Labels) {
 			l.add(where, "its anti-affinity by %s does not select its own pods", term.TopologyKey)
 		}
 	}

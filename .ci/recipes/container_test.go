@@ -122,5 +122,7 @@ func TestCompose(t *testing.T) {
 	m.run(with(t, steps[2], "docker compose", "docker-compose"), "usk_")
 	m.run(with(t, steps[1], "docker compose", "docker-compose"))
 	m.await(hold("http://127.0.0.1:8082", "ann"), `"status":"held"`)
+	m.await(hold("http://127.0.0.1:8091", "bob"), `"status":"held"`)
+	m.await("curl -s 127.0.0.1:8092/v1/events/"+event, `"held":2`)
 	m.run("curl -s 127.0.0.1:9092/backup", "unauthenticated")
 }

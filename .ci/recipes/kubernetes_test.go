@@ -19,10 +19,11 @@ kubectl config set-credentials admin --token test; kubectl config set-context te
 		" --token-auth-file tokens --authorization-mode RBAC --service-cluster-ip-range 10.96.0.0/24 --disable-admission-plugins ServiceAccount" +
 		" --service-account-issuer test --service-account-key-file accounts.key --service-account-signing-key-file accounts.key" + gates)
 	m.await("kubectl get --raw /readyz; kubectl label namespace default pod-security.kubernetes.io/enforce=restricted")
-	m.start("kube-controller-manager --kubeconfig $KUBECONFIG --leader-elect=false --secure-port 0 --controllers statefulset,pvc-protection,disruption" + gates)
+	m.start("kube-controller-manager --kubeconfig $KUBECONFIG --leader-elect=false --secure-port 0 --controllers statefulset,deployment,replicaset,horizontalpodautoscaling,pvc-protection,disruption" + gates)
 }
 
 // TestKubernetes installs the manifests, and takes the cluster through a failed and a good upgrade, a lost disk and a restore.
+// Then it adds gateways.
 func TestKubernetes(t *testing.T) {
 	m := newNetwork(t).boot("cluster")
 	m.installImage()
@@ -30,7 +31,7 @@ func TestKubernetes(t *testing.T) {
 	m.startKubelet()
 	m.run("cp -r " + repository + "/deploy .; podman tag usher:local usher:next")
 	setImage := func(image string) {
-		m.run("sed -i 's|image: .*|image: " + image + "|' deploy/restore.yaml deploy/kubernetes/statefulset.yaml")
+		m.run("sed -i 's|image: .*|image: " + image + "|' deploy/restore.yaml deploy/kubernetes/statefulset.yaml deploy/kubernetes/gateway/deployment.yaml")
 	}
 	run := func(script string, prints ...string) {
 		t.Helper()
@@ -76,4 +77,13 @@ func TestKubernetes(t *testing.T) {
 
 	run(recipe(t, backupPage, "Restore a backup into a cluster", 4)[3])
 	sells("1", "after-the-restore")
+
+	gateways := recipe(t, deployPage, "Gateways", 2)
+	const gatewaysReady = "kubectl get deployment usher-gateway --output 'jsonpath={.status.readyReplicas}'"
+	run(gateways[0])
+	m.await(gatewaysReady, "2")
+	run(with(t, gateways[1], "20", "3"))
+	m.await(gatewaysReady, "3")
+	m.await(hold("$(podman inspect --latest --format '{{.NetworkSettings.Networks.pods.IPAddress}}'):8080", "through-a-gateway"))
+	sells("3", "after-the-gateways")
 }

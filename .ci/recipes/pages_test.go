@@ -27,6 +27,7 @@ var elsewhere = map[string]string{
 	clusterPage + ": Renew certificates":                      "TestClusterCertificatesRenewed in proptest/cluster",
 	clusterPage + ": Change the CA":                           "TestClusterCertificatesRenewed in proptest/cluster",
 	serverPage + ": With Let's Encrypt":                       ".ci/acme, with Pebble as the authority",
+	"docs/operations/gateways.md: Try it on one machine":      "TestGatewayGuide in proptest/guides",
 	"docs/operations/payments.md: Chargebacks":                "bookings.txtar in cmd/usher",
 	"docs/operations/payments.md: Resolve a payment manually": "payments.txtar in cmd/usher, which has a refund that fails",
 }

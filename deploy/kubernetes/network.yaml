@@ -29,5 +29,6 @@ spec:
     #     - namespaceSelector:
     #         matchLabels:
     #           kubernetes.io/metadata.name: ingress-nginx
+    # Then also name the gateways, whose pods have the label app.kubernetes.io/name: usher-gateway.
     - ports:
         - port: api

@@ -1,0 +1,14 @@
+# For buyers, through your ingress. Staff and backends use the Service usher.
+apiVersion: v1
+kind: Service
+metadata:
+  name: usher-gateway
+  labels:
+    app.kubernetes.io/name: usher-gateway
+spec:
+  selector:
+    app.kubernetes.io/name: usher-gateway
+  ports:
+    - name: api
+      port: 8080
+      targetPort: api
