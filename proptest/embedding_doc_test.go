@@ -25,7 +25,10 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/proptest/guides"
+	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/gateway"
+	"github.com/usherhq/usher/transport/web"
 )
 
 // TestEmbeddingSnippets checks that each Go snippet of docs/reference/go-library.md stands in this file, where a test runs it.
@@ -305,4 +308,34 @@ func blocks(t *testing.T, page, language string) []string {
 		}
 	}
 	return found
+}
+
+func TestEmbeddingGateway(t *testing.T) {
+	e := enginetest.Open(t)
+	event := enginetest.Hall(t, e)
+	api, err := transport.New(transport.Config{Engine: transport.View(e)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := httptest.NewServer(api.Handler())
+	defer node.Close()
+	defer api.Close()
+	readSeats := func(nodes []string, secret string) error {
+		front, err := gateway.New(gateway.Config{
+			Upstreams: nodes,  // their base URLs
+			Key:       secret, // of a key with the role gateway
+			Server:    transport.Config{Page: web.Handler()},
+		})
+		if err != nil {
+			return err
+		}
+		defer front.Close()
+		public := httptest.NewServer(front.Handler())
+		defer public.Close()
+		seats, err := process.API{Base: public.URL}.Seats(event)
+		return process.Unless(len(seats) > 0, "no seats: %v", err)
+	}
+	if err := readSeats([]string{node.URL}, ""); err != nil {
+		t.Error(err)
+	}
 }

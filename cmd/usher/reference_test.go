@@ -3,7 +3,9 @@
 package main
 
 import (
+	"context"
 	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,6 +20,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/node"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/gateway"
 )
 
 // manual returns all pages that explain the program to its users, by path.
@@ -45,8 +49,8 @@ func readFile(t *testing.T, path string) string {
 	return string(raw)
 }
 
-// operations is the page that lists the flags of usher serve.
-const operations = "docs/operations/server.md"
+// flagPages are the pages that list all flags of a command.
+var flagPages = map[string]string{"serve": "docs/operations/server.md", "gateway": "docs/operations/gateways.md"}
 
 // commandLine returns the flags of each command, and all environment variables.
 func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
@@ -104,7 +108,7 @@ var (
 )
 
 // TestManualNamesFlags: every flag and variable in the manual exists. A flag in an example belongs to the
-// command of the example. Every flag of serve is in the reference.
+// command of the example. Every flag of serve and gateway is in the reference.
 func TestManualNamesFlags(t *testing.T) {
 	flags, variables := commandLine(t)
 	variables = append(variables, testVariables(t)...)
@@ -152,10 +156,12 @@ func TestManualNamesFlags(t *testing.T) {
 	if calls < 20 || alone < 50 {
 		t.Errorf("%d calls and %d flags were found: the manual is not read", calls, alone)
 	}
-	reference := manual(t)[operations]
-	for _, f := range flags["serve"] {
-		if f != "help" && !strings.Contains(reference, "`--"+f) && !strings.Contains(reference, "--"+f+"`") {
-			t.Errorf("%s has nothing about usher serve --%s", operations, f)
+	for command, page := range flagPages {
+		reference := manual(t)[page]
+		for _, f := range flags[command] {
+			if f != "help" && !strings.Contains(reference, "`--"+f) && !strings.Contains(reference, "--"+f+"`") {
+				t.Errorf("%s has nothing about usher %s --%s", page, command, f)
+			}
 		}
 	}
 }
@@ -170,7 +176,7 @@ func longest(flags map[string][]string, words []string) string {
 	return ""
 }
 
-// figures returns the labels of every metric that a node with HTTPS and a webhook has.
+// figures returns the labels of every metric that a node with HTTPS and a webhook has, or a gateway.
 func figures(t *testing.T) map[string][]string {
 	t.Helper()
 	secret, err := signed.ParseSecret("whsec_" + strings.Repeat("c2Vj", 8))
@@ -188,9 +194,19 @@ func figures(t *testing.T) map[string][]string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
+	ofGateway := prometheus.NewRegistry()
+	g, err := gateway.New(gateway.Config{
+		Upstreams: []string{"http://node.test"}, Server: transport.Config{Registerer: ofGateway},
+		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(g.Close)
 	all := make(chan *prometheus.Desc)
 	go func() {
 		s.Registry.Describe(all)
+		ofGateway.Describe(all)
 		close(all)
 	}()
 	described := regexp.MustCompile(`^Desc\{fqName: "([^"]+)", help: ".*", constLabels: \{(.*)\}, variableLabels: \{(.*)\}\}$`)

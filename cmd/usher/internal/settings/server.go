@@ -14,7 +14,7 @@ import (
 type ServerFlags struct {
 	MonitorListen string   `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
 	AllowedOrigin []string `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
-	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API."`
+	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API. Gateways cannot use such a server as their upstream."`
 	HTTPSFlags
 	LimitFlags
 	MemoryFlags
