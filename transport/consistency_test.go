@@ -76,8 +76,9 @@ func TestStaleIsToldLive(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, protocol string) {
 		h := newServer(t, withFaults)
 		c := h.follower(protocol)
-		h.setStale(4 * time.Second)
-		c.next("stale").field("event_id", testEventID).field("seconds", 4)
+		since := time.Now().Add(-4 * time.Second)
+		h.faults.stub("Stale", func(string) (time.Duration, error) { return time.Since(since), nil })
+		c.next("stale").field("event_id", testEventID).field("seconds", int(time.Since(since).Round(time.Second).Seconds()))
 		h.follower(protocol).next("stale").field("event_id", testEventID)
 		c.until(h.take(3))
 		back := c.reconnect(2)
@@ -99,6 +100,10 @@ func TestStaleWhileUnreadable(t *testing.T) {
 		h.faults.fail("SeatVersion", engine.ErrHalted)
 		h.setStale(5 * time.Second)
 		c.next("stale")
-		h.get(testSeats).fails(503, "halted")
+		if throughGateway { // its own copy can still be read
+			h.get(testSeats).is(200).field("stale", true)
+		} else {
+			h.get(testSeats).fails(503, "halted")
+		}
 	})
 }

@@ -24,6 +24,7 @@ var throughGateway = os.Getenv("USHER_TEST_GATEWAY") != ""
 // ofNodes are the tests whose expectations cannot hold behind a gateway.
 var ofNodes = []string{
 	"TestSuitesThroughGateway", "TestGateway.*", // these start their own
+	"TestClosingTheEngineClosesWebsockets", // a gateway keeps its clients when a node stops
 }
 
 // TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.

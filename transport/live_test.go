@@ -16,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -311,7 +312,11 @@ func TestShutdownTellsClientsToReconnect(t *testing.T) {
 	var closing sync.WaitGroup
 	closing.Go(h.server.Close)
 	c.closedWith(live.CloseRestart)
-	if closing.Wait(); open.Load() != 0 {
+	closing.Wait()
+	if throughGateway { // the node has yet to notice that the link is closed
+		enginetest.Eventually(t, "the gateway's poll ends", func() bool { return open.Load() == 0 })
+	}
+	if open.Load() != 0 {
 		t.Errorf("%d watchers are left", open.Load())
 	}
 	h.dialStatus(503, "")
