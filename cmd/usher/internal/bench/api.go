@@ -96,7 +96,7 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 		l.Stage, err = harness.NewStage(ctx, e, harness.Chart(c.Seats), engine.EventSpec{}, 1, events)
 		return l, err
 	}
-	sale, err := newRealStage(ctx, e, stadium(c.Seats&^1), 1)
+	sale, err := newRealStage(ctx, e, harness.Stadium(c.Seats&^1), 1)
 	l.Stage, l.sale = sale.Stage, &apiSale{sale, shop}
 	return l, err
 }

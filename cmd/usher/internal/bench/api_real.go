@@ -7,10 +7,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"fmt"
 	"time"
-
-	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine/access"
@@ -42,29 +39,18 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 	}
 	wave := make([]apiBuyer, len(buyers))
 	for i, b := range buyers {
-		wave[i] = apiBuyer{buyer: b, body: fmt.Sprintf(
-			`{"event_id":"%s","seats":[{"seat_id":"%s","ticket_type":"%s"},{"seat_id":"%s"}],"holder_id":"%s","ttl_seconds":%d}`,
-			b.event.ID, b.seats[0], childTicket, b.seats[1], b.holder, int(harness.HoldTTL.Seconds()))}
+		wave[i] = apiBuyer{buyer: b, body: harness.RealClaim(b.event.ID, b.holder, b.seats[0], b.seats[1])}
 		if !signed {
 			wave[i].fields = `,"idempotency_key":"` + b.key + `","headers":{"Admission-Token":"` + b.admission + `"}`
 			continue
 		}
-		token, err := s.sign(&b)
+		token, err := harness.BuyerToken(&s.shop, b.holder, b.event.ID)
 		if err != nil {
 			return nil, err
 		}
 		wave[i].headers = "Authorization: Bearer " + token + "\r\nIdempotency-Key: " + b.key + "\r\nAdmission-Token: " + b.admission + "\r\n"
 	}
 	return wave, nil
-}
-
-func (s *apiSale) sign(b *buyer) (string, error) {
-	now := time.Now()
-	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-		"sub": b.holder, "events": []string{b.event.ID}, "iat": now.Unix(), "exp": now.Add(time.Hour).Unix(),
-	})
-	token.Header["kid"] = s.shop.KeyID
-	return token.SignedString([]byte(s.shop.SigningKey))
 }
 
 // loopbackTLS returns the configurations of a server and of clients that trust it. The key is of the type that usher cert and

@@ -85,7 +85,7 @@ func (c *CheckoutCmd) validate() error {
 
 // measure lets the callers buy until the time is up, waits until all payments are captured, and audits seats and money.
 func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *provider, reg prometheus.Gatherer) (*checkoutReport, error) {
-	spec := engine.EventSpec{Prices: map[string]engine.Money{"seat": inEuros(checkoutPrice)}}
+	spec := engine.EventSpec{Prices: map[string]engine.Money{"seat": harness.InEuros(checkoutPrice)}}
 	stage, err := harness.NewStage(ctx, e, harness.Chart(c.Seats), spec, 1, harness.EventsFor(maxCheckoutRate, c.Duration, c.Seats))
 	if err != nil {
 		return nil, err
@@ -115,9 +115,6 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	return r, r.auditBookings(ctx, stage)
 }
 
-// inEuros returns an amount in the currency of the benchmark's prices.
-func inEuros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
-
 // Verdict also fails unless the bookings and the money match.
 func (r *checkoutReport) Verdict() error {
 	return cmp.Or(
@@ -125,7 +122,7 @@ func (r *checkoutReport) Verdict() error {
 		harness.Fault(r.Listed != r.Bookings, "callers received %d bookings, but the engine lists %d", r.Bookings, r.Listed),
 		harness.Fault(r.Captured != r.Bookings, "only %d of %d bookings were captured", r.Captured, r.Bookings),
 		harness.Fault(r.WrongMoney > 0 || r.Taken != r.Booked,
-			"the provider took %v for bookings of %v; %d bookings or payments do not match", inEuros(r.Taken), inEuros(r.Booked), r.WrongMoney),
+			"the provider took %v for bookings of %v; %d bookings or payments do not match", harness.InEuros(r.Taken), harness.InEuros(r.Booked), r.WrongMoney),
 	)
 }
 
@@ -137,6 +134,6 @@ func (r *checkoutReport) Print(t *term.Term) {
 	t.Printf("  CPU       %12.1f µs a sale\n", r.CPU)
 	t.Printf("  booking   %s\n", r.Latency.Text())
 	t.Printf("  log       %.4f entries a booking\n", r.Entries)
-	t.Printf("  money     booked %v, taken %v, not matching %d; captured again %d\n", inEuros(r.Booked), inEuros(r.Taken), r.WrongMoney, r.CapturedTwice)
+	t.Printf("  money     booked %v, taken %v, not matching %d; captured again %d\n", harness.InEuros(r.Booked), harness.InEuros(r.Taken), r.WrongMoney, r.CapturedTwice)
 	r.PrintAudit(t, r.SoldOut)
 }

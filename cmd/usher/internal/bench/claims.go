@@ -102,7 +102,7 @@ func (c *ClaimsCmd) realChart(t *term.Term) (venue *chart.Chart, err error) {
 	case !c.Real:
 		return nil, nil
 	case c.Chart == "":
-		venue = stadium(c.Seats &^ 1) // with an odd number, the last pair would leave an orphan
+		venue = harness.Stadium(c.Seats &^ 1) // with an odd number, the last pair would leave an orphan
 	default:
 		if venue, err = c.Chart.Chart(t); err != nil {
 			return nil, err

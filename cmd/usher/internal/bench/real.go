@@ -11,17 +11,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/pricing"
-)
-
-const (
-	// childTicket is the ticket type of one seat of each real claim.
-	childTicket = "child"
-	// admissionTime is how long an admitted buyer has for the first claim: the longest that a waiting room allows.
-	admissionTime = 300 * time.Second
-
-	stadiumRow     = 30 // seats; even, so that pairs leave no orphan
-	stadiumSection = 50 // rows
 )
 
 // realStage has events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
@@ -39,12 +28,12 @@ type buyer struct {
 	admission string // set by admit
 	seats     []string
 	best      *engine.BestRequest    // instead of seats
-	tickets   []engine.TicketRequest // one childTicket: the first of seats, or one of the best
+	tickets   []engine.TicketRequest // one harness.ChildTicket: the first of seats, or one of the best
 }
 
 // newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
 func newRealStage(ctx context.Context, e *engine.Engine, c *chart.Chart, series int) (*realStage, error) {
-	s, err := harness.NewStage(ctx, e, c, realSpec(c), series, 0)
+	s, err := harness.NewStage(ctx, e, c, harness.RealSpec(c), series, 0)
 	return &realStage{Stage: s}, err
 }
 
@@ -56,45 +45,9 @@ func (s *realStage) isFull() bool {
 // minSeats returns the size of the smallest event.
 func minSeats(real bool) int {
 	if real {
-		return stadiumRow
+		return harness.StadiumRow
 	}
 	return 1
-}
-
-func realSpec(c *chart.Chart) engine.EventSpec {
-	full, reduced := map[string]engine.Money{}, map[string]engine.Money{}
-	for _, category := range c.Categories {
-		full[category.Name], reduced[category.Name] = inEuros(8000), inEuros(4000)
-	}
-	spec := engine.EventSpec{
-		Prices: full, Limits: &engine.Limits{PerHolder: 6}, Orphans: engine.OrphansAvoid, HoldSeconds: int(harness.HoldTTL.Seconds()),
-		WaitingRoom: &engine.WaitingRoom{
-			Scope: "event", MaxActive: 10_000_000, NewPerMinute: 10_000_000, FirstUseSeconds: int(admissionTime.Seconds()), SessionSeconds: int(harness.HoldTTL.Seconds()),
-		},
-	}
-	spec.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(inEuros(250))}}
-	spec.TicketTypes = map[string]map[string]engine.Money{childTicket: reduced}
-	return spec
-}
-
-// stadium returns a chart with coordinates and one category. Its sections stand in lines of ten.
-func stadium(seats int) *chart.Chart {
-	c := &chart.Chart{Name: "Stadium", Categories: []chart.Category{{Name: "seat"}}}
-	for i := range seats {
-		s, r, n := i/(stadiumRow*stadiumSection), i/stadiumRow%stadiumSection, i%stadiumRow
-		if r == 0 && n == 0 {
-			c.Sections = append(c.Sections, chart.Section{Name: fmt.Sprint("s", s)})
-		}
-		section := &c.Sections[s]
-		if n == 0 {
-			section.Rows = append(section.Rows, chart.Row{Name: fmt.Sprint(r + 1)})
-		}
-		section.Rows[r].Seats = append(section.Rows[r].Seats, chart.Seat{
-			SeatID: fmt.Sprintf("s%d-%d-%d", s, r+1, n+1), Number: fmt.Sprint(n + 1), Category: "seat",
-			X: new(float64(s%10*(stadiumRow+4) + n)), Y: new(float64(s/10*(stadiumSection+4) + r)),
-		})
-	}
-	return c
 }
 
 // pairsPerEvent is how many buyers of a pair an event gets: enough for four fifths of its seats, so that every claim can win.
@@ -129,13 +82,13 @@ func (s *realStage) party(event *harness.Event, size int, category string) buyer
 func (s *realStage) newBuyer(event *harness.Event) buyer {
 	s.buyers++
 	n := strconv.Itoa(s.buyers)
-	return buyer{event: event, holder: "buyer-" + n, key: "order-" + n, tickets: []engine.TicketRequest{{Type: childTicket}}}
+	return buyer{event: event, holder: "buyer-" + n, key: "order-" + n, tickets: []engine.TicketRequest{{Type: harness.ChildTicket}}}
 }
 
 // admit lets the buyers join their events' waiting rooms, and waits until each has an admission token. They must claim
-// within admissionTime.
+// within harness.AdmissionTime.
 func (s *realStage) admit(ctx context.Context, buyers []buyer) error {
-	ctx, cancel := context.WithTimeout(ctx, admissionTime/2)
+	ctx, cancel := context.WithTimeout(ctx, harness.AdmissionTime/2)
 	defer cancel()
 	byEvent := map[*harness.Event][]*buyer{}
 	for i := range buyers {

@@ -19,8 +19,8 @@ const (
 	callTimeout = 20 * time.Second
 	// maxWave is the most buyers that are admitted at once, unless the events on sale at a time have more.
 	maxWave = 300_000
-	// maxWaveTime keeps the last claim of a wave within admissionTime.
-	maxWaveTime = admissionTime / 3
+	// maxWaveTime keeps the last claim of a wave within harness.AdmissionTime.
+	maxWaveTime = harness.AdmissionTime / 3
 	// maxRealSeats bounds the memory of a run, over all its events.
 	maxRealSeats = 30_000_000
 )

@@ -16,7 +16,7 @@ func TestRealClaimsAreChecked(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	s, err := newRealStage(ctx, e, stadium(100), 1)
+	s, err := newRealStage(ctx, e, harness.Stadium(100), 1)
 	if err != nil {
 		t.Fatal(err)
 	}

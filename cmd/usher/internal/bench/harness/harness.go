@@ -51,10 +51,7 @@ func Run[R Report](ctx context.Context, t *term.Term, f *Flags, inFlight int, cf
 	if f.Nodes != 1 && f.Nodes != 3 && f.Nodes != 5 {
 		return fmt.Errorf("--nodes %d: want 1, 3 or 5", f.Nodes)
 	}
-	if files, _ := os.ReadDir(f.Dir); len(files) > 0 { // engine.Open reports a directory that cannot be read
-		return fmt.Errorf("--dir %s is not empty", f.Dir)
-	}
-	dir, remove, err := term.DirOrTemporary(f.Dir, "usher-bench-")
+	dir, remove, err := EmptyDir(f.Dir)
 	if err != nil {
 		return err
 	}
@@ -68,7 +65,20 @@ func Run[R Report](ctx context.Context, t *term.Term, f *Flags, inFlight int, cf
 	if err := errors.Join(err, ctx.Err(), e.Err(), problems(e), e.Close()); err != nil {
 		return err
 	}
-	if f.JSON {
+	return Conclude(t, f.JSON, report)
+}
+
+// EmptyDir returns the directory of --dir, which is kept, or else a temporary one.
+func EmptyDir(flag string) (dir string, remove func(), err error) {
+	if files, _ := os.ReadDir(flag); len(files) > 0 { // a directory that cannot be read fails at its first use
+		return "", nil, fmt.Errorf("--dir %s is not empty", flag)
+	}
+	return term.DirOrTemporary(flag, "usher-bench-")
+}
+
+// Conclude prints a report, and returns its verdict.
+func Conclude(t *term.Term, asJSON bool, report Report) error {
+	if asJSON {
 		return errors.Join(t.JSON(report), report.Verdict())
 	}
 	report.Print(t)

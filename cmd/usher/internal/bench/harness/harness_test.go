@@ -14,7 +14,7 @@ import (
 
 // The ledger must notice every second grant of a seat, and nothing else.
 func TestLedger(t *testing.T) {
-	e := newEvent("", 1000)
+	e := NewEvent("", 1000)
 	var wg sync.WaitGroup
 	for range 4 {
 		wg.Go(func() {
@@ -55,7 +55,7 @@ func TestAuditFindsDifferences(t *testing.T) {
 // Every seat of every event is handed out once, and then no more.
 func TestSeats(t *testing.T) {
 	for i, seats := range []int{1, 2, 7, 100, 90_000} {
-		s := &Stage{SeatIDs: make([]string, seats), Events: []*Event{newEvent("a", seats), newEvent("b", seats)}, Series: 1 + i%2, stride: Coprime(seats)}
+		s := &Stage{SeatIDs: make([]string, seats), Events: []*Event{NewEvent("a", seats), NewEvent("b", seats)}, Series: 1 + i%2, stride: Coprime(seats)}
 		n := 0
 		for e, seat := s.Seat(0); e != nil; e, seat = s.Seat(n) {
 			e.Grant(seat)

@@ -20,7 +20,8 @@ type Event struct {
 	doubles atomic.Int64
 }
 
-func newEvent(id string, seats int) *Event {
+// NewEvent returns a ledger in which all seats are free.
+func NewEvent(id string, seats int) *Event {
 	return &Event{ID: id, granted: make([]atomic.Uint64, (seats+63)/64)}
 }
 
@@ -66,7 +67,7 @@ func (s *Stage) Audit(ctx context.Context, lag time.Duration, granted func(engin
 }
 
 // differing counts the seats that are granted only in the ledger or only on the seat map.
-func (s *Stage) differing(ctx context.Context, e *Event, granted func(engine.SeatStatus) bool) (n int64, err error) {
+func (s *Stage) differing(ctx context.Context, e *Event, granted func(engine.SeatStatus) bool) (int64, error) {
 	m, err := s.Engine.SeatMap(ctx, e.ID, 0)
 	if err != nil {
 		return 0, err
@@ -74,12 +75,18 @@ func (s *Stage) differing(ctx context.Context, e *Event, granted func(engine.Sea
 	if m.Seats != len(s.SeatIDs) {
 		return 0, errors.New("the engine's seat map has a different number of seats")
 	}
+	return e.Compare(m, granted).LostGrants, nil
+}
+
+// Compare audits the ledger against a seat map of the same size.
+func (e *Event) Compare(m *engine.SeatMap, granted func(engine.SeatStatus) bool) Audit {
+	a := Audit{DoubleAllocations: e.doubles.Load()}
 	for i := range m.Seats {
 		if granted(m.Status(i)) != (e.granted[i/64].Load()>>(i%64)&1 == 1) {
-			n++
+			a.LostGrants++
 		}
 	}
-	return n, nil
+	return a
 }
 
 // Settled polls count until it returns 0 or the time is up, and returns the last result.

@@ -79,7 +79,7 @@ func (s *Stage) create(ctx context.Context, i int) error {
 	if err != nil {
 		return fmt.Errorf("event %d: %w", i, err)
 	}
-	s.Events[i] = newEvent(ev.EventID, len(s.SeatIDs))
+	s.Events[i] = NewEvent(ev.EventID, len(s.SeatIDs))
 	return nil
 }
 
