@@ -7,6 +7,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/people"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/onsale"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/patterns"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/admin"
@@ -62,6 +64,8 @@ type cli struct {
 		Queue    bench.QueueCmd    `cmd:"" help:"Measure a waiting room: joins, the draw, and position queries."`
 		Onsale   onsale.Cmd        `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`
 		Patterns patterns.Cmd      `cmd:"" help:"Simulate the same flash sale of a stadium with each allocation pattern, and compare them."`
+		Crowd    crowd.Cmd         `cmd:"" help:"Play an on-sale over real sockets, against nodes and gateways in processes of their own."`
+		Load     people.Cmd        `cmd:"" name:"crowd-load" hidden:"" help:"Run a load process of usher bench crowd."`
 	} `cmd:"" help:"Run benchmarks on this machine."`
 	Doctor  admin.DoctorCmd      `cmd:"" help:"Check whether a running node is ready for production."`
 	Key     admin.KeyCmd         `cmd:"" help:"Create, list and revoke API keys."`

@@ -1,0 +1,62 @@
+package crowd
+
+import (
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"os"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
+	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/people"
+)
+
+// loads are the load processes.
+type loads struct {
+	fleet.Tier
+	orders  []*gob.Encoder
+	tallies []*gob.Decoder
+}
+
+// start starts n processes. When ctx ends, so does any wait for them.
+func (l *loads) start(ctx context.Context, f *fleet.Fleet, n int) error {
+	for i := range n {
+		pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+		if err != nil {
+			return err
+		}
+		name := fmt.Sprint("load-", i+1)
+		ours, theirs := os.NewFile(uintptr(pair[0]), name), os.NewFile(uintptr(pair[1]), name)
+		// theirs stays open too, so that a crash is reported by the fleet, with the log, and not as an EOF.
+		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
+		p, err := f.Start(name, theirs, "bench", "crowd-load")
+		if err != nil {
+			return err
+		}
+		l.Tier, l.orders, l.tallies = append(l.Tier, p), append(l.orders, gob.NewEncoder(ours)), append(l.tallies, gob.NewDecoder(ours))
+	}
+	return nil
+}
+
+// order lets all processes carry out an order at the same time, and adds their tallies to sum.
+func (l *loads) order(o people.Order, sum *people.Tally) error {
+	for i, to := range l.orders {
+		o.Plan.Process, o.Plan.Processes = i, len(l.orders)
+		if err := to.Encode(o); err != nil {
+			return err
+		}
+	}
+	for _, from := range l.tallies {
+		var t people.Tally
+		if err := from.Decode(&t); err != nil {
+			return err
+		}
+		if t.Error != "" {
+			return errors.New(t.Error)
+		}
+		sum.Add(t)
+	}
+	return nil
+}

@@ -1,0 +1,189 @@
+package people
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+)
+
+// browser is a person with a websocket. It follows the queue ticket, buys when it is admitted, and resumes all that after a
+// lost connection.
+type browser struct {
+	*person
+	share *share
+
+	mu        sync.Mutex
+	ws        *websocket.Conn // nil between connections
+	lost      error           // why the last one ended
+	following time.Time       // since when this connection has followed the ticket; zero before
+	position  int             // in line, as last told
+	watcher   bool            // follows the seats even while not buying
+	seats     seatMap
+	purchase
+}
+
+// open gives a person a browser. Those of the first Connected stay to the end, and the others leave when they have paid.
+func (s *share) open(p *person) {
+	b := &browser{person: p, share: s}
+	p.browser.Store(b)
+	s.running.Go(func() {
+		for {
+			err := b.session()
+			b.mu.Lock()
+			b.ws, b.following, b.lost = nil, time.Time{}, err
+			delay := b.reconnectDelay()
+			b.mu.Unlock()
+			if err == nil || !term.Sleep(s.ctx, delay) {
+				return
+			}
+		}
+	})
+}
+
+// reconnectDelay spreads the clients of a lost server over time, with the JavaScript client's intervals.
+func (b *browser) reconnectDelay() time.Duration {
+	switch {
+	case b.isBuying():
+		return retryDelay()
+	case b.position <= 1000:
+		return 500*time.Millisecond + rand.N(1500*time.Millisecond)
+	}
+	return 2*time.Second + rand.N(8*time.Second)
+}
+
+func (s *share) connect(p *person) error {
+	s.open(p)
+	return s.await([]*person{p}, "a connection", (*browser).isConnected)
+}
+
+func (b *browser) isConnected() bool { return !b.following.IsZero() }
+
+// await waits until each of the people has a browser for which done is true. done is called with the browser's mutex held.
+func (s *share) await(people []*person, what string, done func(*browser) bool) error {
+	deadline := time.Now().Add(patience)
+	for len(people) > 0 {
+		var isDone bool
+		var lost error
+		if b := people[0].browser.Load(); b != nil {
+			b.mu.Lock()
+			isDone, lost = done(b), b.lost
+			b.mu.Unlock()
+		}
+		if isDone {
+			people = people[1:]
+		} else if time.Now().After(deadline) || !term.Sleep(s.ctx, 20*time.Millisecond) {
+			return fmt.Errorf("%s has waited %v for %s (last connection error: %v)", people[0].holder(), patience, what, lost)
+		}
+	}
+	return nil
+}
+
+// session serves one connection. It returns nil when the person leaves.
+func (b *browser) session() error {
+	s := b.share
+	ws, err := s.openSocket(b.person)
+	if err != nil {
+		s.record(func(t *Tally) { t.Retries++ })
+		return err
+	}
+	defer ws.Close()
+	defer context.AfterFunc(s.ctx, func() { ws.Close() })()
+	s.record(func(t *Tally) { t.Connections++ })
+	for !b.Paid || b.No < s.Connected { // only this goroutine sets Paid
+		if err := b.receive(ws); err != nil {
+			s.record(func(t *Tally) { t.Drops++ })
+			return err
+		}
+	}
+	return nil
+}
+
+var frameBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+// receive handles one frame. An error ends the connection, but not the run.
+func (b *browser) receive(ws *websocket.Conn) error {
+	kind, r, err := ws.NextReader()
+	if err != nil {
+		return err
+	}
+	buffer := frameBuffers.Get().(*bytes.Buffer)
+	defer frameBuffers.Put(buffer)
+	buffer.Reset()
+	if _, err := buffer.ReadFrom(r); err != nil {
+		return err
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch frame := buffer.Bytes(); {
+	case kind == websocket.BinaryMessage:
+		b.share.fail(b.onSeats(frame))
+	case bytes.Contains(frame, []byte(`"queue":{`)):
+		b.share.fail(b.onPlace(frame))
+	default:
+		return b.onReply(ws, frame)
+	}
+	return nil
+}
+
+// reply is a text frame that responds to a request.
+type reply struct {
+	ID, Status int
+	Body       json.RawMessage
+	Error      *struct{ Code string }
+}
+
+func (b *browser) onReply(ws *websocket.Conn, frame []byte) error {
+	var r reply
+	b.share.fail(json.Unmarshal(frame, &r))
+	switch {
+	case r.Error != nil:
+		b.share.fail(harness.Fault(r.Error.Code == "unknown_ticket", "%s has lost its place: %s", b.holder(), frame))
+		return fmt.Errorf("%s", frame)
+	case r.ID == authID:
+		b.ws = ws
+		b.resume()
+	case r.ID == callID:
+		b.share.fail(b.onResponse(r.Status, r.Body))
+	}
+	return nil
+}
+
+// resume sends what a new connection needs.
+func (b *browser) resume() {
+	send(b.ws, fmt.Appendf(nil, `{"id":%d,"subscribe":{"ticket":"%s"}}`, ticketID, b.ticket))
+	if b.watcher || b.isBuying() {
+		b.subscribeSeats()
+	}
+	if b.pending != nil {
+		b.share.record(func(t *Tally) { t.Retries++ })
+		send(b.ws, b.pending.frame(callID))
+	}
+}
+
+func (b *browser) onPlace(frame []byte) error {
+	if !b.isConnected() {
+		b.following = time.Now()
+	}
+	b.notePlace(frame)
+	b.position = number(frame, `"position":`)
+	b.share.record(func(t *Tally) { t.QueueFrames++ })
+	if b.admission != "" {
+		return nil
+	}
+	switch string(field(frame, `"state":`)) {
+	case "lobby", "waiting":
+		return nil
+	case "admitted":
+		return b.onAdmission(frame)
+	}
+	return fmt.Errorf("%s has lost its place: %s", b.holder(), frame)
+}

@@ -1,0 +1,185 @@
+package people
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/gorilla/websocket"
+	"github.com/valyala/fasthttp"
+	"golang.org/x/sys/unix"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+)
+
+// sourceAddresses is how many loopback addresses a process connects from. One has about 28,000 ports for each server, and
+// the kernel's search for a free one slows down long before they run out.
+const sourceAddresses = 16
+
+// dial connects to the next server that listens, as a load balancer would.
+func (s *share) dial() (net.Conn, error) {
+	d := net.Dialer{
+		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(s.Process), byte(1+rand.IntN(sourceAddresses)))},
+		Timeout:   harness.CallTimeout, KeepAlive: -1, Control: choosePortLate,
+	}
+	for tries := 1; ; tries++ {
+		c, err := d.DialContext(s.ctx, "tcp", s.Servers[(int(s.dials.Add(1))+s.Process)%len(s.Servers)])
+		if err == nil {
+			return &countedConn{c, &s.received}, nil
+		}
+		if tries == len(s.Servers) || !errors.Is(err, syscall.ECONNREFUSED) {
+			return nil, err
+		}
+	}
+}
+
+// choosePortLate lets connect choose the source port instead of bind, so that a port can serve several destinations.
+func choosePortLate(_, _ string, c syscall.RawConn) error {
+	var err error
+	failed := c.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1) })
+	return cmp.Or(failed, err)
+}
+
+type countedConn struct {
+	net.Conn
+	received *atomic.Int64
+}
+
+func (c *countedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	c.received.Add(int64(n))
+	return n, err
+}
+
+// call is a request of the API, over HTTP or a websocket.
+type call struct {
+	method, path, body string
+	key, admission     string // idempotency key and admission token, if any
+}
+
+// frame returns the call as a websocket frame.
+func (c call) frame(id int) []byte {
+	text := fmt.Appendf(nil, `{"id":%d,"call":"%s %s"`, id, c.method, c.path)
+	if c.body != "" {
+		text = fmt.Appendf(text, `,"body":%s,"idempotency_key":"%s"`, c.body, c.key)
+	}
+	if c.admission != "" {
+		text = fmt.Appendf(text, `,"headers":{"Admission-Token":"%s"}`, c.admission)
+	}
+	return append(text, '}')
+}
+
+func (c call) rejected(status int, body []byte) error {
+	return fmt.Errorf("%s %s: %d: %.300s", c.method, c.path, status, body)
+}
+
+func retryDelay() time.Duration { return 250*time.Millisecond + rand.N(500*time.Millisecond) }
+
+// httpConn is an HTTP/1.1 connection that is opened when needed. With net/http, the load would cost more than the servers.
+type httpConn struct {
+	share    *share
+	conn     net.Conn
+	in       *bufio.Reader
+	out      []byte
+	response fasthttp.Response
+}
+
+// do makes a call, and retries it while servers are unavailable. token may be empty. The body is valid until the next call.
+func (c *httpConn) do(token string, r call) ([]byte, error) {
+	for start := time.Now(); ; {
+		err := c.roundTrip(token, r)
+		switch status := c.response.StatusCode(); {
+		case err != nil:
+			c.close()
+		case status/100 == 2:
+			return c.response.Body(), nil
+		case status == http.StatusServiceUnavailable:
+			err = r.rejected(status, c.response.Body())
+		default:
+			return nil, r.rejected(status, c.response.Body())
+		}
+		if time.Since(start) > patience || !term.Sleep(c.share.ctx, retryDelay()) {
+			return nil, err
+		}
+		c.share.record(func(t *Tally) { t.Retries++ })
+	}
+}
+
+func (c *httpConn) roundTrip(token string, r call) (err error) {
+	if c.conn == nil {
+		if c.conn, err = c.share.dial(); err != nil {
+			return err
+		}
+		c.in = bufio.NewReaderSize(c.conn, 2<<10)
+	}
+	c.out = fmt.Appendf(c.out[:0], "%s %s HTTP/1.1\r\nHost: localhost\r\n", r.method, r.path)
+	for _, h := range [][2]string{{"Authorization: Bearer ", token}, {"Idempotency-Key: ", r.key}, {"Admission-Token: ", r.admission}} {
+		if h[1] != "" {
+			c.out = append(append(append(c.out, h[0]...), h[1]...), "\r\n"...)
+		}
+	}
+	if r.body != "" {
+		c.out = fmt.Appendf(c.out, "Content-Type: application/json\r\nContent-Length: %d\r\n", len(r.body))
+	}
+	c.out = append(append(c.out, "\r\n"...), r.body...)
+	if err := c.conn.SetDeadline(time.Now().Add(harness.CallTimeout)); err != nil {
+		return err
+	}
+	if _, err := c.conn.Write(c.out); err != nil {
+		return err
+	}
+	return c.response.Read(c.in)
+}
+
+func (c *httpConn) close() {
+	if c.conn != nil {
+		c.conn.Close()
+		c.conn = nil
+	}
+}
+
+// The ids of a websocket's requests.
+const (
+	authID = iota + 1
+	ticketID
+	seatsID
+	unsubscribeID
+	callID
+)
+
+var writeBuffers sync.Pool
+
+// openSocket opens a websocket, and sends the buyer's token in its first frame, as a browser does.
+func (s *share) openSocket(p *person) (*websocket.Conn, error) {
+	d := websocket.Dialer{
+		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial() },
+		Subprotocols:     []string{"usher.v1.bin", "usher.ticket." + p.ticket},
+		HandshakeTimeout: harness.CallTimeout, ReadBufferSize: 1 << 10, WriteBufferPool: &writeBuffers,
+	}
+	ws, res, err := d.DialContext(s.ctx, "ws://localhost/v1/live", nil)
+	if err != nil {
+		if res != nil {
+			err = fmt.Errorf("%w: %s", err, res.Status)
+		}
+		return nil, err
+	}
+	send(ws, fmt.Appendf(nil, `{"id":%d,"auth":{"token":"%s"}}`, authID, p.token))
+	return ws, nil
+}
+
+// send writes a frame, unless ws is nil. The next read reports a failure.
+func send(ws *websocket.Conn, frame []byte) {
+	if ws != nil && ws.WriteMessage(websocket.TextMessage, frame) != nil {
+		ws.Close()
+	}
+}

@@ -1,0 +1,137 @@
+package people
+
+import (
+	"cmp"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+)
+
+// Step is what an order asks for.
+type Step int
+
+const (
+	Begin       Step = iota // replace the people with those of Plan
+	Join                    // everybody joins the queue
+	Connect                 // the first Plan.Connected open a websocket, and subscribe to their tickets
+	AwaitDraw               // wait until those know their drawn places
+	FetchPlaces             // the others fetch theirs
+	Approach                // wait until those of them whose turn is near have connected
+	Poll                    // fetch the progress document N times
+	KeepPolling             // from now on, fetch it N times a second
+	AwaitBuyers             // wait until the first N in line have paid, and stop polling
+	Watch                   // the first N subscribe to the seats
+	CompareMaps             // count those of the first N whose seats do not become Map
+	Recheck                 // the first N fetch their places again
+	Enter                   // everybody opens a connection, and fetches an admission token over it
+	Claim                   // everybody claims a pair over that connection
+	Leave                   // close all connections, and report the Records
+	Report                  // only respond
+)
+
+// Order goes to all load processes. Its numbers count the whole crowd.
+type Order struct {
+	Step      Step
+	Plan      Plan
+	N         int
+	Map       []byte // packed
+	Websocket bool   // Enter by websocket instead of HTTP
+}
+
+// Plan describes the crowd at one event. People are numbered from 0, and dealt to the processes in turn.
+type Plan struct {
+	Process, Processes int
+	Servers            []string       // HOST:PORT
+	Shop               access.Created // signs the buyers' tokens
+	EventID            string
+	Seats              int
+	People, Connected  int
+	Callers            int // calls in flight in this process
+}
+
+// Record is what one person was told.
+type Record struct {
+	No    int
+	Drawn int   // the place in the draw
+	Moved bool  // a later response had another one
+	Seats []int // granted, by index in the chart
+	Paid  bool
+
+	Rechecked bool
+	Position  int // at the recheck; 0 if not in line
+}
+
+// Counts says what people have done.
+type Counts struct {
+	Joins        int64 `json:"joins"`
+	Connections  int64 `json:"connections"` // those of single people, including reconnections
+	Drops        int64 `json:"dropped_connections"`
+	PlaceFetches int64 `json:"place_fetches"` // over HTTP
+	Polls        int64 `json:"polls"`
+	QueueFrames  int64 `json:"queue_frames"`
+	Snapshots    int64 `json:"snapshots"`
+	Deltas       int64 `json:"deltas"`
+	Claims       int64 `json:"claims"`    // granted
+	Conflicts    int64 `json:"conflicts"` // claims for seats that another buyer had
+	Bookings     int64 `json:"bookings"`
+	Retries      int64 `json:"retries"`    // of calls and of connection attempts
+	Bytes        int64 `json:"bytes_sent"` // by the servers, without TCP and IP headers
+}
+
+// Tally is what has happened since the previous order.
+type Tally struct {
+	Counts
+	Delays     []time.Duration // from each admission until its holder knew, if the holder was connected before it
+	AwayDelays []time.Duration // the same for the others
+	WrongMaps  int
+	Records    []Record
+	Error      string // the first
+}
+
+// Add adds the tally of another process or order.
+func (t *Tally) Add(o Tally) {
+	t.Joins += o.Joins
+	t.Connections += o.Connections
+	t.Drops += o.Drops
+	t.PlaceFetches += o.PlaceFetches
+	t.Polls += o.Polls
+	t.QueueFrames += o.QueueFrames
+	t.Snapshots += o.Snapshots
+	t.Deltas += o.Deltas
+	t.Claims += o.Claims
+	t.Conflicts += o.Conflicts
+	t.Bookings += o.Bookings
+	t.Retries += o.Retries
+	t.Bytes += o.Bytes
+	t.WrongMaps += o.WrongMaps
+	t.Delays, t.AwayDelays = append(t.Delays, o.Delays...), append(t.AwayDelays, o.AwayDelays...)
+	t.Records, t.Error = append(t.Records, o.Records...), cmp.Or(t.Error, o.Error)
+}
+
+// recorder collects a Tally from many goroutines.
+type recorder struct {
+	mu       sync.Mutex
+	tally    Tally
+	received atomic.Int64 // bytes
+}
+
+func (r *recorder) record(change func(*Tally)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.tally)
+}
+
+// fail makes the run fail, unless err is nil.
+func (r *recorder) fail(err error) {
+	if err != nil {
+		r.record(func(t *Tally) { t.Error = cmp.Or(t.Error, err.Error()) })
+	}
+}
+
+func (r *recorder) takeTally() (taken Tally) {
+	r.record(func(t *Tally) { taken, *t = *t, Tally{} })
+	taken.Bytes = r.received.Swap(0)
+	return taken
+}

@@ -1,0 +1,149 @@
+// Package people is a load process of usher bench crowd: a share of the crowd, which uses the public API over real sockets. It
+// reads each [Order] from its standard input, carries it out, and responds with a [Tally]. It only records what people were
+// told: package crowd judges that.
+package people
+
+import (
+	"context"
+	"encoding/gob"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// patience is how long people wait for something that must happen, such as a response after a failover.
+const patience = 90 * time.Second
+
+// Cmd is the hidden command that usher bench crowd starts.
+type Cmd struct{}
+
+// Run carries out orders until the process is killed.
+func (*Cmd) Run(ctx context.Context, t *term.Term) error {
+	in, out := gob.NewDecoder(t.In), gob.NewEncoder(t.Out)
+	s := newShare(ctx, Plan{})
+	for {
+		var o Order
+		if err := in.Decode(&o); err != nil {
+			return fmt.Errorf("reading an order of usher bench crowd: %w", err)
+		}
+		if o.Step == Begin {
+			s = newShare(ctx, o.Plan)
+		}
+		s.fail(s.do(o))
+		if err := out.Encode(s.takeTally()); err != nil {
+			return err
+		}
+	}
+}
+
+// share is the people of one load process at one event.
+type share struct {
+	Plan
+	recorder
+	ctx     context.Context // ends when they leave
+	leave   context.CancelFunc
+	running sync.WaitGroup
+
+	chart  *chart.Index
+	people []*person // by number
+	away   away
+	dials  atomic.Uint32
+}
+
+// person is a member of the crowd. While it has a browser, Record is guarded by the browser's mutex.
+type person struct {
+	Record
+	token, ticket string
+	browser       atomic.Pointer[browser] // nil for those who have never connected
+	claimant      *claimant
+}
+
+func (p *person) holder() string { return harness.FanName(uint32(p.No)) }
+
+func newShare(ctx context.Context, plan Plan) *share {
+	s := &share{Plan: plan, chart: chart.NewIndex(harness.Stadium(plan.Seats))}
+	s.ctx, s.leave = context.WithCancel(ctx)
+	for no := plan.Process; no < plan.People; no += plan.Processes {
+		s.people = append(s.people, &person{Record: Record{No: no}})
+	}
+	return s
+}
+
+func (s *share) do(o Order) error {
+	switch o.Step {
+	case Join:
+		return s.eachOverHTTP(s.people, s.join)
+	case Connect:
+		return s.each(s.first(s.Connected), s.connect)
+	case AwaitDraw:
+		return s.await(s.first(s.Connected), "a drawn place", func(b *browser) bool { return b.Drawn > 0 })
+	case FetchPlaces:
+		return s.fetchPlaces()
+	case Approach:
+		return s.approach()
+	case Poll:
+		return s.eachOverHTTP(s.first(o.N), func(c *httpConn, _ *person) error { return s.poll(c) })
+	case KeepPolling:
+		s.keepPolling(o.N)
+	case AwaitBuyers:
+		return s.awaitBuyers(o.N)
+	case Watch:
+		return s.each(s.first(o.N), s.watch)
+	case CompareMaps:
+		return s.compareMaps(o.N, o.Map, harness.CallTimeout)
+	case Recheck:
+		return s.eachOverHTTP(s.first(o.N), s.recheck)
+	case Enter:
+		return s.each(s.people, func(p *person) error { return s.enter(p, o.Websocket) })
+	case Claim:
+		return s.each(s.people, s.claim)
+	case Leave:
+		s.leave()
+		s.running.Wait()
+		for _, p := range s.people {
+			s.tally.Records = append(s.tally.Records, p.Record)
+		}
+	}
+	return nil
+}
+
+// portion returns how many of the numbers below n belong to this process.
+func (s *share) portion(n int) int { return (n - s.Process + s.Processes - 1) / s.Processes }
+
+// first returns this process's people among the first n of the crowd.
+func (s *share) first(n int) []*person { return s.people[:s.portion(min(n, s.People))] }
+
+// each calls do for people, Callers at a time, and stops at the first error.
+func (s *share) each(people []*person, do func(*person) error) error {
+	return s.eachOverHTTP(people, func(_ *httpConn, p *person) error { return do(p) })
+}
+
+// eachOverHTTP is each with a connection that people take turns on, as they do behind a load balancer.
+func (s *share) eachOverHTTP(people []*person, do func(*httpConn, *person) error) error {
+	var next atomic.Int64
+	callers, ctx := errgroup.WithContext(s.ctx)
+	for range s.Callers {
+		callers.Go(func() error {
+			c := &httpConn{share: s}
+			defer c.close()
+			for ctx.Err() == nil {
+				i := int(next.Add(1)) - 1
+				if i >= len(people) {
+					break
+				}
+				if err := do(c, people[i]); err != nil {
+					return fmt.Errorf("%s: %w", people[i].holder(), err)
+				}
+			}
+			return nil
+		})
+	}
+	return callers.Wait()
+}

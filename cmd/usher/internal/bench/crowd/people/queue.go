@@ -1,0 +1,78 @@
+package people
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+)
+
+func (s *share) join(c *httpConn, p *person) (err error) {
+	if p.token, err = harness.BuyerToken(&s.Shop, p.holder(), s.EventID); err != nil {
+		return err
+	}
+	place, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: `{"holder_id":"` + p.holder() + `"}`})
+	if err != nil {
+		return err
+	}
+	p.ticket = string(field(place, `"ticket":`))
+	s.record(func(t *Tally) { t.Joins++ })
+	return nil
+}
+
+func (p *person) placeCall() call { return call{method: http.MethodGet, path: "/v1/queue/" + p.ticket} }
+
+// fetchPlaces lets the people without a connection fetch their drawn places.
+func (s *share) fetchPlaces() error {
+	people := s.people[len(s.first(s.Connected)):]
+	err := s.eachOverHTTP(people, func(c *httpConn, p *person) error {
+		place, err := s.fetchPlace(c, p)
+		if p.notePlace(place); err == nil && p.Drawn == 0 {
+			return fmt.Errorf("no drawn place in %s", place)
+		}
+		return err
+	})
+	s.away.fill(people)
+	return err
+}
+
+func (s *share) fetchPlace(c *httpConn, p *person) ([]byte, error) {
+	s.record(func(t *Tally) { t.PlaceFetches++ })
+	return c.do(p.token, p.placeCall())
+}
+
+func (s *share) recheck(c *httpConn, p *person) error {
+	place, err := s.fetchPlace(c, p)
+	if b := p.browser.Load(); b != nil {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+	}
+	p.notePlace(place)
+	p.Rechecked, p.Position = true, number(place, `"position":`)
+	return err
+}
+
+// notePlace records the drawn place in a response or frame, if it has one.
+func (r *Record) notePlace(place []byte) {
+	if drawn := number(place, `"drawn_place":`); r.Drawn == 0 {
+		r.Drawn = drawn
+	} else if drawn != 0 && drawn != r.Drawn {
+		r.Moved = true
+	}
+}
+
+// field returns the value after a key in compact JSON, or nothing. The value must be a number or an identifier. Decoding
+// millions of places in full would cost as much as serving them.
+func field(text []byte, key string) []byte {
+	_, value, _ := bytes.Cut(text, []byte(key))
+	value = bytes.TrimPrefix(value, []byte(`"`))
+	return value[:max(0, bytes.IndexAny(value, `",}`))]
+}
+
+// number is field for a number, and returns 0 if there is none.
+func number(text []byte, key string) int {
+	n, _ := strconv.Atoi(string(field(text, key)))
+	return n
+}
