@@ -21,9 +21,9 @@ type Document struct {
 	OpensAt       *time.Time `json:"opens_at,omitempty"`
 	Paused        bool       `json:"paused,omitempty"`
 	PausedReason  string     `json:"paused_reason,omitempty"`
-	InLobby       int        `json:"in_lobby"`
-	Waiting       int        `json:"waiting"`
-	RatePerMinute int        `json:"rate_per_minute"`
+	InLobby       int        `json:"in_lobby"`        // how many holders wait for the draw
+	Waiting       int        `json:"waiting"`         // how many wait in line
+	RatePerMinute int        `json:"rate_per_minute"` // how many are admitted in a minute
 
 	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder
 	PollSeconds     int `json:"poll_seconds"`      // the longest safe interval between two reads of the document
@@ -55,7 +55,7 @@ type Lane struct {
 	Base   int64  `json:"base,omitempty"`
 	Served int64  `json:"served,omitempty"`
 
-	Waiting int `json:"waiting"`
+	Waiting int `json:"waiting"` // including those whose place is being drawn
 	// Runs has pairs of numbers: the length of a stretch of places, and how many of them still wait. The stretches follow each
 	// other from place 1.
 	Runs []int `json:"runs"`
