@@ -23,7 +23,8 @@ type heatFeed struct {
 	// Set while there are subs.
 	frames  backend.HeatFrames
 	ticker  *time.Ticker
-	viewers int // how many look at the event, as last sent
+	viewers int       // how many look at the event, as last sent
+	asOf    time.Time // of the last round, if frames is a backend.DelayedHeat; a later focus waits for the next round
 
 	due bool // a round for all followers is due
 }
@@ -77,6 +78,10 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 			return err
 		}
 	}
+	if delayed, ok := f.frames.(backend.DelayedHeat); ok { // the upstream's responses set the pace, so that none waits for the ticker
+		asOf := delayed.AsOf()
+		f.due, f.asOf = asOf.After(f.asOf), asOf
+	}
 	if f.due {
 		return f.sendToAll(h)
 	}
@@ -96,7 +101,8 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	}
 	f.viewers = viewers
 	f.sendWholeHeat(h, everybody)
-	f.sendLooks(h, sights)
+	sights.send(h.eventID)
+	clear(f.waiting)
 	f.due = false
 	return nil
 }
@@ -115,17 +121,9 @@ func (f *heatFeed) serveWaiting(h *hub) error {
 	if err != nil {
 		return err
 	}
-	f.sendLooks(h, sights)
-	return nil
-}
-
-// sendLooks sends the looks that are known. The subscriptions of the others keep waiting.
-func (f *heatFeed) sendLooks(h *hub, v seatHeats) {
-	v.send(h.eventID)
+	sights.send(h.eventID)
 	clear(f.waiting)
-	for _, s := range v.uncounted {
-		f.waiting[s] = struct{}{}
-	}
+	return nil
 }
 
 // sendChange sends a change to the subscriptions that have everything before it.
@@ -156,17 +154,8 @@ func (f *heatFeed) sendWholeHeat(h *hub, subs []*sub) {
 func (f *heatFeed) readLooks(subs []*sub) (seatHeats, int, error) {
 	var v seatHeats
 	var foci []engine.HeatFocus
-	var asOf time.Time
-	delayed, isDelayed := f.frames.(backend.DelayedHeat)
-	if isDelayed {
-		asOf = delayed.AsOf()
-	}
 	for _, s := range subs {
-		switch {
-		case !s.heat.hasFocus:
-		case isDelayed && !s.heat.focusAt.Before(asOf):
-			v.uncounted = append(v.uncounted, s)
-		default:
+		if s.heat.hasFocus && (f.asOf.IsZero() || s.heat.focusAt.Before(f.asOf)) {
 			v.subs, foci = append(v.subs, s), append(foci, s.heat.focus)
 		}
 	}
@@ -180,8 +169,6 @@ func (f *heatFeed) readLooks(subs []*sub) (seatHeats, int, error) {
 type seatHeats struct {
 	subs []*sub
 	heat []engine.HeatLook
-
-	uncounted []*sub // on a gateway: the upstream has not responded to their focus yet
 }
 
 // send sends each subscription its look, unless the client has it already. Equal looks share a frame.
