@@ -226,13 +226,7 @@ func (l *Server) reserveSocket(r *http.Request) (*budget.Grant, error) {
 
 // lookUpTicket is a [slots.Lookup].
 func (l *Server) lookUpTicket(ctx context.Context, ticket string) (p engine.Place, n uint32, err error) {
-	if !l.RunGuarded(func() {
-		var line backend.Line
-		if line, n, err = l.engine.Line(ctx, ticket); err == nil {
-			defer releaseTicket(line, n)
-			p, err = line.Place(engine.WithConsistency(ctx, engine.Local), n)
-		}
-	}) {
+	if !l.RunGuarded(func() { p, n, err = l.peekTicket(ctx, ticket) }) {
 		err = engine.ErrUnknownTicket
 	}
 	return p, n, err
