@@ -27,6 +27,8 @@ type row struct {
 	headline bool
 	// maxBytes is the most memory that a queue ticket may take. 0: not a queue.
 	maxBytes float64
+	// memoryOf names the thing whose memory all loads of the row measure. "": they do not.
+	memoryOf string
 }
 
 // value is the number that a row compares.
@@ -158,6 +160,7 @@ func newPlan(size size) *plan {
 				usher:  usherClaims("Usher, hot seats: 500, claims in a call: 256", "--hot", "500", "--batch", "256"),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},
 			},
+			fanOutRow(),
 		},
 		pictures: []picture{
 			{

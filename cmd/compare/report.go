@@ -103,7 +103,7 @@ func (r *results) compared(p *plan) (lines [][]string) {
 		if ours.Median == 0 {
 			continue
 		}
-		work, figure := row.work, ours.Text(row.value.unit())
+		work, figure := row.work, ours.Text(row.value.unit())+r.memoryText(row, row.usher)
 		if bytes := r.spread(row.usher, memory); row.maxBytes > 0 {
 			figure += ", " + bytes.Text(" bytes a ticket")
 		}
@@ -112,7 +112,7 @@ func (r *results) compared(p *plan) (lines [][]string) {
 			if theirs.Median == 0 {
 				continue
 			}
-			lines = append(lines, []string{work, figure, o.name + ": " + theirs.Text(row.value.unit()), ratios.Text(" ×"), o.verdict(row, ratios.Median)})
+			lines = append(lines, []string{work, figure, o.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, o.load), ratios.Text(" ×"), o.verdict(row, ratios.Median)})
 			work, figure = "", "" // once
 		}
 	}

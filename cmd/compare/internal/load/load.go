@@ -32,7 +32,7 @@ type Figures struct {
 	Limit float64 `json:"limit_ms,omitempty"`
 	// RateLimit is how much a second an empty server would do. 0: not measured.
 	RateLimit float64 `json:"limit_per_second,omitempty"`
-	// Bytes is the memory that each queue ticket takes. 0: not measured.
+	// Bytes is the memory that each queue ticket or websocket takes. 0: not measured.
 	Bytes float64 `json:"bytes,omitempty"`
 }
 

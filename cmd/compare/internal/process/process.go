@@ -160,6 +160,7 @@ func (l *Lab) Version(program, flag string) (string, error) {
 // Server is a running server.
 type Server struct {
 	name   string
+	pid    int
 	log    string
 	cancel context.CancelFunc
 	ended  chan struct{}
@@ -191,7 +192,7 @@ func (l *Lab) Start(ctx context.Context, stop os.Signal, ready func(context.Cont
 		cancel()
 		return nil, err
 	}
-	s := &Server{name: program, log: log.Name(), cancel: cancel, ended: make(chan struct{})}
+	s := &Server{name: program, pid: cmd.Process.Pid, log: log.Name(), cancel: cancel, ended: make(chan struct{})}
 	go func() {
 		s.err = cmd.Wait()
 		close(s.ended)

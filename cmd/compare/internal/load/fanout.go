@@ -1,0 +1,189 @@
+package load
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gorilla/websocket"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/cmd/compare/internal/process"
+)
+
+const (
+	changeEvery    = 50 * time.Millisecond // at most: the tick of Usher's hubs
+	seatsPerChange = 4
+	dialsAtOnce    = 128
+	fanOutTimeout  = time.Minute // for a watcher to subscribe, or for all to get a change
+)
+
+// fanOut has watchers who each get every change in a frame of its own. The next change is made only when all have the last
+// one, so no server can merge two. Its rate is frames received for each CPU second of the server.
+type fanOut struct {
+	server   *process.Server
+	url      string
+	watchers int
+	// greeting has the requests with which a watcher authenticates and subscribes. Each has one response.
+	greeting func(watcher int) []string
+	// change makes change number n, from 0. Its frame must contain seatsChanged(n).
+	change func(ctx context.Context, n int) error
+}
+
+// seatsChanged returns the seats of a delta in Usher's JSON: the next few are blocked.
+func seatsChanged(n int) string {
+	var seats []string
+	for i := range seatsPerChange {
+		seats = append(seats, fmt.Sprintf("[%d,3]", n*seatsPerChange+i))
+	}
+	return `"seats":[` + strings.Join(seats, ",") + `]`
+}
+
+// delivery is one change on its way to all watchers.
+type delivery struct {
+	want    []byte
+	began   time.Time
+	arrived []time.Time // by watcher
+	count   atomic.Int64
+	done    chan struct{}
+}
+
+func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
+	changes := make([]delivery, max(1, d/changeEvery))
+	for n := range changes {
+		changes[n] = delivery{want: []byte(seatsChanged(n)), arrived: make([]time.Time, f.watchers), done: make(chan struct{})}
+	}
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+
+	empty, err0 := f.server.Usage()
+	var dials errgroup.Group
+	dials.SetLimit(dialsAtOnce)
+	for i := range f.watchers {
+		dials.Go(func() error {
+			ws, err := f.subscribe(ctx, i)
+			if err != nil {
+				stop(fmt.Errorf("watcher %d: %w", i, err))
+				return context.Cause(ctx)
+			}
+			watching.Go(func() { stop(watch(ws, i, changes)) })
+			return nil
+		})
+	}
+	if err := dials.Wait(); err != nil {
+		return Figures{}, err
+	}
+	time.Sleep(500 * time.Millisecond) // lets a garbage collection end that the handshakes have caused
+	before, err1 := f.server.Usage()
+	for n := range changes {
+		if err := f.deliver(ctx, n, &changes[n]); err != nil {
+			return Figures{}, err
+		}
+	}
+	after, err2 := f.server.Usage()
+
+	var took []time.Duration
+	for n := range changes {
+		for _, at := range changes[n].arrived {
+			took = append(took, at.Sub(changes[n].began))
+		}
+	}
+	found := Figures{
+		PerSecond: float64(len(took)) / (after.CPU - before.CPU).Seconds(),
+		Bytes:     float64(before.Resident-empty.Resident) / float64(f.watchers),
+	}
+	found.latencies(took)
+	return found, errors.Join(err0, err1, err2)
+}
+
+// subscribe opens a websocket, which is closed when ctx ends. Each watcher claims an address of its own, from the range for
+// benchmarks (RFC 2544), because Usher keeps counts by address.
+func (f fanOut) subscribe(ctx context.Context, watcher int) (*websocket.Conn, error) {
+	dialer := websocket.Dialer{HandshakeTimeout: fanOutTimeout, ReadBufferSize: 1 << 10, WriteBufferSize: 1 << 10}
+	ws, _, err := dialer.DialContext(ctx, f.url, http.Header{"X-Forwarded-For": {fmt.Sprintf("198.18.%d.%d", watcher/256, watcher%256)}})
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { _ = ws.Close() })
+	_ = ws.SetReadDeadline(time.Now().Add(fanOutTimeout))
+	for _, request := range f.greeting(watcher) {
+		if err := ws.WriteMessage(websocket.TextMessage, []byte(request)); err != nil {
+			return nil, err
+		}
+		if _, response, err := ws.ReadMessage(); err != nil {
+			return nil, err
+		} else if bytes.Contains(response, []byte(`"error"`)) {
+			return nil, fmt.Errorf("rejected with %s", response)
+		}
+	}
+	return ws, ws.SetReadDeadline(time.Time{})
+}
+
+// watch reads until the websocket ends, or until a frame is not the next change.
+func watch(ws *websocket.Conn, watcher int, changes []delivery) error {
+	var frame bytes.Buffer
+	for n := 0; ; n++ {
+		_, r, err := ws.NextReader()
+		if frame.Reset(); err == nil {
+			_, err = frame.ReadFrom(r)
+		}
+		if err != nil {
+			return err
+		}
+		if n == len(changes) || !bytes.Contains(frame.Bytes(), changes[n].want) {
+			return fmt.Errorf("watcher %d got %s in place of change %d", watcher, &frame, n)
+		}
+		c := &changes[n]
+		if c.arrived[watcher] = time.Now(); int(c.count.Add(1)) == len(c.arrived) {
+			close(c.done)
+		}
+	}
+}
+
+// deliver makes a change, and waits until all watchers have it.
+func (f fanOut) deliver(ctx context.Context, n int, c *delivery) error {
+	ctx, cancel := context.WithTimeout(ctx, fanOutTimeout)
+	defer cancel()
+	c.began = time.Now()
+	if err := f.change(ctx, n); err != nil {
+		return err
+	}
+	select {
+	case <-c.done:
+		time.Sleep(changeEvery - time.Since(c.began))
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("%d of %d watchers got change %d: %w", c.count.Load(), f.watchers, n, context.Cause(ctx))
+	}
+}
+
+// callJSON makes a request that must get 200. secret may be "".
+func callJSON(ctx context.Context, method, url, secret, body string) error {
+	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	if secret != "" {
+		req.Header.Set("Authorization", "Bearer "+secret)
+	}
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	text, err := io.ReadAll(res.Body)
+	if res.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s %s: %s: %s", method, url, res.Status, text)
+	}
+	return err
+}
