@@ -5,6 +5,7 @@ import "github.com/usherhq/usher/cmd/compare/internal/load"
 // fanOutRow compares deliveries to websockets. Client and server share the machine, so the rate is by the server's CPU time.
 func fanOutRow() row {
 	const watchers = 10_000
+	const seats = 2_000 // a stadium's chart takes 18 MB, which would count as the memory of websockets
 	return row{
 		id: "fanout", work: "deliveries to 10,000 websockets, per CPU second", headline: true, memoryOf: "websocket",
 		usher: load.GatewayFanOut("Usher, gateway, deliveries per CPU second", watchers, seats),
