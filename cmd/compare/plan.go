@@ -135,13 +135,10 @@ func newPlan(size size) *plan {
 			}, {
 				id: "batch", work: "claims in batches over HTTP, 1 replica", usher: usherAPI("batch", "Usher, POST /v1/batch, 1 replica"),
 				rivals: []rival{{name: "Usher over HTTP", load: http}},
-			}, {
-				id: "map", work: "GET of a packed seat map", usher: load.UsherMap("Usher, packed map, port for the API", seats, true),
-				rivals: []rival{
-					{name: "nginx", load: load.NginxFile("nginx, file", seats), goal: 0.8},
-					{name: "Usher, port for everything", load: load.UsherMap("Usher, packed map, port for everything", seats, false)},
-				},
-			}, {
+			},
+			mapRow("map", seats),
+			mapRow("small-map", 10_000),
+			{
 				id: "lease", work: "attempts at leases of 4,096 callers", usher: usherLeases("Usher, leases", leases),
 				rivals: []rival{{name: "published, a whole cluster", published: 680_000, goal: 1}},
 			}, {
@@ -292,6 +289,23 @@ func realRow(id, work string, best, batches bool, goal float64) row {
 		rivals: []rival{
 			{name: "Redis, pipelined by 128", load: redis.Redis("Redis, " + what), goal: goal},
 			{name: "PostgreSQL, " + theirs, load: postgres.Postgres("PostgreSQL, " + what + ", " + theirs)},
+		},
+	}
+}
+
+// mapRow compares a gateway that serves a packed seat map with nginx, which serves a file of that size.
+func mapRow(id string, seats int) row {
+	what := fmt.Sprintf("packed map of %d,000 seats", seats/1000)
+	usher := func(from load.MapPort) *load.Load {
+		return load.UsherMap(fmt.Sprintf("Usher, %s, from %s", what, from), seats, from)
+	}
+	return row{
+		id: id, work: "GET of a " + what + " from a gateway", usher: usher(load.GatewayPort),
+		rivals: []rival{
+			{name: "nginx, tuned", load: load.NginxFile("nginx, tuned, "+what, seats, true), goal: 0.8},
+			{name: "nginx, Debian's settings", load: load.NginxFile("nginx, "+what, seats, false), goal: 0.8},
+			{name: string(load.MainPort), load: usher(load.MainPort)},
+			{name: string(load.APIPort), load: usher(load.APIPort)},
 		},
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // direct reads and writes a TCP socket with raw system calls. They never block, so the scheduler need not know of them. If it does,
-// it hands the processor to another thread whenever the kernel takes a little longer.
+// it hands the CPU to another thread whenever the kernel takes a little longer.
 type direct struct {
 	raw         syscall.RawConn
 	read, write func(fd uintptr) bool // bound once, to save an allocation for each call

@@ -11,16 +11,14 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/process"
 )
 
-// nginxConfig is what Debian ships, without what a single file does not need. It keeps connections forever, as Usher does,
-// and writes no access log.
+// nginxConfig keeps connections forever, as Usher does, and writes no access log.
 const nginxConfig = `worker_processes auto;
 daemon off;
 pid %[1]s/pid;
 error_log stderr;
 events { worker_connections 768; }
 http {
-	sendfile on;
-	tcp_nopush on;
+	%[3]s
 	access_log off;
 	keepalive_requests 1000000000;
 	default_type application/octet-stream;
@@ -29,21 +27,34 @@ http {
 	fastcgi_temp_path %[1]s/fastcgi;
 	uwsgi_temp_path %[1]s/uwsgi;
 	scgi_temp_path %[1]s/scgi;
-	server { listen 127.0.0.1:%[2]d; root %[1]s; }
+	server { listen 127.0.0.1:%[2]d %[4]s; root %[1]s; }
 }
 `
 
+// nginxSettings returns the directives and the options of listen: those that Debian ships, or the fastest that were found for
+// a file of this size.
+func nginxSettings(tuned bool, size int) (directives, listen string) {
+	const sendfile, keepOpen = "sendfile on; tcp_nopush on;", "open_file_cache max=16;"
+	switch {
+	case !tuned:
+		return sendfile, ""
+	case size < 16<<10: // copying is cheaper than the further system calls
+		return keepOpen, "reuseport"
+	}
+	return sendfile + keepOpen, "reuseport"
+}
+
 // NginxFile has clients who get a file of as many bytes as the packed map of so many seats, two bits for each.
-func NginxFile(name string, seats int) *Load {
+func NginxFile(name string, seats int, tuned bool) *Load {
 	return &Load{
 		Name: name, Programs: []string{"nginx", "wrk"},
 		Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-			return nginx(ctx, lab, seats, d)
+			return nginx(ctx, lab, seats, tuned, d)
 		},
 	}
 }
 
-func nginx(ctx context.Context, lab *process.Lab, seats int, d time.Duration) (Figures, error) {
+func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.Duration) (Figures, error) {
 	dir, err := lab.Folder("nginx")
 	if err != nil {
 		return Figures{}, err
@@ -52,8 +63,9 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, d time.Duration) (F
 	if err != nil {
 		return Figures{}, err
 	}
+	directives, listen := nginxSettings(tuned, packedBytes(seats))
 	config := filepath.Join(dir, "nginx.conf")
-	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, dir, port), 0o644); err != nil {
+	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, dir, port, directives, listen), 0o644); err != nil {
 		return Figures{}, err
 	}
 	if err := os.WriteFile(filepath.Join(dir, "map"), make([]byte, packedBytes(seats)), 0o644); err != nil {

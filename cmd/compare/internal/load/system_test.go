@@ -32,7 +32,8 @@ func TestSystems(t *testing.T) {
 		Real{Seats: 600, Connections: 4, Batch: 1, Best: true}.Postgres("PostgreSQL, best"),
 		EtcdClaims("etcd", 1, 4),
 		EtcdClaims("three of etcd", 3, 20),
-		NginxFile("nginx", 90_000),
+		NginxFile("nginx", 90_000, false),
+		NginxFile("nginx, tuned", 10_000, true),
 	} {
 		t.Run(l.Name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/usherhq/usher/cmd/compare/internal/process"
@@ -63,43 +62,55 @@ func (u UsherBench) parse(out []byte) (Figures, error) {
 	return f, nil
 }
 
-// UsherMap has clients who get the packed map of an event with so many seats from usher serve: from its API-only listener
-// alone, or from the one for everything.
-func UsherMap(name string, seats int, apiPort bool) *Load {
+// MapPort is where clients get a map from.
+type MapPort string
+
+// The ports that serve maps.
+const (
+	MainPort    MapPort = "a node's main port"
+	APIPort     MapPort = "a node's API-only port"
+	GatewayPort MapPort = "a gateway"
+)
+
+// unreachedLimit has the rate limiter count each request, and refuse none although all come from one address.
+const unreachedLimit = "--limit=address-calls=10000000"
+
+// UsherMap has visitors who get the packed map of an event with so many seats from a cluster that has keys.
+func UsherMap(name string, seats int, from MapPort) *Load {
 	return &Load{
 		Name: name, Programs: []string{"usher", "wrk"},
 		Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-			return usherMap(ctx, lab, seats, apiPort, d)
+			return usherMap(ctx, lab, seats, from, d)
 		},
 	}
 }
 
-func usherMap(ctx context.Context, lab *process.Lab, seats int, apiPort bool, d time.Duration) (Figures, error) {
-	dir, err := lab.Folder("usher")
-	if err != nil {
-		return Figures{}, err
-	}
+func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d time.Duration) (Figures, error) {
 	port, err := process.Port()
 	if err != nil {
 		return Figures{}, err
 	}
-	address := fmt.Sprintf("127.0.0.1:%d", port)
-	args := []string{"serve", "--data", dir, "--listen", address, "--admin-listen", "off"}
-	from := address
-	if apiPort {
-		if port, err = process.Port(); err != nil {
-			return Figures{}, err
-		}
-		from = fmt.Sprintf("127.0.0.1:%d", port)
-		args = append(args, "--api-listen", from)
-	}
-	server, err := lab.Start(ctx, syscall.SIGTERM, process.Listening(port), "usher", args...)
-	return with(server, err, func() (Figures, error) {
-		event, err := createEvent(ctx, lab, "http://"+address, seats)
+	apiPort, keyFile := fmt.Sprintf("127.0.0.1:%d", port), filepath.Join(lab.Dir, "gateway.key")
+	node, err := startListening(ctx, lab, "serve", "--data", filepath.Join(lab.Dir, "data"), "--api-listen", apiPort, unreachedLimit)
+	return with(node.Server, err, func() (Figures, error) {
+		event, err := createEvent(ctx, lab, "http://"+node.public, seats)
 		if err != nil {
 			return Figures{}, err
 		}
-		return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", from, event), packedBytes(seats), d)
+		if _, err := lab.Output(ctx, "usher", "key", "create", "--name", "gateway", "--role", "gateway", "--out", keyFile, "--admin", node.admin); err != nil {
+			return Figures{}, err
+		}
+		read := func(address string) (Figures, error) {
+			return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", address, event), packedBytes(seats), d)
+		}
+		switch from {
+		case MainPort:
+			return read(node.public)
+		case APIPort:
+			return read(apiPort)
+		}
+		gateway, err := startListening(ctx, lab, "gateway", "--upstream", "http://"+node.public, "--key-file", keyFile, unreachedLimit)
+		return with(gateway.Server, err, func() (Figures, error) { return read(gateway.public) })
 	})
 }
 
