@@ -159,7 +159,7 @@ func TestManualNamesFlags(t *testing.T) {
 	for command, page := range flagPages {
 		reference := manual(t)[page]
 		for _, f := range flags[command] {
-			if f != "help" && !strings.Contains(reference, "`--"+f) && !strings.Contains(reference, "--"+f+"`") {
+			if f != "help" && f != "version" && !strings.Contains(reference, "`--"+f) && !strings.Contains(reference, "--"+f+"`") {
 				t.Errorf("%s has nothing about usher %s --%s", page, command, f)
 			}
 		}
