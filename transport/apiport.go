@@ -29,6 +29,9 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	if l == nil {
 		return errors.New("transport: ServeAPI: l is nil: it needs a listener")
 	}
+	if s.mirrors != nil {
+		return errors.New("transport: ServeAPI: a gateway has one port: use Serve")
+	}
 	l = s.bounded(s.accepting("the API-only listener", l))
 	defer watchConns(s.conns)()
 	s.places.api.Store(tcpAddr(l))

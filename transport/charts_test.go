@@ -38,7 +38,7 @@ func TestDryRunOfAChart(t *testing.T) {
 	h := newServer(t, noEvent)
 	const path, csv = "/v1/charts/new", "seat_id,section,row,number,category\nA1,A,1,1,gold\nA2,A,1,2,gold\nB1,B,1,1,silver\n"
 	dry := h.put(path+"?dry_run=true", csv, noType).is(200).field("dry_run", true).hasHeader("Location", "").hasHeader("ETag", "")
-	newServer(t, noEvent, wrapped(func(Engine) Engine { return ownEngine{} })).put(path+"?dry_run=true", csv, noType).sameAs(dry)
+	newServer(t, noEvent, onlyNode, wrapped(func(Engine) Engine { return ownEngine{} })).put(path+"?dry_run=true", csv, noType).sameAs(dry)
 	h.get(path).fails(404, "unknown_chart")
 	h.put(path+"?dry_run=false", csv, noType).is(201).equals(strings.Replace(string(dry.body), `,"dry_run":true`, "", 1)).
 		has(`"rows":2,"format":"csv","warnings":[]`, `{"name":"A","rows":1,"seats":2,`, `{"name":"silver","seats":1,`)

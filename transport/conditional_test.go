@@ -85,3 +85,7 @@ func TestValuesThatNoResponseCouldShow(t *testing.T) {
 		is(200).occurs(`"code":"bad_request"`, 2)
 	h.get("/v1/events").is(200).count("items", 2)
 }
+
+func TestClaimsInFramesHeedIfMatch(t *testing.T) {
+	newServer(t).dial("").ask("%s", frameOf(1, "POST", "/v1/reservations", reservation("s1"), `If-Match: "x"`)).fails(412, "precondition_failed")
+}

@@ -223,7 +223,7 @@ func (f *fastConn) caller(ctx context.Context, origin string) (engine.Caller, er
 // limits, the audit log and the verification of a challenge use it.
 func (f *fastConn) needsAddress(caller engine.Caller) bool {
 	frequent := f.Method == http.MethodGet || f.Resource.Pattern == api.ClaimPath
-	return !frequent || f.server.mirrors != nil || f.server.pipeline.Limiter.Limits(caller) || f.header.Values(people.Header) != nil
+	return !frequent || f.server.pipeline.Limiter.Limits(caller) || f.header.Values(people.Header) != nil
 }
 
 // httpRequest converts the request, for Config.Callers.

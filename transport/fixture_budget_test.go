@@ -113,7 +113,7 @@ func stallStreams(c net.Conn, call string, n int) {
 	}
 }
 
-func (h *testServer) budget() *budget.Budget { return &h.server.pipeline.Budget }
+func (h *testServer) budget() *budget.Budget { return &h.node.pipeline.Budget }
 
 func used(p *budget.Pool) int {
 	n, _ := p.Stats()

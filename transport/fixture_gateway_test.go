@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -15,6 +16,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 )
 
@@ -24,7 +28,14 @@ var throughGateway = os.Getenv("USHER_TEST_GATEWAY") != ""
 // ofNodes are the tests whose expectations cannot hold behind a gateway.
 var ofNodes = []string{
 	"TestSuitesThroughGateway", "TestGateway.*", // these start their own
-	"TestClosingTheEngineClosesWebsockets", // a gateway keeps its clients when a node stops
+	"TestClosingTheEngineClosesWebsockets",           // a gateway keeps its clients when a node stops
+	"TestEnginePanics",                               // or panics
+	"TestClosedWithoutKeys", "TestOwnEngineIsServed", // these nodes can have no gateway: one has no key for it, the other only Hold
+	"TestAPIPort.*", "TestOwnCheckMayReadTheBody", "TestHTTPS", "TestAFailedAcceptEndsNoListener", // need the API-only listener
+	"TestOversizedBodiesAreNotRead", // a chunk that is too long and never ends gets 408 instead of 413
+
+	// These count within one process what is then divided between two.
+	"TestCallsAreMeasured", "TestUnreadResponses.*", "TestStalledStreamsAreCounted", "TestBodiesHaveAShare", "TestSlotsHaveAShare", "TestReadsTakeTurns",
 }
 
 // TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.
@@ -49,6 +60,14 @@ func newGateway(c Config, to upstream.Config) *Server {
 func (h *testServer) startBehindGateway(c Config) {
 	inner := c
 	inner.Page, inner.AllowedOrigins, inner.TLS, inner.TrustedProxies, inner.Registerer = nil, nil, nil, nil, nil
+	if own := c.Callers; own != nil {
+		inner.Callers = func(r *http.Request) (engine.Caller, error) {
+			if r.URL.Path == link.Path {
+				return engine.Caller{Identity: &access.Identity{Role: access.Gateway}}, nil
+			}
+			return own(r)
+		}
+	}
 	h.node = must(New(inner))
 	h.node.callers.gateway = func(context.Context) error { return nil } // a key for the gateway would close the API
 	node := h.serve(h.node.Handler())

@@ -222,8 +222,13 @@ func (h *testServer) mainPort() *testServer {
 	return h.run(func(ctx context.Context, l net.Listener) error { return h.server.Serve(ctx, l, nil) })
 }
 
-// apiPort returns a client for the API-only listener. It does not work in a bubble.
-func (h *testServer) apiPort() *testServer { return h.run(h.server.ServeAPI) }
+// apiPort returns a client for the API-only listener. It does not work in a bubble. A gateway has only its main port.
+func (h *testServer) apiPort() *testServer {
+	if h.server != h.node {
+		return h.mainPort()
+	}
+	return h.run(h.server.ServeAPI)
+}
 
 // ops returns a client for the operations listener, on the server's own machine.
 func (h *testServer) ops() *testServer {

@@ -107,6 +107,16 @@ func TestGatewayNeedsItsOwnKey(t *testing.T) {
 	})
 }
 
+// A node that was started on the wrong directory must not open itself to everybody through a public gateway.
+func TestGatewayWithKeyRefusesNodeWithout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t)
+		g := h.gateway(newNetwork().plug("a", h), newKeyedNode(t).relay, "a")
+		g.reserve("s1").fails(503, "no_quorum")
+		g.ops().get("/readyz").is(503).has("the right cluster")
+	})
+}
+
 // An application's Callers, or a proxy, may rely on headers that a gateway could invent.
 func TestGatewayIsRefusedWhereHeadersAuthenticate(t *testing.T) {
 	newServer(t).get(link.Path, "Usher-Holder: ann").fails(403, "forbidden")
@@ -334,4 +344,13 @@ func TestGatewayServesBuyersWhileJoinsPileUp(t *testing.T) {
 		g.post(testQueue, `{}`, n.buyer("bob")).fails(503, "overloaded").field("outcome", "not_applied").hasHeader("Retry-After", "1")
 		g.post("/v1/reservations", reservation("s1"), n.buyer("ann")).is(201)
 	})
+}
+
+func TestGatewayCutsNoResponseOff(t *testing.T) {
+	h := newServer(t)
+	g := h.gateway(newNetwork().plug("a", h), "", "a").unchecked()
+	frames := slices.Repeat([]string{frameOf(1, "GET", testSeats, "")}, 5) // more than one buffer
+	for range 200 {
+		g.batch(frames)[4].count("seats", 20)
+	}
 }

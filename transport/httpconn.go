@@ -64,9 +64,9 @@ func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
 func (c *httpConn) Host() string { return c.r.Host }
 
 func (c *httpConn) Authenticate() (context.Context, error) {
+	counted := c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil && c.r.Header[link.ClientHeader] != nil
 	ctx, err := c.authenticate(c.r)
-	h := c.r.Header // without an error, a request that names a client is a gateway's
-	c.Counted = c.Counted || err == nil && c.Method == http.MethodGet && h[link.CountedHeader] != nil && h[link.ClientHeader] != nil
+	c.Counted = counted && err == nil // without an error, a request that names a client is a gateway's
 	return ctx, err
 }
 

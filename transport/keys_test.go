@@ -262,4 +262,8 @@ func TestRoutesSeeHeadersThatTheOwnCheckSets(t *testing.T) {
 		listener.get(path).is(200)
 		listener.get(path, "X-User: somebody else").fails(404, "unknown_booking")
 	}
+	frame := frameOf(1, "GET", path, "")
+	h.batch([]string{frame}, "X-User: somebody else")[0].fails(404, "unknown_booking")
+	h.dial("", "X-User: somebody else").ask("%s", frame).fails(404, "unknown_booking")
+	h.dial("", "X-User: somebody else").ask("%s", frameOf(1, "GET", path, "", "Usher-Holder: ann")).invalid("Usher-Holder")
 }

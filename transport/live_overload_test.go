@@ -17,7 +17,7 @@ func TestFullServerPrefersTheFrontOfTheLine(t *testing.T) {
 	admitted := must(h.engine.Join(h.Context(), engine.JoinRequest{EventID: testEventID, HolderID: "first"})).Ticket
 	shop := h.keyOf(access.Shop)
 	watcher := h.follower(live.ProtocolJSON)
-	others := must(h.budget().Sockets.Take(budget.Of(engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), 189))
+	others := must(h.server.pipeline.Budget.Sockets.Take(budget.Of(engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), 189))
 
 	h.dialStatus(503, live.ProtocolJSON)
 	waits := map[int]bool{}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -60,7 +61,7 @@ func (s *Server) identified(h handler) handler {
 	return func(w http.ResponseWriter, r *http.Request) (err error) {
 		u, caller := s.mirrors.Upstream, engine.CallerFrom(r.Context())
 		client := s.callers.clientOf(r.Header, r.Host, caller.Address)
-		if p := u.Policy(); client.Authorization != "" || p.OwnAuth || p.Closed {
+		if client.Authorization != "" || u.Policy().OwnAuth {
 			if caller, err = u.Identify(r.Context(), client); err != nil {
 				return err
 			}
@@ -100,6 +101,8 @@ func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	case r.Header["Origin"] != nil || r.Header[dispatch.HolderHeader] != nil: // a page, or a buyer whom a proxy has authenticated
 		return errNoGateway
+	case r.Header["Authorization"] != nil && engine.CallerFrom(ctx).Identity == nil: // its clients would all be trusted
+		return &problem.Problem{Kind: problem.Unauthenticated, Detail: "the gateway has a key, but this server does not know it and trusts every caller: is it the right cluster?"}
 	case s.mirrors != nil && !s.mirrors.Upstream.Connected():
 		return fmt.Errorf("%w: this gateway has no upstream itself", engine.ErrNoQuorum)
 	}
@@ -128,62 +131,103 @@ func (c relayedCallers) checkGateway(ctx context.Context) error {
 // ofRequest is callers.authenticate for a call that a gateway has sent as an HTTP request.
 func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	own := r.Clone(r.Context())
+	own.Method, own.URL, own.Pattern, own.Body, own.ContentLength = http.MethodGet, &url.URL{Path: link.Path}, link.Path, http.NoBody, 0
 	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
 	caller, err := c.of(own)
 	if err == nil {
 		err = c.gateway(engine.WithCaller(r.Context(), caller))
 	}
 	encoded, malformed := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
-	if _, invalid := link.DecodeClient(string(encoded)); err == nil && (malformed != nil || invalid != nil) {
+	client, invalid := link.DecodeClient(string(encoded))
+	if err == nil && (malformed != nil || invalid != nil) {
 		err = problem.BadField(link.ClientHeader, "is malformed")
 	}
-	if caller = (engine.Caller{Address: caller.Address}); err == nil {
-		caller, _, err = c.ofClient(r.Context(), string(encoded), func() *http.Request { return own })
+	if err != nil {
+		return engine.WithCaller(r.Context(), engine.Caller{Address: caller.Address}), err
+	}
+	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
+	if caller, err = c.ofClient(r.Context(), &client, asSent); asSent != nil {
+		adoptHeader(r.Header, &client, asSent)
+		if !client.Socket {
+			r.Body = asSent.Body
+		}
 	}
 	return engine.WithCaller(r.Context(), caller), err
 }
 
-func (c relayedCallers) OfCall(ctx context.Context, client string, r *dispatch.Request) (engine.Caller, bool, error) {
-	return c.ofClient(ctx, client, func() *http.Request {
+func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error) {
+	client, err := link.DecodeClient(encoded)
+	if err != nil {
+		return engine.Caller{}, false, err
+	}
+	asSent := c.requestOf(ctx, &client, func() *http.Request {
 		call := &http.Request{Method: r.Method, URL: new(r.URL), ContentLength: int64(len(r.Text)), Body: io.NopCloser(strings.NewReader(r.Text))}
 		c.describe(call, r)
 		return call
 	})
+	caller, err := c.ofClient(ctx, &client, asSent)
+	if asSent != nil {
+		r.Header = adoptHeader(request.HTTPHeader(r.Header), &client, asSent)
+	}
+	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
 }
 
 func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Caller, error) {
-	if client, err := link.DecodeClient(encoded); err == nil && c.upstream != nil {
+	switch client, err := link.DecodeClient(encoded); {
+	case err != nil:
+		return engine.Caller{}, err
+	case c.upstream != nil:
 		return c.upstream.Identify(ctx, client)
+	default:
+		return c.ofClient(ctx, &client, c.requestOf(ctx, &client, socketRequest))
 	}
-	caller, _, err := c.ofClient(ctx, encoded, socketRequest)
-	return caller, err
 }
 
 func socketRequest() *http.Request {
 	return &http.Request{Method: http.MethodGet, URL: &url.URL{Path: livePath}, Pattern: livePath, Body: http.NoBody}
 }
 
-// ofClient is OfCall. call returns the client's request without its headers, for Config.Callers.
-func (c relayedCallers) ofClient(ctx context.Context, encoded string, call func() *http.Request) (caller engine.Caller, lapsed bool, _ error) {
-	client, err := link.DecodeClient(encoded)
-	switch {
-	case err != nil:
-		return caller, false, err
-	case c.check == nil:
+// requestOf returns the request that Config.Callers gets for a client, nil if there is no such function. call returns that request
+// without its headers.
+func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call func() *http.Request) *http.Request {
+	if c.check == nil {
+		return nil
+	}
+	if client.Socket {
+		call = socketRequest
+	}
+	return client.Complete(ctx, call())
+}
+
+// adoptHeader gives a call's header what Config.Callers has changed, as it would have on a direct connection. The calls on a
+// websocket inherit only the holder; one that names another then has two, and is rejected.
+func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http.Header {
+	if holder := checked.Header[dispatch.HolderHeader]; client.Socket && !slices.Equal(holder, h[dispatch.HolderHeader]) {
+		h[dispatch.HolderHeader] = append(h[dispatch.HolderHeader], holder...)
+	} else if !client.Socket {
+		if client.Header != nil { // the gateway's own reads have none
+			maps.DeleteFunc(h, func(name string, _ []string) bool { return link.Travels(name) })
+		}
+		maps.Copy(h, checked.Header)
+	}
+	return h
+}
+
+// ofClient authenticates a client. asSent is the result of requestOf.
+func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSent *http.Request) (caller engine.Caller, err error) {
+	if asSent != nil {
+		caller, err = c.of(asSent)
+	} else {
 		caller, err = c.with(ctx, client.Authorization, client.Origin)
-	case client.Socket:
-		caller, err = c.of(client.Complete(ctx, socketRequest()))
-	default:
-		caller, err = c.of(client.Complete(ctx, call()))
 	}
 	if caller.Address = client.Address; c.upstream != nil {
-		caller.Name = encoded
+		caller.Name = client.Encode()
 	} else if err == nil && client.Foreign {
 		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket { // a websocket stays confined
-			caller, err = c.origins.confine(caller, client.Origin)
+			return c.origins.confine(caller, client.Origin)
 		}
 	}
-	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
+	return caller, err
 }
 
 func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
@@ -193,7 +237,7 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 	if err := c.knowsKeys(); err != nil {
 		return link.Policy{}, err
 	}
-	p := link.Policy{OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), Closed: c.shut(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
+	p := link.Policy{OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
 	if venues := c.backend.Integrations; venues != nil {
 		p.Origins = venues.AllOrigins()
 	}
@@ -206,6 +250,6 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		}
 	}
 	has, err := c.access.HasKeys()
-	p.Trusting = !p.Closed && (!has || c.trust)
+	p.Trusting = !has || c.trust
 	return p, err
 }

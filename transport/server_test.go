@@ -115,7 +115,7 @@ func TestServeDrains(t *testing.T) {
 
 		stop()
 		c.closedWith(live.CloseRestart)
-		h.ops().get("/readyz").is(503).field("status", "stopping")
+		h.serve(h.server.OpsHandler()).get("/readyz").is(503).field("status", "stopping")
 		if time.Sleep(2 * time.Second); len(served) > 0 {
 			t.Error("Serve returned before the request had its response")
 		}

@@ -32,7 +32,7 @@ info:
     yen has none, and the dinar has a thousand.
 
     **Authentication** uses [an API key, or a token](/docs/api/keys) that a shop signs for its buyer. Until the first key is
-    created, anyone who can reach the server is trusted. A gateway that authenticates its callers can pass the holder in the
+    created, anyone who can reach the server is trusted. A proxy that authenticates its callers can pass the holder in the
     `Usher-Holder` header; the request can then read and cancel only that holder's [bookings](/docs/api/bookings#booking-ownership).
     Operators can give the reason for a change in the `Usher-Reason` header, which is recorded in
     [the audit log](/docs/api/keys#read-the-audit-log).
@@ -83,7 +83,7 @@ info:
 
     A booking or a move is prepaid if its payment method says that you have already taken the money, as `external` does. If it has an
     `Idempotency-Key` and is rejected, the rejection is logged and stays the key's response for 24 hours, with `"retryable":false`. An
-    earlier attempt that was delayed in a gateway or in another node can then no longer take effect, so it is safe to refund the buyer.
+    earlier attempt that was delayed in a proxy or in another node can then no longer take effect, so it is safe to refund the buyer.
     To try again, use a new key.
 
     A malformed payment or order, and a booking's wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them
@@ -206,7 +206,7 @@ components:
     Holder:
       name: Usher-Holder
       in: header
-      description: The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match.
+      description: The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match.
       schema: {type: string, minLength: 1}
     Consistency:
       name: consistency

@@ -171,9 +171,9 @@ func HoldCreated(h engine.Hold) Response {
 }
 
 // IsQuickClaim reports whether a call is a claim that ReadClaim and HoldAsync can take without waiting. Verifying the solution to a
-// challenge may wait for another service, and a long body may wait for memory.
+// challenge may wait for another service, and a long body may wait for memory. Only the route checks If-Match.
 func IsQuickClaim(method, target string, h request.Header, body string) bool {
-	return method == http.MethodPost && target == ClaimPath && h.Values(people.Header) == nil && len(body) <= budget.Small
+	return method == http.MethodPost && target == ClaimPath && h.Values(people.Header) == nil && h.Values("If-Match") == nil && len(body) <= budget.Small
 }
 
 // ErrNotAsync means that a claim must take its route, because the audit log records it.

@@ -219,7 +219,7 @@ func (c *Checker) request(at string, x *Exchange) error {
 		if pointer != "" {
 			c.see(pointer)
 		} else if name != "Usher-Holder" && name != "Usher-Reason" && strings.HasPrefix(name, "Usher-") || slices.Contains([]string{"Idempotency-Key", "Admission-Token", "If-None-Match"}, name) {
-			// A gateway sends Usher-Holder with all calls, also with those that do not need it. Usher-Reason is described
+			// A proxy sends Usher-Holder with all calls, also with those that do not need it. Usher-Reason is described
 			// once for all changes by operators.
 			return fmt.Errorf("the header %s is not described", name)
 		}

@@ -63,7 +63,7 @@ func (f *Forwarder) handlerOf(t dispatch.Route) handler {
 
 // seats serves a seat map from the mirror. That has only published events, and does not know each seat's exact version.
 func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
-	if !f.needsNode(r) {
+	if !needsNode(r) {
 		if res, err := f.Seats.Handle(r); !errors.Is(err, engine.ErrUnknownEvent) {
 			return res, err
 		}
@@ -72,20 +72,19 @@ func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
 }
 
 // needsNode reports whether a public read must not be served from memory.
-func (f *Forwarder) needsNode(r *dispatch.Request) bool {
-	if q := r.URL.RawQuery; strings.Contains(q, "consistency") || strings.Contains(q, "versions") || strings.Contains(q, "%") {
-		values, _ := url.ParseQuery(q)
-		if values.Has("versions") || values.Has("consistency") && values.Get("consistency") != "stale" {
-			return true
-		}
+func needsNode(r *dispatch.Request) bool {
+	q := r.URL.RawQuery
+	if !strings.Contains(q, "consistency") && !strings.Contains(q, "versions") && !strings.Contains(q, "%") {
+		return false // as for nearly all reads, without parsing
 	}
-	return f.Mirrors.Upstream.Policy().Closed
+	values, _ := url.ParseQuery(q)
+	return values.Has("versions") || values.Has("consistency") && values.Get("consistency") != "stale"
 }
 
 // shared serves a public read from the cache, if the caller would get the same response as everybody.
 func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
 	key, usual := keyOf(r)
-	if !usual || f.needsNode(r) {
+	if !usual || needsNode(r) {
 		return f.call(r)
 	}
 	c, err := f.Mirrors.cache.get(r.Context(), key)

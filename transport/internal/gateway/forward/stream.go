@@ -23,8 +23,8 @@ import (
 
 const (
 	// streamCost is what a stream is counted as in its caller's share of memory, in bytes. That bounds the connections to the
-	// upstream: by default, to about 300 for all visitors and buyers.
-	streamCost = 256 << 10
+	// upstream: by default, to about 900 for all visitors and buyers.
+	streamCost = 96 << 10
 	streamWait = 5 * time.Second // for that share
 	// writePause is how long a client may take to read one piece of a download.
 	writePause = 30 * time.Second
@@ -63,18 +63,25 @@ type upload struct {
 	from    io.Reader
 	control *http.ResponseController
 	failed  atomic.Pointer[problem.Problem]
+	// complete says that the end was read. net/http's client reads once more, perhaps after the server has closed the body for the
+	// response, and an error would cut that response off.
+	complete bool
 
 	mu    sync.Mutex
 	ended bool // the handler has returned, but net/http's client may still read
 }
 
 func (u *upload) Read(to []byte) (int, error) {
+	if u.complete {
+		return 0, io.EOF
+	}
 	if !u.setDeadline(time.Now().Add(request.BodyTimeout)) {
 		return 0, http.ErrBodyReadAfterClose
 	}
 	n, err := u.from.Read(to)
 	switch {
 	case err == io.EOF:
+		u.complete = true
 		u.setDeadline(time.Time{}) // net/http would otherwise cancel the request's context
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		u.failed.Store(&problem.Problem{Kind: problem.BodyTooSlow, Detail: fmt.Sprintf("the body paused for %v", request.BodyTimeout)})

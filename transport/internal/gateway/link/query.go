@@ -30,7 +30,6 @@ const MaxKeyIDs = 10_000
 // Policy is what a gateway must know to treat its callers as a node would.
 type Policy struct {
 	Trusting bool // callers without a key may do everything
-	Closed   bool // even public reads are refused
 	OwnAuth  bool // an application authenticates callers, by any of their headers
 
 	Origins     map[string][]string // the venues that allow each origin

@@ -69,9 +69,9 @@ func (x *exchange) Authenticate() (context.Context, error) {
 	if x.caller != nil {
 		return x.caller, nil
 	}
-	caller, lapsed, err := x.session.Callers.OfCall(x.ctx, x.call.Client, &x.Request)
+	caller, expired, err := x.session.Callers.OfCall(x.ctx, x.call.Client, &x.Request)
 	ctx := engine.WithCaller(x.ctx, caller)
-	if lapsed {
+	if expired {
 		return dispatch.Expired(ctx, err), nil
 	}
 	return ctx, err

@@ -33,9 +33,9 @@ import (
 
 // Callers authenticates the clients of gateways. client is an encoded [link.Client]. Its methods are safe for concurrent use.
 type Callers interface {
-	// OfCall returns the caller of a call. lapsed says that the error is about a websocket's credentials, whose caller goes on
+	// OfCall returns the caller of a call. expired says that the error is about a websocket's credentials, whose caller goes on
 	// as a visitor.
-	OfCall(ctx context.Context, client string, r *dispatch.Request) (_ engine.Caller, lapsed bool, _ error)
+	OfCall(ctx context.Context, client string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error)
 	// OfSocket returns the caller of a websocket.
 	OfSocket(ctx context.Context, client string) (engine.Caller, error)
 	Policy(context.Context, link.PolicyRequest) (link.Policy, error)

@@ -73,8 +73,8 @@ func (c *Config) Validate() error {
 
 const (
 	pollEvery = 500 * time.Millisecond // for the policy
-	// patience is how long an upstream may be unready before others are tried. An election takes less.
-	patience = 3 * time.Second
+	// maxUnready is how long an upstream may be unready before others are tried. An election takes less.
+	maxUnready = 3 * time.Second
 	// failoverWait is how long after the loss of a link calls wait for the next one. Later ones fail at once.
 	failoverWait = 5 * time.Second
 	// catchUpWait bounds the wait for a new upstream. Without a quorum it then serves what it has, marked stale.
@@ -207,7 +207,7 @@ func (u *Upstream) use(s *session) (next *session) {
 		}
 		if err := u.RefreshPolicy(s.usable); err == nil && u.Policy().NotReady == "" {
 			healthy = time.Now()
-		} else if time.Since(healthy) > patience && s.usable.Err() == nil {
+		} else if time.Since(healthy) > maxUnready && s.usable.Err() == nil {
 			if next, _ = u.connect(s); next != nil {
 				u.log.Warn("leaving an upstream that is not ready", "upstream", s.base, "reason", u.Policy().NotReady)
 				return next
