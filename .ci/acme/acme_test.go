@@ -85,7 +85,7 @@ func newAuthority(t *testing.T, port int) *authority {
 	return a
 }
 
-// node is a running usher serve.
+// node is a running usher serve or usher gateway.
 type node struct {
 	cmd   *exec.Cmd
 	lines chan string // of both outputs
@@ -98,6 +98,11 @@ func serve(t *testing.T, a *authority, port int, data string, domains ...string)
 	for _, d := range domains {
 		args = append(args, "--acme-domain", d)
 	}
+	return start(t, args...)
+}
+
+func start(t *testing.T, args ...string) *node {
+	t.Helper()
 	n := &node{exec.Command(*program, args...), make(chan string, 1000)}
 	out, err := n.cmd.StdoutPipe()
 	if err != nil {
@@ -224,4 +229,21 @@ func TestDomainElsewhere(t *testing.T) {
 	}
 	n.await(t, "usher: serving")
 	n.stop(t)
+}
+
+// TestGateway checks that a gateway gets a certificate, and keeps it in --acme-cache.
+func TestGateway(t *testing.T) {
+	n := start(t, "serve", "--data", filepath.Join(t.TempDir(), "data"), "--listen", "127.0.0.1:0", "--admin-listen", "off")
+	upstream := strings.TrimPrefix(n.await(t, "usher: serving"), "usher: serving ")
+	port, cache := freePort(t), t.TempDir()
+	a := newAuthority(t, port)
+	g := start(t, "gateway", "--upstream", upstream, "--listen", fmt.Sprint("127.0.0.1:", port),
+		"--acme-directory", a.server.URL+"/dir", "--acme-ca", a.caFile, "--acme-domain", "shop.test", "--acme-cache", cache)
+	g.await(t, "usher: serving")
+	browse(t, a, port, "shop.test")
+	g.stop(t)
+	n.stop(t)
+	if kept, err := filepath.Glob(filepath.Join(cache, "acme", "*", "shop.test")); len(kept) != 1 {
+		t.Errorf("certificates in the cache: %v, %v", kept, err)
+	}
 }
