@@ -13,11 +13,11 @@
 // No goroutine is left.
 //
 // Package charts reads seat maps from files, and package web has the page. Package client, a module of its own, calls a
-// server from another application.
+// server from another application. Package gateway makes a Server that has other servers in place of an engine.
 package transport
 
 // For developers of this package: it has the listeners (server, apiport), their adapters to the request pipeline (httpconn,
-// fastconn), authentication (callers, sockets, operators) and CORS (origin). The packages below do not know the Server:
+// fastconn), authentication (callers, sockets, operators, relay) and CORS (origin). The packages below do not know the Server:
 //
 //	internal/dispatch  the pipeline that every API request passes, and Define, which makes a route
 //	internal/api       the routes under /v1, in a file for each resource
@@ -26,6 +26,7 @@ package transport
 //	internal/calls     the adapter for calls in batches and in websocket frames
 //	internal/live      websockets, and the hubs that send them the changes of events and waiting rooms
 //	internal/live/wire the bytes of seat maps and their changes
+//	internal/gateway   both ends of a gateway's link, and its mirrors
 //	internal/ops       the operations listener
 //	internal/sender    the client's address, also behind proxies
 //	internal/limits    rate limits

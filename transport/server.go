@@ -64,7 +64,7 @@ type Server struct {
 	stop         func()
 }
 
-// New returns a Server, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
+// New returns a Server for an engine, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
 func New(cfg Config) (*Server, error) {
 	b, err := cfg.resolve()
 	if err != nil {
