@@ -19,7 +19,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
-	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -134,7 +133,8 @@ func TestGatewayIsRefusedWhereHeadersAuthenticate(t *testing.T) {
 		}
 	}))
 	h.get(link.Path, "Cookie: user=ann").fails(403, "forbidden")
-	g := h.gateway(newNetwork().plug("a", h), "edge", "a")
+	net := newNetwork().plug("a", h)
+	g := h.gateway(net.plug("inner", h.gateway(net, "edge", "a")), "edge", "inner")
 	g.get("/v1/caller").fails(401, "unauthenticated")
 	g.get("/v1/caller", "Cookie: user=ann").field("holder_id", "ann")
 	g.batch([]string{frameOf(1, "GET", "/v1/caller", "")}, "Cookie: user=bob")[0].field("holder_id", "bob")
@@ -174,6 +174,7 @@ func TestGatewayReadsFromMemory(t *testing.T) {
 				g.get(path, n.buyer(fmt.Sprint("b", i)), fromAddress(fmt.Sprint("192.0.2.", i))).sameAs(n.get(path))
 			}
 		}
+		g.get("/v1/charts/%68all").is(200)
 		if calls := g.callsUpstream(); calls >= len(paths) {
 			n.Errorf("100 reads of %d paths made %d calls", len(paths), calls)
 		}
@@ -302,48 +303,6 @@ func TestGatewayPassesLongBodies(t *testing.T) {
 		g.dial(live.ProtocolJSON).ask(`{"id":1,"call":"GET %s"}`, exact).count("seats", 3000)
 		g.get("/v1/bookings?format=csv&event_id="+testEventID, n.shop).is(200).has("booking_id")
 	}, seats(3000))
-}
-
-var withSlowRoom = eventSpec(func(s *engine.EventSpec) { s.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60} })
-
-func TestGatewayStopsFloodsOfJoins(t *testing.T) {
-	atEachDepth(t, func(n *keyedNode, g *testServer) {
-		granted := 0
-		for i := range 100 {
-			for address, holder := range map[string]string{"192.0.2.1": "ann", "192.0.2.2": fmt.Sprint("bot", i)} {
-				if a := g.post(testQueue, `{}`, n.buyer(holder), fromAddress(address)); a.status < 300 {
-					granted++
-				} else {
-					a.fails(429, "rate_limited").require(a.header.Get("Retry-After") != "", "want Retry-After")
-				}
-			}
-		}
-		if calls := g.callsUpstream(); granted != 2+5 || calls != granted+2 {
-			n.Errorf("%d joins were granted, and %d reached the node", granted, calls)
-		}
-		g.post(testQueue, `{}`, n.buyer("bob"), fromAddress("192.0.2.1")).is(201)
-		g.post(testQueue, `{"holder_id":"eve"}`, n.shop, fromAddress("192.0.2.2")).is(201)
-		time.Sleep(13 * time.Minute)
-		g.post(testQueue, `{}`, n.buyer("zoe"), fromAddress("192.0.2.2")).is(201)
-	}, withSlowRoom, config(func(c *Config) { c.Limits.Callers = CallerLimits{HolderJoins: 2, AddressJoins: 5} }))
-}
-
-func TestGatewayServesBuyersWhileJoinsPileUp(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newKeyedNode(t, withFaults)
-		g := n.gateway(n.net, n.relay, "a")
-		entered, _ := n.faults.stall("Join")
-		shop := link.Client{Authorization: strings.TrimPrefix(n.shop, "Authorization: ")}
-		join := &link.Call{Client: shop.Encode(), Method: "POST", Target: testQueue, Header: http.Header{"Content-Type": {"application/json"}}, Body: `{"holder_id":"ann"}`}
-		for range upstream.MaxInFlight {
-			go g.server.mirrors.Upstream.Call(t.Context(), upstream.Join, netip.Addr{}, join)
-		}
-		for range upstream.MaxInFlight {
-			<-entered
-		}
-		g.post(testQueue, `{}`, n.buyer("bob")).fails(503, "overloaded").field("outcome", "not_applied").hasHeader("Retry-After", "1")
-		g.post("/v1/reservations", reservation("s1"), n.buyer("ann")).is(201)
-	})
 }
 
 func TestGatewayCutsNoResponseOff(t *testing.T) {

@@ -134,6 +134,9 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	own.Method, own.URL, own.Pattern, own.Body, own.ContentLength = http.MethodGet, &url.URL{Path: link.Path}, link.Path, http.NoBody, 0
 	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
 	caller, err := c.of(own)
+	if c.upstream != nil && c.ownAuth() { // nothing can be presumed of an application's keys
+		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: own.Header.Get("Authorization"), Address: caller.Address})
+	}
 	if err == nil {
 		err = c.gateway(engine.WithCaller(r.Context(), caller))
 	}

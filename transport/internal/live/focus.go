@@ -33,8 +33,7 @@ func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req
 // frames about the old focus.
 func (c *conn) focus(req clientFrame) error {
 	if s := c.subs[req.key()]; s != nil && s.tunnel != nil {
-		s.tunnel.Send(req.text)
-		return nil
+		return s.tunnel.Send(req.text)
 	}
 	ctx, cancel := c.asking(c.ctx)
 	defer cancel()

@@ -24,9 +24,10 @@ type Tunnels interface {
 // Tunnel is one subscription upstream. Its methods do not block.
 type Tunnel interface {
 	// Send sends a further frame of the client.
-	Send(frame []byte)
+	Send(frame []byte) error
 	// Become replaces the caller, whose token has been renewed.
 	Become(engine.Caller)
+	// Close must be called once, also after the tunnel has ended.
 	Close()
 }
 

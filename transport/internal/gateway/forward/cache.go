@@ -5,9 +5,11 @@ import (
 	"context"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/accept"
@@ -23,6 +25,7 @@ const (
 	// staleWait is how long a revalidation may take before the old response is served, as a node waits for its replica.
 	staleWait    = 500 * time.Millisecond
 	fetchTimeout = 30 * time.Second
+	maxLong      = 8       // bodies of up to 10 MB that are fetched at once
 	entryBytes   = 2 << 10 // what an entry takes besides its body, about
 )
 
@@ -30,8 +33,8 @@ const (
 // request in flight. The least recently used ones are evicted.
 type cache struct {
 	upstream *upstream.Upstream
-	max      int           // bytes
-	long     chan struct{} // one element for each long body that is being fetched, since each may take 10 MB
+	max      int          // bytes
+	long     atomic.Int32 // long bodies that are being fetched
 
 	mu      sync.Mutex
 	used    int
@@ -40,7 +43,7 @@ type cache struct {
 }
 
 func newCache(u *upstream.Upstream, max int) *cache {
-	return &cache{upstream: u, max: max, long: make(chan struct{}, 2), entries: map[cacheKey]*entry{}}
+	return &cache{upstream: u, max: max, entries: map[cacheKey]*entry{}}
 }
 
 type cacheKey struct{ target, coding string }
@@ -77,7 +80,13 @@ type cached struct {
 func keyOf(r *dispatch.Request) (cacheKey, bool) {
 	_, usual := answer.KeyOf("", &r.URL, r.Header)
 	_, wantsJSON := accept.Type(r.Header.Values("Accept"), answer.TypeJSON)
-	return cacheKey{r.URL.RequestURI(), accept.Encoding(r.Header.Values("Accept-Encoding"), answer.Zstd, answer.Gzip)}, usual && wantsJSON
+	target := (&url.URL{Path: r.URL.Path}).EscapedPath() // all spellings share one entry
+	usual = usual && strings.Count(target, "/") == strings.Count(r.Resource.Pattern, "/")
+	if usual && r.URL.RawQuery != "" {
+		query, err := url.ParseQuery(r.URL.RawQuery)
+		target, usual = target+"?"+query.Encode(), err == nil
+	}
+	return cacheKey{target, accept.Encoding(r.Header.Values("Accept-Encoding"), answer.Zstd, answer.Gzip)}, usual && wantsJSON
 }
 
 // get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
@@ -171,8 +180,10 @@ func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
 	call := &link.Call{Client: anonymous, Method: http.MethodGet, Target: key.target, Header: header, Counted: true}
 	res, err := c.upstream.Call(ctx, upstream.Shared, netip.Addr{}, call)
 	if err == nil && res.Status == link.UseHTTP {
-		c.long <- struct{}{}
-		defer func() { <-c.long }()
+		defer c.long.Add(-1)
+		if c.long.Add(1) > maxLong {
+			return res, nil // it is not shared for now, so each caller downloads it from its own share
+		}
 		return readWhole(ctx, c.upstream, netip.Addr{}, call)
 	}
 	return res, err

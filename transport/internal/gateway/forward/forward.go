@@ -10,6 +10,7 @@ package forward
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -42,9 +43,19 @@ type handler = func(*dispatch.Request) (dispatch.Response, error)
 // Routes returns the gateway's form of a node's routes.
 func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
 	for _, t := range ofNode {
-		routes = append(routes, t.Relayed(f.handlerOf(t)))
+		routes = append(routes, t.Relayed(keepingCaller(f.handlerOf(t))))
 	}
 	return routes
+}
+
+// keepingCaller rejects the call of another gateway that was not accepted as one. It would otherwise go on without its caller.
+func keepingCaller(h handler) handler {
+	return func(r *dispatch.Request) (dispatch.Response, error) {
+		if r.Caller.Name == "" && !r.Resource.FromServers && r.Header.Values(link.ClientHeader) != nil {
+			return dispatch.Response{}, fmt.Errorf("%w: the key of the gateway that has relayed this call could not be verified", engine.ErrNoQuorum)
+		}
+		return h(r)
+	}
 }
 
 func (f *Forwarder) handlerOf(t dispatch.Route) handler {

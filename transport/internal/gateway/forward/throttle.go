@@ -66,12 +66,14 @@ func (t *throttle) note(c *link.Client, class upstream.Class, res link.Response)
 	var doc struct{ Detail string }
 	_ = json.Unmarshal(res.Body, &doc)
 	who := flooder{class: class}
-	switch limit, _, _ := strings.Cut(doc.Detail, ":"); limit {
-	case limits.HolderCalls.String(), limits.HolderJoins.String():
+	switch limit, _, _ := strings.Cut(doc.Detail, ":"); {
+	case limit != limits.HolderCalls.String() && class != upstream.Join: // a waiting list counts joins too, but other writes do not
+		return
+	case limit == limits.HolderCalls.String(), limit == limits.HolderJoins.String():
 		who.authorization = strings.Clone(c.Authorization)
-	case limits.AddressJoins.String():
+	case limit == limits.AddressJoins.String():
 		who.network = sender.Network(c.Address)
-	default: // a booking gives a hold back at any time, and only some calls are guesses
+	default:
 		return
 	}
 	if c.Authorization == "" { // an application knows its callers by other headers

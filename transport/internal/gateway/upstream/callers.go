@@ -59,11 +59,13 @@ func (c *callers) invalidate(reasons map[string]string) {
 
 // Identify has a node authenticate a client. With an error, the caller has only its address.
 func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Caller, error) {
-	err := u.enter(login)
-	if err != nil {
+	if len(client.Authorization) > maxRequest {
+		return engine.Caller{Address: client.Address}, fmt.Errorf("%w: the token is too long", access.ErrUnauthenticated)
+	}
+	if err := u.enter(login, client.Address); err != nil {
 		return engine.Caller{Address: client.Address}, err
 	}
-	defer u.inFlight[login].Add(-1)
+	defer u.leave(login, client.Address)
 	var caller engine.Caller
 	encoded := client.Encode()
 	if err := u.attempt(ctx, true, func(s *session) (err error) {

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/sender"
 )
 
 // Class is a kind of call with its own limit, so that a flood of joins or reads keeps no admitted buyer from paying.
@@ -43,14 +46,30 @@ var (
 	errBacklog    = &problem.Problem{Kind: problem.Overloaded, Detail: "the gateway's connection to the node is congested"}
 )
 
-// enter counts a call in. Unless it returns an error, the caller must count it out.
-func (u *Upstream) enter(class Class) error {
-	if u.inFlight[class].Add(1) > MaxInFlight {
-		u.inFlight[class].Add(-1)
-		return &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d %s are already in flight at this gateway", MaxInFlight, classNames[class])}
+// inFlight counts the calls of one class.
+type inFlight struct {
+	all       atomic.Int32
+	byNetwork [1024]atomic.Int32 // by hash
+}
+
+func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
+	if network := sender.Network(from); network.IsValid() {
+		own = f.byNetwork[maphash.Comparable(seed, network.Addr().As16())%uint64(len(f.byNetwork))].Add(n)
+	}
+	return f.all.Add(n), own
+}
+
+// enter counts a call in. Unless it returns an error, the caller must call leave. As in package budget, a network may have only as
+// many slots as stay free, so that slow calls from a few addresses keep nobody else out.
+func (u *Upstream) enter(class Class, from netip.Addr) error {
+	if all, own := u.inFlight[class].add(from, 1); all+own > MaxInFlight {
+		u.leave(class, from)
+		return &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d %s are already in flight at this gateway", all-1, classNames[class])}
 	}
 	return nil
 }
+
+func (u *Upstream) leave(class Class, from netip.Addr) { u.inFlight[class].add(from, -1) }
 
 var payloads = sync.Pool{New: func() any { return new([2 << 10]byte) }}
 
@@ -58,17 +77,14 @@ var payloads = sync.Pool{New: func() any { return new([2 << 10]byte) }}
 // has certainly not begun; otherwise its error has an unknown outcome.
 func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *link.Call) (res link.Response, err error) {
 	defer func() { u.metrics.count(c, err) }()
-	if err := u.enter(class); err != nil {
+	if err := u.enter(class, from); err != nil {
 		return res, err
 	}
-	defer u.inFlight[class].Add(-1)
+	defer u.leave(class, from)
 	buffer := payloads.Get().(*[2 << 10]byte)
 	defer payloads.Put(buffer)
 	payload := c.Append(buffer[:0])
 	err = u.attempt(ctx, c.IsRead(), func(s *session) error {
-		if s.conn.Backlog() > maxBacklog {
-			return errBacklog
-		}
 		s.countCalls(1)
 		result, err := s.exchange(ctx, link.KindCall, payload)
 		s.countCalls(-1)
@@ -87,10 +103,13 @@ func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *li
 func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*session) error) error {
 	for range maxAttempts {
 		s, err := u.current(ctx)
-		if err == nil {
-			err = try(s)
+		if err != nil {
+			return err
 		}
-		if err != errNotSent && (err != errBroken || !repeatable) {
+		if s.conn.Backlog() > maxBacklog {
+			return errBacklog
+		}
+		if err = try(s); err != errNotSent && (err != errBroken || !repeatable) {
 			return err
 		}
 	}

@@ -35,7 +35,7 @@ func (u *Upstream) register(r prometheus.Registerer) error {
 	})
 	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "usher_gateway_calls_in_flight", Help: "Calls that wait for the upstream."}, func() (n float64) {
 		for i := range u.inFlight {
-			n += float64(u.inFlight[i].Load())
+			n += float64(u.inFlight[i].all.Load())
 		}
 		return n
 	})

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/gorilla/websocket"
 
@@ -26,7 +27,7 @@ type session struct {
 
 	usable  context.Context // ends when the link takes no more requests
 	unuse   context.CancelCauseFunc
-	working context.Context // ends if the link breaks before it has been retired
+	working context.Context // ends when calls by HTTP are to be given up
 
 	mu      sync.Mutex
 	lastID  uint64
@@ -43,6 +44,9 @@ var (
 
 // busyCalls is the number of calls in flight from which a link collects larger batches.
 const busyCalls = 16
+
+// httpGrace is how long calls by HTTP may outlast a link that was retired. A node that stops waits less for them.
+const httpGrace = 30 * time.Second
 
 // dial opens a link that is ready for use.
 func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
@@ -100,9 +104,6 @@ func (s *session) start() {
 	s.u.running.Go(func() {
 		defer context.AfterFunc(s.u.ctx, s.conn.Close)()
 		s.unuse(s.conn.Run(s.receive, s.busy))
-		if context.Cause(s.usable) != errRetired {
-			broken()
-		}
 		s.mu.Lock()
 		pending := s.pending
 		s.pending = nil
@@ -110,6 +111,13 @@ func (s *session) start() {
 		for _, deliver := range pending {
 			deliver(link.Record{})
 		}
+		if context.Cause(s.usable) == errRetired {
+			select {
+			case <-time.After(httpGrace):
+			case <-s.u.ctx.Done():
+			}
+		}
+		broken()
 	})
 }
 

@@ -3,35 +3,76 @@ package upstream
 import (
 	"context"
 	"encoding/json"
+	"sync"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// maxPending is the number of requests on a link from which it takes no more tunnels.
-const maxPending = 30_000
+const (
+	// maxTunnels bounds the tunnels of a gateway. One key may have half of those that the others leave.
+	maxTunnels = 30_000
+	// maxBuyerTunnels bounds those of one buyer: two websockets with the default number of subscriptions.
+	maxBuyerTunnels = 128
+	// maxRequest bounds a client's token, and a frame for a tunnel, in bytes. Only padding can make them longer.
+	maxRequest = 16 << 10
+)
 
-var errTunnels = &problem.Problem{Kind: problem.Overloaded, Detail: "this gateway follows too many holds and waiting lists"}
+var errTunnels = &problem.Problem{Kind: problem.Overloaded, Detail: "this gateway already follows too many holds and waiting lists for this caller"}
+
+type tunnelCounts struct {
+	mu       sync.Mutex
+	all      int
+	byCaller map[string]int
+}
+
+// take counts a tunnel until release is called.
+func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
+	who := ""
+	if i != nil {
+		who = i.KeyID + " " + i.Scope()
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if own := t.byCaller[who]; t.all+own >= maxTunnels || i != nil && i.Role == access.Buyer && own >= maxBuyerTunnels {
+		return nil, errTunnels
+	}
+	t.all++
+	t.byCaller[who]++
+	return func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.all--
+		if t.byCaller[who]--; t.byCaller[who] == 0 {
+			delete(t.byCaller, who)
+		}
+	}, nil
+}
 
 // tunnel is a [live.Tunnel].
 type tunnel struct {
 	session *session
 	id      uint64
+	release func()
 }
 
 // OpenTunnel implements [live.Tunnels].
 func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
-	var t tunnel
+	if len(frame) > maxRequest {
+		return nil, request.TooLarge(maxRequest)
+	}
+	release, err := u.tunnels.take(engine.CallerFrom(ctx).Identity)
+	if err != nil {
+		return nil, err
+	}
+	t := tunnel{release: release}
 	payload, _ := json.Marshal(link.TunnelRequest{Client: []byte(engine.CallerFrom(ctx).Name), Frame: frame, Binary: binary}) // cannot fail
-	err := u.attempt(ctx, false, func(s *session) (err error) {
-		s.mu.Lock()
-		full := len(s.pending) >= maxPending
-		s.mu.Unlock()
-		if t.session = s; full {
-			return errTunnels
-		}
+	err = u.attempt(ctx, false, func(s *session) (err error) {
+		t.session = s
 		t.id, err = s.begin(link.KindTunnel, payload, func(r link.Record) {
 			switch f := (live.TunnelFrame{}); {
 			case r.Kind == link.KindFrame && json.Unmarshal(r.Payload, &f) == nil:
@@ -44,14 +85,29 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary bool, re
 		})
 		return err
 	})
+	if err != nil {
+		release()
+	}
 	return t, err
 }
 
-func (t tunnel) Send(frame []byte) { t.send(link.TunnelRequest{Frame: frame}) }
+func (t tunnel) Send(frame []byte) error {
+	switch {
+	case len(frame) > maxRequest:
+		return request.TooLarge(maxRequest)
+	case t.session.conn.Backlog() > maxBacklog:
+		return errBacklog
+	}
+	t.send(link.TunnelRequest{Frame: frame})
+	return nil
+}
 
 func (t tunnel) Become(c engine.Caller) { t.send(link.TunnelRequest{Client: []byte(c.Name)}) }
 
-func (t tunnel) Close() { t.session.abandon(t.id) }
+func (t tunnel) Close() {
+	t.release()
+	t.session.abandon(t.id)
+}
 
 func (t tunnel) send(r link.TunnelRequest) {
 	payload, _ := json.Marshal(r) // cannot fail

@@ -102,7 +102,8 @@ type Upstream struct {
 	policy   atomic.Pointer[link.Policy]
 	polling  chan struct{} // a lock, so that an older policy never replaces a newer one
 	reached  atomic.Bool
-	inFlight [classes]atomic.Int32
+	inFlight [classes]inFlight
+	tunnels  tunnelCounts
 	callers  callers
 }
 
@@ -121,6 +122,7 @@ func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error)
 	}
 	c.URLs = slices.Clone(c.URLs)
 	u := &Upstream{config: c, id: rand.Text(), log: log, http: newTransport(&c), polling: make(chan struct{}, 1), callers: newCallers()}
+	u.tunnels.byCaller = map[string]int{}
 	u.ctx, u.cancel = context.WithCancel(context.Background())
 	u.state.Store(&state{lost: time.Now(), why: errors.New("connecting"), replaced: make(chan struct{})})
 	u.policy.Store(&link.Policy{})
@@ -210,6 +212,8 @@ func (u *Upstream) use(s *session) (next *session) {
 		} else if time.Since(healthy) > maxUnready && s.usable.Err() == nil {
 			if next, _ = u.connect(s); next != nil {
 				u.log.Warn("leaving an upstream that is not ready", "upstream", s.base, "reason", u.Policy().NotReady)
+				s.retire()
+				next.catchUp(u.ctx) // again, for the writes that s has acknowledged meanwhile
 				return next
 			}
 			healthy = time.Now()

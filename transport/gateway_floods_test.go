@@ -1,0 +1,94 @@
+package transport
+
+import (
+	"fmt"
+	"net/http"
+	"net/netip"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+)
+
+func TestGatewayStopsFloodsOfJoins(t *testing.T) {
+	atEachDepth(t, func(n *keyedNode, g *testServer) {
+		granted := 0
+		for i := range 100 {
+			for address, holder := range map[string]string{"192.0.2.1": "ann", "192.0.2.2": fmt.Sprint("bot", i)} {
+				if a := g.post(testQueue, `{}`, n.buyer(holder), fromAddress(address)); a.status < 300 {
+					granted++
+				} else {
+					a.fails(429, "rate_limited").require(a.header.Get("Retry-After") != "", "want Retry-After")
+				}
+			}
+		}
+		if calls := g.callsUpstream(); granted != 2+5 || calls != granted+2 {
+			n.Errorf("%d joins were granted, and %d reached the node", granted, calls)
+		}
+		g.post(testQueue, `{}`, n.buyer("bob"), fromAddress("192.0.2.1")).is(201)
+		g.post(testQueue, `{"holder_id":"eve"}`, n.shop, fromAddress("192.0.2.2")).is(201)
+		time.Sleep(13 * time.Minute)
+		g.post(testQueue, `{}`, n.buyer("zoe"), fromAddress("192.0.2.2")).is(201)
+	}, withRoom, config(func(c *Config) { c.Limits.Callers = CallerLimits{HolderJoins: 2, AddressJoins: 5} }))
+}
+
+func TestGatewayServesBuyersWhileJoinsPileUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newKeyedNode(t, withFaults)
+		g := n.gateway(n.net, n.relay, "a")
+		entered, _ := n.faults.stall("Join")
+		shop := link.Client{Authorization: strings.TrimPrefix(n.shop, "Authorization: ")}
+		join := &link.Call{Client: shop.Encode(), Method: "POST", Target: testQueue, Header: http.Header{"Content-Type": {"application/json"}}, Body: `{"holder_id":"ann"}`}
+		fillHalf := func(from netip.Addr) {
+			for range upstream.MaxInFlight / 2 {
+				go g.server.mirrors.Upstream.Call(t.Context(), upstream.Join, from, join)
+			}
+			for range upstream.MaxInFlight / 2 {
+				<-entered
+			}
+		}
+		fillHalf(netip.MustParseAddr("192.0.2.1"))
+		g.post(testQueue, `{}`, n.buyer("bob"), fromAddress("192.0.2.1")).fails(503, "overloaded") // one address gets no more
+		fillHalf(netip.Addr{})
+		g.post(testQueue, `{}`, n.buyer("bob")).fails(503, "overloaded").field("outcome", "not_applied").hasHeader("Retry-After", "1")
+		g.post("/v1/reservations", reservation("s1"), n.buyer("ann")).is(201)
+	})
+}
+
+func TestGatewayLetsLimitedJoinersBuy(t *testing.T) {
+	atEachDepth(t, func(n *keyedNode, g *testServer) {
+		ann := n.buyer("ann")
+		g.post(testEvent+"/waitlist", `{"quantity":1}`, ann).fails(409, "seats_left")
+		g.post(testEvent+"/waitlist", `{"quantity":1}`, ann).fails(429, "rate_limited")
+		g.post("/v1/reservations", reservation("s1"), ann).is(201)
+	}, config(func(c *Config) { c.Limits.Callers.HolderJoins = 1 }))
+}
+
+func TestGatewayLimitsWhatOneBuyerFollows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newKeyedNode(t)
+		g, ann := n.gateway(n.net, n.relay, "a"), n.buyer("ann")
+		var holds []string
+		for i := range 8 {
+			holds = append(holds, n.post("/v1/reservations", reservation(fmt.Sprint("s", i)), n.shop).is(201).str("hold_id"))
+		}
+		var last *client
+		for range 16 {
+			last = g.dial("", ann)
+			for id, hold := range holds {
+				last.follow(id, "hold_id", hold)
+			}
+		}
+		c := g.dial("", ann)
+		c.send(`{"id":1,"subscribe":{"hold_id":%q}}`, holds[0])
+		c.rejected(1, "overloaded")
+		g.dial("", n.shop).follow(1, "hold_id", holds[0])
+		last.unsubscribe(9, "hold_id", holds[0])
+		c.send(`{"id":2,"subscribe":{"hold_id":%q}%*s}`, holds[0], 100_000, "")
+		c.rejected(2, "too_large")
+		c.follow(3, "hold_id", holds[0])
+	})
+}
