@@ -285,13 +285,7 @@ func (l *Server) Close() {
 		c.closeAfterCalls(CloseRestart, "restarting")
 	}
 	l.mu.Unlock()
-	cutOff := time.AfterFunc(l.limits.Drain, func() {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		for c := range l.conns {
-			c.cancel() // the responses to its calls say whether they had an effect
-		}
-	})
+	cutOff := time.AfterFunc(l.limits.Drain, l.cancel) // the responses to calls say whether they had an effect
 	l.running.Wait()
 	cutOff.Stop()
 	l.poller.Close()

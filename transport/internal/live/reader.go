@@ -109,12 +109,12 @@ func (c *conn) readFrames() (parked bool) {
 
 // finish ends all subscriptions and calls. The reader calls it once, after its last request.
 func (c *conn) finish() {
+	defer c.unfocusAll() // also if an application's engine panics
+	defer c.server.tokens.forget(c)
 	c.releaseFrame()
 	c.uncount()
 	c.cancel()
 	c.unsubscribeAll()
-	c.server.tokens.forget(c)
-	c.unfocusAll()
 }
 
 // asking returns the context for a request that the reader handles itself. A websocket's life does not cancel it, since it is
@@ -123,7 +123,9 @@ func (c *conn) asking(ctx context.Context) (context.Context, context.CancelFunc)
 	if c.sink == nil {
 		ctx = context.WithoutCancel(ctx)
 	}
-	return context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	stop := context.AfterFunc(c.server.ctx, cancel)
+	return ctx, func() { stop(); cancel() }
 }
 
 // takeFrame handles a frame, and reports whether that is a call.

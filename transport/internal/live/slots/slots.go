@@ -107,7 +107,11 @@ func (s *Slots) takeReserved(ctx context.Context, ticket string) (slot *budget.G
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	if p, n, err := s.lookup(ctx, ticket); err == nil && isDue(p) {
+	p, n, err := s.lookup(ctx, ticket)
+	if err != nil && problem.Of(err).Retryable { // an outage must not lock the client out afterwards
+		return nil
+	}
+	if err == nil && isDue(p) {
 		slot = s.pool.TryTake(budget.Ticket(p.EventID, n), 1)
 	}
 	if slot == nil && failures != nil {

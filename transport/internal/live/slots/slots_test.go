@@ -93,3 +93,17 @@ func TestBuyersReplaceWatchers(t *testing.T) {
 		t.Errorf("%d buyers after 200 watchers have left", buyers)
 	}
 }
+
+func TestAnOutageLocksNobodyOut(t *testing.T) {
+	s := newFullServer(t)
+	working := s.lookup
+	s.lookup = func(context.Context, string) (engine.Place, uint32, error) {
+		return engine.Place{}, 0, engine.ErrNoQuorum
+	}
+	for range 2 * failuresAtOnce {
+		s.connect("203.0.113.1", "1")
+	}
+	if s.lookup = working; s.connect("203.0.113.1", "1") == nil {
+		t.Error("the first in line has no slot")
+	}
+}
