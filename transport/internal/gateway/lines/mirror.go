@@ -124,7 +124,7 @@ func (m *Mirror) serveLookups() {
 			places, err := m.fetch(m.ctx, tickets)
 			for i, l := range batch {
 				if l.err = err; err == nil {
-					l.found = places[i]
+					l.found, l.err = places.at(i)
 				}
 				close(l.done)
 			}
@@ -146,12 +146,12 @@ func (m *Mirror) gather(l *lookup) (batch []*lookup, tickets []string) {
 	}
 }
 
-func (m *Mirror) fetch(ctx context.Context, tickets []string) ([]*Found, error) {
+func (m *Mirror) fetch(ctx context.Context, tickets []string) (PlacesResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	res, err := m.Places(ctx, PlacesRequest{tickets})
 	if err == nil && len(res.Places) != len(tickets) {
 		err = errMalformed
 	}
-	return res.Places, err
+	return res, err
 }

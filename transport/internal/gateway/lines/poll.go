@@ -176,7 +176,7 @@ func (r *room) settle(f *follower) {
 	}
 }
 
-// refetch fetches the places of at most maxBatch followers again.
+// refetch fetches the places of at most maxBatch followers again. One whose ticket fails keeps its place, and stays due.
 func (r *room) refetch(batch []*follower) error {
 	tickets := make([]string, len(batch))
 	for i, f := range batch {
@@ -189,9 +189,9 @@ func (r *room) refetch(batch []*follower) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i, f := range batch {
-		found := places[i]
+		found, err := places.at(i)
 		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
-		if !behind && r.followers[f.handle] == f {
+		if err == nil && !behind && r.followers[f.handle] == f {
 			r.store(f, found)
 			r.revision++
 		}

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -15,6 +18,12 @@ const (
 	maxBatch = 1024 // tickets in a PlacesRequest
 	// never is a version that no waiting room reaches.
 	never = math.MaxUint64
+	// retryTimeout is how long the tickets that a replica lacks may delay the rest of their batch.
+	retryTimeout = 500 * time.Millisecond
+	// maxRetries is how many of them wait at once. They share the engine's question to the leader.
+	maxRetries = 256
+	// maxAdmissions bounds the tickets that are listed as changed after a gap.
+	maxAdmissions = 16 * maxBatch
 )
 
 // Source is the upstream of a Mirror. It keeps no state about its callers, and is safe for concurrent use. The id of a queue
@@ -31,9 +40,25 @@ type PlacesRequest struct {
 	Tickets []string `json:"tickets"`
 }
 
-// PlacesResponse has one element for each ticket of the request: nil for an unknown one.
+// PlacesResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
 type PlacesResponse struct {
 	Places []*Found `json:"places"`
+	// Failed has the tickets that could not be read and may well exist, by their index.
+	Failed map[int]Failure `json:"failed,omitempty"`
+}
+
+// Failure is what clients may know of the error of one ticket.
+type Failure struct {
+	Kind   problem.Kind `json:"kind"`
+	Detail string       `json:"detail"`
+}
+
+// at returns the place of ticket i: nil without an error for an unknown one.
+func (r PlacesResponse) at(i int) (*Found, error) {
+	if f, failed := r.Failed[i]; failed {
+		return nil, &problem.Problem{Kind: f.Kind, Detail: f.Detail, Cause: problem.Sentinel(f.Kind.Code)}
+	}
+	return r.Places[i], nil
 }
 
 // Found is a place, with the values that [engine.LineUpdate] had just before it was read.
@@ -52,7 +77,8 @@ type ProgressRequest struct {
 	Since  uint64 `json:"since"` // a version of the waiting room
 }
 
-// ProgressResponse has the progress document, and the numbers of the tickets that have changed.
+// ProgressResponse has the progress document, and the numbers of the tickets that have changed. After a gap, those are
+// the admitted ones.
 type ProgressResponse = engine.LineUpdate
 
 // NewSource returns the Source of a node.
@@ -66,14 +92,50 @@ func (s node) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, er
 	if len(req.Tickets) > maxBatch {
 		return PlacesResponse{}, problem.BadField("tickets", "has too many elements")
 	}
-	places, updates := make([]*Found, len(req.Tickets)), map[backend.Line]engine.LineUpdate{}
-	for i, ticket := range req.Tickets {
-		var err error
-		if places[i], err = s.find(ctx, ticket, updates); err != nil && !errors.Is(err, engine.ErrUnknownTicket) {
+	places, errs := s.findAll(ctx, req.Tickets)
+	res := PlacesResponse{Places: places, Failed: map[int]Failure{}}
+	for i, err := range errs {
+		if err == nil || errors.Is(err, engine.ErrUnknownTicket) {
+			continue
+		}
+		p := problem.Of(err)
+		if p.Kind == problem.Internal || errors.Is(err, engine.ErrClosed) { // the node has failed, not the ticket
 			return PlacesResponse{}, err
 		}
+		res.Failed[i] = Failure{p.Kind, p.Detail}
 	}
-	return PlacesResponse{places}, nil
+	return res, nil
+}
+
+// findAll returns a place or an error for each ticket. Only those that this replica rejects wait for the leader: they may be
+// newer than the replica.
+func (s node) findAll(ctx context.Context, tickets []string) ([]*Found, []error) {
+	places, errs := make([]*Found, len(tickets)), make([]error, len(tickets))
+	local, updates := engine.WithConsistency(ctx, engine.Local), map[backend.Line]engine.LineUpdate{}
+	for i, ticket := range tickets {
+		places[i], errs[i] = s.find(local, ticket, updates)
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, retryTimeout)
+	defer cancel()
+	var retries errgroup.Group
+	retries.SetLimit(maxRetries)
+	for i, ticket := range tickets {
+		if errs[i] == nil {
+			continue
+		}
+		retries.Go(func() error {
+			defer func() { // the relay recovers only its own goroutine
+				if v := recover(); v != nil {
+					errs[i] = problem.OfPanic(v)
+				}
+			}()
+			places[i], errs[i] = s.find(ctx, ticket, map[backend.Line]engine.LineUpdate{})
+			return nil
+		})
+	}
+	_ = retries.Wait() // the errors are in errs
+	return places, errs
 }
 
 // find reads a place. updates has the state of each waiting room before the first of its places was read.
@@ -116,5 +178,21 @@ func (s node) update(ctx context.Context, ticket string, since uint64) (engine.L
 	if err != nil {
 		return engine.LineUpdate{}, err
 	}
-	return line.Update(ctx, since)
+	u, err := line.Update(ctx, since)
+	if err == nil && u.Gap { // the document cannot show a follower without a drawn place that its turn has come
+		err = line.View(func(v engine.LineView) { u.Changed = admissions(&v) })
+	}
+	return u, err
+}
+
+// admissions returns up to maxAdmissions admitted tickets. Those whose session has begun come last, since their holders know.
+func admissions(v *engine.LineView) (tickets []uint32) {
+	for _, inShop := range []bool{false, true} {
+		v.Admitted(func(n uint32, _ int64, started bool) {
+			if started == inShop && len(tickets) < maxAdmissions {
+				tickets = append(tickets, n)
+			}
+		})
+	}
+	return tickets
 }
