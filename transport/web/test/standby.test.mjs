@@ -79,12 +79,34 @@ for (const [name, respond] of Object.entries(caches)) {
   });
 }
 
-test('it connects when admission skips the people ahead and comes near', async (t) => {
+test('it connects without its ticket when admission skips the people ahead and comes near', async (t) => {
   const sale = new OnSale(t);
   const queue = await sale.join();
   sale.fields.lanes = [{ ...sale.document().lanes[0], fronts: [49_900] }];
   await sale.pass(30);
-  assert.deepEqual([queue.place.position, Socket.all[0].protocols.at(-1)], [50_000, 'usher.ticket.tick_1']);
+  assert.deepEqual([queue.place.position, Socket.all[0].protocols.at(-1)], [50_000, 'usher.v1.json']);
+});
+
+test('it offers its ticket once admission has passed it, even if its place cannot be read', async (t) => {
+  const sale = new OnSale(t);
+  await sale.join();
+  sale.routes.place = () => overloaded(600);
+  sale.fields.lanes = [{ ...sale.document().lanes[0], fronts: [50_001] }];
+  await sale.pass(30);
+  assert.equal(Socket.all[0].protocols.at(-1), 'usher.ticket.tick_1');
+});
+
+test('it offers its ticket only while its position is 1,000 or less', async (t) => {
+  const sale = new OnSale(t);
+  sale.drawn = 1000;
+  await sale.join();
+  await sale.pass(1);
+  Socket.all[0].open();
+  Socket.all[0].say({ id: 1, queue: sale.place() });
+  sale.drawn = 1001; // somebody has joined a faster tier
+  Socket.all[0].say({ queue: sale.place() });
+  await sale.pass(120); // the silent websocket is replaced
+  assert.deepEqual(Socket.all.slice(0, 2).map((s) => s.protocols.at(-1)), ['usher.ticket.tick_1', 'usher.v1.json']);
 });
 
 test('a hidden tab whose timers run once a minute notices its turn', async (t) => {

@@ -59,6 +59,8 @@ export class Standby {
     this.o = o;
     /** Whether the turn is near. It stays set, so that a wavering position does not open and close websockets. */
     this.near = false;
+    /** Whether the document says that the turn has come, and no server has sent the place since. */
+    this.passed = false;
   }
 
   /** Starts from the place that the client has just read, if any; else the websocket brings it. */
@@ -93,6 +95,7 @@ export class Standby {
     this.#offset = at - Date.now();
     this.#checkedAt = at;
     this.#rereadAt = Infinity;
+    this.passed = false;
     this.near ||= (news.position ?? Infinity) <= CROWD;
   }
 
@@ -168,6 +171,7 @@ export class Standby {
     if (old && identityOf(old) !== identityOf(doc)) this.#rereadAt = Math.min(this.#rereadAt, this.#now + this.#spread);
     const outlook = this.#outlook;
     if (!outlook || this.#rereadAt < Infinity) return;
+    this.passed = outlook.passed;
     this.near ||= outlook.near || (outlook.position > 0 && outlook.position <= CROWD);
     this.#checkedAt = outlook.passed ? 0 : Math.max(this.#checkedAt, Math.min(at, this.#now - age));
     if (!outlook.passed && at > Date.parse(this.#place?.server_time ?? '')) this.#reportEstimate();

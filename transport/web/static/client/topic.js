@@ -88,13 +88,15 @@ export class TicketTopic extends Topic {
     this.state = '';
     /** The best position that the watchers have seen; Infinity before the first. */
     this.best = Infinity;
+    /** The latest position, which can grow again; Infinity before the first. */
+    this.position = Infinity;
     /** Follows the ticket while it is far back. @type {import('./standby.js').Standby|undefined} */
     this.standby = undefined;
   }
 
-  /** Whether the buyer is admitted, or soon will be. */
+  /** Whether the buyer is admitted, or soon will be, by the rule of the server's reserve. Other tickets would use up its lookups. */
   get urgent() {
-    return this.state === 'admitted' || (this.state === 'waiting' && (this.best <= CROWD || Boolean(this.standby?.near)));
+    return this.state === 'admitted' || (this.state === 'waiting' && (this.position <= CROWD || Boolean(this.standby?.passed)));
   }
 
   /** @param {any} body */
@@ -108,12 +110,14 @@ export class TicketTopic extends Topic {
   note(place) {
     this.eventId = place.event_id ?? this.eventId;
     this.state = place.state;
+    this.position = place.position ?? this.position;
     this.standby?.note(place);
   }
 
   /** Tells the watchers. Servers report only the milestones that are reached during a subscription, so the others are added. @param {any} place */
   report(place) {
     const { best } = this;
+    this.position = place.position ?? this.position;
     this.best = Math.min(best, place.position ?? Infinity);
     const reached = best < Infinity && MILESTONES.find(([position]) => this.best <= position && position < best);
     if (reached) place.milestone ??= reached[1];
