@@ -1,4 +1,4 @@
-// Command compare measures Usher beside Redis, PostgreSQL, etcd and nginx, in turns on the same machine, and writes tables and
+// Command compare measures Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
 // pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
 //
 //	go -C cmd/compare run .                      # everything, three rounds, in about twelve minutes
@@ -46,7 +46,7 @@ func main() {
 	// A second signal ends this process at once, and with it all that it started.
 	context.AfterFunc(ctx, stop)
 	var f flags
-	kong.Parse(&f, kong.Description("Measure Usher beside Redis, PostgreSQL, etcd and nginx."), kong.Vars{"ids": newPlan(normal).ids()})
+	kong.Parse(&f, kong.Description("Measure Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge."), kong.Vars{"ids": newPlan(normal).ids()})
 	if err := f.run(ctx, os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, "compare:", err)
 		os.Exit(1)
