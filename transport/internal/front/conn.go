@@ -19,7 +19,7 @@ import (
 type conn struct {
 	net.Conn
 	server  *Server
-	direct  *direct // nil unless Conn is a TCP socket
+	direct  *direct // nil unless Conn is a TCP socket of Linux
 	tracked *conns.Conn
 	phase   atomic.Int32
 

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -266,7 +267,7 @@ func TestLongResponsesOverTCP(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	body := make([]byte, 4*maxDirect)
+	body := make([]byte, 1<<20)
 	rand.Read(body)
 	var waited atomic.Bool
 	s := New(newHTTP(echo), new(conns.Tracker), func(x *Exchange) {
@@ -282,7 +283,7 @@ func TestLongResponsesOverTCP(t *testing.T) {
 		}
 		got, err := io.ReadAll(res.Body)
 		res.Body.Close()
-		if long := waited.Swap(false); err != nil || !slices.Equal(got, body[:n]) || long != (n == len(body)) {
+		if long := waited.Swap(false); err != nil || !slices.Equal(got, body[:n]) || long != (n == len(body) || runtime.GOOS != "linux") {
 			t.Errorf("%d bytes: got %d, %v; waited: %v", n, len(got), err, long)
 		}
 	}
