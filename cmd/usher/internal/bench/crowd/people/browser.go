@@ -25,15 +25,15 @@ type browser struct {
 	ws        *websocket.Conn // nil between connections
 	lost      error           // why the last one ended
 	following time.Time       // since when this connection has followed the ticket; zero before
-	position  int             // in line, as last told
+	position  int             // in line, as last told; 0 in the lobby and after the admission
 	watcher   bool            // follows the seats even while not buying
 	seats     seatMap
 	purchase
 }
 
 // open gives a person a browser. Those of the first Connected stay to the end, and the others leave when they have paid.
-func (s *share) open(p *person) {
-	b := &browser{person: p, share: s}
+func (s *share) open(p *person, position int) {
+	b := &browser{person: p, share: s, position: position}
 	p.browser.Store(b)
 	s.running.Go(func() {
 		for {
@@ -49,19 +49,21 @@ func (s *share) open(p *person) {
 	})
 }
 
+func (b *browser) isAtFront() bool { return b.isBuying() || b.position > 0 && b.position <= 1000 }
+
 // reconnectDelay spreads the clients of a lost server over time, with the JavaScript client's intervals.
 func (b *browser) reconnectDelay() time.Duration {
 	switch {
 	case b.isBuying():
 		return retryDelay()
-	case b.position <= 1000:
+	case b.isAtFront():
 		return 500*time.Millisecond + rand.N(1500*time.Millisecond)
 	}
 	return 2*time.Second + rand.N(8*time.Second)
 }
 
 func (s *share) connect(p *person) error {
-	s.open(p)
+	s.open(p, 0)
 	return s.await([]*person{p}, "a connection", (*browser).isConnected)
 }
 
@@ -90,7 +92,7 @@ func (s *share) await(people []*person, what string, done func(*browser) bool) e
 // session serves one connection. It returns nil when the person leaves.
 func (b *browser) session() error {
 	s := b.share
-	ws, err := s.openSocket(b.person)
+	ws, err := s.openSocket(b.person, b.isAtFront())
 	if err != nil {
 		s.record(func(t *Tally) { t.Retries++ })
 		return err

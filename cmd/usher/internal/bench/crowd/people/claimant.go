@@ -19,7 +19,7 @@ type claimant struct {
 func (s *share) enter(p *person, overWebsocket bool) error {
 	p.claimant = &claimant{}
 	if overWebsocket {
-		ws, err := s.openSocket(p)
+		ws, err := s.openSocket(p, true)
 		if err != nil {
 			return err
 		}

@@ -159,12 +159,16 @@ const (
 
 var writeBuffers sync.Pool
 
-// openSocket opens a websocket, and sends the buyer's token in its first frame, as a browser does.
-func (s *share) openSocket(p *person) (*websocket.Conn, error) {
+// openSocket opens a websocket, and sends the buyer's token in its first frame, as a browser does. Those at the front of
+// the line show their ticket, for which a full server has websockets in reserve.
+func (s *share) openSocket(p *person, atFront bool) (*websocket.Conn, error) {
 	d := websocket.Dialer{
 		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial() },
-		Subprotocols:     []string{"usher.v1.bin", "usher.ticket." + p.ticket},
+		Subprotocols:     []string{"usher.v1.bin"},
 		HandshakeTimeout: harness.CallTimeout, ReadBufferSize: 1 << 10, WriteBufferPool: &writeBuffers,
+	}
+	if atFront {
+		d.Subprotocols = append(d.Subprotocols, "usher.ticket."+p.ticket)
 	}
 	ws, res, err := d.DialContext(s.ctx, "ws://localhost/v1/live", nil)
 	if err != nil {

@@ -49,8 +49,12 @@ func (s *share) poll(c *httpConn) error {
 	if err := json.Unmarshal(text, &d); err != nil {
 		return err
 	}
-	for len(a.people) > 0 && d.IsNear(progress.Ticket{Drawn: a.people[0].Drawn, Events: []string{s.EventID}}) {
-		s.open(a.people[0])
+	for len(a.people) > 0 {
+		ticket := progress.Ticket{Drawn: a.people[0].Drawn, Events: []string{s.EventID}}
+		if !d.IsNear(ticket) {
+			break
+		}
+		s.open(a.people[0], d.Position(ticket))
 		a.people = a.people[1:]
 	}
 	return nil
