@@ -26,18 +26,18 @@ import (
 // the kernel's search for a free one slows down long before they run out.
 const sourceAddresses = 16
 
-// dial connects to the next server that listens, as a load balancer would.
+// dial connects to a random server that listens, as a load balancer would.
 func (s *share) dial() (net.Conn, error) {
 	d := net.Dialer{
 		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(s.Process), byte(1+rand.IntN(sourceAddresses)))},
 		Timeout:   harness.CallTimeout, KeepAlive: -1, Control: choosePortLate,
 	}
-	for tries := 1; ; tries++ {
-		c, err := d.DialContext(s.ctx, "tcp", s.Servers[(int(s.dials.Add(1))+s.Process)%len(s.Servers)])
+	for order := rand.Perm(len(s.Servers)); ; order = order[1:] {
+		c, err := d.DialContext(s.ctx, "tcp", s.Servers[order[0]])
 		if err == nil {
 			return &countedConn{c, &s.received}, nil
 		}
-		if tries == len(s.Servers) || !errors.Is(err, syscall.ECONNREFUSED) {
+		if len(order) == 1 || !errors.Is(err, syscall.ECONNREFUSED) {
 			return nil, err
 		}
 	}

@@ -54,7 +54,6 @@ type share struct {
 	chart  *chart.Index
 	people []*person // by number
 	away   away
-	dials  atomic.Uint32
 }
 
 // person is a member of the crowd. While it has a browser, Record is guarded by the browser's mutex.
