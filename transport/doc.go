@@ -27,6 +27,7 @@ package transport
 //	internal/live      websockets, and the hubs that send them the changes of events and waiting rooms
 //	internal/live/wire the bytes of seat maps and their changes
 //	internal/gateway   both ends of a gateway's link, and its mirrors
+//	internal/front     serves the most frequent reads of the main listener without net/http
 //	internal/ops       the operations listener
 //	internal/sender    the client's address, also behind proxies
 //	internal/limits    rate limits

@@ -43,6 +43,7 @@ const (
 	CallerRoleBoxOffice CallerRole = "box-office"
 	CallerRoleBuyer     CallerRole = "buyer"
 	CallerRoleDoor      CallerRole = "door"
+	CallerRoleGateway   CallerRole = "gateway"
 	CallerRoleShop      CallerRole = "shop"
 	CallerRoleViewer    CallerRole = "viewer"
 )
@@ -236,6 +237,7 @@ const (
 	KeyRoleAdmin     KeyRole = "admin"
 	KeyRoleBoxOffice KeyRole = "box-office"
 	KeyRoleDoor      KeyRole = "door"
+	KeyRoleGateway   KeyRole = "gateway"
 	KeyRoleShop      KeyRole = "shop"
 	KeyRoleViewer    KeyRole = "viewer"
 )
@@ -277,6 +279,7 @@ const (
 	NewKeyRoleAdmin     NewKeyRole = "admin"
 	NewKeyRoleBoxOffice NewKeyRole = "box-office"
 	NewKeyRoleDoor      NewKeyRole = "door"
+	NewKeyRoleGateway   NewKeyRole = "gateway"
 	NewKeyRoleShop      NewKeyRole = "shop"
 	NewKeyRoleViewer    NewKeyRole = "viewer"
 )
@@ -2225,7 +2228,7 @@ type KeyRequest struct {
 	// Name Identifies the key's owner. A replacement key should have the same name.
 	Name string `json:"name"`
 
-	// Role `door`, `viewer`, `box-office`, `shop` or `admin`.
+	// Role `door`, `viewer`, `box-office`, `shop`, `admin` or `gateway`.
 	Role string `json:"role"`
 
 	// Venues The `venue_id`s that the key is scoped to. Defaults to all venues.

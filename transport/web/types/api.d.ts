@@ -3907,7 +3907,7 @@ export interface components {
         Sheet: string;
         /** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
         DateOrder: string;
-        /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+        /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
         Holder: string;
         /** The consistency level of the read. */
         Consistency: "stale" | "leader" | "linearizable";
@@ -3961,7 +3961,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path?: never;
@@ -4335,7 +4335,7 @@ export interface operations {
                 consistency?: components["parameters"]["Consistency"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path?: never;
@@ -4457,7 +4457,7 @@ export interface operations {
                 consistency?: components["parameters"]["Consistency"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path?: never;
@@ -4537,7 +4537,7 @@ export interface operations {
                 consistency?: components["parameters"]["Consistency"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path: {
@@ -4555,7 +4555,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4590,7 +4590,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4610,7 +4610,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4681,7 +4681,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4703,7 +4703,7 @@ export interface operations {
                 consistency?: components["parameters"]["Consistency"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path: {
@@ -4851,7 +4851,7 @@ export interface operations {
             header?: {
                 /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
                 "Usher-Check"?: components["parameters"]["CheckAnswer"];
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4873,7 +4873,7 @@ export interface operations {
                 consistency?: components["parameters"]["Consistency"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path: {
@@ -4891,7 +4891,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4908,7 +4908,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4930,7 +4930,7 @@ export interface operations {
                 consistency?: components["parameters"]["Consistency"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path: {
@@ -4948,7 +4948,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4976,7 +4976,7 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
             };
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -5389,7 +5389,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
                 "Usher-Check"?: components["parameters"]["CheckAnswer"];

@@ -2687,7 +2687,7 @@ export interface components {
 		Sheet: string;
 		/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
 		DateOrder: string;
-		/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+		/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 		Holder: string;
 		/** The consistency level of the read. */
 		Consistency: "stale" | "leader" | "linearizable";
@@ -2740,7 +2740,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path?: never;
@@ -3114,7 +3114,7 @@ export interface operations {
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path?: never;
@@ -3236,7 +3236,7 @@ export interface operations {
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path?: never;
@@ -3316,7 +3316,7 @@ export interface operations {
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -3334,7 +3334,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3369,7 +3369,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3389,7 +3389,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3460,7 +3460,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3482,7 +3482,7 @@ export interface operations {
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -3630,7 +3630,7 @@ export interface operations {
 			header?: {
 				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 				"Usher-Check"?: components["parameters"]["CheckAnswer"];
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3652,7 +3652,7 @@ export interface operations {
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -3670,7 +3670,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3687,7 +3687,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3709,7 +3709,7 @@ export interface operations {
 				consistency?: components["parameters"]["Consistency"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 			};
 			path: {
@@ -3727,7 +3727,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -3755,7 +3755,7 @@ export interface operations {
 				holder_id?: components["parameters"]["OfHolder"];
 			};
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
@@ -4168,7 +4168,7 @@ export interface operations {
 		parameters: {
 			query?: never;
 			header?: {
-				/** The holder that the request acts for, set by a gateway that authenticates its callers. If the request also names a holder, the two must match. */
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
 				"Usher-Holder"?: components["parameters"]["Holder"];
 				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
 				"Usher-Check"?: components["parameters"]["CheckAnswer"];
