@@ -2,12 +2,15 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -15,15 +18,19 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// roomRoutes returns the routes of an event's waiting room, for operators, and of its draw, for everybody.
+// roomRoutes returns the routes of an event's waiting room, for operators, and of its draw and progress, for everybody.
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
-	return []Route{
+	routes := []Route{
 		dispatch.Define("GET", path, access.Read, scope.Event, readID("event_id"), a.Engine.Room, roomReply),
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
 		dispatch.Define("GET", path+"/draw", access.See, scope.None, readID("event_id"), a.Engine.DrawOf, drawReply),
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readEventOnly, a.entrants, asIs).Long(),
 	}
+	if read := backend.Method(a.Engine, "Progress", a.Engine.Core.Progress); read != nil {
+		routes = append(routes, a.cached(path+"/progress", func(c *Request) *answer.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
+	}
+	return routes
 }
 
 func roomReply(room engine.Room) Response { return ok(answer.Room(room)) }
@@ -78,4 +85,45 @@ func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 	header := attachment("entrants", answer.TypeCSV)
 	header.Set("Cache-Control", drawFresh)
 	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Engine.WriteEntrants(ctx, eventID, w) }), nil
+}
+
+type progressReader = func(ctx context.Context, eventID string) (*progress.Document, error)
+
+// wantProgress asks for the progress document of a waiting room. The engine gives all callers the same one for a second.
+func (a *API) wantProgress(read progressReader, eventID string) *answer.Wanted {
+	latest := func(ctx context.Context) (*progress.Document, answer.State, error) {
+		d, err := read(ctx, eventID)
+		if err != nil {
+			return nil, answer.State{}, err
+		}
+		// Either can advance without the other, and neither goes back.
+		at, err := a.withStale(ctx, eventID, answer.State{Name: d.Epoch, Version: d.Version + uint64(d.ServerTime.UnixMilli())})
+		return d, at, err
+	}
+	return &answer.Wanted{
+		Name:    "progress " + eventID,
+		Type:    answer.TypeJSON,
+		Vary:    []string{"Accept-Encoding"},
+		Caching: "public, max-age=1",
+		Codings: asJSON,
+		Now: func(ctx context.Context) (answer.State, error) {
+			_, at, err := latest(ctx)
+			return at, err
+		},
+		Read: func(ctx context.Context) ([]byte, answer.State, error) {
+			d, at, err := latest(ctx)
+			if err != nil {
+				return nil, at, err
+			}
+			body, err := answer.Marshal(d)
+			return body, at, err
+		},
+		Head: func(h http.Header, at answer.State) {
+			stale := ""
+			if at.Stale > 0 { // a 304 would leave the mark on a cache's copy, or off it
+				stale = ".stale"
+			}
+			h.Set("ETag", fmt.Sprintf(`"%.8s.%x%s"`, at.Name, at.Version, stale))
+		},
+	}
 }

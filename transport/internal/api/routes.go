@@ -22,7 +22,7 @@ func New(c Config) *API {
 	a.routes = slices.DeleteFunc(slices.Concat(
 		a.chartRoutes(), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
-		a.queueRoutes(), a.roomRoutes(), a.progressRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
+		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
 	), func(t Route) bool { return !t.Served() })
 	for i, t := range a.routes {
