@@ -57,6 +57,9 @@ var soleImporter = map[string]string{
 	"github.com/alecthomas/kong": "cmd",
 }
 
+// websocketClient may import gorilla too: it plays browsers, which are outside of all layers.
+const websocketClient = module + "/cmd/usher/internal/bench/crowd/people"
+
 // TestImportsPointDown checks that all imports follow the layers in docs/internals/architecture.md.
 func TestImportsPointDown(t *testing.T) {
 	seen := map[string]bool{}
@@ -97,6 +100,9 @@ func checkImport(t *testing.T, pkg, from, path string) {
 		t.Errorf("%s imports %s: it may use only the standard library", pkg, path)
 	case layers[from] == 0 && slices.ContainsFunc(forbiddenImports, func(no string) bool { return path == no || strings.HasPrefix(path, no+"/") }):
 		t.Errorf("%s imports %s: a state machine may use no clock, file, network or lock", pkg, path)
+	}
+	if pkg == websocketClient && path == "github.com/gorilla/websocket" {
+		return
 	}
 	for prefix, keeper := range soleImporter {
 		if strings.HasPrefix(path, prefix) && from != keeper && from != "proptest" {
