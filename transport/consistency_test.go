@@ -22,6 +22,9 @@ func TestReadsNameTheirConsistency(t *testing.T) {
 			a := h.get(path + query)
 			// What is read after the first call may come from this replica, which has caught up.
 			calls := h.faults.take(method)
+			if throughGateway { // its mirror polls in the background
+				calls = slices.DeleteFunc(calls, func(c engineCall) bool { return c.level == engine.Local })
+			}
 			a.require(len(calls) > 0 && calls[0].level == want, "calls of %s: %v, want the level %v", method, calls, want)
 		}
 		for _, query := range []string{"?consistency=strong", "?consistency=", "?consistency=leader&consistency=stale", "?consistency=Leader"} {
