@@ -275,6 +275,22 @@ func TestGatewaysFormNoLoop(t *testing.T) {
 	})
 }
 
+// TestGatewayPassesAdmissionsOnAtOnce admits holders at all phases of the gateway's polls. None also waits for a tick of the hub.
+func TestGatewayPassesAdmissionsOnAtOnce(t *testing.T) {
+	const poll, firstUse = 250 * time.Millisecond, 2 * time.Minute
+	atEachDepth(t, func(n *keyedNode, g *testServer) {
+		for i, ticket := range n.queueUp(8) {
+			c := g.dial(live.ProtocolJSON, n.buyer(fmt.Sprint("h", i)))
+			c.follow(1, "ticket", ticket).field("state", "waiting")
+			time.Sleep(time.Duration(i) * poll / 8)
+			n.admitNext()
+			q := c.next("queue").field("state", "admitted")
+			admitted := must(time.Parse(time.RFC3339, q.str("expires_at"))).Add(-firstUse)
+			q.require(time.Since(admitted) <= poll+10*time.Millisecond, "holder %d was told after %v", i, time.Since(admitted))
+		}
+	}, withRoom)
+}
+
 func TestGatewayFollowsHolds(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
 		ann := n.buyer("ann")

@@ -153,8 +153,11 @@ func (c *conn) enqueue(f frame) {
 		return
 	}
 	c.queue = append(c.queue, f)
-	c.bytes += f.size
-	c.wakeWriter()
+	if c.bytes += f.size; f.urgent {
+		c.hurryWriter()
+	} else {
+		c.wakeWriter()
+	}
 }
 
 // full reports whether a frame does not fit into the queue. An empty queue takes a frame of any size.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport/internal/live/socket"
 )
@@ -182,5 +183,30 @@ func TestBlockedWritesDelayNobodyElse(t *testing.T) {
 				l.expect(ws, f.message.data)
 			}
 		}
+	})
+}
+
+// TestAdmissionsDoNotWaitForBroadcasts keeps the shared writers from running, as a broadcast to many others would.
+func TestAdmissionsDoNotWaitForBroadcasts(t *testing.T) {
+	withAndWithoutTLS(t, func(l listening) {
+		ws, w := l.dial(), &l.server.writers
+		l.await("the writers have ended", func() bool {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			wasSpare := w.spare
+			w.spare = true
+			return !wasSpare
+		})
+		defer func() {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			w.spare = false
+			w.keepSpare(l.server)
+		}()
+		delta, admission := binaryFrame("ok", []byte{1}), queueFrame(nil, engine.Place{State: engine.QueueAdmitted}, "")
+		l.connOf(ws).send(delta)
+		l.connOf(ws).send(admission)
+		l.expect(ws, delta.message.data)
+		l.expect(ws, admission.message.data)
 	})
 }

@@ -27,6 +27,7 @@ type frame struct {
 	seats   bool   // a snapshot or delta, which may be dropped and replaced by a fresh snapshot
 	fresh   bool   // complete: it makes up for all frames that were dropped before
 	heat    bool   // about heat: dropped first
+	urgent  bool   // it does not wait for broadcasts to other websockets
 }
 
 func textFrame(label string, payload []byte) frame {

@@ -17,6 +17,9 @@ type mirroredLine interface {
 	Number(n uint32) uint32
 	// Ahead reports whether the place of ticket n may be newer than those of the others.
 	Ahead(n uint32) bool
+	// Admissions has a value when followed tickets have been admitted. The mirror has polled for that, and the hub's own interval
+	// would double the delay.
+	Admissions() <-chan struct{}
 }
 
 func releaseTicket(line backend.Line, n uint32) {

@@ -48,7 +48,9 @@ type (
 const ReasonUnknown = "unknown"
 
 func queueFrame(id *uint64, p engine.Place, milestone string) frame {
-	return jsonFrame("queue", queueMessage{id, QueueBody{answer.Place(p), milestone}})
+	f := jsonFrame("queue", queueMessage{id, QueueBody{answer.Place(p), milestone}})
+	f.urgent = p.State == engine.QueueAdmitted
+	return f
 }
 
 func lobbyFrame(p engine.Place) frame {

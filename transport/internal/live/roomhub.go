@@ -58,6 +58,10 @@ func (h *roomHub) run() {
 	defer h.stop()
 	ticker := time.NewTicker(h.server.Timing.Room)
 	defer ticker.Stop()
+	var admissions <-chan struct{}
+	if m, ok := h.line.(mirroredLine); ok {
+		admissions = m.Admissions()
+	}
 	for {
 		select {
 		case <-h.ctx.Done():
@@ -67,6 +71,10 @@ func (h *roomHub) run() {
 			return
 		case <-h.rung:
 			h.handleOps()
+			continue
+		case <-admissions:
+			h.handleOps()
+			_, _ = h.sendAdmissions() // the next tick tries again, and reports an error
 			continue
 		case <-ticker.C:
 		}

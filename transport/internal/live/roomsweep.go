@@ -52,11 +52,13 @@ func (h *roomHub) advance() error {
 
 // sweep checks as many of the dirty followers as one tick allows.
 func (h *roomHub) sweep() error {
-	sent, err := h.sendAdmissions()
-	if err != nil {
-		return err
+	budget := placesPerTick
+	if h.dirty > budget { // the sweep may need several ticks to reach the newly admitted
+		sent, err := h.sendAdmissions()
+		if budget -= sent; err != nil {
+			return err
+		}
 	}
-	budget := placesPerTick - sent
 	for looked := 0; h.dirty > 0 && looked < looksPerTick && budget > 0; {
 		n, err := h.lookAtNext(min(h.dirty, looksAtOnce, budget, looksPerTick-looked))
 		if err != nil {
@@ -81,11 +83,8 @@ type admissionLister interface {
 	Admitted(fn func(n uint32, deadline int64, started bool))
 }
 
-// sendAdmissions tells the newly admitted first, if a sweep may need several ticks to reach them.
+// sendAdmissions tells the newly admitted, ahead of the sweep.
 func (h *roomHub) sendAdmissions() (sent int, err error) {
-	if h.dirty <= placesPerTick {
-		return 0, nil
-	}
 	unused := map[uint32]bool{}
 	err = h.line.View(func(v backend.LineView) {
 		if lister, ok := v.(admissionLister); ok {

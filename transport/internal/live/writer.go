@@ -40,19 +40,26 @@ func (c *conn) sendPing() {
 	}
 }
 
-// wakeWriter makes sure that a flush follows. Responses to calls get a goroutine of their own, so that a buyer does not wait
-// for a broadcast to all watchers. The caller holds mu.
+// wakeWriter makes sure that a flush follows. Responses to calls are urgent. The caller holds mu.
 func (c *conn) wakeWriter() {
 	switch {
-	case c.writer == writerBusy:
-		c.flushAgain = true
-	case c.calls != nil && len(c.calls.answers) > 0:
-		c.writer = writerBusy
-		go c.write()
+	case c.writer == writerBusy, c.calls != nil && len(c.calls.answers) > 0:
+		c.hurryWriter()
 	case c.writer == writerIdle:
 		c.writer = writerQueued
 		c.server.writers.add(c)
 	}
+}
+
+// hurryWriter is wakeWriter with a goroutine of the connection's own, so that a buyer does not wait for a broadcast to all
+// watchers. The caller holds mu.
+func (c *conn) hurryWriter() {
+	if c.writer == writerBusy {
+		c.flushAgain = true
+		return
+	}
+	c.writer = writerBusy
+	go c.write()
 }
 
 // takeTurn writes, unless another goroutine has done so since the connection was queued.

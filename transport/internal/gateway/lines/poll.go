@@ -191,9 +191,17 @@ func (r *room) refetch(batch []*follower) error {
 	for i, f := range batch {
 		found, err := places.at(i)
 		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
-		if err == nil && !behind && r.followers[f.handle] == f {
-			r.store(f, found)
-			r.revision++
+		if err != nil || behind || r.followers[f.handle] != f {
+			continue
+		}
+		queued := f.queues()
+		r.store(f, found)
+		r.revision++
+		if queued && f.state == engine.QueueAdmitted {
+			select {
+			case r.admissions <- struct{}{}:
+			default:
+			}
 		}
 	}
 	return nil

@@ -18,6 +18,8 @@ type room struct {
 	ctx    context.Context // ends with the last follower
 	stop   context.CancelFunc
 	pacing atomic.Bool // a batch of places that can wait is in flight
+	// admissions wakes the hub. It holds one value.
+	admissions chan struct{}
 
 	mu        sync.Mutex           // never held during a call of the Source
 	followers map[uint32]*follower // by handle
@@ -33,7 +35,10 @@ type room struct {
 }
 
 func newRoom(m *Mirror, id string) *room {
-	r := &room{mirror: m, id: id, followers: map[uint32]*follower{}, admitted: map[uint32]*follower{}, since: never}
+	r := &room{
+		mirror: m, id: id, admissions: make(chan struct{}, 1),
+		followers: map[uint32]*follower{}, admitted: map[uint32]*follower{}, since: never,
+	}
 	r.ctx, r.stop = context.WithCancel(m.ctx)
 	return r
 }
@@ -98,6 +103,9 @@ func (r *room) Ahead(n uint32) bool {
 	f := r.followers[n]
 	return f != nil && f.fetched != nil
 }
+
+// Admissions has a value when followers that queued have been admitted.
+func (r *room) Admissions() <-chan struct{} { return r.admissions }
 
 // Place returns the place of n. One that no longer queues is as it was when its ticket last changed.
 func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
