@@ -71,7 +71,7 @@ func (b *browser) isConnected() bool { return !b.following.IsZero() }
 
 // await waits until each of the people has a browser for which done is true. done is called with the browser's mutex held.
 func (s *share) await(people []*person, what string, done func(*browser) bool) error {
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(maxWait)
 	for len(people) > 0 {
 		var isDone bool
 		var lost error
@@ -83,7 +83,7 @@ func (s *share) await(people []*person, what string, done func(*browser) bool) e
 		if isDone {
 			people = people[1:]
 		} else if time.Now().After(deadline) || !term.Sleep(s.ctx, 20*time.Millisecond) {
-			return fmt.Errorf("%s has waited %v for %s (last connection error: %v)", people[0].holder(), patience, what, lost)
+			return fmt.Errorf("%s has waited %v for %s (last connection error: %v)", people[0].holder(), maxWait, what, lost)
 		}
 	}
 	return nil

@@ -108,7 +108,7 @@ func (c *httpConn) do(token string, r call) ([]byte, error) {
 		default:
 			return nil, r.rejected(status, c.response.Body())
 		}
-		if time.Since(start) > patience || !term.Sleep(c.share.ctx, retryDelay()) {
+		if time.Since(start) > maxWait || !term.Sleep(c.share.ctx, retryDelay()) {
 			return nil, err
 		}
 		c.share.record(func(t *Tally) { t.Retries++ })

@@ -18,8 +18,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// patience is how long people wait for something that must happen, such as a response after a failover.
-const patience = 90 * time.Second
+// maxWait is how long people wait for something that must happen, such as a response after a failover.
+const maxWait = 90 * time.Second
 
 // Cmd is the hidden command that usher bench crowd starts.
 type Cmd struct{}

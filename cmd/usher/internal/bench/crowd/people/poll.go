@@ -66,7 +66,7 @@ func (s *share) approach() error {
 	defer c.close()
 	before := s.away.people
 	for start := time.Now(); string(field(s.away.document, `"phase":`)) != "line"; {
-		if time.Since(start) > patience || !term.Sleep(s.ctx, 50*time.Millisecond) {
+		if time.Since(start) > maxWait || !term.Sleep(s.ctx, 50*time.Millisecond) {
 			return fmt.Errorf("the progress document does not show the draw: %.300s", s.away.document)
 		}
 		if err := s.poll(c); err != nil {
