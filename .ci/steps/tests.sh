@@ -97,11 +97,12 @@ use_race_detector() {
 }
 
 # race runs the fast tests with the race detector. Of shard, only TestFrozen has a second goroutine, which reads a snapshot.
-# The CLI, its benchmarks and the models take longest to compile with the detector, and are left to race_slow.
+# The CLI, its benchmarks and the models take longest to compile with the detector, and are left to race_slow. So is the
+# second run of the tests of transport, through gateways.
 race() {
 	local rc=0 later="^$MODULE/(cmd/usher(/internal/(bench|commands|demo|doctor)(/.*)?)?|proptest/.*)\$"
 	use_race_detector
-	go_test "$RACED" -race -parallel 2 $(concurrent_packages | grep -Ev "$later") || rc=1
+	go_test "$RACED" -race -parallel 2 -skip '^TestSuitesThroughGateway$' $(concurrent_packages | grep -Ev "$later") || rc=1
 	go_test "$RACED" -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }
