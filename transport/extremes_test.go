@@ -69,7 +69,7 @@ type extremes struct {
 func newExtremes(t *testing.T) *extremes {
 	x := &extremes{rightsWorld: newRightsWorld(t)}
 	for _, row := range rights {
-		if strings.HasPrefix(row.call, "GET ") && row.call != "GET /v1/live" {
+		if strings.HasPrefix(row.call, "GET ") && row.call != "GET /v1/live" && row.call != "GET /v1/relay" { // websockets
 			x.nextHolder()
 			x.reads = append(x.reads, row.ask(x.rightsWorld))
 		}
