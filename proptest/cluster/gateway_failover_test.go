@@ -34,8 +34,9 @@ func TestGatewaysSurviveUpstreams(t *testing.T) {
 	at := l.history.now()
 	stuck := c.claimOnce(l, process.Rows-3)
 	t.Logf("accepted again %v after the pause", l.waitAccepted(c.cluster, c.outer.ID, at))
+	// It now reads the claims from its socket. After a pause of 10 s within a write, it would stop as for a stalled disk.
+	paused.Signal(t, syscall.SIGCONT)
 	c.readOwnWrites(l, process.Rows-4)
-	paused.Signal(t, syscall.SIGCONT) // it now reads the claims from its socket
 	c.WaitReady(paused)
 	c.resolve(l, stuck)
 
