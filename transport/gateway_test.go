@@ -275,14 +275,14 @@ func TestGatewaysFormNoLoop(t *testing.T) {
 	})
 }
 
-// TestGatewayPassesAdmissionsOnAtOnce admits holders at all phases of the gateway's polls. None also waits for a tick of the hub.
+// TestGatewayPassesAdmissionsOnAtOnce checks that an admission waits only for the gateway's next poll, and not for the hub too.
 func TestGatewayPassesAdmissionsOnAtOnce(t *testing.T) {
 	const poll, firstUse = 250 * time.Millisecond, 2 * time.Minute
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
 		for i, ticket := range n.queueUp(8) {
 			c := g.dial(live.ProtocolJSON, n.buyer(fmt.Sprint("h", i)))
 			c.follow(1, "ticket", ticket).field("state", "waiting")
-			time.Sleep(time.Duration(i) * poll / 8)
+			time.Sleep(time.Duration(i) * poll / 8) // virtual time: each is admitted at another phase of the polls
 			n.admitNext()
 			q := c.next("queue").field("state", "admitted")
 			admitted := must(time.Parse(time.RFC3339, q.str("expires_at"))).Add(-firstUse)

@@ -96,7 +96,7 @@ func (a *API) wantProgress(read progressReader, eventID string) *answer.Wanted {
 		if err != nil {
 			return nil, answer.State{}, err
 		}
-		// Either can advance without the other, and neither goes back.
+		// Either can advance without the other, and neither decreases.
 		at, err := a.withStale(ctx, eventID, answer.State{Name: d.Epoch, Version: d.Version + uint64(d.ServerTime.UnixMilli())})
 		return d, at, err
 	}
