@@ -36,6 +36,9 @@ import (
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
 // Other errors: *InvalidError for an invalid cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.
 func Open(ctx context.Context, cfg Config) (*Engine, error) {
+	if err := orBackground(ctx).Err(); err != nil { // WaitReady does not look at ctx if the engine is ready by then
+		return nil, fmt.Errorf("%w: %w", ErrStarting, err)
+	}
 	e, err := Start(ctx, cfg)
 	if err != nil {
 		return nil, err
