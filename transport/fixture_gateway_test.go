@@ -167,8 +167,12 @@ func (h *testServer) gateway(n *network, key string, hosts ...string) *testServe
 }
 
 // callsUpstream returns how many calls of a gateway its upstream has answered.
-func (h *testServer) callsUpstream() (n int) {
-	_, rest, _ := strings.Cut(string(h.ops().get("/metrics").body), `usher_gateway_calls_total{result="answered"} `)
+func (h *testServer) callsUpstream() int {
+	return h.counter(`usher_gateway_calls_total{result="answered"}`)
+}
+
+func (h *testServer) counter(series string) (n int) {
+	_, rest, _ := strings.Cut(string(h.ops().get("/metrics").body), "\n"+series+" ")
 	must(fmt.Sscan(rest, &n))
 	return n
 }

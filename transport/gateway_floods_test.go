@@ -58,6 +58,31 @@ func TestGatewayServesBuyersWhileJoinsPileUp(t *testing.T) {
 	})
 }
 
+func TestGatewayBatchesGrowWithTheBacklog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newKeyedNode(t, withFaults)
+		g := n.gateway(n.net, n.relay, "a")
+		n.faults.stall("Join")
+		shop := link.Client{Authorization: strings.TrimPrefix(n.shop, "Authorization: ")}
+		join := &link.Call{Client: shop.Encode(), Method: "POST", Target: testQueue, Header: http.Header{"Content-Type": {"application/json"}}, Body: `{"holder_id":"ann"}`}
+		batchesFor := func(calls int) int { // ten calls each millisecond, none of which ends
+			before := g.counter("usher_gateway_batches_total")
+			for range calls {
+				go g.server.mirrors.Upstream.Call(t.Context(), upstream.Join, netip.Addr{}, join)
+				time.Sleep(100 * time.Microsecond)
+			}
+			return g.counter("usher_gateway_batches_total") - before
+		}
+		if got := batchesFor(10); got != 10 {
+			t.Errorf("on an idle link, 10 calls went in %d batches, want each at once", got)
+		}
+		batchesFor(90)
+		if got := batchesFor(300); got < 5 || got > 7 {
+			t.Errorf("on a busy link, the calls of 30 ms went in %d batches, want one every 5 ms", got)
+		}
+	})
+}
+
 func TestGatewayLetsLimitedJoinersBuy(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
 		ann := n.buyer("ann")

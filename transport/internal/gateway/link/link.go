@@ -59,9 +59,6 @@ const (
 	heartbeat = time.Second
 	// Silence is how long a peer may send nothing before it counts as dead.
 	Silence = 5 * time.Second
-	// linger is how long a busy link collects records for one message. Larger batches cost the node fewer system calls and
-	// log entries.
-	linger = time.Millisecond
 
 	// MaxBacklog is how many bytes may wait to be sent, and so the size of the largest message.
 	MaxBacklog = 128 << 20
@@ -125,12 +122,12 @@ func (c *Conn) Close() {
 	_ = conns.Below(c.ws.NetConn()).Close() // TLS would first write to a peer that may not read
 }
 
-// Run returns why the link has ended. It passes each message to receive, which must neither block nor keep the payloads. busy is
-// called before a batch is sent, and says whether waiting for more records is worth a millisecond.
-func (c *Conn) Run(receive func([]Record), busy func() bool) error {
+// Run returns why the link has ended. It passes each message to receive, which must neither block nor keep the payloads. linger is
+// called before a batch is sent, and says how long to wait for more records.
+func (c *Conn) Run(receive func([]Record), linger func() time.Duration) error {
 	ended := make(chan struct{})
 	var writer sync.WaitGroup
-	writer.Go(func() { c.write(ended, busy) })
+	writer.Go(func() { c.write(ended, linger) })
 	defer writer.Wait()
 	defer close(ended)
 	defer c.Close()
@@ -182,7 +179,7 @@ func split(records []Record, message []byte) ([]Record, error) {
 }
 
 // write needs no deadline: a peer that does not read is silent too, or falls behind by MaxBacklog.
-func (c *Conn) write(ended <-chan struct{}, busy func() bool) {
+func (c *Conn) write(ended <-chan struct{}, linger func() time.Duration) {
 	defer c.Close()
 	beat := time.NewTicker(heartbeat)
 	defer beat.Stop()
@@ -193,9 +190,7 @@ func (c *Conn) write(ended <-chan struct{}, busy func() bool) {
 			return
 		case <-beat.C:
 		case <-c.wake:
-			if busy() {
-				time.Sleep(linger)
-			}
+			time.Sleep(linger())
 		}
 		c.mu.Lock()
 		message, c.out = c.out, message[:0]

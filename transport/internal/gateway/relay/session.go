@@ -47,7 +47,7 @@ func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 			return
 		}
 		l.receive(records)
-	}, func() bool { return false }) // the responses to a batch are ready together
+	}, func() time.Duration { return 0 }) // the responses to a batch are ready together
 }
 
 // drain tells the gateway when the Server stops. The gateway closes the link once its calls have their responses.

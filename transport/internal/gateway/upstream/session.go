@@ -42,8 +42,12 @@ var (
 	errNotSent = errors.New("the link has ended")
 )
 
-// busyCalls is the number of calls in flight from which a link collects larger batches.
-const busyCalls = 16
+// A batch costs each replica a log entry, a sync and a round of messages, whatever its size. So a link collects calls for a
+// millisecond for each busyCalls that are in flight, up to maxLinger: batches grow when the nodes fall behind.
+const (
+	busyCalls = 16
+	maxLinger = 5 * time.Millisecond
+)
 
 // httpGrace is how long calls by HTTP may outlast a link that was retired. A node that stops waits less for them.
 const httpGrace = 30 * time.Second
@@ -103,7 +107,7 @@ func (s *session) start() {
 	s.usable, s.unuse = context.WithCancelCause(s.u.ctx)
 	s.u.running.Go(func() {
 		defer context.AfterFunc(s.u.ctx, s.conn.Close)()
-		s.unuse(s.conn.Run(s.receive, s.busy))
+		s.unuse(s.conn.Run(s.receive, s.linger))
 		s.mu.Lock()
 		pending := s.pending
 		s.pending = nil
@@ -121,11 +125,11 @@ func (s *session) start() {
 	})
 }
 
-func (s *session) busy() bool {
+func (s *session) linger() time.Duration {
 	s.u.metrics.batches.Inc()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.calls >= busyCalls
+	return min(time.Duration(s.calls/busyCalls)*time.Millisecond, maxLinger)
 }
 
 func (s *session) receive(records []link.Record) {
