@@ -95,6 +95,7 @@ func TestStalledStreamsOverTLS(t *testing.T) {
 	const size = 1 << 20
 	h := serveSecurely(t, config(func(c *Config) { c.Limits.ResponseBytes = size }))[0]
 	h.keyOf(access.Admin)
+	h.settle()
 	secure := h.carrier.TLSClientConfig.Clone()
 	secure.NextProtos = []string{"h2"}
 	c := must(tls.Dial("tcp", h.addr(), secure))
@@ -106,7 +107,7 @@ func TestStalledStreamsOverTLS(t *testing.T) {
 			resets++
 		}
 	}
-	if _, dropped := h.budget().Responses.Stats(); dropped == 0 {
+	if _, dropped := h.server.pipeline.Budget.Responses.Stats(); dropped == 0 {
 		t.Error("the streams were kept until they timed out")
 	}
 	h.get(testEvent).is(200)

@@ -289,6 +289,7 @@ func TestStalledStreamsAreCounted(t *testing.T) {
 			const size = 1 << 20
 			h := newServer(t, config(func(c *Config) { c.Limits.ResponseBytes = size }))
 			h.keyOf(access.Admin) // so that the client is a visitor
+			h.settle()
 			var running atomic.Int32
 			server := &http.Server{Protocols: new(http.Protocols), Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				running.Add(1)
@@ -311,7 +312,7 @@ func TestStalledStreamsAreCounted(t *testing.T) {
 				t.Errorf("%s: %d requests are still stalled", call, n)
 			}
 			client.Close()
-			if synctest.Wait(); used(h.budget().Responses) != 0 {
+			if synctest.Wait(); used(h.server.pipeline.Budget.Responses) != 0 {
 				t.Errorf("%s: the budget is not given back", call)
 			}
 		})

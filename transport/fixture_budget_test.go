@@ -72,7 +72,11 @@ func (h *testServer) pipes() pipes {
 	run := func(serve func(context.Context, net.Listener) error) *testServer {
 		return h.runOn(&pipeListener{conns: make(chan net.Conn), done: make(chan struct{})}, serve)
 	}
-	return pipes{run(func(ctx context.Context, l net.Listener) error { return h.server.Serve(ctx, l, nil) }), run(h.server.ServeAPI)}
+	main := run(func(ctx context.Context, l net.Listener) error { return h.server.Serve(ctx, l, nil) })
+	if h.server != h.node { // a gateway has only its main port
+		return pipes{main, main}
+	}
+	return pipes{main, run(h.server.ServeAPI)}
 }
 
 // leaveUnread makes a GET call in one of fourWays, and reads only the first bytes of the response.

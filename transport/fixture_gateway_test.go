@@ -34,8 +34,11 @@ var ofNodes = []string{
 	"TestAPIPort.*", "TestOwnCheckMayReadTheBody", "TestHTTPS", "TestAFailedAcceptEndsNoListener", // need the API-only listener
 	"TestOversizedBodiesAreNotRead", // a chunk that is too long and never ends gets 408 instead of 413
 
+	// A node that is starting accepts no link, so the 503 has the code no_quorum.
+	"TestNobodyIsTrustedBeforeKeysAreRead",
+
 	// These count within one process what is then divided between two.
-	"TestCallsAreMeasured", "TestUnreadResponses.*", "TestStalledStreamsAreCounted", "TestBodiesHaveAShare", "TestSlotsHaveAShare", "TestReadsTakeTurns",
+	"TestCallsAreMeasured", "TestUnreadResponses.*", "TestBodiesHaveAShare", "TestSlotsHaveAShare", "TestReadsTakeTurns",
 }
 
 // TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.
