@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // limitedServer has keys, and returns the headers of a shop and of buyers.
@@ -68,11 +69,12 @@ func TestCallsAreLimited(t *testing.T) {
 	} {
 		headers := []string{buyer(fmt.Sprint("buyer", i)) + c.spoil, fmt.Sprint("X-Forwarded-For: 198.51.100.", i+1)}
 		var a reply
-		passed := -1
+		passed, begun := -1, time.Now()
 		for ; passed < 100 && a.status != 429; passed++ {
 			a = c.send(c.method, c.path, c.body, headers...)
 		}
-		a.fails(429, "rate_limited").hasHeader("Retry-After", "1").require(passed >= 5 && passed <= 32, "way %d: %d calls went through", i, passed)
+		most := 30 + int(3*time.Since(begun).Seconds()) // an address's burst, and what it has earned meanwhile
+		a.fails(429, "rate_limited").hasHeader("Retry-After", "1").require(passed >= 5 && passed <= most, "way %d: %d calls went through, want 5 to %d", i, passed, most)
 	}
 }
 
