@@ -105,13 +105,13 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 func TestSaleOver(t *testing.T) {
 	h := newServer(t, withClock)
 	early := h.event("2030-05-02", `,"onsale_at":"2030-01-01T00:00:00Z"`)
-	ends := h.clock.Now().Add(time.Minute).Truncate(time.Second).UTC().Format(time.RFC3339)
-	late := h.event("2030-05-03", `,"offsale_at":"`+ends+`"`)
-	h.clock.Advance(time.Minute)
+	ends := h.clock.Now().Add(2 * time.Minute).Truncate(time.Minute).UTC() // the detail has seconds only if they are not zero
+	late := h.event("2030-05-03", `,"offsale_at":"`+ends.Format(time.RFC3339)+`"`)
+	h.clock.Advance(2 * time.Minute)
 	before := h.claim(early, "ann", `"seat_ids":["s1"]`).fails(409, "not_on_sale")
 	after := h.claim(late, "ann", `"seat_ids":["s1"]`).fails(409, "not_on_sale").field("sale_over", true)
 	after.require(after.str("title") != before.str("title"), "want another title than before the sale")
-	after.require(strings.Contains(after.str("detail"), strings.NewReplacer("T", " ", "Z", " UTC").Replace(ends)), "want the time in the detail")
+	after.require(strings.Contains(after.str("detail"), ends.Format("2006-01-02 15:04 MST")), "want the time in the detail")
 }
 
 // crowded is an engine that rejects calls for reasons that take too long to bring about.
