@@ -13,6 +13,10 @@ REAL_TIME="^$MODULE/proptest/(cluster|claims|bank|neighbors|season|browser|guide
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
 SIMULATIONS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice)( |\$)"
 
+# For runs in which transport takes over ten minutes: the race detector or stalls slow it down, and it runs twice, the second
+# time through gateways.
+SLOWED=(-timeout 30m)
+
 # go_test runs go test, and appends the tests that pass to a file. It fails if a test is skipped, or a package runs none.
 #
 #   go_test FILE PACKAGE… [FLAG…]
@@ -115,7 +119,7 @@ race_slow() {
 	export USHER_PROPTEST_BINARY=$WORK/usher-race GORACE="$GORACE halt_on_error=1"
 	go build -race -o "$USHER_PROPTEST_BINARY" ./cmd/usher
 	list=$(pending "$RACED" slow,race | grep -Ev "$SEQUENTIAL|^$MODULE/proptest/docs ")
-	grep -Ev "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow -p 2 -parallel 2 || rc=1
+	grep -Ev "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow -p 2 -parallel 2 "${SLOWED[@]}" || rc=1
 	grep -E "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow || rc=1
 	return "$rc"
 }
@@ -129,7 +133,7 @@ stalls() {
 	export GOMAXPROCS=4 # while one thread stalls, others go on
 	for mode in background all; do
 		echo "  STALL=$mode:"
-		STALL=$mode go_test /dev/null -overlay "$WORK/stalls/overlay.json" $(stalled_packages) || rc=1
+		STALL=$mode go_test /dev/null -overlay "$WORK/stalls/overlay.json" "${SLOWED[@]}" $(stalled_packages) || rc=1
 	done
 	return "$rc"
 }
