@@ -90,7 +90,7 @@ type Proposer struct {
 	_           [64]byte     // likewise for the fields below, which the proposer's goroutine writes
 
 	submitted  chan *entry // entries given to raft, in order; capacity entriesInFlight
-	answered   chan *entry // entries that raft has completed
+	answered   chan *entry // entries that raft has completed; capacity entriesInFlight, so a send never blocks
 	stop       chan struct{}
 	runEnded   chan struct{} // closed when run has ended
 	failed     chan error    // the error of Fail; capacity 1
@@ -366,10 +366,7 @@ func (p *Proposer) awaitEntries() {
 		err := e.future.Error()
 		p.progress.answered(err)
 		p.answer(e, err)
-		select {
-		case p.answered <- e:
-		case <-p.stop:
-		}
+		p.answered <- e // also after stop: finishEntry relies on getting every entry, in order
 	}
 }
 

@@ -487,7 +487,7 @@ func (f silentFuture) Error() error {
 // of an entry that was committed but not applied.
 func TestProposerEndsWithoutAnswers(t *testing.T) {
 	b := newBench(t)
-	b.runEnded, b.submitted = make(chan struct{}), make(chan *entry, entriesInFlight)
+	b.runEnded, b.submitted, b.answered = make(chan struct{}), make(chan *entry, 1), make(chan *entry, 1)
 	r := claimOf(1)
 	e := b.fly(r)
 	f := silentFuture{end: make(chan struct{})}
@@ -510,7 +510,7 @@ func TestProposerEndsWithoutAnswers(t *testing.T) {
 // TestCloseWaitsForEntries checks that raft is not shut down under an entry that is about to complete.
 func TestCloseWaitsForEntries(t *testing.T) {
 	b := newBench(t)
-	b.stop, b.submitted = make(chan struct{}), make(chan *entry, 1)
+	b.stop, b.submitted, b.answered = make(chan struct{}), make(chan *entry, 1), make(chan *entry, 1)
 	r := claimOf(1)
 	e, f := b.fly(r), silentFuture{end: make(chan struct{})}
 	e.future = f
@@ -521,6 +521,35 @@ func TestCloseWaitsForEntries(t *testing.T) {
 	go func() { <-b.stop; close(f.end) }()
 	if b.Close(); !answered(r) {
 		t.Error("the entry is still in flight")
+	}
+}
+
+// TestCloseFailsParkedClaims checks that parked claims get their error if entries complete while the proposer stops.
+func TestCloseFailsParkedClaims(t *testing.T) {
+	for range 100 { // select chooses at random among the cases that are ready
+		b := newBench(t)
+		b.submitted, b.answered = make(chan *entry, entriesInFlight), make(chan *entry, entriesInFlight)
+		b.stop = make(chan struct{})
+		close(b.stop)
+		var parked []*Request
+		for seat := range uint32(entriesInFlight) {
+			parked = append(parked, claimOf(seat))
+			e := b.fly(claimOf(seat), parked[seat])
+			e.future = deadFuture{raft.ErrRaftShutdown}
+			b.submitted <- e
+		}
+		close(b.submitted)
+		b.wg.Add(1)
+		b.awaitEntries()
+		for len(b.answered) > 0 { // as run does, if it sees the entries before stop
+			b.finishEntry(<-b.answered)
+		}
+		b.failQueued(outcome.ErrClosed)
+		for i, r := range parked {
+			if !answered(r) || outcome.Of(r.err) != outcome.NotApplied {
+				t.Fatalf("the claim parked on entry %d: completed %v, error %v", i, answered(r), r.err)
+			}
+		}
 	}
 }
 
