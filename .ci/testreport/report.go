@@ -28,6 +28,7 @@ type pkg struct {
 	rounds           map[string]int      // by test and measure, as in .ci/rounds
 	race             string              // the race detector's first report
 	raceEnded        bool
+	timeout          strings.Builder // the panic of go test's timeout, with the goroutine dump
 }
 
 type report struct {
@@ -86,6 +87,7 @@ func (r *report) take(e event) {
 		p.output[e.Test] = append(p.output[e.Test], e.Output)
 		p.noteRounds(e)
 		p.noteRace(e.Output)
+		p.noteTimeout(e.Output)
 	case "pass", "fail", "skip":
 		if e.Test == "" {
 			r.endPackage(p, e)
@@ -100,6 +102,14 @@ func (p *pkg) noteRace(line string) {
 	if !p.raceEnded && (p.race != "" || strings.Contains(line, "WARNING: DATA RACE")) {
 		p.race += line
 		p.raceEnded = strings.Contains(line, "==================")
+	}
+}
+
+// noteTimeout keeps the start of the goroutine dump after a timeout, which Go may also file under a test that has passed.
+func (p *pkg) noteTimeout(line string) {
+	const most = 64 << 10 // bytes
+	if n := p.timeout.Len(); n < most && (n > 0 || strings.HasPrefix(line, "panic: test timed out")) {
+		p.timeout.WriteString(line)
 	}
 }
 
@@ -154,6 +164,9 @@ func (r *report) judge(name string, p *pkg) {
 	if p.race != "" {
 		r.complain("%s has a data race:\n%s", name, p.race)
 		fmt.Fprintf(&r.notes, "%s has a data race\n%.1500s\n", name, p.race)
+	}
+	if p.timeout.Len() > 0 {
+		r.complain("%s timed out:\n%s", name, &p.timeout)
 	}
 	for test := range p.running {
 		r.complain("%s.%s never ended:\n%s", name, test, p.outputOf(test))

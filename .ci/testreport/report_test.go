@@ -44,6 +44,24 @@ func TestOnlyACompleteRunPasses(t *testing.T) {
 	}
 }
 
+// TestTimeoutShowsGoroutines: Go files the dump under the test that wrote last, which may be one that has passed.
+func TestTimeoutShowsGoroutines(t *testing.T) {
+	var in, out strings.Builder
+	for _, e := range []event{
+		{Action: "run", Test: "TestHangs"}, {Action: "run", Test: "TestA"}, {Action: "pass", Test: "TestA"},
+		{Action: "output", Test: "TestA", Output: "panic: test timed out after 15m0s\n"},
+		{Action: "output", Test: "TestA", Output: "goroutine 7 [chan receive]:\n"},
+		{Action: "fail"},
+	} {
+		if err := json.NewEncoder(&in).Encode(e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := newReport(&out, nil).read(strings.NewReader(in.String())); err == nil || !strings.Contains(out.String(), "goroutine 7") {
+		t.Errorf("got %v, and the report:\n%s", err, &out)
+	}
+}
+
 func TestPendingTests(t *testing.T) {
 	root := t.TempDir()
 	for name, text := range map[string]string{
