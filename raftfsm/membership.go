@@ -39,6 +39,8 @@ const (
 	IsolationVersion = shard.IsolationVersion
 	// TicketsVersion has individual tickets and the ledgers of bookings.
 	TicketsVersion = shard.TicketsVersion
+	// RecoveryVersion has fast failover, skipped commands and erasures.
+	RecoveryVersion = shard.RecoveryVersion
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

@@ -13,6 +13,9 @@ const IsolationVersion = 10
 // TicketsVersion is the cluster version from which each ticket is an individual, and each booking has a ledger.
 const TicketsVersion = 11
 
+// RecoveryVersion is the cluster version of fast failover, skipped commands and erasures.
+const RecoveryVersion = 12
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
