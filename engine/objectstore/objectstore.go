@@ -1,0 +1,35 @@
+// Package objectstore defines where a continuous backup is kept: see engine.ContinuousBackup. It has no dependencies,
+// so that an application links only the store that it uses. Package storetest has a store in memory, for tests.
+package objectstore
+
+import (
+	"context"
+	"io/fs"
+	"iter"
+)
+
+// ErrNotFound is wrapped by the error of [Store.Get] for an object that does not exist.
+var ErrNotFound = fs.ErrNotExist
+
+// Store is a place for named objects, such as a directory or a prefix in an S3 bucket. One place has the backup of one
+// cluster.
+//
+// A name consists of letters, digits, '-', '.' and '/', and is a valid path by [fs.ValidPath]. No name is a directory
+// of another. An object has at most about 9 MiB.
+//
+// Methods are called from several goroutines at once. They must return soon after ctx ends. They need not retry, because
+// the engine does. Get and List must show the effect of every Put and Delete that has returned, on any node. Conditional
+// writes are not needed.
+type Store interface {
+	// Put creates or replaces an object. When it returns nil, the object is durable. Readers never see a part of
+	// it. Put must not change data, or keep it after it returns.
+	Put(ctx context.Context, name string, data []byte) error
+	// Get returns the content of an object, or an error that wraps ErrNotFound.
+	Get(ctx context.Context, name string) ([]byte, error)
+	// List yields the full names of all objects below dir, at any depth, in ascending order of their bytes. dir
+	// ends with '/'. A dir without objects is not an error. An error ends the sequence. Callers often stop after the
+	// first of very many names, so List should fetch them in pages. They may delete the objects that it has yielded.
+	List(ctx context.Context, dir string) iter.Seq2[string, error]
+	// Delete removes an object. An object that does not exist is not an error.
+	Delete(ctx context.Context, name string) error
+}
