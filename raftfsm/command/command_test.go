@@ -30,7 +30,8 @@ func TestOpsAreComplete(t *testing.T) {
 		if !shown[op] && !op.SnapshotOnly && !op.Office {
 			t.Errorf("op %d, of %T, has no example in everyCommand", op.Number, c)
 		}
-		if applied := group.Applies(c) || directory.Applies(c); applied == op.SnapshotOnly {
+		_, skip := c.(*Skip) // package machine applies it
+		if applied := group.Applies(c) || directory.Applies(c) || skip; applied == op.SnapshotOnly {
 			t.Errorf("%T is applied: %v, and only in snapshots: %v", c, applied, op.SnapshotOnly)
 		}
 	}
@@ -87,7 +88,7 @@ func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 // TestForwarded checks that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
 // that can apply them.
 func TestForwarded(t *testing.T) {
-	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones"}
+	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip"}
 	for _, op := range opcode.All() {
 		c := op.New()
 		name, toDirectory, toShards := reflect.TypeOf(c).Elem().Name(), Forwardable(c, 0), Forwardable(c, 1)

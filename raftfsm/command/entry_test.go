@@ -163,6 +163,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("cash"), Options: []byte("{}"), Seller: "till 2", Key: key}},
 		{Cmd: &shard.Reject{Event: 1, Key: key, Reason: []byte("taken")}, FormerKey: &[16]byte{9}},
 		{Cmd: &shard.RecordDispute{Report: dispute.Report{Payment: dispute.Payment{Event: 1, Booking: 2}, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
+		{Cmd: &Skip{Index: 1 << 40, Position: 2, Term: 3}},
 	}
 }
 

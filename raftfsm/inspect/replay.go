@@ -2,11 +2,8 @@ package inspect
 
 import (
 	"context"
-	"fmt"
+	"errors"
 
-	"github.com/hashicorp/raft"
-
-	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
@@ -19,17 +16,14 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 	if !ok {
 		return nil, nil
 	}
-	halt := func(error) {} // FSM.ApplyEntry returns the error too
-	f := machine.NewFSM(machine.FSMConfig{Group: g.no, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: machine.NewResultTable(0), OnHalt: halt})
-	for i := from + 1; i <= limit; i++ {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		if err := g.applyEntry(f, i); err != nil {
+	var err error
+	if g.report.Applied, err = machine.Replay(ctx, g.no, m, from, limit, g.log.Read); err != nil {
+		if _, panicked := errors.AsType[*machine.Panic](err); panicked {
+			g.problem("%v. The entry is intact, and this binary has a bug: use one that is fixed, or see usher cluster skip --help", err)
+		} else if ctx.Err() == nil {
 			g.problem("%v", err)
-			return nil, nil
 		}
-		g.report.Applied = i
+		return nil, ctx.Err()
 	}
 	return m, nil
 }
@@ -55,16 +49,4 @@ func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uin
 		return nil, 0, false
 	}
 	return m, from, true
-}
-
-// applyEntry reads an entry and applies it if it has commands.
-func (g *storedGroup) applyEntry(f *machine.FSM, index uint64) error {
-	var l raft.Log
-	if err := g.log.Read(index, &l); err != nil {
-		return fmt.Errorf("entry %d: %w", index, err)
-	}
-	if l.Type != raft.LogCommand {
-		return nil
-	}
-	return machine.CatchPanic(func() error { return f.ApplyEntry(&l) })
 }

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/hashicorp/raft"
-	"github.com/klauspost/compress/zstd"
 
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -117,12 +116,7 @@ func (s *storedSnapshot) restore(m machine.Machine) error {
 		return err
 	}
 	defer f.Close()
-	z, err := zstd.NewReader(f, zstd.WithDecoderConcurrency(1))
-	if err != nil {
-		return err
-	}
-	defer z.Close()
-	if err := machine.CatchPanic(func() error { return m.Restore(z) }); err != nil {
+	if err := machine.Load(f, m); err != nil {
 		return fmt.Errorf("%w: %w", disk.ErrDamaged, err)
 	}
 	return nil

@@ -109,7 +109,7 @@ func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, re
 			return done, err
 		}
 		for i := range list {
-			if err := P(&list[i]).Store(to); err != nil {
+			if err := store(P(&list[i]).Store, to); err != nil {
 				return done, fmt.Errorf("group %d: archiving an event: %w", f.group, err)
 			}
 		}
@@ -123,18 +123,24 @@ func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, re
 	return done, err
 }
 
+// store calls the Store method of an eviction.
+func store(method func(frame.Archive) error, to frame.Archive) (err error) {
+	defer recoverFrozen(&err)
+	return method(to)
+}
+
 // changeArchived calls do under the FSM's lock, if the machine has an archive and has not halted.
 func changeArchived[M archiver](f *FSM, do func(M)) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverArchive(&err)
+	defer f.recoverChange(&err)
 	if m, ok := f.machine.(M); ok && m.archiveTo() != nil && f.HaltedErr() == nil {
 		do(m)
 	}
 	return nil
 }
 
-// recoverArchive is deferred. It halts the replica if an archived event could not be read, and sets err to the reason.
+// recoverArchive is deferred by readers. It halts the replica if an archived event could not be read, and sets err to the reason.
 // A restart rebuilds the archive.
 func (f *FSM) recoverArchive(err *error) {
 	switch p := recover().(type) {

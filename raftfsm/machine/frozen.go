@@ -33,7 +33,8 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 }
 
 // compress writes a frozen state in the compression of snapshots.
-func compress(w io.Writer, state io.WriterTo) error {
+func compress(w io.Writer, state io.WriterTo) (err error) {
+	defer recoverFrozen(&err)
 	z, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
 	if err != nil {
 		return err
@@ -48,7 +49,7 @@ func compress(w io.Writer, state io.WriterTo) error {
 func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverArchive(&err)
+	defer f.recoverChange(&err)
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,7 +27,11 @@ type FSMConfig struct {
 	Clock   *clock.Logical
 	Results *ResultTable // where this process's proposer expects the results of its entries
 	Machine Machine
-	OnHalt  func(error) // called once, when the replica halts
+	OnHalt  func(error) // called once, when the replica halts permanently
+	// Recovery lets the replica resume after a panic. If it is nil, a panic halts the replica permanently.
+	Recovery Recovery
+	// Skips has the commands that ApplyEntry leaves out. A replica with a Recovery needs none.
+	Skips Skips
 	// OnSeatsChanged is called after a batch, with the numbers of the events that changed, and after a restore, with nil. The FSM's lock is
 	// free then. It must not block. It may be nil.
 	OnSeatsChanged func(events []uint32)
@@ -41,7 +46,10 @@ type FSMConfig struct {
 
 // NewFSM returns the state machine of a replica.
 func NewFSM(c FSMConfig) *FSM {
-	return &FSM{group: c.Group, clock: c.Clock, results: c.Results, machine: c.Machine, onHalt: c.OnHalt, onSeatsChanged: c.OnSeatsChanged, onSettingsChanged: c.OnSettingsChanged, onCheckoutsChanged: c.OnCheckoutsChanged, onSnapshot: c.OnSnapshot}
+	return &FSM{
+		group: c.Group, clock: c.Clock, results: c.Results, machine: c.Machine, recovery: c.Recovery, skips: c.Skips, onHalt: c.OnHalt,
+		onSeatsChanged: c.OnSeatsChanged, onSettingsChanged: c.OnSettingsChanged, onCheckoutsChanged: c.OnCheckoutsChanged, onSnapshot: c.OnSnapshot,
+	}
 }
 
 // FSM connects raft to a machine: the FSM decodes and dispatches commands, the machine
@@ -50,7 +58,9 @@ func NewFSM(c FSMConfig) *FSM {
 type FSM struct {
 	group              int
 	clock              *clock.Logical
-	results            *ResultTable // this and the five functions: see FSMConfig
+	results            *ResultTable // from here to the five functions: see FSMConfig
+	recovery           Recovery
+	skips              Skips
 	onSeatsChanged     func([]uint32)
 	onSettingsChanged  func([]uint32)
 	onCheckoutsChanged func()
@@ -73,6 +83,8 @@ type FSM struct {
 	dirty       []uint32
 	changed     []uint32 // events whose settings changed in the last batch
 	digestAsked bool     // the entry being applied has a shard.Checksum
+	position    uint32   // of the command being applied in its entry, from 1; 0: none is
+	replaced    bool     // the last batch has discarded or rebuilt the state
 	changeCount uint64   // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
 }
 
@@ -87,9 +99,16 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
 	f.dirty, f.changed = f.dirty[:0], f.changed[:0]
 	for i, l := range logs {
-		if err := f.applyOne(l); err != nil {
+		if skip := skipIn(l); skip != nil && f.recovery != nil {
+			responses[i] = f.applySkip(l, skip)
+		} else if err := f.applyOne(l); err != nil {
 			responses[i] = err
 		}
+	}
+	if f.replaced {
+		f.replaced = false
+		f.announceReplaced()
+		return responses
 	}
 	if len(f.changed) > 0 && f.onSettingsChanged != nil {
 		f.onSettingsChanged(f.changed)
@@ -107,18 +126,23 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 func (f *FSM) applyOne(l *raft.Log) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverArchive(&err)
-	if l.Type == raft.LogCommand {
+	defer f.recoverEntry(l, &err)
+	if err = f.HaltedErr(); err == nil && l.Type == raft.LogCommand {
 		f.digestAsked = false
-		err = f.ApplyEntry(l)
+		err = f.applyEntry(l)
 		f.dirty, f.changed = f.machine.takeDirty(f.dirty), f.machine.takeChanged(f.changed)
-		if err != nil {
-			f.signal.raise() // wakes the waiters, which then see that the replica has halted
-			return err
-		}
-		if f.digestAsked {
+		if err == nil && f.digestAsked {
 			f.Notes.Add(l.Index, f.machine.Digest())
 		}
+	}
+	if err == nil && f.recovery != nil {
+		if err = f.recovery.Applied(l.Index); err != nil {
+			err = f.haltAt(l, err)
+		}
+	}
+	if err != nil {
+		f.signal.raise() // wakes the waiters, which then see that the replica has halted
+		return err
 	}
 	f.applied.Store(l.Index)
 	f.term.Store(l.Term)
@@ -126,23 +150,37 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 	return nil
 }
 
-// ApplyEntry applies one entry. An entry that cannot be applied halts the replica, and no later entry is applied.
-func (f *FSM) ApplyEntry(l *raft.Log) error {
+// ApplyEntry applies one entry without raft, see Replay. An entry that cannot be applied halts the replica, and no later entry
+// is applied.
+func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
+	defer f.recoverEntry(l, &err)
 	if err := f.HaltedErr(); err != nil {
 		return err
 	}
-	r := &f.reader
+	return f.applyEntry(l)
+}
+
+// applyEntry keeps f.position up to date, for the report of a panic.
+func (f *FSM) applyEntry(l *raft.Log) error {
+	if command.SkipIn(l.Data) != nil {
+		return f.checkSkipped(l)
+	}
+	r, skipped := &f.reader, f.skips[l.Index]
 	if err := r.Open(l.Data); err != nil {
 		return f.haltAt(l, err)
 	}
 	now := f.machine.Advance(r.Head.Stamp)
 	f.wanted = f.results.take(r.Head)
 	seats, _ := f.machine.(*Seats)
-	for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
-		for i := 0; seats != nil && i < len(block); i++ {
+	for first, block := uint32(1), r.NextBlock(); len(block) > 0; block = r.NextBlock() {
+		for i := 0; seats != nil && skipped == nil && i < len(block); i++ {
+			f.position = first + uint32(i)
 			f.touched += seats.Touch(&block[i].Envelope)
 		}
 		for i := range block {
+			if f.position = first + uint32(i); skipped != nil && slices.Contains(skipped, f.position) {
+				continue // nobody waits for the results of a replay
+			}
 			e := &block[i].Envelope
 			if !f.machine.Apply(now, e, f.nextResult()) {
 				return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, e.Cmd.Op().Number))
@@ -151,6 +189,7 @@ func (f *FSM) ApplyEntry(l *raft.Log) error {
 				f.digestAsked = true
 			}
 		}
+		first, f.position = first+uint32(len(block)), 0
 	}
 	if r.Err != nil {
 		return f.haltAt(l, r.Err)
@@ -188,8 +227,22 @@ func (f *FSM) Halt(err error) {
 	}
 }
 
-// HaltQuietly halts the replica without calling FSMConfig.OnHalt. It returns false if it had already halted.
-func (f *FSM) HaltQuietly(err error) bool { return f.halted.CompareAndSwap(nil, &err) }
+// HaltQuietly halts the replica without calling FSMConfig.OnHalt. It returns false if it had already halted. If err is a *Panic,
+// the replica may resume. Any other error is permanent, and so replaces a *Panic.
+func (f *FSM) HaltQuietly(err error) bool {
+	_, resumable := err.(*Panic)
+	for {
+		was := f.halted.Load()
+		if was != nil {
+			if _, wasResumable := (*was).(*Panic); resumable || !wasResumable {
+				return false
+			}
+		}
+		if f.halted.CompareAndSwap(was, &err) {
+			return true
+		}
+	}
+}
 
 // LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry. Claims may be refused
 // from this state. LockSeats returns nil, and locks nothing, in three cases: for the directory; after the replica has halted, because
@@ -236,6 +289,9 @@ func (f *FSM) Digest() (index, digest uint64) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	defer f.recoverArchive(new(error)) // the replica halts, and has no digest
+	if f.Panic() != nil {
+		return f.applied.Load(), 0
+	}
 	return f.applied.Load(), f.machine.Digest()
 }
 
@@ -244,6 +300,9 @@ func (f *FSM) Check() (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	defer f.recoverArchive(&err)
+	if p := f.Panic(); p != nil {
+		return p
+	}
 	return f.machine.Check()
 }
 
@@ -295,27 +354,33 @@ func (f *FSM) HaltedErr() error {
 }
 
 // Snapshot freezes the present state. Entries are applied as usual while the snapshot is written.
-func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
+func (f *FSM) Snapshot() (_ raft.FSMSnapshot, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	defer f.recoverChange(&err)
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}
-	f.mu.Lock()
 	z := f.machine.Freeze()
-	f.mu.Unlock()
 	f.bytes.Store(0)
 	return &fsmSnapshot{z, f.onSnapshot, f.haltForArchive}, nil
 }
 
-// Restore replaces the state by a snapshot's. On an error the state stays as it was.
+// Restore replaces the state by a snapshot's, which resumes a replica that has panicked. On an error the state stays as it was.
 func (f *FSM) Restore(in io.ReadCloser) error {
 	defer in.Close()
-	if err := f.HaltedErr(); err != nil {
+	if err := f.HaltedErr(); err != nil && f.Panic() == nil {
 		return err
 	}
 	if err := f.restore(in); err != nil {
 		return fmt.Errorf("group %d: %w: %w", f.group, disk.ErrDamaged, err)
 	}
-	f.bytes.Store(0)
+	f.announceReplaced()
+	return nil
+}
+
+// announceReplaced reports that anything may have changed.
+func (f *FSM) announceReplaced() {
 	if f.onSettingsChanged != nil {
 		f.onSettingsChanged(nil)
 	}
@@ -323,7 +388,6 @@ func (f *FSM) Restore(in io.ReadCloser) error {
 		f.onSeatsChanged(nil)
 	}
 	f.noteChangeCount(f.machine.changeCount())
-	return nil
 }
 
 func (f *FSM) noteChangeCount(moves uint64) {
@@ -334,19 +398,23 @@ func (f *FSM) noteChangeCount(moves uint64) {
 }
 
 func (f *FSM) restore(in io.Reader) error {
-	z, err := zstd.NewReader(in, zstd.WithDecoderConcurrency(1))
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if err := Load(in, f.machine); err != nil {
+		return err
+	}
+	f.beginAnew()
+	return nil
+}
+
+// Load replaces a machine's state by that of a snapshot which Persist has written.
+func Load(snapshot io.Reader, m Machine) error {
+	z, err := zstd.NewReader(snapshot, zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		return err
 	}
 	defer z.Close()
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if err := f.machine.Restore(z); err != nil {
-		return err
-	}
-	f.Notes.Forget()
-	f.clock.Applied(f.machine.Now())
-	return nil
+	return CatchPanic(func() error { return m.Restore(z) })
 }
 
 // fsmSnapshot writes a frozen state, compressed. raft calls it from its snapshot

@@ -1,0 +1,50 @@
+package command
+
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// Skip says that a command of an earlier entry of the same log is not applied, because it panics. No state machine sees a
+// Skip: it is the only command of its entry, and package machine replays the log without the command that it names.
+type Skip struct {
+	Index    uint64 // of the earlier entry
+	Position uint32 // of the command in that entry, from 1
+	// Term is the one in which the leader found that no replica had applied the entry. In an entry of another term the Skip
+	// means nothing, since a leader in between may have applied the command and acknowledged it.
+	Term uint64
+}
+
+var opSkip = opcode.Define[Skip](opcode.Op{Number: 103, Since: shard.RecoveryVersion, LeaderOnly: true})
+
+func (*Skip) Op() *opcode.Op { return opSkip }
+
+func (c *Skip) Fields(f *fields.Fields) {
+	fields.Fixed64(f, &c.Index)
+	fields.Fixed32(f, &c.Position)
+	fields.Fixed64(f, &c.Term)
+}
+
+// Entry returns the log entry of c. stamp is the group's time, in unix ms.
+func (c *Skip) Entry(stamp int64) []byte {
+	return End(AppendCommand(Begin(nil), &Envelope{Cmd: c}), Head{Stamp: stamp, Count: 1})
+}
+
+// SkipIn returns the Skip of an entry that Skip.Entry has made, and nil for any other, of which it reads one byte.
+func SkipIn(entry []byte) *Skip {
+	if len(entry) <= entryHeader || entry[entryHeader] != opSkip.Number {
+		return nil
+	}
+	return readSkip(entry)
+}
+
+func readSkip(entry []byte) *Skip {
+	var r Reader
+	var b Buffer
+	if r.Open(entry) != nil || r.Head.Count != 1 || !r.Next(&b) {
+		return nil
+	}
+	c, _ := b.Cmd.(*Skip)
+	return c
+}

@@ -1,0 +1,145 @@
+package machine
+
+import (
+	"fmt"
+	"path"
+	"runtime"
+	"strings"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard/frame"
+)
+
+// Panic is the error of a replica whose state machine has panicked. It wraps outcome.ErrHalted. It has nothing of the
+// command's fields or of the state, which may be personal data.
+type Panic struct {
+	Group int `json:"group"`
+	// Index and Term are those of the entry that was being applied; 0 if the panic was in other work on the state.
+	Index uint64 `json:"index"`
+	Term  uint64 `json:"term"`
+	// Position is that of the command among the entry's Commands, from 1; 0 if the panic was not in a command.
+	Position uint32 `json:"position"`
+	Commands uint32 `json:"commands"`
+	Command  string `json:"command"` // its Go type, e.g. "boxoffice.CheckIn"
+	Version  uint32 `json:"version"` // the cluster version that the shard group had recorded by then
+	Cause    string `json:"cause"`   // see describePanic
+	Stack    string `json:"-"`       // functions and lines, without the values of arguments
+}
+
+// Place says where the state machine panicked, e.g. "at entry 17, command 2 of 3 (boxoffice.CheckIn)".
+func (p *Panic) Place() string {
+	switch {
+	case p.Index == 0:
+		return "outside a log entry"
+	case p.Position == 0:
+		return fmt.Sprintf("at entry %d, outside its commands", p.Index)
+	}
+	return fmt.Sprintf("at entry %d, command %d of %d (%s)", p.Index, p.Position, p.Commands, p.Command)
+}
+
+// Error leaves out the cause, because buyers see the text.
+func (p *Panic) Error() string {
+	return fmt.Sprintf("%v: group %d panicked %s", outcome.ErrHalted, p.Group, p.Place())
+}
+
+func (*Panic) Unwrap() error { return outcome.ErrHalted }
+
+// describePanic returns the cause and the stack of the panic that its caller has recovered as value. The text of a
+// runtime.Error has only types and numbers. Any other value could be made of a buyer's data, so only its type is named.
+func describePanic(value any) (cause, stack string) {
+	cause = fmt.Sprintf("panic with a value of type %T", value)
+	if err, ok := value.(runtime.Error); ok {
+		cause = err.Error()
+	}
+	var lines []string
+	pcs := make([]uintptr, 64)
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
+	for more, panicking := true, false; more; {
+		var f runtime.Frame
+		if f, more = frames.Next(); panicking && !strings.HasPrefix(f.Function, "runtime.") {
+			lines = append(lines, fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line))
+		}
+		panicking = panicking || f.Function == "runtime.gopanic"
+	}
+	if len(lines) > 0 {
+		cause += ", in " + lines[0]
+	}
+	return cause, strings.Join(lines, "\n")
+}
+
+// Panic returns why the replica has halted if that is a panic from which it can resume, and otherwise nil.
+func (f *FSM) Panic() *Panic {
+	p, _ := f.HaltedErr().(*Panic)
+	return p
+}
+
+// recoverEntry is deferred while l is applied. After a panic it halts the replica, drops the half-applied state, and sets
+// err to the reason.
+func (f *FSM) recoverEntry(l *raft.Log, err *error) {
+	value := recover()
+	if value == nil {
+		return
+	}
+	p := &Panic{Index: l.Index, Term: l.Term, Position: f.position, Commands: f.reader.Head.Count, Command: commandAt(l.Data, f.position)}
+	if seats, ok := f.machine.(*Seats); ok {
+		p.Version = seats.State.Version()
+	}
+	if *err = f.haltForPanic(p, value); f.Panic() != nil {
+		f.discard()
+	}
+}
+
+// recoverChange is deferred while the state is locked for other changes than entries. After a panic it halts the replica, and
+// sets err to the reason.
+func (f *FSM) recoverChange(err *error) {
+	if value := recover(); value != nil {
+		*err = f.haltForPanic(&Panic{}, value)
+	}
+}
+
+// haltForPanic completes p, halts the replica, and returns why it has halted. The caller has recovered value, and still
+// holds the lock.
+func (f *FSM) haltForPanic(p *Panic, value any) error {
+	if corrupt, ok := value.(*frame.ArchiveError); ok {
+		f.haltForArchive(corrupt)
+		return f.HaltedErr()
+	}
+	p.Group = f.group
+	if p.Cause, p.Stack = describePanic(value); f.recovery == nil {
+		f.Halt(fmt.Errorf("%w: %s", p, p.Cause))
+	} else {
+		f.recovery.Panicked(p)
+		f.HaltQuietly(p)
+	}
+	f.signal.raise() // wakes the waiters, which then see that the replica has halted
+	return f.HaltedErr()
+}
+
+// commandAt returns the type of an entry's command, or "" for position 0.
+func commandAt(entry []byte, position uint32) string {
+	var r command.Reader
+	var b command.Buffer
+	for ok := position > 0 && r.Open(entry) == nil; ok && r.Next(&b); {
+		if r.At == position {
+			return strings.TrimPrefix(fmt.Sprintf("%T", b.Cmd), "*")
+		}
+	}
+	return ""
+}
+
+// discard frees the state of a halted replica. The caller holds the lock, on raft's goroutine.
+func (f *FSM) discard() {
+	f.machine, f.reader, f.wanted, f.unwanted, f.replaced = f.recovery.NewMachine(), command.Reader{}, nil, command.Result{}, true
+	f.bytes.Store(0)
+}
+
+// recoverFrozen is deferred while a frozen state is written. That changes nothing, so a panic is only an error.
+func recoverFrozen(err *error) {
+	if value := recover(); value != nil {
+		cause, _ := describePanic(value)
+		*err = fmt.Errorf("usher: the state could not be written: %s", cause)
+	}
+}

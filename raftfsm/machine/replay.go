@@ -1,0 +1,85 @@
+package machine
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// Skips has the commands that a replay leaves out: their positions, from 1, by the index of their entry.
+type Skips map[uint64][]uint32
+
+// Note adds the command that l skips, if l is such an entry. A skip comes after the command, so a replay notes all its
+// entries before it applies the first.
+func (s *Skips) Note(l *raft.Log) {
+	if c := skipIn(l); c != nil {
+		if *s == nil {
+			*s = Skips{}
+		}
+		(*s)[c.Index] = append((*s)[c.Index], c.Position)
+	}
+}
+
+// skipIn returns the skip that an entry has, unless it is void.
+func skipIn(l *raft.Log) *command.Skip {
+	if c := command.SkipIn(l.Data); c != nil && l.Type == raft.LogCommand && c.Term == l.Term {
+		return c
+	}
+	return nil
+}
+
+// checkSkipped halts the replica if l skips a command that the state has.
+func (f *FSM) checkSkipped(l *raft.Log) error {
+	if c := skipIn(l); c != nil && !slices.Contains(f.skips[c.Index], c.Position) {
+		return f.haltAt(l, notSkipped(c.Index))
+	}
+	return nil
+}
+
+func notSkipped(index uint64) error {
+	return fmt.Errorf("%w: a command of entry %d is skipped, but this state has it", outcome.ErrDiverged, index)
+}
+
+// Replay applies the entries after from, up to and including to, to the machine of a group, which has the state at from. It
+// leaves out the commands that these entries skip. read gets each entry twice. reached is the last entry that was applied.
+// After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has a command
+// that is skipped.
+func Replay(ctx context.Context, group int, m Machine, from, to uint64, read func(index uint64, l *raft.Log) error) (reached uint64, err error) {
+	each := func(do func(*raft.Log) error) error {
+		for reached = from; reached < to; reached++ {
+			var l raft.Log
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			if err := read(reached+1, &l); err != nil {
+				return fmt.Errorf("entry %d: %w", reached+1, err)
+			}
+			if l.Type != raft.LogCommand {
+				continue
+			}
+			if err := do(&l); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	var skips Skips
+	_ = each(func(l *raft.Log) error { skips.Note(l); return nil }) // the second pass meets the same error, and gets that far
+	for index := range skips {
+		if index <= from {
+			return from, notSkipped(index)
+		}
+	}
+	halt := func(error) {} // ApplyEntry returns the error too
+	f := NewFSM(FSMConfig{Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: NewResultTable(0), OnHalt: halt, Skips: skips})
+	err = each(f.ApplyEntry)
+	m.takeDirty(nil) // whoever gets m has to look at all events
+	m.takeChanged(nil)
+	return reached, err
+}

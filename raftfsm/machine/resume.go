@@ -1,0 +1,77 @@
+package machine
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// Recovery is what a replica needs to outlive a panic of its state machine. The FSM calls all methods on raft's goroutine,
+// except that Panicked may come from the one that archives.
+type Recovery interface {
+	// NewMachine returns an empty machine.
+	NewMachine() Machine
+	// Panicked is called before anybody can see that the replica has halted. The state is locked.
+	Panicked(*Panic)
+	// Applied is called for each entry before anybody can see its effects. The state is locked. An error halts the replica
+	// permanently.
+	Applied(index uint64) error
+	// Rebuild returns the state after the entry at index, made by Replay from a snapshot and the log.
+	Rebuild(index uint64) (Machine, error)
+	// Resumed is called when a replica that had halted has a state again. It must not block.
+	Resumed()
+}
+
+// applySkip applies the entry l, which skips the command c: it replaces the state by a replay without that command. Normally
+// the replica has halted there. But one whose binary is fixed, and that had not received l yet, has applied the command.
+func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
+	f.mu.Lock()
+	f.HaltQuietly(&Panic{Group: f.group, Index: c.Index, Cause: "another binary panicked, and the command is being skipped"})
+	halted := f.halted.Load()
+	if f.Panic() == nil {
+		f.mu.Unlock()
+		return *halted
+	}
+	f.discard()
+	f.mu.Unlock()
+	f.announceReplaced()
+
+	m, err := f.recovery.Rebuild(l.Index) // without the lock, so that readers get their error at once
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if next, ok := errors.AsType[*Panic](err); ok {
+		f.recovery.Panicked(next)
+		f.halted.CompareAndSwap(halted, new(error(next)))
+		return next
+	}
+	if errors.Is(err, outcome.ErrClosed) {
+		return err
+	}
+	if err == nil {
+		err = f.recovery.Applied(l.Index)
+	}
+	if err != nil {
+		return f.haltAt(l, fmt.Errorf("rebuilding the state without a command of entry %d: %w", c.Index, err))
+	}
+	f.machine = m
+	f.applied.Store(l.Index)
+	f.term.Store(l.Term)
+	f.beginAnew()
+	return f.HaltedErr()
+}
+
+// beginAnew follows the replacement of the state, and resumes a replica that had panicked. The caller holds the lock.
+func (f *FSM) beginAnew() {
+	f.Notes.Forget()
+	f.clock.Applied(f.machine.Now())
+	f.bytes.Store(0)
+	if halted := f.halted.Load(); f.Panic() != nil && f.halted.CompareAndSwap(halted, nil) {
+		f.recovery.Resumed()
+		f.signal.raise()
+	}
+}
