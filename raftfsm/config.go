@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/calmlog"
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -56,6 +57,9 @@ type Config struct {
 	Logger     *slog.Logger
 	Clock      clock.Clock
 	Metrics    *Metrics
+	// Causes is the vector clock of the process. Nodes whose callers read from one and write to another must share it. nil
+	// means a new one.
+	Causes *causal.Clock
 	// Jobs times the background work; nil means real time.
 	Jobs *jobs.Scheduler
 	// Heartbeat is raft's HeartbeatTimeout and ElectionTimeout. 0 means 1 s, or 100 ms for a node that is alone.
@@ -118,6 +122,12 @@ func (c *Config) fill() error {
 	c.Logger = calmlog.New(c.Logger)
 	if c.Clock == nil {
 		c.Clock = clock.System()
+	}
+	if c.Causes == nil {
+		c.Causes = new(causal.Clock)
+	}
+	if c.Cluster == nil { // all nodes run this release; else see Group.enableCauses
+		c.Causes.Enable()
 	}
 	if c.Jobs == nil {
 		c.Jobs = jobs.New(nil)

@@ -157,5 +157,5 @@ func (n *Node) serveForward(ctx context.Context, _ string, body []byte) ([]byte,
 		b.Free()
 		return nil, err
 	}
-	return b.Answer(ctx, came, g.proposer, g.Applied), nil
+	return b.Answer(ctx, came, g.proposer, n.cfg.Causes, g.position), nil
 }

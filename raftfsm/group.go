@@ -58,6 +58,7 @@ type Group struct {
 	watchedLog *store.WatchedLog
 	sealedLog  *store.SealedLog
 	aheadLog   *store.AheadLog
+	snapshots  raft.SnapshotStore
 	trans      *raftnet.Transport
 	raft       *raft.Raft
 	proposer   *propose.Proposer
@@ -72,6 +73,7 @@ type Group struct {
 	wasLeader     bool          // as of maintain's last tick
 	leaderChanges leaderChanges // only for maintain's goroutine
 	lag           atomic.Uint64
+	installed     atomic.Uint64 // the log up to here may have entries that were never committed, see noteInstall
 	opened        time.Time
 	ctx           context.Context // ends with close
 	cancel        context.CancelFunc
@@ -127,6 +129,7 @@ func (g *Group) open(dir string) error {
 	if err != nil {
 		return err
 	}
+	g.snapshots = snaps
 	g.sealedLog = store.NewSealedLog(g.stores.Log, command.CheckEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
 	var running atomic.Pointer[raft.Raft]
@@ -161,6 +164,7 @@ func (g *Group) open(dir string) error {
 		Storing: g.aheadLog.Storing, Logger: logging.New(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
 		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader) io.Reader {
 			g.metrics.installs.Inc()
+			g.noteInstall(req)
 			return installs.Follow(req, body)
 		},
 	})
@@ -171,11 +175,12 @@ func (g *Group) open(dir string) error {
 	// NewRaft has restored the snapshot. Later entries may have been applied by now.
 	g.fsm.RaiseApplied(g.snapshotIndex())
 	g.sealedLog.Started()
+	g.followCauses()
 	if !cfg.InMemory {
 		g.keeper = clock.NewKeeper(timePath, cfg.Clock, g.clock, g.raft.AppliedIndex, g.timeNotWritten)
 	}
 	g.proposer = propose.New(propose.Config{
-		Raft: g.raft, FSM: g.fsm, Results: results, Clock: g.clock, Boot: clock.NewBoot(cfg.Clock), Heartbeat: cfg.Heartbeat, Limit: cfg.MaxPending, Observer: g.metrics,
+		Raft: g.raft, FSM: g.fsm, Results: results, Causes: cfg.Causes, Clock: g.clock, Boot: clock.NewBoot(cfg.Clock), Heartbeat: cfg.Heartbeat, Limit: cfg.MaxPending, Observer: g.metrics,
 	})
 	return nil
 }

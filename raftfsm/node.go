@@ -68,7 +68,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	n.disk = n.newSpace()
 	n.wg.Go(func() { n.disk.Watch(n.life) })
 	n.openPort()
-	n.forwards = forward.New(n.calls, n.cfg.Groups+1, n.cfg.Metrics.forwards)
+	n.forwards = forward.New(n.calls, n.cfg.Groups+1, n.cfg.Causes, n.cfg.Metrics.forwards)
 	if err := n.openGroups(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}

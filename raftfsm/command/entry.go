@@ -5,18 +5,20 @@ import (
 	"fmt"
 	"hash/crc32"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Layout of a log entry: version (1 byte), flags (1, zero), stamp (8, unix ms), origin
+// Layout of a log entry: version (1 byte), flags (1), stamp (8, unix ms), origin
 // (8, the proposer), sequence (8, the proposer's number of this entry), number of
-// commands (4), the commands, CRC-32C of everything before it (4). Integers are
-// little-endian. Strings in commands are preceded by their length.
+// commands (4), the commands, with flagCauses a vector clock, CRC-32C of everything before it (4).
+// Integers are little-endian. Strings in commands are preceded by their length.
 const (
 	entryVersion = 1
 	entryHeader  = 1 + 1 + 8 + 8 + 8 + 4
 	EntryTrailer = 4
+	flagCauses   = 1 // from cluster version 12 on
 	// MaxEntry is the largest size of an entry, in bytes. raft sends entries whole, and a long
 	// one delays the heartbeats behind it.
 	MaxEntry = 256 << 10
@@ -40,13 +42,33 @@ func Begin(buf []byte) []byte {
 }
 
 // End completes an entry that Begin started.
-func End(buf []byte, h Head) []byte {
+func End(buf []byte, h Head) []byte { return EndAfter(buf, h, nil) }
+
+// EndAfter is End for an entry whose commands may depend on the entries that the clock knows of. The clock may be nil.
+func EndAfter(buf []byte, h Head, causes *causal.Clock) []byte {
 	buf[0], buf[1] = entryVersion, 0
+	if causes.Complete() {
+		buf[1] = flagCauses
+		buf = causes.AppendTo(buf)
+	}
 	binary.LittleEndian.PutUint64(buf[2:], uint64(h.Stamp))
 	binary.LittleEndian.PutUint64(buf[10:], h.Origin)
 	binary.LittleEndian.PutUint64(buf[18:], h.Sequence)
 	binary.LittleEndian.PutUint32(buf[26:], h.Count)
 	return binary.LittleEndian.AppendUint32(buf, crc32.Checksum(buf, castagnoli))
+}
+
+// Causes returns the entries that an entry may depend on, in the memory of into. known is false if the entry does not say. An
+// entry without a proposer has no causes, because it concerns only its own group. The entry must have passed CheckEntry.
+func Causes(data []byte, into causal.Vector) (causes causal.Vector, known bool) {
+	if data[1]&flagCauses == 0 {
+		return into[:0], binary.LittleEndian.Uint64(data[10:]) == 0
+	}
+	_, vector, err := causal.Split(data[entryHeader : len(data)-EntryTrailer])
+	if err == nil {
+		causes, err = causal.Decode(vector, into)
+	}
+	return causes, err == nil
 }
 
 // CheckEntry verifies an entry's checksum without decoding the entry.

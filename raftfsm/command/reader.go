@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
@@ -46,7 +47,7 @@ func (r *Reader) Open(data []byte) error {
 	if err := CheckEntry(data); err != nil {
 		return err
 	}
-	if data[0] != entryVersion || data[1] != 0 {
+	if data[0] != entryVersion || data[1]&^flagCauses != 0 {
 		return fmt.Errorf("%w: version %d, flags %d; this release reads version %d", wire.ErrBadEntry, data[0], data[1], entryVersion)
 	}
 	r.Head = Head{
@@ -56,6 +57,13 @@ func (r *Reader) Open(data []byte) error {
 		Count:    binary.LittleEndian.Uint32(data[26:]),
 	}
 	r.Buf = data[entryHeader : len(data)-EntryTrailer]
+	if data[1]&flagCauses != 0 {
+		var err error
+		if r.Buf, _, err = causal.Split(r.Buf); err != nil {
+			r.Head.Count = 0
+			return fmt.Errorf("%w: %w", wire.ErrBadEntry, err)
+		}
+	}
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -21,7 +22,12 @@ import (
 //
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
 // commands (4), and for each command, in order, 0 and its result, or 1 and its error.
+//
+// From cluster version 12 on, the group has the bit withCauses. The batch then ends with the sender's vector clock, and
+// the response with the leader's term (8).
 const (
+	withCauses     = 1 << 15
+	termSize       = 8
 	batchHeader    = 2 + 4
 	batchCommands  = 4096
 	responseHeader = 8 + 4
@@ -37,6 +43,7 @@ var (
 // Batch is a batch of commands that a leader has received.
 type Batch struct {
 	Group    int
+	causes   causal.Vector // what the sender knew of all groups; nil if it did not say
 	requests []*propose.Request
 	budgets  []time.Duration // how long the caller of each request still waits
 }
@@ -63,6 +70,16 @@ func ReadBatch(body []byte) (*Batch, error) {
 	}
 	b := &Batch{Group: int(binary.LittleEndian.Uint16(body))}
 	n := binary.LittleEndian.Uint32(body[2:])
+	if b.Group&withCauses != 0 {
+		commands, vector, err := causal.Split(body[batchHeader:])
+		if err == nil {
+			b.causes, err = causal.Decode(vector, causal.Vector{})
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, err)
+		}
+		b.Group, body = b.Group&^withCauses, body[:batchHeader+len(commands)]
+	}
 	rd := command.NewReader(body[batchHeader:], n)
 	if n == 0 || n > batchCommands || uint64(len(rd.Buf)) < uint64(n)*5 {
 		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, n, len(body))

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -224,4 +225,18 @@ func FuzzForwardResult(f *testing.F) {
 			t.Fatalf("%x was read as %+v", raw, res)
 		}
 	})
+}
+
+func TestBatchCarriesVectorClock(t *testing.T) {
+	known := new(causal.Clock)
+	known.Learn(2, causal.Position{Index: 300, Term: 4})
+	l := &lane{laneKey: laneKey{group: 1}, forwarder: New(nil, 3, known, nil)}
+	out := &outBatch{budgets: []time.Duration{time.Second}, commands: command.AppendCommand(nil, &command.Envelope{Cmd: &shard.Release{Event: 1, Hold: 2}})}
+	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || b.causes != nil {
+		t.Fatalf("before the upgrade: %+v, %v", b, err)
+	}
+	known.Enable()
+	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || len(b.requests) != 1 || !slices.Equal(b.causes, known.Now()) {
+		t.Fatalf("after the upgrade: %+v, %v", b, err)
+	}
 }

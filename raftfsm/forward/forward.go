@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -15,6 +16,7 @@ import (
 type Forwarder struct {
 	calls   *peer.Calls
 	metrics *Metrics
+	known   *causal.Clock
 	lanes   sync.Map        // laneKey → *lane
 	callers sync.Map        // node id → *atomic.Int64: requests that wait for that node
 	floors  []atomic.Uint64 // by group, see Floor
@@ -26,9 +28,10 @@ type laneKey struct {
 	group int
 }
 
-// New returns a Forwarder. groups is the node's number of groups, including the directory.
-func New(calls *peer.Calls, groups int, m *Metrics) *Forwarder {
-	return &Forwarder{calls: calls, metrics: m, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
+// New returns a Forwarder. groups is the node's number of groups, including the directory. known is sent with each batch,
+// and learns from each response.
+func New(calls *peer.Calls, groups int, known *causal.Clock, m *Metrics) *Forwarder {
+	return &Forwarder{calls: calls, metrics: m, known: known, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
 }
 
 // Propose has the node leader propose a request to the log of a group, and waits for the result. Its errors are those of

@@ -2,12 +2,14 @@ package forward
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
@@ -124,10 +126,11 @@ func (l *lane) failPending(err error) {
 
 // outBatch is a batch to be sent.
 type outBatch struct {
-	requests []*propose.Request
-	budgets  []time.Duration
-	commands []byte
-	longest  time.Duration // the largest budget
+	requests  []*propose.Request
+	budgets   []time.Duration
+	commands  []byte
+	longest   time.Duration // the largest budget
+	hasCauses bool          // it was sent with a vector clock
 }
 
 // more reports whether anything is pending. If not, it no longer counts the calling carrier, which must end.
@@ -180,10 +183,19 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 	return nil
 }
 
+// encode returns a batch's message in a new slice, because the connection's writer keeps it.
+func (l *lane) encode(b *outBatch) []byte {
+	const usualVector = 8 // bytes for each group
+	body := make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)+usualVector*len(l.forwarder.floors))
+	if b.hasCauses = l.forwarder.known.Enabled(); !b.hasCauses {
+		return append(appendBatch(body, l.group, b.budgets), b.commands...)
+	}
+	return l.forwarder.known.AppendTo(append(appendBatch(body, l.group|withCauses, b.budgets), b.commands...))
+}
+
 // send sends a batch to the leader, waits for the response, and completes the requests.
 func (l *lane) send(b *outBatch) {
-	// body must be a new slice, because the connection's writer keeps it.
-	body := append(appendBatch(make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)), l.group, b.budgets), b.commands...)
+	body := l.encode(b)
 	ctx, cancel := context.WithTimeout(l.forwarder.calls.Context(), b.longest+responseGrace)
 	defer cancel()
 	begun := time.Now()
@@ -200,10 +212,15 @@ func (l *lane) send(b *outBatch) {
 // deliver completes each request with its result. It returns how many it completed.
 func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var a responseReader
+	var term uint64
+	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
+		reply, term = reply[:end], binary.LittleEndian.Uint64(reply[end:])
+	}
 	if err := a.open(reply, len(b.requests)); err != nil {
 		return 0, err
 	}
 	l.forwarder.raiseFloor(l.group, a.index) // before a caller reads from this node again
+	l.forwarder.known.Learn(l.group, causal.Position{Index: a.index, Term: term})
 	for i, r := range b.requests {
 		callErr, bad := a.next(&r.Result)
 		if bad != nil {

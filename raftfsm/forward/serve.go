@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -15,9 +16,14 @@ import (
 )
 
 // Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have
-// timed out. came is when the batch arrived. applied returns the index of the last entry that the group has applied.
-// The batch must not be used again.
-func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer, applied func() uint64) []byte {
+// timed out. came is when the batch arrived. applied returns the last entry that the group has applied. known is p's
+// clock. The batch must not be used again.
+func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer, known *causal.Clock, applied func() causal.Position) []byte {
+	if b.causes != nil {
+		known.Merge(b.causes)
+	} else {
+		defer known.Blind()()
+	}
 	many := propose.NewBatch(b.requests)
 	p.ProposeMany(many)
 	until := make([]time.Time, len(b.budgets))
@@ -39,7 +45,11 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 		r.Free()
 	}
 	// The index is read last, so that it covers the entries of all decided commands.
-	binary.LittleEndian.PutUint64(reply, applied())
+	last := applied()
+	binary.LittleEndian.PutUint64(reply, last.Index)
+	if b.causes != nil {
+		reply = wire.PutU64(reply, last.Term)
+	}
 	return reply
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
@@ -22,14 +23,19 @@ type entry struct {
 	work      int              // cost of applying the entry, see commandsInEntry
 	proposed  time.Duration    // boot clock, before raft got the entry
 	future    raft.ApplyFuture
+	causes    *causal.Clock // may be nil
+	overhead  int           // bytes that followed the commands when this memory was last encoded
 }
 
 func (e *entry) isEmpty() bool { return len(e.requests)+len(e.holds) == 0 }
 
 // isFull reports whether the entry has no room for another request.
 func (e *entry) isFull() bool {
-	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > command.MaxEntry-command.MaxCommand
+	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > command.MaxEntry-command.MaxCommand-causal.MaxBytes
 }
+
+// vectorGrowth is room, in bytes, for a vector clock that is longer than the last one. If it does not suffice, the entry is copied.
+const vectorGrowth = 8
 
 // encode returns the entry for the log, under this head, and where the results of its commands go.
 func (e *entry) encode(h command.Head) (data []byte, results [][]command.Result) {
@@ -39,14 +45,17 @@ func (e *entry) encode(h command.Head) (data []byte, results [][]command.Result)
 	e.results = e.results[:len(e.requests)]
 	results = append(make([][]command.Result, 0, 1+len(e.holds)), e.results)
 	// raft and its log keep a reference to the data, so each entry needs a new slice.
-	data = append(make([]byte, 0, len(e.data)+e.holdBytes+command.EntryTrailer), e.data...)
+	data = append(make([]byte, 0, len(e.data)+e.holdBytes+e.overhead+vectorGrowth), e.data...)
 	h.Count = uint32(len(e.requests))
 	for _, r := range e.holds {
 		data, results = append(data, r.holds.commands...), append(results, r.holds.Results)
 		h.Count += uint32(len(r.holds.Results))
 	}
 	e.head = h
-	return command.End(data, h), results
+	commands := len(data)
+	data = command.EndAfter(data, h, e.causes)
+	e.overhead = len(data) - commands
+	return data, results
 }
 
 // forget removes the requests, which are complete.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -38,6 +39,8 @@ type Config struct {
 	Results *machine.ResultTable
 	Clock   *clock.Logical
 	Boot    *clock.Boot
+	// Causes gives each entry its vector clock. It may be nil.
+	Causes *causal.Clock
 	// Heartbeat is raft's HeartbeatTimeout: for so long after a message from the leader, a follower votes for no other node.
 	Heartbeat time.Duration
 	// Limit is how many requests may be in progress. More are refused with outcome.ErrOverload.
@@ -70,6 +73,7 @@ type Proposer struct {
 	bootNow   func() time.Duration // Boot.Latest
 	began     func() time.Duration // Boot.Earliest
 	lease     *lease
+	causes    *causal.Clock
 	entries   *machine.ResultTable
 	limit     int // Config.Limit
 	observer  Observer
@@ -110,7 +114,7 @@ func New(c Config) *Proposer {
 	p := &Proposer{
 		raft: c.Raft, leads: func() bool { return c.Raft.State() == raft.Leader }, term: c.Raft.CurrentTerm, committed: c.Raft.CommitIndex,
 		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.Heartbeat),
-		entries: c.Results, limit: c.Limit, observer: c.Observer,
+		entries: c.Results, causes: c.Causes, limit: c.Limit, observer: c.Observer,
 		wake: make(chan struct{}, 1), submitted: make(chan *entry, entriesInFlight), answered: make(chan *entry, entriesInFlight),
 		stop: make(chan struct{}), failed: make(chan error, 1), claimed: make(map[uint32]*claims), runEnded: make(chan struct{}),
 	}
@@ -342,7 +346,7 @@ func (p *Proposer) newEntry() *entry {
 		e.work, e.holdBytes = 0, 0
 		return e
 	}
-	return &entry{data: command.Begin(make([]byte, 0, 4<<10))} // it keeps what it grows to
+	return &entry{causes: p.causes, data: command.Begin(make([]byte, 0, 4<<10))} // it keeps what it grows to
 }
 
 // submit passes the entry to raft. It blocks while raft's main loop writes to disk. Meanwhile

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/owner"
 )
@@ -39,6 +40,7 @@ type opener struct {
 // Open opens the replicas and adds them to set. A new member of a cluster first waits until it has joined, or ctx ends.
 // Also after an error, the caller must close the nodes in set, and then the lock unless that is nil.
 func Open(ctx context.Context, cfg Config, set *replicas.Set) (*disk.DirLock, error) {
+	cfg.Node.Causes = new(causal.Clock)
 	o := opener{Config: cfg, set: set}
 	err := o.open(ctx)
 	if m, ok := err.(*datadir.MismatchError); ok {
