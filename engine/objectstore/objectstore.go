@@ -1,5 +1,6 @@
 // Package objectstore defines where a continuous backup is kept: see engine.ContinuousBackup. It has no dependencies,
-// so that an application links only the store that it uses. Package storetest has a store in memory, for tests.
+// so that an application links only the store that it uses: filestore, s3store, or its own. Package storeurl opens either
+// by URL, agecrypt encrypts, and storetest has a store in memory and a conformance test.
 package objectstore
 
 import (

@@ -1,4 +1,5 @@
-// Package storetest has an object store in memory, with faults on request, for tests of continuous backups.
+// Package storetest has an object store in memory, with faults on request, for tests of continuous backups. [Run] tests
+// other stores.
 package storetest
 
 import (

@@ -1,0 +1,135 @@
+// Package filestore keeps a continuous backup in a directory, such as on another disk or a network file system.
+//
+// An object is a file that only its owner can read. It is written under a temporary name, synced, and renamed, so that
+// a crash leaves either the old content or the new one.
+package filestore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/objectstore"
+)
+
+// maxCalls bounds the calls in flight, and so the threads that a hung file system can block.
+const maxCalls = 32
+
+// Store is a directory. It is safe for concurrent use, also by several processes.
+type Store struct {
+	root  string
+	calls chan struct{} // has an element for each call in flight
+	mkdir sync.Mutex    // held until a new directory is durable, so that no other Put relies on it earlier
+	swept atomic.Int64  // when abandoned temporary files were last removed, in unix seconds
+}
+
+var _ objectstore.Store = (*Store)(nil)
+
+// New returns the store in a directory. The first Put creates the directory.
+func New(dir string) *Store {
+	return &Store{root: filepath.Clean(dir), calls: make(chan struct{}, maxCalls)}
+}
+
+// Put implements objectstore.Store.
+func (s *Store) Put(ctx context.Context, name string, data []byte) error {
+	data = bytes.Clone(data) // the write may outlive this call
+	_, err := call(ctx, s, name, func(file string) (struct{}, error) { return struct{}{}, s.write(ctx, file, data) })
+	return err
+}
+
+// Get implements objectstore.Store.
+func (s *Store) Get(ctx context.Context, name string) ([]byte, error) {
+	return call(ctx, s, name, os.ReadFile)
+}
+
+// Delete implements objectstore.Store. It also removes the directories that become empty.
+func (s *Store) Delete(ctx context.Context, name string) error {
+	_, err := call(ctx, s, name, func(file string) (none struct{}, err error) {
+		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return none, err
+		}
+		for dir := path.Dir(name); dir != "." && os.Remove(s.file(dir)) == nil; {
+			dir = path.Dir(dir)
+		}
+		return none, nil
+	})
+	return err
+}
+
+// List implements objectstore.Store. It reads one directory at a time, and ignores files with other names than objects have.
+func (s *Store) List(ctx context.Context, dir string) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) { s.walk(ctx, dir, yield) }
+}
+
+// walk returns false if the sequence has ended.
+func (s *Store) walk(ctx context.Context, dir string, yield func(string, error) bool) bool {
+	entries, err := call(ctx, s, strings.TrimSuffix(dir, "/"), os.ReadDir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return true
+	} else if err != nil {
+		yield("", err)
+		return false
+	}
+	names := make([]string, 0, len(entries))
+	for _, e := range entries {
+		switch name := dir + e.Name(); {
+		case !objectstore.ValidName(name):
+		case e.IsDir():
+			names = append(names, name+"/") // the slash counts in the order
+		default:
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		if strings.HasSuffix(name, "/") {
+			if !s.walk(ctx, name, yield) {
+				return false
+			}
+		} else if !yield(name, nil) {
+			return false
+		}
+	}
+	return true
+}
+
+func (s *Store) file(name string) string { return filepath.Join(s.root, filepath.FromSlash(name)) }
+
+// call runs do with the path of an object. It returns when ctx ends, even if a network file system never responds.
+func call[T any](ctx context.Context, s *Store, name string, do func(file string) (T, error)) (none T, err error) {
+	if !objectstore.ValidName(name) {
+		return none, fmt.Errorf("filestore: %q is not the name of an object", name)
+	}
+	if err := ctx.Err(); err != nil {
+		return none, err
+	}
+	select {
+	case s.calls <- struct{}{}:
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+	var result T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = do(s.file(name))
+		<-s.calls
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return result, err
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+}

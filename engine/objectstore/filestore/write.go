@@ -1,0 +1,107 @@
+package filestore
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+const (
+	// tempDir has the files that are being written. No object has an underscore in its name.
+	tempDir = "_tmp"
+	// abandonedAfter is the age at which a temporary file counts as left over from a crash. It has personal data, and
+	// retention would never remove it.
+	abandonedAfter = time.Hour
+)
+
+// write replaces a file atomically and durably.
+func (s *Store) write(ctx context.Context, file string, data []byte) error {
+	s.sweep()
+	temp, err := s.writeTemp(data)
+	if err != nil {
+		return err
+	}
+	// A Delete removes the directory if it finds it empty, so it may have to be made again.
+	for range 100 {
+		// The caller may have given up and written newer content, which this must not replace.
+		if err = ctx.Err(); err == nil {
+			err = s.makeDir(filepath.Dir(file))
+		}
+		if err == nil {
+			err = os.Rename(temp, file)
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(temp))
+	}
+	return syncDir(filepath.Dir(file))
+}
+
+// writeTemp returns the path of a new file whose content is on disk.
+func (s *Store) writeTemp(data []byte) (string, error) {
+	dir := filepath.Join(s.root, tempDir)
+	if err := s.makeDir(dir); err != nil {
+		return "", err
+	}
+	f, err := os.CreateTemp(dir, "")
+	if err != nil {
+		return "", err
+	}
+	if _, err = f.Write(data); err == nil {
+		err = f.Sync()
+	}
+	if err = errors.Join(err, f.Close()); err != nil {
+		return "", errors.Join(err, os.Remove(f.Name()))
+	}
+	return f.Name(), nil
+}
+
+func (s *Store) makeDir(dir string) error {
+	s.mkdir.Lock()
+	defer s.mkdir.Unlock()
+	return mkdirAllSynced(dir)
+}
+
+// mkdirAllSynced is os.MkdirAll, but each new directory survives a power failure.
+func mkdirAllSynced(dir string) error {
+	parent := filepath.Dir(dir)
+	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) || parent == dir {
+		return err
+	}
+	if err := mkdirAllSynced(parent); err != nil {
+		return err
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return syncDir(parent)
+}
+
+func syncDir(dir string) error {
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(d.Sync(), d.Close())
+}
+
+// sweep removes abandoned temporary files, at most once per abandonedAfter. What it cannot remove waits for the next time.
+func (s *Store) sweep() {
+	now, last := time.Now(), s.swept.Load()
+	if now.Sub(time.Unix(last, 0)) < abandonedAfter || !s.swept.CompareAndSwap(last, now.Unix()) {
+		return
+	}
+	dir := filepath.Join(s.root, tempDir)
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && now.Sub(info.ModTime()) > abandonedAfter {
+			_ = os.Remove(filepath.Join(dir, e.Name()))
+		}
+	}
+}

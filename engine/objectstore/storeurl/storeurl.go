@@ -1,0 +1,122 @@
+// Package storeurl opens the store that a URL names, as usher serve --backup-to and usher restore --from do:
+//
+//	file:///mnt/backups/usher
+//	s3://bucket/prefix?region=eu-central-1
+//	s3://bucket/prefix?endpoint=https://s3.example.com&path-style=false
+//
+// It links both stores. An application that needs only one imports filestore or s3store.
+package storeurl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine/objectstore"
+	"github.com/usherhq/usher/engine/objectstore/filestore"
+	"github.com/usherhq/usher/engine/objectstore/s3store"
+)
+
+// Location is a parsed URL. Exactly one field is set.
+type Location struct {
+	Dir string
+	S3  *s3store.Config
+}
+
+// Open returns the store at a URL. It does not contact the store.
+func Open(ctx context.Context, rawURL string) (objectstore.Store, error) {
+	l, err := Parse(rawURL)
+	if err != nil {
+		return nil, err
+	}
+	return l.Open(ctx)
+}
+
+// Open returns the store at a location.
+func (l Location) Open(ctx context.Context) (objectstore.Store, error) {
+	if l.S3 == nil {
+		return filestore.New(l.Dir), nil
+	}
+	s, err := s3store.New(ctx, *l.S3)
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+var errCredentials = errors.New("the URL must not contain credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+
+// Parse reads a URL, or the absolute path of a directory. Errors do not quote it, since it may contain a secret by mistake.
+func Parse(rawURL string) (Location, error) {
+	rawURL = strings.TrimSpace(rawURL)
+	if filepath.IsAbs(rawURL) {
+		return Location{Dir: filepath.Clean(rawURL)}, nil
+	}
+	u, err := url.Parse(rawURL)
+	switch {
+	case err != nil && strings.Contains(rawURL, "@"), err == nil && u.User != nil:
+		return Location{}, errCredentials
+	case err != nil:
+		return Location{}, errors.New("the URL is malformed: want file:///DIR or s3://BUCKET/PREFIX, with %25 for a percent sign")
+	case u.Fragment != "":
+		return Location{}, errors.New("the URL has a #: write it as %23")
+	case u.Scheme == "file":
+		return parseFile(u)
+	case u.Scheme == "s3":
+		return parseS3(u)
+	case u.Scheme == "http", u.Scheme == "https":
+		return Location{}, errors.New("for an S3-compatible service, write s3://BUCKET/PREFIX?endpoint=" + u.Scheme + "://HOST")
+	}
+	return Location{}, errors.New("want file:///DIR or s3://BUCKET/PREFIX")
+}
+
+func parseFile(u *url.URL) (Location, error) {
+	switch {
+	case u.Host != "" && !strings.EqualFold(u.Host, "localhost"), !filepath.IsAbs(u.Path):
+		return Location{}, errors.New("a file URL needs three slashes and an absolute path, such as file:///mnt/backups/usher")
+	case u.RawQuery != "":
+		return Location{}, errors.New("a file URL has no parameters: write a ? in the path as %3F")
+	}
+	return Location{Dir: filepath.Clean(u.Path)}, nil
+}
+
+func parseS3(u *url.URL) (Location, error) {
+	switch {
+	case u.Host == "":
+		return Location{}, errors.New("the URL has no bucket: want s3://BUCKET/PREFIX")
+	case u.Port() != "":
+		return Location{}, errors.New("the host of an S3 URL is the bucket: write s3://BUCKET/PREFIX?endpoint=https://HOST:PORT")
+	}
+	query, err := url.ParseQuery(u.RawQuery)
+	if err != nil {
+		return Location{}, errors.New("the URL's parameters are malformed: separate them with &")
+	}
+	c := &s3store.Config{Bucket: u.Host, Prefix: strings.Trim(u.Path, "/")}
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		if len(query[name]) > 1 {
+			return Location{}, fmt.Errorf("the parameter %s is given twice", name)
+		}
+		// Other tools spell these names in several ways.
+		switch value := query.Get(name); strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name)) {
+		case "endpoint":
+			c.Endpoint = value
+		case "region":
+			c.Region = strings.ToLower(value)
+		case "pathstyle", "forcepathstyle", "usepathstyle":
+			on, err := strconv.ParseBool(value)
+			if err != nil {
+				return Location{}, fmt.Errorf("%s must be true or false", name)
+			}
+			c.PathStyle = &on
+		default:
+			return Location{}, fmt.Errorf("unknown parameter %q: want endpoint, region or path-style", name)
+		}
+	}
+	return Location{S3: c}, nil
+}
