@@ -133,6 +133,16 @@ func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedP
 	return page, err
 }
 
+// PaymentMismatches compares the providers' payments with the bookings, and lists those that have no booking or an unknown
+// refund. Call it after a restore, until Next is empty. Each call asks a provider for one page, and a payment may be on
+// several. Read-only. Errors: *InvalidError, the provider's errors, read errors.
+func (e *Engine) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
+	if err := e.checkReady(ctx); err != nil {
+		return ledger.MismatchPage{}, err
+	}
+	return e.payments.Reconcile(ctx, q)
+}
+
 // EndPaymentRequest records that a refund was made without the provider, or written off.
 type EndPaymentRequest struct {
 	CheckoutID string // Payment.CheckoutID

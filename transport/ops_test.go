@@ -48,6 +48,9 @@ func TestOperatorsEndPayments(t *testing.T) {
 		ops.post("/payments/end", `{"checkout_id":"hold_x","by":"ann","reason":"so","amount":5}`, asOperator).invalid("amount")
 		ops.get("/payments/open?limit=0").invalid("limit")
 		ops.get("/payments/ended?after=x").invalid("after")
+		ops.get("/payments/mismatches").invalid("since")
+		ops.get("/payments/mismatches?since=2020-01-01T00:00:00Z&after=x").invalid("after")
+		ops.get("/payments/mismatches?since=2020-01-01T00:00:00Z").is(200).count("items", 0).has(`"unsupported":[`)
 		for range 2 {
 			ops.post("/payments/end", end(booking.str("hold_id")), asOperator).is(200).field("state", "refunded")
 		}

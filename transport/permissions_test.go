@@ -400,7 +400,7 @@ var operatorRights = map[string]string{
 	"GET /backup": "admins", "GET /doctor": "admins", "GET /rooms/{event_id}/keys": "admins",
 	"GET /cluster": "admins", "POST /cluster/transfer": "admins", "POST /cluster/spread": "admins",
 	"POST /cluster/nodes/{node_id}/add": "admins", "POST /cluster/nodes/{node_id}/drain": "admins", "POST /cluster/nodes/{node_id}/remove": "admins",
-	"GET /payments/open": "admins", "GET /payments/ended": "admins", "POST /payments/end": "admins",
+	"GET /payments/open": "admins", "GET /payments/ended": "admins", "POST /payments/end": "admins", "GET /payments/mismatches": "admins",
 	"GET /hooks/failed": "admins", "POST /hooks/retry": "admins", "POST /hooks/drop": "admins",
 	"GET /v1/keys": "admins", "POST /v1/keys": "admins", "DELETE /v1/keys/{key_id}": "admins", "GET /v1/audit": "admins",
 	"GET /debug/pprof/": "admins", "GET /docs/": "admins", "GET /none": "admins", // not described, and closed all the same

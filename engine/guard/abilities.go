@@ -16,6 +16,7 @@ var (
 	_ payment.NoticeLister  = (*provider)(nil)
 	_ payment.DisputeLister = (*provider)(nil)
 	_ payment.RefundWatcher = (*provider)(nil)
+	_ payment.Lister        = (*provider)(nil)
 )
 
 func (p *provider) CheckPrice(price payment.Money) error {
@@ -55,6 +56,18 @@ func (p *provider) Disputes(ctx context.Context, paymentID string) (all []paymen
 		return err
 	})
 	return all, err
+}
+
+func (p *provider) Payments(ctx context.Context, since time.Time, after string) (page []payment.Listed, next string, err error) {
+	given, ok := p.given.(payment.Lister)
+	if !ok {
+		return nil, "", errors.ErrUnsupported
+	}
+	err = p.guard.Run(p.name, "Payments", func() (err error) {
+		page, next, err = given.Payments(ctx, since, after)
+		return err
+	})
+	return page, next, err
 }
 
 func (p *provider) FailedRefunds(ctx context.Context) (all []payment.FailedRefund, err error) {

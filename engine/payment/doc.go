@@ -56,5 +56,6 @@
 // signed verifies Standard Webhooks signatures.
 //
 // Implement [Limited] and [NoticeLister] if the service limits the rate of calls, [PriceChecker] if it cannot charge
-// every amount, [DisputeLister] if it has chargebacks, and [RefundWatcher] if a refund may fail after it was made.
+// every amount, [DisputeLister] if it has chargebacks, [RefundWatcher] if a refund may fail after it was made, and [Lister]
+// if it can list its payments.
 package payment

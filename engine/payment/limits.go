@@ -10,8 +10,9 @@ type Limits struct {
 	PerSecond float64 // requests per second; 0 means no limit
 	PerKind   float64 // requests of one kind per second; 0 means that only PerSecond applies
 	// Kinds lists the kinds of requests that each call usually makes, one request per entry. Its keys are "authorize",
-	// "capture", "void", "refund", "lookup", "notices" and "disputes". A call that is missing here makes one request, of
-	// a kind of its own. "lookup by key" and "void by key" are for calls without a PaymentID, if those need more requests.
+	// "capture", "void", "refund", "lookup", "notices", "disputes" and "payments". A call that is missing here makes one
+	// request, of a kind of its own. "lookup by key" and "void by key" are for calls without a PaymentID, if those need more
+	// requests.
 	Kinds  map[string][]string
 	AtOnce int // calls in flight, if there is a PerSecond; 0 means no limit
 }

@@ -58,30 +58,40 @@ func (a *api) refund(ctx context.Context, path string, params stripego.ParamsCon
 // query, in turn. An error ends the sequence.
 func list[T any](ctx context.Context, a *api, path string, id func(*T) string, filter ...string) iter.Seq2[*T, error] {
 	return func(yield func(*T, error) bool) {
-		query := &form.Values{}
-		query.Add("limit", "100")
-		for pair := range slices.Chunk(filter, 2) {
-			query.Add(pair[0], pair[1])
-		}
-		for {
-			var page struct {
-				stripego.APIResource
-				stripego.ListMeta
-				Data []*T `json:"data"`
-			}
-			if err := a.backend.CallRaw(http.MethodGet, path, a.key, []byte(query.Encode()), &stripego.Params{Context: ctx}, &page); err != nil {
+		for after := ""; ; {
+			page, more, err := listPage[T](ctx, a, path, after, filter...)
+			if err != nil {
 				yield(nil, err)
 				return
 			}
-			for _, item := range page.Data {
+			for _, item := range page {
 				if !yield(item, nil) {
 					return
 				}
 			}
-			if !page.HasMore || len(page.Data) == 0 {
+			if !more {
 				return
 			}
-			query.Set(stripego.StartingAfter, id(page.Data[len(page.Data)-1]))
+			after = id(page[len(page)-1])
 		}
 	}
+}
+
+// listPage requests the objects that follow the one with the id after, or the first ones. If more is true, there is at least one.
+func listPage[T any](ctx context.Context, a *api, path, after string, filter ...string) (objects []*T, more bool, err error) {
+	query := &form.Values{}
+	query.Add("limit", "100")
+	for pair := range slices.Chunk(filter, 2) {
+		query.Add(pair[0], pair[1])
+	}
+	if after != "" {
+		query.Add(stripego.StartingAfter, after)
+	}
+	var page struct {
+		stripego.APIResource
+		stripego.ListMeta
+		Data []*T `json:"data"`
+	}
+	err = a.backend.CallRaw(http.MethodGet, path, a.key, []byte(query.Encode()), &stripego.Params{Context: ctx}, &page)
+	return page.Data, page.HasMore && len(page.Data) > 0, err
 }

@@ -257,6 +257,28 @@ paths:
               schema: {$ref: '#/components/schemas/EndedPaymentPage'}
               example: {items: [{checkout_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', hold_id: hold_7f3k, booking_id: book_9x2m, state: refunded, method: stripe, payment_id: pi_1, returned: {amount: 6500, currency: EUR}, by: ann (finance), reason: 'bank transfer no. 4711', ended_at: '2026-12-28T09:00:00Z'}]}
       x-errors: [cluster_refused]
+  /payments/mismatches:
+    get:
+      operationId: paymentMismatches
+      tags: [Administration]
+      x-right: govern
+      summary: Compare payments with the providers
+      description: |
+        Lists payments that have no booking, and refunds that their booking does not show. Use it
+        [after a restore](/docs/operations/backup#compare-with-the-payment-provider). Each request compares one page of a provider's
+        payments, so continue until `next` is absent, even after an empty page. A payment may appear on several pages.
+      servers: *ops
+      parameters:
+      - {name: since, in: query, required: true, description: Compare the payments that were created or refunded at this time or later., schema: {type: string, format: date-time}, example: '2026-12-24T10:00:00Z'}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      responses:
+        '200':
+          description: One page of results
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PaymentMismatchPage'}
+              example: {items: [{kind: no_booking, method: stripe, payment_id: pi_1, hold_id: hold_7f3k, status: captured, amount: {amount: 6500, currency: EUR}, difference: {amount: 6500, currency: EUR}, created_at: '2026-12-24T10:00:01Z'}], compared: 100, next: 'stripe:intents:pi_1'}
+      x-errors: [cluster_refused]
   /payments/end:
     post:
       operationId: endPayment
@@ -603,6 +625,29 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/EndedPayment'}}
+        next: *next
+    PaymentMismatch:
+      type: object
+      required: [kind, method, payment_id, hold_id, status, amount, difference, created_at]
+      properties:
+        kind: {type: string, enum: [no_booking, unknown_refund]}
+        method: {type: string}
+        payment_id: {type: string, description: The provider's payment id.}
+        hold_id: {type: string, description: 'As recorded at the provider. Usher may not know this hold.'}
+        event_id: {$ref: '#/components/schemas/EventID', description: Absent if Usher does not know the hold.}
+        booking_id: {type: string, description: The booking that lacks the refund.}
+        status: {type: string, enum: [authorized, captured, refunded], description: The payment's state at the provider.}
+        amount: {$ref: '#/components/schemas/Money'}
+        difference: {$ref: '#/components/schemas/Money', description: 'For `no_booking`, the money that the provider still has. For `unknown_refund`, the refunds that the booking lacks.'}
+        disputed: {type: boolean, description: The buyer's bank may have returned the money already.}
+        created_at: {type: string, format: date-time}
+    PaymentMismatchPage:
+      type: object
+      required: [items, compared]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/PaymentMismatch'}}
+        compared: {type: integer, format: int64, description: How many payments were compared.}
+        unsupported: {type: array, items: {type: string}, description: Payment methods that were skipped because they cannot list their payments.}
         next: *next
     EndPaymentRequest:
       type: object

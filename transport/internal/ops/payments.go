@@ -3,15 +3,37 @@ package ops
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// paymentRoutes adds the routes for open and ended payments.
+// paymentRoutes adds the routes for open, ended and mismatched payments.
 func (o *Ops) paymentRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /payments/open", list(o.engine.OpenPayments))
 	mux.HandleFunc("GET /payments/ended", list(o.engine.EndedPayments))
 	mux.HandleFunc("POST /payments/end", o.write(writeTimeout, o.endPayment))
+	if mismatches := backend.Method(o.engine, "PaymentMismatches", o.engine.Core.PaymentMismatches); mismatches != nil {
+		mux.HandleFunc("GET /payments/mismatches", read(writeTimeout, func(ctx context.Context, r *http.Request) (any, error) {
+			q, err := mismatchQuery(r)
+			if err != nil {
+				return nil, err
+			}
+			return mismatches(ctx, q)
+		}))
+	}
+}
+
+func mismatchQuery(r *http.Request) (ledger.MismatchQuery, error) {
+	q := request.ParseQuery(r.URL.RawQuery)
+	since, err := time.Parse(time.RFC3339, q.Text("since"))
+	if err != nil {
+		q.Refuse("since", "must be a time such as 2027-05-01T18:30:00Z")
+	}
+	return ledger.MismatchQuery{Since: since, After: q.TextOrEmpty("after")}, q.Done()
 }
 
 // endPayment reads {"checkout_id":"…","by":"…","reason":"…"}. A retry changes nothing.

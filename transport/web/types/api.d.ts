@@ -1217,6 +1217,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/payments/mismatches": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["paymentMismatches"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/payments/end": {
         parameters: {
             query?: never;
@@ -3854,6 +3870,37 @@ export interface components {
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
         };
+        PaymentMismatch: {
+            kind: "no_booking" | "unknown_refund";
+            method: string;
+            /** The provider's payment id. */
+            payment_id: string;
+            /** As recorded at the provider. Usher may not know this hold. */
+            hold_id: string;
+            /** Absent if Usher does not know the hold. */
+            event_id?: components["schemas"]["EventID"];
+            /** The booking that lacks the refund. */
+            booking_id?: string;
+            /**
+             * The payment's state at the provider.
+             */
+            status: "authorized" | "captured" | "refunded";
+            amount: components["schemas"]["Money"];
+            /** For `no_booking`, the money that the provider still has. For `unknown_refund`, the refunds that the booking lacks. */
+            difference: components["schemas"]["Money"];
+            /** The buyer's bank may have returned the money already. */
+            disputed?: boolean;
+            created_at: string;
+        };
+        PaymentMismatchPage: {
+            items: components["schemas"]["PaymentMismatch"][];
+            /** How many payments were compared. */
+            compared: number;
+            /** Payment methods that were skipped because they cannot list their payments. */
+            unsupported?: string[];
+            /** Pass this as `after` to get the next page. Absent on the last page. */
+            next?: string;
+        };
         EndPaymentRequest: {
             /** As shown in the list. */
             checkout_id: string;
@@ -5668,6 +5715,21 @@ export interface operations {
                 /** The `next` cursor from the previous page. */
                 after?: string;
                 limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    paymentMismatches: {
+        parameters: {
+            query: {
+                /** Compare the payments that were created or refunded at this time or later. */
+                since: string;
+                /** The `next` cursor from the previous page. */
+                after?: string;
             };
             header?: never;
             path?: never;

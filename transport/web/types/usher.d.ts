@@ -2634,6 +2634,37 @@ export interface components {
 			/** Pass this as `after` to get the next page. Absent on the last page. */
 			next?: string;
 		};
+		PaymentMismatch: {
+			kind: "no_booking" | "unknown_refund";
+			method: string;
+			/** The provider's payment id. */
+			payment_id: string;
+			/** As recorded at the provider. Usher may not know this hold. */
+			hold_id: string;
+			/** Absent if Usher does not know the hold. */
+			event_id?: components["schemas"]["EventID"];
+			/** The booking that lacks the refund. */
+			booking_id?: string;
+			/**
+			 * The payment's state at the provider.
+			 */
+			status: "authorized" | "captured" | "refunded";
+			amount: components["schemas"]["Money"];
+			/** For `no_booking`, the money that the provider still has. For `unknown_refund`, the refunds that the booking lacks. */
+			difference: components["schemas"]["Money"];
+			/** The buyer's bank may have returned the money already. */
+			disputed?: boolean;
+			created_at: string;
+		};
+		PaymentMismatchPage: {
+			items: components["schemas"]["PaymentMismatch"][];
+			/** How many payments were compared. */
+			compared: number;
+			/** Payment methods that were skipped because they cannot list their payments. */
+			unsupported?: string[];
+			/** Pass this as `after` to get the next page. Absent on the last page. */
+			next?: string;
+		};
 		EndPaymentRequest: {
 			/** As shown in the list. */
 			checkout_id: string;
@@ -4447,6 +4478,21 @@ export interface operations {
 				/** The `next` cursor from the previous page. */
 				after?: string;
 				limit?: number;
+			};
+			header?: never;
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	paymentMismatches: {
+		parameters: {
+			query: {
+				/** Compare the payments that were created or refunded at this time or later. */
+				since: string;
+				/** The `next` cursor from the previous page. */
+				after?: string;
 			};
 			header?: never;
 			path?: never;

@@ -23,6 +23,7 @@ type intent struct {
 	id, status, currency string
 	method               string // the payment method that it was confirmed with
 	amount               int64
+	created              int64 // unix seconds
 	metadata             map[string]string
 	lastError            *apiError
 	sdk                  bool   // the buyer's page handles the bank's authentication
@@ -48,6 +49,12 @@ func (s *Server) execute(c Call, r *http.Request) response {
 		return s.listDisputes(r.Form)
 	case ListEvents:
 		return s.listEvents(r.Form)
+	case ListIntents:
+		return s.listIntents(r.Form)
+	case ListRefunds:
+		if c.Intent == "" {
+			return s.listAllRefunds(r.Form)
+		}
 	}
 	pi := s.intents[c.Intent]
 	if pi == nil {
@@ -88,7 +95,7 @@ func (s *Server) create(form url.Values) response {
 	case form.Get("capture_method") != "manual":
 		return failed(http.StatusBadRequest, apiError{Type: invalid, Param: "capture_method", Message: "only manual is done here"})
 	}
-	pi := &intent{id: s.nextID("pi"), status: requiresMethod, amount: amount, currency: form.Get("currency"), metadata: metadataOf(form)}
+	pi := &intent{id: s.nextID("pi"), status: requiresMethod, amount: amount, currency: form.Get("currency"), metadata: metadataOf(form), created: time.Now().Unix()}
 	s.intents[pi.id] = pi
 	s.order = append(s.order, pi)
 	return done(pi.id, pi.object(chargeID))
@@ -213,6 +220,3 @@ func expands(form url.Values) (most expansion) {
 	}
 	return most
 }
-
-// made is the creation time of every intent and charge. Package stripe does not depend on it.
-var made = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Unix()

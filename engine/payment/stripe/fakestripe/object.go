@@ -4,7 +4,7 @@ package fakestripe
 func (pi *intent) object(e expansion) map[string]any {
 	o := map[string]any{
 		"id": pi.id, "object": "payment_intent", "status": pi.status, "amount": pi.amount, "currency": pi.currency,
-		"metadata": pi.metadata, "capture_method": "manual", "client_secret": pi.id + "_secret_fake", "created": made,
+		"metadata": pi.metadata, "capture_method": "manual", "client_secret": pi.id + "_secret_fake", "created": pi.created,
 		"livemode": false, "latest_charge": nil, "amount_received": 0, "amount_capturable": 0,
 	}
 	if pi.charge != "" {
@@ -39,7 +39,7 @@ func (pi *intent) chargeObject() map[string]any {
 	o := map[string]any{
 		"id": pi.charge, "object": "charge", "amount": pi.amount, "currency": pi.currency, "metadata": pi.metadata,
 		"payment_intent": pi.id, "captured": pi.captures > 0, "amount_captured": 0, "amount_refunded": pi.refunded(),
-		"refunded": pi.refunded() == pi.amount, "disputed": pi.dispute != nil, "created": made,
+		"refunded": pi.refunded() == pi.amount, "disputed": pi.dispute != nil, "created": pi.created,
 	}
 	if pi.captures > 0 {
 		o["amount_captured"] = pi.amount

@@ -45,6 +45,7 @@ const (
 	UpdateRefund Op = "update_refund"
 	ListEvents   Op = "list_events"
 	ListDisputes Op = "list_disputes"
+	ListIntents  Op = "list_intents"
 )
 
 // Fault is what goes wrong with a request. The Server first waits for Delay, then applies Kind.
@@ -230,6 +231,8 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 		c.Op, c.Intent = ListRefunds, r.Form.Get("payment_intent")
 	case r.Method == http.MethodPost && len(parts) == 2 && parts[0] == "refunds":
 		c.Op = UpdateRefund
+	case r.Method == http.MethodGet && path == "payment_intents":
+		c.Op = ListIntents
 	case r.Method == http.MethodGet && path == "events":
 		c.Op = ListEvents
 	case r.Method == http.MethodGet && path == "disputes":

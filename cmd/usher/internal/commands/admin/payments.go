@@ -15,6 +15,8 @@ type PaymentsCmd struct {
 	Open  paymentsOpenCmd  `cmd:"" help:"List unfinished payments, oldest first, and failed refunds."`
 	End   paymentsEndCmd   `cmd:"" help:"Record that a refund was settled manually, and close the payment."`
 	Ended paymentsEndedCmd `cmd:"" help:"List the payments that were closed with usher payments end, and why."`
+
+	Reconcile paymentsReconcileCmd `cmd:"" help:"Compare with the payment providers, and list payments without a booking and unknown refunds. Run it after a restore."`
 }
 
 type paymentsOpenCmd struct{ client.AdminList }

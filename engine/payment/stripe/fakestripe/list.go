@@ -1,0 +1,69 @@
+package fakestripe
+
+import (
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Backdate makes all existing intents and refunds older by d.
+func (s *Server) Backdate(d time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, pi := range s.order {
+		pi.created -= int64(d.Seconds())
+		for _, r := range pi.refunds {
+			r.created -= int64(d.Seconds())
+		}
+	}
+}
+
+// listIntents returns a page of the intents, newest first.
+func (s *Server) listIntents(query url.Values) response {
+	e := chargeID
+	if query.Get("expand[0]") == "data.latest_charge" {
+		e = chargeItself
+	}
+	var all []listed
+	for _, pi := range slices.Backward(s.order) {
+		all = append(all, listed{pi.id, pi.created, func() any { return pi.object(e) }})
+	}
+	return pageOf("/v1/payment_intents", all, query)
+}
+
+// listAllRefunds returns a page of the refunds of all intents.
+func (s *Server) listAllRefunds(query url.Values) response {
+	var all []listed
+	for _, pi := range slices.Backward(s.order) {
+		for _, r := range slices.Backward(pi.refunds) {
+			all = append(all, listed{r.id, r.created, func() any {
+				o := r.object(pi)
+				if query.Get("expand[0]") == "data.payment_intent.latest_charge" {
+					o["payment_intent"] = pi.object(chargeItself)
+				}
+				return o
+			}})
+		}
+	}
+	return pageOf("/v1/refunds", all, query)
+}
+
+// listed is an object of a list.
+type listed struct {
+	id      string
+	created int64 // unix seconds
+	object  func() any
+}
+
+// pageOf returns the page that starting_after and created[gte] select.
+func pageOf(path string, all []listed, query url.Values) response {
+	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64) // 0 if it is absent
+	all = all[slices.IndexFunc(all, func(l listed) bool { return l.id == query.Get("starting_after") })+1:]
+	all = slices.DeleteFunc(all, func(l listed) bool { return l.created < since })
+	data := []any{}
+	for _, l := range all[:min(len(all), pageSize)] {
+		data = append(data, l.object())
+	}
+	return done("", map[string]any{"object": "list", "url": path, "has_more": len(all) > pageSize, "data": data})
+}
