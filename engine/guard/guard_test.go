@@ -248,6 +248,9 @@ func (able) FailedRefunds(context.Context) ([]payment.FailedRefund, error) {
 	panic("refunds")
 }
 func (able) SeeTo(context.Context, string, string) error { panic("refund") }
+func (able) Payments(context.Context, time.Time, string) ([]payment.Listed, string, error) {
+	panic("payments")
+}
 
 // TestAbilities: the guard calls the optional methods of a provider. For a provider without them, it has no
 // limits, accepts every price and knows of no failed refund.
@@ -268,6 +271,9 @@ func TestAbilities(t *testing.T) {
 		}
 		if err := guarded.(payment.RefundWatcher).SeeTo(t.Context(), "re_1", "x"); err == nil {
 			t.Errorf("%s saw to it", name)
+		}
+		if _, _, err := guarded.(payment.Lister).Payments(t.Context(), begin, ""); err == nil || errors.Is(err, errors.ErrUnsupported) == panics {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
@@ -302,7 +308,7 @@ func TestBeliever(t *testing.T) {
 // a given provider.
 func TestAllKindsOfProvider(t *testing.T) {
 	t.Parallel()
-	known := []string{"Believer", "DisputeLister", "Limited", "NoticeLister", "Notifier", "PriceChecker", "Provider", "RefundWatcher"}
+	known := []string{"Believer", "DisputeLister", "Limited", "Lister", "NoticeLister", "Notifier", "PriceChecker", "Provider", "RefundWatcher"}
 	files, err := filepath.Glob("../payment/*.go")
 	if err != nil {
 		t.Fatal(err)
