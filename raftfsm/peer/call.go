@@ -100,6 +100,14 @@ func (cs *Calls) Reach(ctx context.Context, nodeID string) error {
 	return nil
 }
 
+// Disconnect closes the connection to a node that the caller knows to be unresponsive, so that the calls in flight need
+// not wait for the silence limit. They fail with ErrNotSent or ErrBroken. The next call dials again.
+func (cs *Calls) Disconnect(nodeID string) {
+	if l, err := cs.link(nodeID); err == nil {
+		cs.Go(func() { l.end(errSilent) }) // closing a TLS connection may block
+	}
+}
+
 // CallAddr sends a request to the node at an address, over a connection of its own, and returns that node's
 // id as well. Its errors are those of Call.
 func (cs *Calls) CallAddr(ctx context.Context, addr string, kind uint8, body []byte) (from string, reply []byte, err error) {

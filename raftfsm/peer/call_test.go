@@ -319,3 +319,41 @@ func TestPeerGarbage(t *testing.T) {
 		c.Close()
 	}
 }
+
+func TestDisconnectFailsCallsInFlight(t *testing.T) {
+	defer goleak.VerifyNone(t)
+	a, b := testCalls(t), testCalls(t)
+	defer a.end(t)
+	defer b.end(t)
+	got := make(chan error)
+	go func() {
+		_, err := a.Call(t.Context(), b.id(), callWait, nil)
+		got <- err
+	}()
+	testkit.Eventually(t, "the call to arrive", func() bool { return len(b.slots) == 1 })
+	a.Disconnect(b.id())
+	if err := <-got; !errors.Is(err, ErrBroken) || !errors.Is(err, errSilent) {
+		t.Errorf("in flight: %v", err)
+	}
+	if _, err := a.Call(t.Context(), b.id(), callEcho, nil); err != nil {
+		t.Errorf("the next call: %v", err)
+	}
+}
+
+func TestReturningPeerEndsTheBackoff(t *testing.T) {
+	defer goleak.VerifyNone(t)
+	a, b := testCalls(t), testCalls(t)
+	defer a.end(t)
+	defer b.end(t)
+	l, err := a.link(b.id())
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.retry, l.err = time.Now().Add(time.Hour), errSilent
+	if _, err := b.Call(t.Context(), a.id(), callEcho, nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.Call(t.Context(), b.id(), callEcho, nil); err != nil {
+		t.Errorf("after the peer has called: %v", err)
+	}
+}

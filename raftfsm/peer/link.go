@@ -91,6 +91,13 @@ func (l *link) dial(done chan struct{}) {
 	}
 }
 
+// resetBackoff lets the next call dial at once. The node has just connected to this one, so it is probably back.
+func (l *link) resetBackoff() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.failures, l.retry = 0, time.Time{}
+}
+
 // end closes the connection. After Calls.Close no other is made.
 func (l *link) end(why error) {
 	l.mu.Lock()

@@ -51,6 +51,11 @@ func (s *servedConn) run() {
 		return
 	}
 	defer s.leave()
+	if s.conn.stranger == nil {
+		if l, err := s.owner.link(s.conn.hello.from.Node); err == nil {
+			l.resetBackoff()
+		}
+	}
 	ctx, cancel := context.WithCancel(s.owner.ctx)
 	defer cancel()
 	if err := s.sendHeader(); err != nil {
