@@ -20,6 +20,7 @@ const (
 	callPause      = 22
 	callHealth     = 23 // is the node there, and when does its certificate end; see seen.go
 	callLeader     = 24
+	callFailover   = 25
 )
 
 // ask calls a node with a request and decodes its response, both as JSON. With a nil question the body is empty; with a

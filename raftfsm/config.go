@@ -161,3 +161,13 @@ func (c *Config) fill() error {
 
 // isAlone reports whether no other node can ever vote or lead.
 func (c *Config) isAlone() bool { return len(c.Voters) == 1 && c.Cluster == nil }
+
+// voteHold returns how long a replica withholds its vote after each message from a leader, which bounds the leader lease.
+// In a cluster it is also the least time that a failover takes: see package failover. A hold that is too short for an
+// entry to commit leaves the leader without a lease, so that losing claims go through the log.
+func (c *Config) voteHold() time.Duration {
+	if c.Cluster == nil {
+		return c.Heartbeat
+	}
+	return c.Heartbeat * 3 / 10
+}

@@ -8,6 +8,7 @@
 //	clock      a group's time, which goes on across restarts
 //	jobs       background work: leader-only, timed by the clock, drained by tests
 //	raftnet    raft's transport between nodes
+//	failover   replaces a lost leader sooner than raft would
 //	wire       the encoding of messages between nodes
 //	command    the encoding of log entries; the commands belong to their state machines, see shard/opcode
 //	directory  the state of group 0: charts, which event is in which group, the nodes

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/raftnet"
 )
 
 type transferCall struct {
@@ -116,14 +116,5 @@ func ElectLeaders(nodes []*Node) {
 
 // logIsNewerThan reports whether this replica's log is more advanced than the other's, by the rule that voters use.
 func (g *Group) logIsNewerThan(other *Group) bool {
-	term, last := g.lastLogTerm(), other.lastLogTerm()
-	return term > last || term == last && g.raft.LastIndex() > other.raft.LastIndex()
-}
-
-func (g *Group) lastLogTerm() uint64 {
-	term, err := strconv.ParseUint(g.raft.Stats()["last_log_term"], 10, 64)
-	if err != nil {
-		return 0
-	}
-	return term
+	return raftnet.LastEntry(g.raft).Compare(raftnet.LastEntry(other.raft)) > 0
 }

@@ -71,6 +71,7 @@ const (
 func (n *Node) startMembership() {
 	n.mux.SetAllow(n.allow)
 	n.calls.Handle(callPause, false, jsonHandler(n.answerPause))
+	n.startFailover()
 	n.port.Serve(assembly.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing})
 	n.restoreSuspension()
 	n.calls.Handle(callHealth, false, n.answerHealth)

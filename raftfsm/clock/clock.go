@@ -19,7 +19,7 @@ import (
 //   - How long the machine keeps serving from memory as if it were still the leader (rejected claims, linearizable
 //     reads, Fence). If any of the three clocks counted the pause, or the boot clock went back, this is no longer than
 //     without a pause. Otherwise, these results may be stale by the length of the pause, until the machine hears from
-//     another node or 0.9 of a heartbeat timeout has passed.
+//     another node or the leader lease has run out.
 //   - When holds expire, if the machine is the only node. They never expire early, but are late by the time that the
 //     monotonic clock missed. If the boot clock went back while the node was down, the downtime does not count.
 type Clock interface {

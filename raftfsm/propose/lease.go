@@ -10,9 +10,9 @@ import (
 // lease is the leader lease, under which a leader may reject a claim from memory, without the log.
 //
 // An entry that was proposed at time t, and then was committed and applied here, proves
-// that a majority heard from this leader after t. None of those nodes gives its vote, or
-// its pre-vote, to another node before it has heard no leader for HeartbeatTimeout. So no
-// other leader can have been elected before t + HeartbeatTimeout, and until then only this
+// that a majority heard from this leader after t. None of those nodes gives its vote to another
+// node, or to itself, for the vote hold after that (raftnet.TransportConfig.VoteHold). So no
+// other leader can have been elected before t + hold, and until then only this
 // replica can have committed entries. One tenth of that time is a margin for clocks that run
 // at different speeds.
 //
@@ -41,8 +41,8 @@ type lease struct {
 	suspensions  atomic.Int32  // suspends that have not been resumed; above 0 the lease is invalid
 }
 
-func newLease(heartbeat time.Duration) *lease {
-	return &lease{span: heartbeat * 9 / 10}
+func newLease(voteHold time.Duration) *lease {
+	return &lease{span: voteHold * 9 / 10}
 }
 
 // confirm notes that an entry proposed at t has been committed and applied here.

@@ -41,8 +41,8 @@ type Config struct {
 	Boot    *clock.Boot
 	// Causes gives each entry its vector clock. It may be nil.
 	Causes *causal.Clock
-	// Heartbeat is raft's HeartbeatTimeout: for so long after a message from the leader, a follower votes for no other node.
-	Heartbeat time.Duration
+	// VoteHold is how long after a message from the leader a follower votes for no other node.
+	VoteHold time.Duration
 	// Limit is how many requests may be in progress. More are refused with outcome.ErrOverload.
 	Limit    int
 	Observer Observer
@@ -113,7 +113,7 @@ type Proposer struct {
 func New(c Config) *Proposer {
 	p := &Proposer{
 		raft: c.Raft, leads: func() bool { return c.Raft.State() == raft.Leader }, term: c.Raft.CurrentTerm, committed: c.Raft.CommitIndex,
-		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.Heartbeat),
+		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.VoteHold),
 		entries: c.Results, causes: c.Causes, limit: c.Limit, observer: c.Observer,
 		wake: make(chan struct{}, 1), submitted: make(chan *entry, entriesInFlight), answered: make(chan *entry, entriesInFlight),
 		stop: make(chan struct{}), failed: make(chan error, 1), claimed: make(map[uint32]*claims), runEnded: make(chan struct{}),

@@ -18,19 +18,15 @@ const (
 	defaultMaxEntryBytes    = 1 << 20
 )
 
-var (
-	errFenced = errors.New("this replica has stopped because of a fault")
-
-	// errVoteHeld must not contain "unexpected command": if a pre-vote fails with these words, Raft counts it
-	// as granted (raft.go, preElectSelf).
-	errVoteHeld = errors.New("this node has just started and does not vote yet")
-)
+var errFenced = errors.New("this replica has stopped because of a fault")
 
 // TransportConfig configures a Transport.
 type TransportConfig struct {
 	// Heartbeat is Raft's HeartbeatTimeout. For that long after its start a node does not vote. It must be the same on all
 	// nodes.
 	Heartbeat time.Duration
+	// VoteHold is how long a replica withholds its vote after each message from a leader. The leader lease must be shorter.
+	VoteHold time.Duration
 	// Timeout bounds each send and each wait for a response; 0 is 10 s. A snapshot gets that much time for every 256 KiB.
 	Timeout time.Duration
 	// MaxPool is how many idle connections to keep for a peer; 0 is 3.
@@ -71,8 +67,8 @@ func (c *TransportConfig) fill() {
 //
 //   - Heartbeats go through Raft's main loop. Raft's fast path for them lets one early heartbeat of the next
 //     term make an old leader log a write under the new term (hashicorp/raft #695): a double sale.
-//   - A node does not vote for one HeartbeatTimeout after its start. A restarted follower knows no leader and would
-//     elect another at once, while the old leader still relies on its followers not to vote.
+//   - A node does not vote for VoteHold after it has heard from a leader, whose lease relies on that. Nor does it vote for
+//     one HeartbeatTimeout after its start, since it no longer knows when it last heard from one. See voteGate.
 //   - Messages that would make Raft panic on its own goroutine, and end the embedder's process, never reach
 //     Raft.
 //   - A leader sends an entry while its own disk still writes it. A follower's response reaches Raft only when both
@@ -86,7 +82,7 @@ type Transport struct {
 	cfg     TransportConfig
 	streams *streams
 	out     chan raft.RPC
-	votes   time.Time // no votes are granted before this time
+	votes   voteGate
 
 	cut   atomic.Pointer[error]
 	cutCh chan struct{}
@@ -112,7 +108,7 @@ func NewTransport(layer raft.StreamLayer, cfg TransportConfig) *Transport {
 			ServerAddressProvider: cfg.Addresses, Logger: cfg.Logger, Stream: s,
 			MaxPool: cfg.MaxPool, Timeout: cfg.Timeout,
 		}),
-		cfg: cfg, streams: s, out: make(chan raft.RPC), votes: time.Now().Add(cfg.Heartbeat),
+		cfg: cfg, streams: s, out: make(chan raft.RPC), votes: voteGate{hold: cfg.VoteHold, opens: time.Now().Add(cfg.Heartbeat)},
 		cutCh: make(chan struct{}), stop: make(chan struct{}), done: make(chan struct{}),
 	}
 	go t.filter()
@@ -199,11 +195,6 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	})
 }
 
-// RequestVote sends the RPC, see AppendEntries.
-func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	return t.unfenced(func() error { return t.NetworkTransport.RequestVote(id, target, args, resp) })
-}
-
 // RequestPreVote sends the RPC, see AppendEntries.
 func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	return t.unfenced(func() error { return t.NetworkTransport.RequestPreVote(id, target, args, resp) })
@@ -240,6 +231,11 @@ func (t *Transport) handle(rpc raft.RPC) {
 	if req, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok && t.cfg.Installing != nil {
 		rpc.Reader = t.cfg.Installing(req, rpc.Reader)
 	}
+	t.pass(rpc)
+}
+
+// pass hands an RPC to Raft.
+func (t *Transport) pass(rpc raft.RPC) {
 	select {
 	case t.out <- rpc:
 	case <-t.cutCh:
@@ -254,19 +250,25 @@ func (t *Transport) admit(cmd any) error {
 		return err
 	}
 	switch req := cmd.(type) {
-	case *raft.RequestVoteRequest, *raft.RequestPreVoteRequest:
-		if time.Now().Before(t.votes) {
-			return errVoteHeld
-		}
+	case *raft.RequestVoteRequest:
+		return t.votes.admitVote(req)
+	case *raft.RequestPreVoteRequest:
+		return t.votes.admitPreVote()
+	case *raft.TimeoutNowRequest:
+		t.votes.standing(true)
 	case *raft.AppendEntriesRequest:
 		if err := checkAppend(req, t.cfg.MaxEntryBytes, t.cfg.Check); err != nil {
 			return err
 		}
+		t.votes.heard(req.ID, req.Term)
 		// The next leader may send what this replica sent it before. Raft acknowledges entries that it has
 		// without storing them again.
 		return t.awaitStored(req.Entries)
 	case *raft.InstallSnapshotRequest:
-		return checkInstall(req)
+		if err := checkInstall(req); err != nil {
+			return err
+		}
+		t.votes.heard(req.ID, req.Term)
 	}
 	return nil
 }
@@ -290,59 +292,4 @@ func (t *Transport) refuse(rpc raft.RPC, err error) {
 		}
 		rpc.Respond(nil, err)
 	}()
-}
-
-// Stand makes this replica start an election at once, skipping the pre-vote. It returns when Raft has received the
-// request, so Raft must be running.
-func (t *Transport) Stand() {
-	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	t.handle(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})
-}
-
-// AskToStand asks a node to start an election at once, as a transfer of leadership does. The message may get
-// lost.
-func (t *Transport) AskToStand(node raft.ServerAddress) {
-	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	_ = t.TimeoutNow(raft.ServerID(node), node, &req, &raft.TimeoutNowResponse{})
-}
-
-// Server returns a node's entry in a group's configuration. The id also serves as the address: the node's
-// present address is looked up at every dial.
-func Server(id string, s raft.ServerSuffrage) raft.Server {
-	return raft.Server{Suffrage: s, ID: raft.ServerID(id), Address: raft.ServerAddress(id)}
-}
-
-// Address is a node's id, used as its address in raft.
-type Address string
-
-// Network implements net.Addr.
-func (a Address) Network() string { return "usher" }
-
-// String is the node's id.
-func (a Address) String() string { return string(a) }
-
-// LeadsOthers reports whether r leads a group with more voters than one, so that it cannot commit anything alone. r
-// is nil while the replica starts.
-func LeadsOthers(r *raft.Raft) bool {
-	if r == nil || r.State() != raft.Leader {
-		return false
-	}
-	n, _ := voters(r)
-	return n > 1
-}
-
-// IsOnlyVoter reports whether a node is the only one that votes, according to its own log.
-func IsOnlyVoter(r *raft.Raft, node string) bool {
-	n, last := voters(r)
-	return n == 1 && last == raft.ServerID(node)
-}
-
-// voters returns how many nodes vote, and the last of them.
-func voters(r *raft.Raft) (n int, last raft.ServerID) {
-	for _, s := range r.GetConfiguration().Configuration().Servers {
-		if s.Suffrage == raft.Voter {
-			n, last = n+1, s.ID
-		}
-	}
-	return n, last
 }

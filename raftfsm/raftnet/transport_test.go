@@ -116,7 +116,7 @@ func TestTransportHoldsVotesAfterStart(t *testing.T) {
 	if err := p.a.TimeoutNow("b", to, &raft.TimeoutNowRequest{}, &raft.TimeoutNowResponse{}); err != nil {
 		t.Errorf("a leadership transfer in that time: %v", err)
 	}
-	time.Sleep(time.Until(later.b.votes) + 10*time.Millisecond)
+	time.Sleep(time.Until(later.b.votes.opens) + 10*time.Millisecond)
 	for _, ask := range []func(*twoPeers) error{vote, preVote} {
 		if err := ask(later); err != nil {
 			t.Errorf("a vote after that time: %v", err)

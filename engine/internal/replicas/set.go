@@ -14,7 +14,7 @@ import (
 const MaxGroups = 64
 
 const (
-	// ElectionWait bounds how long a call waits for a leader. An election takes one to three
+	// ElectionWait bounds how long a call waits for a leader. An election can take three
 	// seconds, and many clients give up after ten without learning why.
 	ElectionWait = 8 * time.Second
 	backoff      = 20 * time.Millisecond

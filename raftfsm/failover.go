@@ -1,0 +1,52 @@
+package raftfsm
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/failover"
+)
+
+// startFailover watches the leader of each group, and responds to the watchers of other nodes.
+func (n *Node) startFailover() {
+	watchers := make([]*failover.Watcher, len(n.groups))
+	for no, g := range n.groups {
+		watchers[no] = g.newWatcher()
+		g.wg.Go(func() { watchers[no].Run(g.ctx) })
+	}
+	n.calls.Handle(callFailover, false, jsonHandler(func(_ context.Context, _ string, group int) (any, error) {
+		if _, err := n.groupByNumber(group); err != nil {
+			return nil, err
+		}
+		return watchers[group].Report(), nil
+	}))
+}
+
+func (g *Group) newWatcher() *failover.Watcher {
+	n := g.node
+	return &failover.Watcher{
+		Node: n.cfg.NodeID, Group: g.no, Raft: g.raft, Transport: g.trans, VoteHold: n.cfg.voteHold(), Timeout: n.cfg.Heartbeat,
+		Enabled: n.leasesAreShort,
+		Ask: func(ctx context.Context, node string) (r failover.Report, err error) {
+			err = n.ask(ctx, node, callFailover, g.no, &r)
+			return r, err
+		},
+		OnStand: func(leader string, cause failover.Cause) {
+			g.metrics.early.Inc()
+			n.cfg.Logger.Info("usher: a group has lost its leader, and this node stands for election", "group", g.no, "leader", leader, "cause", string(cause))
+		},
+		OnReplaced: func(leader string, cause failover.Cause) {
+			if cause == failover.Silent {
+				n.calls.Disconnect(leader) // requests that were forwarded to it can now be retried at its successor
+			}
+		},
+	}
+}
+
+// leasesAreShort reports whether every node keeps its leader lease within Config.voteHold. The leases of earlier releases
+// rely on raft's whole timeout.
+func (n *Node) leasesAreShort() (short bool) {
+	// A halted replica knows of no version.
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { short = d.ClusterVersion() >= RecoveryVersion })
+	return short
+}

@@ -1,0 +1,113 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/peer"
+	"github.com/usherhq/usher/raftfsm/raftnet"
+)
+
+// retryEvery is the interval between polls. Voters heard the leader's last message at different times, so the first to
+// give up must wait for the others.
+const retryEvery = 10 * time.Millisecond
+
+// Cause says why a replica has given up on its leader.
+type Cause string
+
+const (
+	Unreachable Cause = "its node refuses connections"
+	SteppedDown Cause = "it has stepped down"
+	Silent      Cause = "its node does not respond"
+)
+
+// Watcher watches the leader of one group, for one replica. All fields must be set.
+type Watcher struct {
+	Node      string // this node's id
+	Group     int
+	Raft      *raft.Raft
+	Transport *raftnet.Transport
+	// VoteHold is that of Transport, and Timeout is Raft's HeartbeatTimeout, which must be longer.
+	VoteHold, Timeout time.Duration
+	// Enabled reports whether all nodes keep their leases within VoteHold.
+	Enabled func() bool
+	// Ask returns the Report of another node's replica. Its errors are those of peer.Calls.Call.
+	Ask func(ctx context.Context, node string) (Report, error)
+	// OnStand is called before this replica stands for election.
+	OnStand func(leader string, cause Cause)
+	// OnReplaced is called when a leader that this replica has given up on has a successor.
+	OnReplaced func(leader string, cause Cause)
+}
+
+// Run watches until ctx ends.
+func (w *Watcher) Run(ctx context.Context) {
+	for clock.Sleep(ctx, w.check(ctx)) {
+	}
+}
+
+// check replaces the leader if it is lost, and returns the time until the next check.
+func (w *Watcher) check(ctx context.Context) (next time.Duration) {
+	last, stance := w.Transport.Contact()
+	if left := time.Until(last.At.Add(w.VoteHold)); left > 0 {
+		return left
+	}
+	if last.Leader == "" || stance == raftnet.Electing || last.Term != w.Raft.CurrentTerm() || !w.Enabled() {
+		return w.VoteHold // this replica leads, or an election has begun
+	}
+	cause := w.probe(ctx, last.Leader)
+	if cause == "" || ctx.Err() != nil {
+		return w.VoteHold
+	}
+	w.replace(ctx, last, cause)
+	return retryEvery
+}
+
+// probe asks the leader's node whether it leads. It returns no cause if it does.
+func (w *Watcher) probe(ctx context.Context, leader string) Cause {
+	// The deadline counts from now, not from the last contact: this process may have been the one that stalled.
+	ctx, cancel := context.WithTimeout(ctx, w.Timeout-w.VoteHold)
+	defer cancel()
+	for {
+		r, err := w.Ask(ctx, leader)
+		switch {
+		case err == nil && r.State == raft.Leader, errors.Is(err, peer.ErrOverload):
+			return ""
+		case err == nil, errors.Is(err, peer.ErrUnknownCall): // a node that has restarted may not have its handlers yet
+			return SteppedDown
+		case ctx.Err() == nil && errors.Is(err, peer.ErrNotSent):
+			return Unreachable
+		}
+		// Unless the time is up, one connection broke, which says nothing about the node.
+		if !clock.Sleep(ctx, retryEvery) {
+			return Silent
+		}
+	}
+}
+
+// replace gives up on the leader, and stands when it is this replica's turn. It returns when the group has a leader
+// again, or after Timeout.
+func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause) {
+	w.Transport.GiveUp(last) // if this fails, the stance shows it
+	for end := time.Now().Add(w.Timeout); time.Now().Before(end); {
+		if _, leader := w.Raft.LeaderWithID(); leader != "" && string(leader) != last.Leader {
+			w.OnReplaced(last.Leader, cause)
+			return
+		}
+		contact, stance := w.Transport.Contact()
+		if contact.Leader == last.Leader && stance == raftnet.Loyal {
+			return
+		}
+		// GiveUp again, because the leader may have been heard during the poll.
+		if stance == raftnet.GaveUp && w.poll(ctx, last).elects(w.Node) && w.Transport.GiveUp(last) {
+			w.OnStand(last.Leader, cause)
+			w.Transport.Stand()
+		}
+		if !clock.Sleep(ctx, retryEvery) {
+			return
+		}
+	}
+}

@@ -1,0 +1,155 @@
+package raftnet
+
+import (
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// errVoteHeld must not contain "unexpected command": if a pre-vote fails with these words, Raft counts it
+// as granted (raft.go, preElectSelf).
+var errVoteHeld = errors.New("this node has just started or heard from a leader, and does not vote yet")
+
+// Contact is the last message that a replica has received from a leader. The zero value means none since the start.
+type Contact struct {
+	Leader string
+	Term   uint64
+	At     time.Time
+}
+
+// Stance is a replica's position on replacing the leader of its last Contact. The next message from a leader makes it Loyal.
+type Stance uint8
+
+const (
+	Loyal    Stance = iota // it votes only when Raft's own timeout has passed
+	GaveUp                 // it votes now, see Transport.GiveUp
+	Electing               // it has begun an election, or was asked for its vote
+)
+
+// voteGate keeps the promise on which the leader lease rests: a replica that has received entries gives no vote, not
+// even to itself, for TransportConfig.VoteHold. The only exception is a leadership transfer, before which the leader
+// drops its lease.
+//
+// Entries and vote requests pass the gate on one goroutine, in the order in which Raft handles them. So entries either
+// come before a vote request and hold it off, or come after it, when Raft has a newer term and rejects them.
+type voteGate struct {
+	hold  time.Duration
+	opens time.Time // a restart forgets the last contact, so no votes are granted before this time
+
+	mu       sync.Mutex
+	contact  Contact
+	stance   Stance
+	transfer bool // the last request to stand came from another node
+}
+
+// heard records a message from a leader, before Raft handles it.
+func (g *voteGate) heard(leader []byte, term uint64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if term < g.contact.Term {
+		return // Raft rejects it
+	}
+	if g.contact.Leader != string(leader) { // the comparison does not allocate
+		g.contact.Leader = string(leader)
+	}
+	g.contact.Term, g.contact.At, g.stance = term, time.Now(), Loyal
+}
+
+// heldFor returns for how much longer the last contact withholds the vote. The caller must hold mu.
+func (g *voteGate) heldFor() time.Duration { return time.Until(g.contact.At.Add(g.hold)) }
+
+func (g *voteGate) admitPreVote() error {
+	if time.Now().Before(g.opens) {
+		return errVoteHeld
+	}
+	return nil
+}
+
+// admitVote returns an error if Raft must not see the request. Raft rejects a candidate while it knows a leader,
+// unless the request is marked as a transfer, so admitVote sets that mark if this replica has given up on the leader.
+func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if time.Now().Before(g.opens) || !req.LeadershipTransfer && g.heldFor() > 0 {
+		return errVoteHeld
+	}
+	if req.Term > g.contact.Term {
+		req.LeadershipTransfer = req.LeadershipTransfer || g.stance == GaveUp
+		g.stance = Electing
+	}
+	return nil
+}
+
+// standing records a request to stand, before Raft handles it.
+func (g *voteGate) standing(transfer bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.transfer, g.stance = transfer, Electing
+}
+
+// soliciting returns the vote request to send in place of Raft's, and how long to wait first. A candidate has already
+// voted for itself, so its vote is withheld by not asking for the others. Raft marks every election that skips the
+// pre-vote as a transfer, and only a real one may keep the mark.
+func (g *voteGate) soliciting(req raft.RequestVoteRequest) (_ *raft.RequestVoteRequest, wait time.Duration) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if req.Term > g.contact.Term {
+		g.stance = Electing
+	}
+	if req.LeadershipTransfer = req.LeadershipTransfer && g.transfer; req.LeadershipTransfer {
+		return &req, 0
+	}
+	return &req, g.heldFor()
+}
+
+// Contact returns the last message from a leader, and what this replica has done about the silence since.
+func (t *Transport) Contact() (Contact, Stance) {
+	t.votes.mu.Lock()
+	defer t.votes.mu.Unlock()
+	return t.votes.contact, t.votes.stance
+}
+
+// GiveUp lets this replica vote before Raft's own timeout, until it hears from a leader again. It returns false if
+// there has been a contact after last, or if the replica cannot vote yet. A wrong call costs an election, but never
+// safety: VoteHold applies regardless.
+func (t *Transport) GiveUp(last Contact) bool {
+	g := &t.votes
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.contact != last || g.stance == Electing || g.heldFor() > 0 || time.Now().Before(g.opens) {
+		return false
+	}
+	g.stance = GaveUp
+	return true
+}
+
+// RequestVote sends the RPC once this replica's own vote is no longer withheld, see AppendEntries.
+func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
+	req, wait := t.votes.soliciting(*args) // a copy, since Raft shares args between goroutines
+	if wait > 0 {
+		select {
+		case <-time.After(wait):
+		case <-t.stop:
+			return raft.ErrTransportShutdown
+		}
+	}
+	return t.unfenced(func() error { return t.NetworkTransport.RequestVote(id, target, req, resp) })
+}
+
+// Stand makes this replica start an election at once, skipping the pre-vote. Voters do not treat it as a transfer. Stand
+// returns when Raft has received the request, so Raft must be running. It has no effect on a replica that is already a
+// candidate.
+func (t *Transport) Stand() {
+	t.votes.standing(false)
+	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	t.pass(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})
+}
+
+// AskToStand asks a node to start an election at once, as a transfer of leadership does. No leader may have a lease. The
+// message may get lost.
+func (t *Transport) AskToStand(node raft.ServerAddress) {
+	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	_ = t.TimeoutNow(raft.ServerID(node), node, &req, &raft.TimeoutNowResponse{})
+}
