@@ -9,12 +9,15 @@
 // booking, all nodes have to show the same seats, `usher check` verifies each directory, and all directories are compared at an
 // entry that all of them have.
 //
-// In the first five tests, and in the upgrade from a release that has the box office, one event is a real on-sale (onsale_test.go).
+// In these tests up to TestClusterGrowsAndShrinks, and in the upgrade from a release that has the box office, one event is a real on-sale (onsale_test.go).
 // Its claims show an admission, have ticket types, a fee and a voucher, and name seats or ask for the best ones. Each hold must
 // have the right price, and no holder's limit and no voucher's uses may be exceeded at any time.
 //
 //	TestClusterLeaderKilled      SIGKILL of the hot event's leader, repeatedly
 //	TestClusterLeaderPaused      SIGSTOP, and writes that wait until the leader continues
+//	TestClusterLeaderSilent      all its traffic is held back; it must reject no claim from memory once it has a successor
+//	TestClusterConnectionsReset  all connections between the nodes, repeatedly, which must depose nobody
+//	TestClusterUnderPressure     bursts of CPU and disk load; counts the elections
 //	TestClusterOneWay            one direction is cut, then the other; proxies between the nodes
 //	TestClusterRollingRestart    SIGTERM one by one: every client gets a response
 //	TestClusterGrowsAndShrinks   a fourth and a fifth node join, the first is removed: every client gets a response
@@ -47,6 +50,8 @@
 //
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterStays          likewise
+//	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderSilent   cuts
+//	USHER_PROPTEST_PRESSURE=3600 go test -tags slow ./proptest/cluster -v -run ClusterUnderPressure -timeout 2h   seconds
 //	GORACE=halt_on_error=1 go test -tags slow ./proptest/cluster -race    nodes with the race detector
 //	USHER_PROPTEST_PAUSE=10 go test -tags slow ./proptest/cluster -v -run ClusterLeaderPaused   seconds
 //	USHER_PROPTEST_CUT=20 go test -tags slow ./proptest/cluster -v -run ClusterOneWay           seconds for each direction

@@ -147,6 +147,18 @@ func (w *Wires) Heal() (stuck int) {
 	return stuck
 }
 
+// Reset closes all connections between the nodes, as a firewall that has lost its state does. New ones get through. It
+// returns how many it closed.
+func (w *Wires) Reset() (closed int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for c := range w.conns {
+		_ = c.(*net.TCPConn).SetLinger(0) // RST instead of FIN; it may have been closed
+		_ = c.Close()
+	}
+	return len(w.conns) / 2 // each has two ends here
+}
+
 func (w *Wires) keep(c net.Conn) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
