@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/input"
@@ -95,6 +96,40 @@ type ClusterGroup struct {
 	Lag     map[string]uint64 `json:"lag"`
 	Selling bool              `json:"selling"` // an event of the group is on sale
 	Quorum  bool              `json:"quorum"`  // a majority of the voters follows the leader
+	// Panics has the replicas that have halted because of a panic, by node id.
+	Panics map[string]*GroupPanic `json:"panics,omitempty"`
+}
+
+// GroupPanic describes a panic that has halted a replica of a group. It has no personal data.
+type GroupPanic struct {
+	Entry    uint64 `json:"entry"`    // index of the log entry; 0 if the panic was not in one
+	Command  int    `json:"command"`  // position in the entry, from 1; 0 if the panic was not in a command
+	Commands int    `json:"commands"` // in the entry
+	Type     string `json:"type"`     // of the command, e.g. "boxoffice.CheckIn"
+	Cause    string `json:"cause"`    // the kind of panic, and its function and line
+	// Objection is why this replica does not let the command be skipped; empty if it does.
+	Objection string `json:"objection,omitempty"`
+}
+
+func groupPanic(s *raftfsm.PanicStatus) *GroupPanic {
+	if s == nil {
+		return nil
+	}
+	return &GroupPanic{s.Index, int(s.Position), int(s.Commands), s.Command, s.Cause, s.Objection}
+}
+
+func clusterGroup(g raftfsm.GroupView) ClusterGroup {
+	out := ClusterGroup{
+		Group: g.Group, Leader: g.Leader, Term: g.Term, Voters: g.Voters, Wanted: g.Wanted, Others: g.Others, Commit: g.Commit, Lag: g.Lag,
+		Selling: g.Selling, Quorum: g.Quorum,
+	}
+	for id, p := range g.Panics {
+		if out.Panics == nil {
+			out.Panics = map[string]*GroupPanic{}
+		}
+		out.Panics[id] = groupPanic(p)
+	}
+	return out
 }
 
 // DiskSpace says how much space the file system of a node's data directory has.
@@ -118,7 +153,7 @@ func clusterView(v *raftfsm.ClusterView) *ClusterView {
 		})
 	}
 	for _, g := range v.Groups {
-		out.Groups = append(out.Groups, ClusterGroup(g))
+		out.Groups = append(out.Groups, clusterGroup(g))
 	}
 	return out
 }
@@ -213,6 +248,46 @@ func (e *Engine) TransferLead(ctx context.Context, group int, from, to string) (
 	return moved, err
 }
 
+// SkipRequest names the command at which a group has halted: see GroupPanic.
+type SkipRequest struct {
+	Group   int    `json:"group"`
+	Entry   uint64 `json:"entry"`
+	Command int    `json:"command"`
+}
+
+// SkippedCommand is the result of SkipCommand.
+type SkippedCommand struct {
+	SkipRequest
+	Type string `json:"type"` // as in GroupPanic
+	// Next is the panic at which the group has halted again; nil if it has resumed.
+	Next *GroupPanic `json:"next_panic,omitempty"`
+}
+
+// SkipCommand resumes a group that has halted because a command panicked: all replicas, and all restores of a backup, leave
+// that command out and apply all others. The error is ErrSkipRefused unless every replica has halted at the command and is sure
+// never to have applied it, so nothing that was acknowledged is lost. Other errors: *InvalidError, consensus errors.
+func (e *Engine) SkipCommand(ctx context.Context, r SkipRequest) (*SkippedCommand, error) {
+	switch err := e.check(ctx); {
+	case err != nil:
+		return nil, err
+	case !e.replicas.Has(r.Group):
+		return nil, input.Invalid("group", "must be from 1 to %d", e.replicas.Groups()-1)
+	case r.Entry == 0:
+		return nil, input.Invalid("entry", "must be the index of a log entry, from 1")
+	case r.Command < 1 || r.Command > math.MaxInt32:
+		return nil, input.Invalid("command", "must be the position of a command in its entry, from 1")
+	}
+	s, err := e.replicas.Skip(ctx, raftfsm.SkipRequest{Group: r.Group, Index: r.Entry, Position: uint32(r.Command)})
+	if err != nil {
+		return nil, err
+	}
+	out := &SkippedCommand{SkipRequest: r, Type: s.Panic.Command}
+	if s.Next != nil {
+		out.Next = groupPanic(&raftfsm.PanicStatus{Panic: *s.Next})
+	}
+	return out, nil
+}
+
 // GroupStatus is the state of one replica of one group.
 type GroupStatus struct {
 	ReplicaStatus
@@ -230,6 +305,8 @@ type ReplicaStatus struct {
 	Last    uint64 `json:"last"`              // index of the log's last entry
 	Ready   bool   `json:"ready"`             // as in Engine.Ready, for this replica
 	Problem string `json:"problem,omitempty"` // why the replica cannot continue
+	// Panic is set while the replica is halted because of a panic. See Engine.SkipCommand.
+	Panic *GroupPanic `json:"panic,omitempty"`
 	// Contact is how many milliseconds ago the replica heard from the leader; 0 for the leader, −1 for never.
 	Contact int64 `json:"contact_ms"`
 	// Voters and Others are the ids of the nodes that vote in the group, and of those that only follow.
@@ -268,6 +345,7 @@ func replicaStatus(s raftfsm.Status) ReplicaStatus {
 	out := ReplicaStatus{
 		Group: s.Group, State: s.State, Leader: s.Leader, Term: s.Term, Commit: s.Commit, Applied: s.Applied, Last: s.Last,
 		Ready: s.Ready, Problem: s.Problem, Contact: s.Contact, Voters: s.Voters, Others: s.Others, FSM: s.FSM, Lag: s.Lag, Settled: s.Settled,
+		Panic: groupPanic(s.Panic),
 	}
 	if c := s.Checksum; c != nil {
 		out.Checksum = &StateChecksum{c.Index, Digest(c.Digest)}

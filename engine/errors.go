@@ -35,8 +35,11 @@ var (
 	ErrClosed = outcome.ErrClosed
 	// ErrForbidden means that the caller's Identity does not allow the request.
 	ErrForbidden = access.ErrForbidden
-	// ErrHalted means that this replica cannot continue. Use another one.
+	// ErrHalted means that this replica of a group cannot continue. Another node's may. After a panic, which usually halts all
+	// replicas of the group, the engine serves the other groups: see Engine.SkipCommand.
 	ErrHalted = outcome.ErrHalted
+	// ErrSkipRefused means that a replica may have applied the command, or has not halted at it. The text says which and why.
+	ErrSkipRefused = outcome.ErrSkipRefused
 	// ErrDamaged means that something in the data directory is missing or does not match its
 	// checksum.
 	ErrDamaged = disk.ErrDamaged

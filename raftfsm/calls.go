@@ -13,6 +13,7 @@ import (
 const (
 	// 1 and 2 are forward.CallBatch and forward.CallReadIndex.
 	// 16 and 17 are assembly.CallWho and assembly.CallJoin.
+	callSkip       = 40
 	callStatus     = 18
 	callTransfer   = 19
 	callDigest     = 20

@@ -56,6 +56,8 @@ type GroupView struct {
 	Lag     map[string]uint64
 	Selling bool
 	Quorum  bool // a majority of the voters follows the leader
+	// Panics has the replicas that have halted because of a panic, by node id; nil if there is none.
+	Panics map[string]*PanicStatus
 }
 
 // ClusterStatus asks every node for its status and returns the combined view.
@@ -170,6 +172,12 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 		}
 		r := &s.Groups[g]
 		v.Lag[id] = v.Commit - min(v.Commit, r.Applied)
+		if r.Panic != nil {
+			if v.Panics == nil {
+				v.Panics = map[string]*PanicStatus{}
+			}
+			v.Panics[id] = r.Panic
+		}
 		if slices.Contains(v.Voters, id) && r.Leader == v.Leader {
 			follow++
 		}

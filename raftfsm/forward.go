@@ -22,6 +22,9 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 	if g.IsLeader() {
 		return g.Propose(ctx, r)
 	}
+	if p := g.Panic(); p != nil { // the leader has too, most likely, and this replica could not read the result back
+		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
+	}
 	leader := g.Leader()
 	if leader == "" || leader == n.cfg.NodeID || !command.Forwardable(r.Cmd, group) {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
@@ -39,6 +42,10 @@ func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 	g := n.Group(group)
 	if g.IsLeader() {
 		g.ProposeMany(b)
+		return
+	}
+	if p := g.Panic(); p != nil {
+		b.Refuse(b.Requests, p)
 		return
 	}
 	leader := g.Leader()
@@ -61,6 +68,9 @@ func (n *Node) ReadIndex(ctx context.Context, group int, linearizable bool) (uin
 	g := n.Group(group)
 	if g.IsLeader() {
 		return g.readIndex(ctx, linearizable)
+	}
+	if p := g.Panic(); p != nil {
+		return 0, p
 	}
 	leader := g.Leader()
 	if leader == "" || leader == n.cfg.NodeID {

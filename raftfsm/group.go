@@ -66,6 +66,8 @@ type Group struct {
 	metrics    *groupMetrics
 	jobs       *jobs.Runner
 	leadership jobs.Leadership // set by maintain
+	recovery   *recovery       // nil for the directory
+	skipping   sync.Mutex      // held during skip
 
 	ready         atomic.Bool
 	inherited     uint32        // see Inherited; not changed once ready is set
@@ -101,6 +103,9 @@ func openGroup(n *Node, no int) (*Group, error) {
 	}
 	g.wg.Go(g.maintain)
 	g.wg.Go(g.watchCommits)
+	if g.recovery != nil {
+		g.wg.Go(g.recovery.tend)
+	}
 	n.cfg.Metrics.show(g)
 	return g, nil
 }
@@ -156,6 +161,9 @@ func (g *Group) open(dir string) error {
 	}
 	if cfg.OnCheckoutsChanged != nil {
 		fc.OnCheckoutsChanged = func() { cfg.OnCheckoutsChanged(g.no) }
+	}
+	if fc.Recovery, err = g.openRecovery(dir, snaps); err != nil {
+		return err
 	}
 	g.fsm = machine.NewFSM(fc)
 	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.fail)

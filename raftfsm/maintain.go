@@ -91,9 +91,9 @@ func (g *Group) followLeader() {
 	g.updateLag()
 }
 
-// leaderTerm returns the term in which this replica leads; 0 if it does not, or if the node has stopped.
+// leaderTerm returns the term in which this replica leads; 0 if it does not, has panicked, or if the node has stopped.
 func (g *Group) leaderTerm() uint64 {
-	if !g.IsLeader() || g.node.life.Err() != nil {
+	if !g.IsLeader() || g.node.life.Err() != nil || g.Panic() != nil {
 		return 0
 	}
 	return g.Term()
@@ -138,7 +138,7 @@ func (g *Group) watchCommits() {
 	w := propose.Watchdog{Limit: limit, Step: limit / commitChecks}
 	for clock.Sleep(g.ctx, w.Step) {
 		if g.fsm.HaltedErr() != nil {
-			return
+			continue // it may resume
 		}
 		switch w.Advise(g.IsLeader(), g.proposer.Progress()) {
 		case propose.GiveLeadAway:

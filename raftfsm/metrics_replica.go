@@ -1,6 +1,7 @@
 package raftfsm
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"sync"
@@ -18,6 +19,7 @@ type replicaCollector struct {
 	lag, term, voters, votersWanted, halted, checkouts *prometheus.Desc
 	certificate, certificates                          *prometheus.Desc // of this node; of all nodes
 	free, total, reserve, short                        *prometheus.Desc // of the data directory
+	panicked                                           *prometheus.Desc
 	rooms                                              roomMetrics
 
 	mu     sync.Mutex
@@ -33,7 +35,8 @@ func newReplicaFigures() *replicaCollector {
 		term:         desc("group_term", "The group's term.", "group"),
 		voters:       desc("group_voters", "Nodes that vote in the group. Only its leader reports them.", "group"),
 		votersWanted: desc("group_voters_wanted", "Nodes that should vote in the group. Only its leader reports them.", "group"),
-		halted:       desc("group_halted", "1 once a replica of this process has stopped permanently.", "group"),
+		halted:       desc("group_halted", "1 while a replica of this process is halted.", "group"),
+		panicked:     desc("group_panic_entry", "The log entry at which a replica of this process is halted by a panic. Absent if none is.", "group", "command", "type"),
 		certificate:  desc("peer_certificate_end_seconds", "Unix time at which this node's certificate for other nodes, or its CA, expires."),
 		certificates: desc("node_certificate_end_seconds", "Unix time at which a node's certificate for other nodes, or its CA, expires, as the node itself reports.", "node"),
 		checkouts:    desc("checkouts_open", "Checkouts about which the payment provider must still be asked. Only the group's leader reports them.", "group"),
@@ -59,7 +62,7 @@ func (f *replicaCollector) remove(g *Group) {
 
 // Describe implements prometheus.Collector.
 func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{f.lag, f.term, f.voters, f.votersWanted, f.halted, f.certificate, f.certificates, f.checkouts, f.free, f.total, f.reserve, f.short} {
+	for _, d := range []*prometheus.Desc{f.lag, f.term, f.voters, f.votersWanted, f.halted, f.panicked, f.certificate, f.certificates, f.checkouts, f.free, f.total, f.reserve, f.short} {
 		out <- d
 	}
 	f.rooms.describe(out)
@@ -71,6 +74,7 @@ type seenReplicas struct {
 	voters, checkouts int // −1: no replica of this process leads
 	votersWanted      int
 	rooms             machine.RoomTotals
+	panicked          *machine.Panic
 }
 
 // Collect implements prometheus.Collector. It reads nothing that could wait for a disk.
@@ -95,6 +99,9 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 		gauge(f.lag, float64(s.lag), l)
 		gauge(f.term, float64(s.term), l)
 		gauge(f.halted, float64(s.halted), l)
+		if p := s.panicked; p != nil {
+			gauge(f.panicked, float64(p.Index), l, strconv.Itoa(int(p.Position)), p.Command)
+		}
 		if s.voters >= 0 {
 			gauge(f.voters, float64(s.voters), l)
 			gauge(f.votersWanted, float64(s.votersWanted), l)
@@ -128,7 +135,7 @@ func (s *seenReplicas) add(g *Group) {
 	s.lag = max(s.lag, g.lag.Load())
 	s.term = max(s.term, g.Term())
 	if g.fsm.HaltedErr() != nil {
-		s.halted = 1
+		s.halted, s.panicked = 1, cmp.Or(s.panicked, g.Panic())
 	}
 	if g.IsLeader() {
 		s.voters, s.votersWanted = len(g.voterIDs()), g.node.votersWanted()

@@ -76,6 +76,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	n.handleChecksums()
 	n.calls.Handle(callStatus, false, n.answerStatus)
 	n.calls.Handle(callTransfer, false, jsonHandler(n.answerTransfer))
+	n.calls.Handle(callSkip, false, jsonHandler(n.answerSkip))
 	if n.port != nil {
 		n.startMembership()
 	} else {
@@ -193,8 +194,8 @@ func (n *Node) Group(no int) *Group { return n.groups[no] }
 // Groups returns the number of groups, including the directory.
 func (n *Node) Groups() int { return len(n.groups) }
 
-// Ready returns nil when every group has applied what was committed when the node started, and no other cluster
-// takes precedence over this one: see assembly.Rival.
+// Ready returns nil when every group has applied what was committed when the node started or has panicked, and no other
+// cluster takes precedence over this one: see assembly.Rival.
 func (n *Node) Ready() error {
 	if err := n.groupsReady(); err != nil || n.port == nil {
 		return err
@@ -207,7 +208,7 @@ func (n *Node) groupsReady() error {
 		return err
 	}
 	for _, g := range n.groups {
-		if !g.ready.Load() {
+		if !g.hasStarted() {
 			if g.Leader() == "" {
 				return fmt.Errorf("%w: group %d has no leader yet", outcome.ErrStarting, g.no)
 			}

@@ -34,7 +34,10 @@ func (g *Group) Pause(ctx context.Context, lease time.Duration) (*Pause, error) 
 	if !g.IsLeader() {
 		return nil, fmt.Errorf("group %d: %w", g.no, outcome.ErrNotLeader)
 	}
-	var err error
+	err := g.fsm.HaltedErr()
+	if err != nil {
+		return nil, err
+	}
 	if p.Pause, err = g.proposer.Pause(lease); err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}

@@ -32,7 +32,7 @@ func (n *Node) reconcileGroups() {
 			if ctx.Err() != nil {
 				return
 			}
-			if !g.IsLeader() || !g.ready.Load() {
+			if !g.IsLeader() || !g.hasStarted() {
 				g.settled.Store(false)
 				continue
 			}
@@ -207,7 +207,8 @@ func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows,
 		return false, a.err == nil
 	}
 	commit, r := g.raft.CommitIndex(), &a.status.Groups[g.no]
-	return r.Leader == g.node.cfg.NodeID && r.Problem == "" && r.Applied+caughtUpWithin >= commit, true
+	votes := r.Problem == "" || r.Panic != nil // a panic leaves the log intact
+	return r.Leader == g.node.cfg.NodeID && votes && r.Applied+caughtUpWithin >= commit, true
 }
 
 func (n *Node) isSelling(group int) bool {

@@ -46,6 +46,8 @@ type Status struct {
 	Last    uint64 `json:"last"`    // last entry of the log
 	Ready   bool   `json:"ready"`
 	Problem string `json:"problem,omitempty"`
+	// Panic is set while the replica is halted because its state machine has panicked.
+	Panic *PanicStatus `json:"panic,omitempty"`
 	// Contact is how long ago the replica heard from the leader, in milliseconds; 0 for the leader, −1 for never.
 	Contact int64 `json:"contact_ms"`
 	// Voters and Others are the ids of the group's voters and non-voters, as far as this replica knows.
@@ -78,7 +80,8 @@ func (n *Node) Status() NodeStatus {
 }
 
 // Warnings returns the problems that an operator should solve, although the node works. Each text says what to do.
-func (n *Node) Warnings() (all []string) {
+func (n *Node) Warnings() []string {
+	all := n.panicWarnings()
 	if p := n.disk.Status().Problem; p != "" {
 		all = append(all, p)
 	}
@@ -126,7 +129,7 @@ func (g *Group) Status() Status {
 		s.Checksum = &d
 	}
 	if err := g.fsm.HaltedErr(); err != nil {
-		s.Problem = err.Error()
+		s.Problem, s.Panic = err.Error(), g.panicStatus()
 	}
 	if at := g.raft.LastContact(); g.IsLeader() {
 		s.Contact = 0

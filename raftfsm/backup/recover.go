@@ -92,6 +92,7 @@ func recovered(old *inspect.Folder) *RecoverReport {
 			rep.Warnings = append(rep.Warnings, fmt.Sprintf("group %d: entries %d to %d may not have been committed; they were recovered too", g.Group, g.Known+1, g.Applied))
 		}
 	}
+	rep.Warnings = append(rep.Warnings, old.Warnings...)
 	rep.Warnings = append(rep.Warnings, old.FinishDeletions()...)
 	rep.Warnings = append(rep.Warnings, old.DropMissingEvents()...)
 	for _, p := range old.BundleProblems() {

@@ -15,13 +15,14 @@ import (
 type Folder struct {
 	ReplicaReport
 	Machines []machine.Machine // by group, each at its GroupReport.Applied
+	Warnings []string          // about entries that were left out because of a panic
 	in       *inspection
 }
 
 // Replay reads one data directory as Folders does. Any problem in the directory is an error that wraps disk.ErrDamaged.
-// The other errors are those of Folders.
+// The other errors are those of Folders. If the node had halted at an entry that panics, the state is the one before it.
 func Replay(ctx context.Context, dir string) (*Folder, error) {
-	in := &inspection{report: &Report{Problems: []string{}}}
+	in := &inspection{report: &Report{Problems: []string{}}, salvage: true}
 	r, err := in.readFolder(ctx, dir)
 	if err != nil {
 		in.close()
@@ -43,6 +44,9 @@ func (in *inspection) readFolder(ctx context.Context, dir string) (*Folder, erro
 	r := &Folder{ReplicaReport: in.report.Replicas[0], in: in}
 	for _, g := range in.replicas[0].groups {
 		r.Machines = append(r.Machines, g.m)
+		if g.warning != "" {
+			r.Warnings = append(r.Warnings, g.warning)
+		}
 	}
 	return r, nil
 }

@@ -99,6 +99,7 @@ func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 type inspection struct {
 	report   *Report
 	replicas []*storedReplica
+	salvage  bool // a group that has halted because of a panic is read up to that entry
 }
 
 // storedReplica is one data directory, locked.
@@ -123,6 +124,8 @@ type storedGroup struct {
 	report   GroupReport
 	m        machine.Machine // at report.Applied
 	problems []string
+	panicked error  // why the last replay ended, if that was a panic
+	warning  string // of replayUpToPanic
 }
 
 func (in *inspection) open(dir string) error {
@@ -182,7 +185,7 @@ func (in *inspection) readReplica(ctx context.Context, r *storedReplica) error {
 	}
 	rep := ReplicaReport{Dir: r.dir}
 	for _, g := range r.groups {
-		if err := g.inspect(ctx); err != nil {
+		if err := g.inspect(ctx, in.salvage); err != nil {
 			return err
 		}
 		for _, p := range g.problems {
@@ -211,7 +214,7 @@ func (in *inspection) close() {
 
 // inspect reads, replays and checks one group. It returns an error only if ctx ends. All other
 // errors become problems.
-func (g *storedGroup) inspect(ctx context.Context) error {
+func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	g.report.Group, g.report.Voters = g.no, []string{}
 	g.readSnapshots()
 	g.openLog()
@@ -220,6 +223,9 @@ func (g *storedGroup) inspect(ctx context.Context) error {
 	}
 	g.checkEnds()
 	m, err := g.replay(ctx, g.report.Last)
+	if salvage && g.panicked != nil {
+		m, err = g.replayUpToPanic(ctx)
+	}
 	if m == nil || err != nil {
 		return err
 	}

@@ -3,8 +3,10 @@ package inspect
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/raftfsm/unapplied"
 )
 
 // replay returns the state after entry limit. It restores the newest valid snapshot up to
@@ -17,8 +19,10 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 		return nil, nil
 	}
 	var err error
+	g.panicked = nil
 	if g.report.Applied, err = machine.Replay(ctx, g.no, m, from, limit, g.log.Read); err != nil {
 		if _, panicked := errors.AsType[*machine.Panic](err); panicked {
+			g.panicked = err
 			g.problem("%v. The entry is intact, and this binary has a bug: use one that is fixed, or see usher cluster skip --help", err)
 		} else if ctx.Err() == nil {
 			g.problem("%v", err)
@@ -26,6 +30,19 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 		return nil, ctx.Err()
 	}
 	return m, nil
+}
+
+// replayUpToPanic follows a replay that has panicked. It returns the state before the entry at which the node had halted, if its
+// record says that nothing later was applied. Otherwise it returns nil, and the problem stays.
+func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, error) {
+	cause := g.panicked
+	record, err := unapplied.Open(g.dir, 0, 0)
+	if err != nil || record.Doubt(record.From()) != "" {
+		return nil, nil
+	}
+	g.problems = g.problems[:len(g.problems)-1] // the panic
+	g.warning = fmt.Sprintf("%v. Entries %d to %d, which this node never applied, are left out. A fixed binary would recover them too", cause, record.From(), g.report.Last)
+	return g.replay(ctx, record.From()-1)
 }
 
 // restoreSnapshot restores the newest snapshot at or before limit. from is its last entry, 0 if there is none. If ok is false, it has

@@ -116,6 +116,9 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	if len(f.dirty) > 0 && f.onSeatsChanged != nil {
 		f.onSeatsChanged(f.dirty)
 	}
+	if f.HaltedErr() != nil {
+		return responses
+	}
 	if n := f.machine.changeCount(); n != f.changeCount { // no lock: only this goroutine changes the machine
 		f.noteChangeCount(n)
 	}

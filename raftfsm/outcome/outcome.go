@@ -17,6 +17,8 @@ var (
 	ErrOverload  = peer.ErrOverload
 	// ErrDiverged: replicas of a group that have applied the same entries differ.
 	ErrDiverged = errors.New("usher: replicas of a group differ")
+	// ErrSkipRefused: a command is not skipped, because a replica may have applied it or has not halted at it.
+	ErrSkipRefused = errors.New("usher: the command cannot be skipped")
 	// ErrPaused: the group is already paused by another caller.
 	ErrPaused = errors.New("usher: the group is already paused")
 	// ErrPauseEnded: the pause ended, or the group's leader lost leadership, before the state was frozen.

@@ -43,7 +43,7 @@ var Numbered = map[uint16]error{
 
 	64: ErrStarting, 65: ErrNoQuorum, 66: ErrNotLeader, 67: ErrClosed, 68: disk.ErrDamaged, 69: ErrHalted, 70: ErrOverload,
 	71: directory.ErrUnknownChart, 72: directory.ErrNodeWiped, 73: directory.ErrNodeRemoved, 74: directory.ErrUnknownNode, 75: directory.ErrConflict,
-	80: ErrDiverged,
+	80: ErrDiverged, 360: ErrSkipRefused,
 	76: ErrPaused, 77: ErrPauseEnded,
 
 	96: context.Canceled, 97: context.DeadlineExceeded,

@@ -64,6 +64,7 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 		return
 	}
 	defer p.fsm.UnlockSeats()
+	defer leaveToLog()
 	for i := 0; s.fresh && s.applied >= c.committed && i < len(verdicts); i++ {
 		cmd, out := claim(i)
 		if s.Decided(s.now, cmd, out) {
@@ -76,6 +77,10 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 		}
 	}
 }
+
+// leaveToLog is deferred while claims are compared with committed state. If one of them panics, it and the remaining ones go
+// through the log, where a panic halts the group and not the process.
+func leaveToLog() { _ = recover() }
 
 // Count counts the claims that were checked since its last call, so that the proposer knows whether checks pay. From time to time it
 // lets other goroutines run.

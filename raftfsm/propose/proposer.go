@@ -223,8 +223,12 @@ func (p *Proposer) proposeNext() bool {
 	if len(p.batch) == 0 {
 		return false
 	}
-	if !p.leads() {
-		p.failAll(p.batch, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader})
+	err := p.fsm.HaltedErr() // what is logged behind a panic would be applied when the group resumes, perhaps hours later
+	if err == nil && !p.leads() {
+		err = outcome.ErrNotLeader
+	}
+	if err != nil {
+		p.failAll(p.batch, &outcome.Error{Outcome: outcome.NotApplied, Err: err})
 		clear(p.batch)
 		return true
 	}
@@ -271,6 +275,26 @@ func (p *Proposer) refuseLost(batch []*Request) {
 	if !ok {
 		return
 	}
+	p.findLost(batch, &s, committed)
+	p.fsm.UnlockSeats()
+	if len(p.refused) == 0 {
+		return
+	}
+	for _, r := range p.refused {
+		if r.Take() {
+			p.latency.record(r.arrivedAt, s.boot)
+			r.Finish(nil)
+		}
+	}
+	p.observer.Refused(len(p.refused))
+	p.addCredit(len(p.refused))
+	clear(p.refused)
+	p.refused = p.refused[:0]
+}
+
+// findLost is the part of refuseLost that reads the state.
+func (p *Proposer) findLost(batch []*Request, s *leasedState, committed uint64) {
+	defer leaveToLog()
 	renew := !s.fresh
 	for i, r := range batch {
 		if !r.mayHaveLost() {
@@ -294,20 +318,6 @@ func (p *Proposer) refuseLost(batch []*Request) {
 		}
 		batch[i] = nil
 	}
-	p.fsm.UnlockSeats()
-	if len(p.refused) == 0 {
-		return
-	}
-	for _, r := range p.refused {
-		if r.Take() {
-			p.latency.record(r.arrivedAt, s.boot)
-			r.Finish(nil)
-		}
-	}
-	p.observer.Refused(len(p.refused))
-	p.addCredit(len(p.refused))
-	clear(p.refused)
-	p.refused = p.refused[:0]
 }
 
 // pack adds a request to the entry. A claim is parked instead if one of its seats is already

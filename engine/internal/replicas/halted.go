@@ -1,0 +1,33 @@
+package replicas
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// Halted reports whether this process cannot read a group because its replica has halted. Calls about all groups go on without
+// it, and say so.
+func (s *Set) Halted(group int) bool { return s.Reader(group).Halted() }
+
+// SkipHalted returns nil if err says that a replica has halted, and then sets incomplete. It returns any other error as it is.
+func SkipHalted(err error, incomplete *bool) error {
+	if errors.Is(err, outcome.ErrHalted) {
+		*incomplete = true
+		return nil
+	}
+	return err
+}
+
+// Skip is raftfsm.Node.Skip, but waits out an election.
+func (s *Set) Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error) {
+	for end := time.Now().Add(ElectionWait); ; {
+		done, err := s.leaderNode(r.Group).Skip(ctx, r)
+		if !mayRetry(err, false) || time.Now().After(end) || !s.backOff(ctx) {
+			return done, asNoQuorum(err)
+		}
+	}
+}

@@ -1,0 +1,252 @@
+package raftfsm
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/unapplied"
+)
+
+// A panic halts the state machine of a shard group's replica, and not its raft. So the replica still votes and stores entries: all
+// others learn that the entry is committed and halt too, nodes can be added and removed, and a skip can be logged (skip.go).
+// docs/internals/panics.md has the reasoning.
+
+const (
+	// tendEvery is how often a replica that has panicked asks the others whether they have too.
+	tendEvery = time.Second
+	// rebuildTries is how many times a state is rebuilt, since a snapshot that was in progress may compact the log meanwhile.
+	rebuildTries = 3
+)
+
+// recovery is the machine.Recovery of a shard group's replica.
+type recovery struct {
+	*unapplied.Record
+	g     *Group
+	dir   string
+	snaps raft.SnapshotStore
+	wake  chan struct{} // capacity 1; for tend
+	// happened is set by the first panic. From then on the node is ready without this replica, also while it resumes.
+	happened atomic.Bool
+}
+
+// openRecovery sets g.recovery, and returns it for the FSM. It returns nil for the directory, without which the node cannot
+// serve any group.
+func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Recovery, error) {
+	if g.no == 0 {
+		return nil, nil
+	}
+	var end raft.Log
+	last, err := g.sealedLog.LastIndex()
+	if err == nil && last > 0 {
+		err = g.sealedLog.Read(last, &end)
+	}
+	if err != nil {
+		return nil, asDamaged(err)
+	}
+	r := &recovery{g: g, dir: dir, snaps: snaps, wake: make(chan struct{}, 1)}
+	if g.node.cfg.InMemory {
+		dir = ""
+	}
+	if r.Record, err = unapplied.Open(dir, last, end.Term); err != nil {
+		return nil, err
+	}
+	g.recovery = r
+	return r, nil
+}
+
+// Panic returns why this replica has halted if its state machine has panicked, and otherwise nil. The replica may resume.
+func (g *Group) Panic() *machine.Panic { return g.fsm.Panic() }
+
+// Halted reports whether this replica has halted, for any reason, and cannot be read.
+func (g *Group) Halted() bool { return g.fsm.HaltedErr() != nil }
+
+// hasStarted reports whether the replica has replayed its log, or has got as far as it can.
+func (g *Group) hasStarted() bool {
+	return g.ready.Load() || g.recovery != nil && g.recovery.happened.Load()
+}
+
+// NewMachine implements machine.Recovery.
+func (r *recovery) NewMachine() machine.Machine { return r.g.newMachine(r.dir) }
+
+// Panicked implements machine.Recovery. Raft may still be starting.
+func (r *recovery) Panicked(p *machine.Panic) {
+	r.g.node.cfg.Logger.Error("usher: the state machine of a group panicked: its events are not sold until it resumes, see docs/operations/panics.md",
+		"group", p.Group, "entry", p.Index, "command", p.Position, "commands", p.Commands, "type", p.Command, "cause", p.Cause, "stack", p.Stack)
+	if p.Index > r.g.Applied() {
+		r.warnUnrecorded(r.Record.Panicked(p.Index, p.Term))
+	}
+	r.happened.Store(true)
+	r.signal()
+}
+
+func (r *recovery) warnUnrecorded(err error) {
+	if err != nil {
+		r.g.warn("could not record a panic in the data directory: after a restart its command may not be skippable", err)
+	}
+}
+
+// Resumed implements machine.Recovery.
+func (r *recovery) Resumed() {
+	r.g.node.cfg.Logger.Info("usher: a group that had halted has resumed", "group", r.g.no)
+	r.signal()
+}
+
+func (r *recovery) signal() {
+	select {
+	case r.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Rebuild implements machine.Recovery.
+func (r *recovery) Rebuild(index uint64) (m machine.Machine, err error) {
+	r.g.node.cfg.Logger.Warn("usher: a command is skipped: the state of its group is rebuilt from the log", "group", r.g.no, "skip_entry", index)
+	for range rebuildTries {
+		if m, err = r.rebuildOnce(index); !errors.Is(err, raft.ErrLogNotFound) {
+			break
+		}
+	}
+	if r.g.ctx.Err() != nil {
+		return nil, outcome.ErrClosed
+	}
+	return m, err
+}
+
+// rebuildOnce replays the log up to index, from the newest snapshot that has no skipped command, or else from its beginning.
+func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
+	snapshots, err := r.snaps.List() // the newest first
+	if err != nil {
+		return nil, err
+	}
+	var unusable error
+	for _, s := range append(snapshots, &raft.SnapshotMeta{}) {
+		if s.Index >= index {
+			continue // raft is installing it
+		}
+		m := r.NewMachine()
+		if err = r.load(s, m); err == nil {
+			_, err = machine.Replay(r.g.ctx, r.g.no, m, s.Index, index, r.g.sealedLog.Read)
+			if !errors.Is(err, outcome.ErrDiverged) && !errors.Is(err, raft.ErrLogNotFound) {
+				return m, err
+			}
+		}
+		unusable = errors.Join(unusable, err)
+	}
+	return nil, unusable
+}
+
+// load restores a snapshot. One without an id stands for the empty state.
+func (r *recovery) load(s *raft.SnapshotMeta, m machine.Machine) error {
+	if s.ID == "" {
+		return nil
+	}
+	_, in, err := r.snaps.Open(s.ID)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	return machine.Load(in, m)
+}
+
+// tend does what follows a panic or a resumption, until the group closes.
+func (r *recovery) tend() {
+	for g := r.g; ; {
+		select {
+		case <-g.ctx.Done():
+			return
+		case <-r.wake:
+		}
+		if g.Panic() != nil && g.IsLeader() {
+			// The followers learn with the next entry that this one is committed. The sooner they panic too, the less likely a
+			// restart leaves one unable to tell whether it has applied the entry.
+			g.raft.Barrier(ownWait)
+		}
+		for !r.tendOnce() && clock.Sleep(g.ctx, tendEvery) {
+		}
+	}
+}
+
+// tendOnce returns true if nothing is left to do.
+func (r *recovery) tendOnce() bool {
+	g := r.g
+	if p := g.Panic(); p != nil {
+		r.findSurvivor(p)
+		return false
+	}
+	// A snapshot spares later starts the panic. It has to wait for all skips that are committed: it cannot be undone.
+	return g.fsm.HaltedErr() != nil || g.awaitCommitted() == nil && g.Snapshot() == nil
+}
+
+// findSurvivor looks for replicas that have got past the panic, e.g. with a fixed binary. They rule out a skip, and one of them
+// should lead.
+func (r *recovery) findSurvivor(p *machine.Panic) {
+	g := r.g
+	have, err := g.servers()
+	if err != nil {
+		return
+	}
+	for id, s := range g.askReplicas(g.ctx, have) {
+		if s == nil || s.FSM < p.Index || id == g.node.cfg.NodeID {
+			continue
+		}
+		if p.Index > 0 {
+			r.warnUnrecorded(r.Witness(id, s.FSM))
+		}
+		if s.Problem == "" && slices.Contains(have.voters, id) && g.IsLeader() && g.Panic() == p {
+			if err := g.transfer(id); err != nil {
+				g.warn("the leadership of a halted group could not be transferred to a node that has not halted", err)
+			}
+		}
+	}
+}
+
+// PanicStatus is a replica's report of a panic.
+type PanicStatus struct {
+	machine.Panic
+	// Objection is why this replica does not let the command be skipped, as the predicate of a sentence; "" if it does.
+	Objection string `json:"objection,omitempty"`
+}
+
+// panicStatus returns nil unless the replica has halted because of a panic.
+func (g *Group) panicStatus() *PanicStatus {
+	p := g.Panic()
+	if p == nil {
+		return nil
+	}
+	s := &PanicStatus{Panic: *p}
+	switch {
+	case p.Position == 0:
+		s.Objection = "has not panicked in a command"
+	case p.Version < RecoveryVersion:
+		s.Objection = fmt.Sprintf("panicked before the group had cluster version %d", RecoveryVersion)
+	case p.Index <= g.Applied():
+		s.Objection = "has applied the entry"
+	default:
+		s.Objection = g.recovery.Doubt(p.Index)
+	}
+	return s
+}
+
+// panicWarnings returns a warning for each replica that has halted because of a panic.
+func (n *Node) panicWarnings() (all []string) {
+	for _, g := range n.groups {
+		s := g.panicStatus()
+		if s == nil {
+			continue
+		}
+		remedy := fmt.Sprintf("Deploy a fixed binary, or run: usher cluster skip --group %d --entry %d --command %d", g.no, s.Index, s.Position)
+		if s.Objection != "" {
+			remedy = fmt.Sprintf("Deploy a fixed binary. No command can be skipped, because this node %s.", s.Objection)
+		}
+		all = append(all, fmt.Sprintf("Group %d has halted, and its events are not sold: it panicked %s: %s. %s", g.no, s.Place(), s.Cause, remedy))
+	}
+	return all
+}
