@@ -88,6 +88,8 @@ type Config struct {
 	// on demand, and behaves the same. 0 means 30 days, negative means forever. An event whose
 	// sale has no end stays.
 	ArchiveAfter time.Duration
+	// Backup, if not nil, ships every change to an object store, from which RestoreFrom restores any moment.
+	Backup *ContinuousBackup
 	// Router has the thresholds for ModeAuto; nil means router.DefaultTable.
 	Router *router.Table
 	// HeatOff turns off the counting of contention, to measure what counting costs. Heat and the router
@@ -106,6 +108,10 @@ func (c *Config) fill() error {
 		c.Router = router.DefaultTable()
 	}
 	if err := cmp.Or(c.checkDir(), c.fillPayments(), checkHooks(c.Hooks)); err != nil {
+		return err
+	}
+	var err error
+	if c.Backup, err = c.Backup.filled(); err != nil {
 		return err
 	}
 	if err := c.Router.Validate(); err != nil {

@@ -38,7 +38,7 @@
 //   - Queue buyers: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
 //     gives a place in the queue, and [Engine.QueuePlace] the token that a claim must carry.
 //   - Operate: [Engine.Ready], [Engine.Warnings], [Engine.ClusterStatus], [Engine.Backup], [Restore],
-//     [Engine.OpenPayments], [Engine.FailedMessages].
+//     [Config.Backup], [RestoreFrom], [Engine.OpenPayments], [Engine.FailedMessages].
 //
 // Package transport serves all of this over HTTP and websockets. Package enginetest has an engine in memory, for your
 // tests.
@@ -86,6 +86,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/watch"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/ship"
 )
 
 // For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
@@ -162,7 +163,8 @@ type Engine struct {
 	doorLists  tickets.Lists
 	heat       *heat.Heat // counts nothing if Config.HeatOff is set
 	metrics    *metrics.Counts
-	backups    sync.Mutex // held while a backup is made
+	backups    sync.Mutex    // held while a backup is made
+	shipper    *ship.Shipper // nil without Config.Backup
 	registered *metrics.Registry
 	guard      *guard.Guard // runs the embedder's code
 	outbox     *outbox.Outbox

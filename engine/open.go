@@ -134,7 +134,7 @@ func (e *Engine) open(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
-	return nil
+	return e.openShipper()
 }
 
 // startJobs starts all background work.
@@ -143,6 +143,9 @@ func (e *Engine) startJobs() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
+	if e.shipper != nil { // not a job: it follows real time, and a test that drains the engine must not wait for the store
+		e.wg.Go(func() { e.shipper.Run(e.ctx) })
+	}
 	e.jobs.Poll(events.PollInterval, func() time.Duration {
 		e.queues.ForgetArchived()
 		e.catalog.Prune()
@@ -200,6 +203,7 @@ func (e *Engine) Close() (err error) {
 
 func (e *Engine) close() error {
 	e.access.AwaitEnds()
+	e.shipper.Finish()
 	e.end(ErrClosed)
 	e.cancel()
 	e.leaderJobs.Close()

@@ -14,6 +14,7 @@ const (
 	// 1 and 2 are forward.CallBatch and forward.CallReadIndex.
 	// 16 and 17 are assembly.CallWho and assembly.CallJoin.
 	callSkip       = 40
+	callBackup     = 31 // how far the continuous backup is; see shipping.go
 	callStatus     = 18
 	callTransfer   = 19
 	callDigest     = 20

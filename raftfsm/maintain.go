@@ -40,6 +40,7 @@ func (g *Group) maintain() {
 	var snapshotFrom time.Time           // the earliest time of the next snapshot
 	for mayStart := true; ; {
 		g.followLeader()
+		g.followInstall()
 		g.enableCauses()
 		if !g.ready.Load() && starting == nil && mayStart && g.Leader() != "" {
 			starting = g.inBackground(g.awaitCommitted)

@@ -37,7 +37,7 @@ type RecoverGroup struct {
 // another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
 func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, error) {
 	asked := f.LogStore
-	if err := f.check(); err != nil {
+	if err := f.Check(); err != nil {
 		return nil, err
 	}
 	if isInside(from, f.Dir) || isInside(f.Dir, from) {
@@ -55,22 +55,11 @@ func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, er
 		f.LogStore = old.Groups[0].LogStore
 	}
 	rep := recovered(old)
-	for i, m := range old.Machines {
-		if err := f.beginEra(m); err != nil {
-			return nil, fmt.Errorf("group %d: %w", i, err)
-		}
+	indexes := make([]uint64, len(old.Groups))
+	for i, g := range old.Groups {
+		indexes[i] = g.Applied
 	}
-	return rep, f.write(len(old.Groups)-1, func() error {
-		for i, m := range old.Machines {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			if err := f.writeGroup(i, max(old.Groups[i].Applied, 1), m); err != nil {
-				return fmt.Errorf("group %d: %w", i, err)
-			}
-		}
-		return nil
-	})
+	return rep, f.Create(ctx, old.Machines, indexes)
 }
 
 func isInside(a, b string) bool {

@@ -43,7 +43,7 @@ type NewFolder struct {
 // writes anything. The restored state begins a new era, see shard.State.BeginEra. If the restore fails or the machine
 // crashes meanwhile, nodes refuse to open the directory. Errors: ErrBadBackup, *disk.DirInUseError, ErrFolderInUse.
 func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
-	if err := f.check(); err != nil {
+	if err := f.Check(); err != nil {
 		return nil, err
 	}
 	in := &ctxReader{ctx, file}
@@ -68,6 +68,38 @@ func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, er
 	})
 }
 
+// Create creates a data directory from the states of all groups, which begin a new era. indexes has the last entry in each.
+// Errors: *disk.DirInUseError, ErrFolderInUse.
+func (f NewFolder) Create(ctx context.Context, states []machine.Machine, indexes []uint64) error {
+	if err := f.Check(); err != nil {
+		return err
+	}
+	if err := f.BeginEras(states); err != nil {
+		return err
+	}
+	return f.write(len(states)-1, func() error {
+		for i, m := range states {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			if err := f.writeGroup(i, max(indexes[i], 1), m); err != nil {
+				return fmt.Errorf("group %d: %w", i, err)
+			}
+		}
+		return nil
+	})
+}
+
+// BeginEras does to the states what Create does, and writes nothing.
+func (f NewFolder) BeginEras(states []machine.Machine) error {
+	for i, m := range states {
+		if err := f.beginEra(m); err != nil {
+			return fmt.Errorf("group %d: %w", i, err)
+		}
+	}
+	return nil
+}
+
 // ctxReader is a reader that fails when its context has ended.
 type ctxReader struct {
 	ctx context.Context
@@ -84,9 +116,9 @@ func (r *ctxReader) Read(b []byte) (int, error) {
 // ErrFolderInUse is returned if the directory to be created is not empty.
 var ErrFolderInUse = errors.New("usher: the directory is not empty")
 
-// check sets LogStore if it is empty. It returns an error if a field is missing or invalid, or if the directory is not
+// Check sets LogStore if it is empty. It returns an error if a field is missing or invalid, or if the directory is not
 // empty.
-func (f *NewFolder) check() error {
+func (f *NewFolder) Check() error {
 	switch {
 	case f.Dir == "":
 		return errors.New("usher: no data directory given")

@@ -164,6 +164,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.Reject{Event: 1, Key: key, Reason: []byte("taken")}, FormerKey: &[16]byte{9}},
 		{Cmd: &shard.RecordDispute{Report: dispute.Report{Payment: dispute.Payment{Event: 1, Booking: 2}, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
 		{Cmd: &Skip{Index: 1 << 40, Position: 2, Term: 3}},
+		{Cmd: &directory.SetBackupID{ID: directory.ID128{1, 2}}},
 	}
 }
 

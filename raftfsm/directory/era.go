@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Era is set by a restore, for events that the backup lacks or has only half. The old cluster may have
@@ -14,7 +16,27 @@ import (
 type Era struct {
 	Salt [16]byte
 	Base uint64 // fencing tokens of later events begin above it; 0: never restored
+	// BackupID is the name under which the cluster owns the location of its continuous backup; zero until it first has one. A
+	// restore clears it, because the restored cluster has another history from then on. Snapshots have it as a SetBackupID.
+	BackupID ID128
 }
+
+// SetBackupID sets Era.BackupID, unless that is set already.
+type SetBackupID struct{ ID ID128 }
+
+var opSetBackupID = opcode.Define[SetBackupID](opcode.Op{Number: 116, Since: shard.RecoveryVersion})
+
+func (*SetBackupID) Op() *opcode.Op            { return opSetBackupID }
+func (c *SetBackupID) Fields(f *fields.Fields) { f.Array(c.ID[:]) }
+
+func (c *SetBackupID) apply(d *Directory, _ int64, _ *shard.Result) {
+	if d.era.BackupID.IsZero() {
+		d.era.BackupID = c.ID
+	}
+}
+
+// BackupID returns Era.BackupID.
+func (d *Directory) BackupID() ID128 { return d.era.BackupID }
 
 // Restored begins a new era, as shard.State.BeginEra does, and forgets the old cluster's nodes.
 func (d *Directory) Restored(seed [32]byte, at int64) error {
@@ -23,7 +45,7 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 		return err
 	}
 	h := sha256.Sum256(append(append([]byte("directory\x00"), seed[:]...), d.era.Salt[:]...))
-	d.era.Base = base
+	d.era.Base, d.era.BackupID = base, ID128{}
 	copy(d.era.Salt[:], h[:])
 	d.forgetCluster()
 	return nil

@@ -19,11 +19,14 @@ func (in *inspection) checkBundles() {
 		for i, g := range r.groups {
 			machines[i] = g.m
 		}
-		for _, p := range bundleProblems(seatStates(machines)) {
+		for _, p := range BundleProblems(machines) {
 			in.problem("%s%s", r.label, p)
 		}
 	}
 }
+
+// BundleProblems returns the contradictions between the states of all groups about their common bundles. A consistent cut has none.
+func BundleProblems(machines []machine.Machine) []string { return bundleProblems(seatStates(machines)) }
 
 // seatStates returns the seats of each group, and nil for the directory and for groups that could not be read.
 func seatStates(machines []machine.Machine) []*shard.State {

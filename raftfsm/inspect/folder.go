@@ -102,4 +102,4 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 }
 
 // BundleProblems returns the contradictions between groups about their common bundles.
-func (r *Folder) BundleProblems() []string { return bundleProblems(seatStates(r.Machines)) }
+func (r *Folder) BundleProblems() []string { return BundleProblems(r.Machines) }

@@ -58,6 +58,9 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	e.raw([]byte(magicOf(&z.Era)))
 	e.raw(binary.LittleEndian.AppendUint32(nil, uint32(z.Groups)))
 	writeEra(&z.Era, e)
+	if id := z.Era.BackupID; !id.IsZero() {
+		e.entry(0, 0, &directory.SetBackupID{ID: id})
+	}
 	for _, ch := range z.Charts {
 		for off := 0; off == 0 || off < len(ch.Data); off += shard.ChunkBytes {
 			e.entry(z.Time, 0, &shard.ChartChunk{

@@ -1,0 +1,97 @@
+package ship
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+)
+
+var errOldCluster = fmt.Errorf("a continuous backup needs cluster version %d: upgrade all nodes", shard.RecoveryVersion)
+
+// clusterName returns the directory's backup ID, which it sets if there is none.
+func (s *Shipper) clusterName(ctx context.Context) (string, error) {
+	n := s.cfg.Node
+	if !n.Causes().Enabled() {
+		return "", errOldCluster
+	}
+	for proposed := false; ; proposed = true {
+		var id directory.ID128
+		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { id = d.BackupID() }); err != nil || !id.IsZero() {
+			return id.String(), err
+		}
+		if proposed {
+			if !clock.Sleep(ctx, s.tick/4) { // until this replica has applied it
+				return "", ctx.Err()
+			}
+			continue
+		}
+		rand.Read(id[:])
+		if err := n.ProposeDirectory(ctx, &directory.SetBackupID{ID: id}); err != nil {
+			return "", err
+		}
+	}
+}
+
+// claim makes sure that the place belongs to this cluster. It needs no conditional write: each of two clusters that claim an
+// empty place writes its name and then lists the names, so at least one sees the other, and withdraws.
+func (s *session) claim(ctx context.Context, end storeEnd) error {
+	if end.latest != nil && end.latest.Cluster != s.cluster {
+		return s.conflictWith(end.latest.Cluster)
+	}
+	mine := ownerDir + s.cluster
+	owners, err := s.place.names(ctx, ownerDir)
+	if err == nil && len(owners) == 0 {
+		if err = (&uploader{Shipper: s.Shipper}).put(ctx, mine, nil, nil, false); err == nil {
+			owners, err = s.place.names(ctx, ownerDir)
+		}
+	}
+	other := slices.IndexFunc(owners, func(name string) bool { return name != mine })
+	if err != nil || other < 0 || end.latest != nil {
+		return err
+	}
+	if slices.Contains(owners, mine) {
+		err = s.place.delete(ctx, mine)
+	}
+	return errors.Join(s.conflictWith(strings.TrimPrefix(owners[other], ownerDir)), err)
+}
+
+func (s *session) conflictWith(other string) error {
+	return fmt.Errorf("%w: it has backup ID %s, and this cluster has %s. A new or restored cluster needs an empty location", ErrConflict, other, s.cluster)
+}
+
+// historyTimeout limits the question whether a group has an entry that this replica lacks.
+const historyTimeout = 500 * time.Millisecond
+
+// checkHistory compares the last entries in the store with this cluster's. A copy of a data directory has the original's backup ID, and
+// so has one that was rolled back, but its log differs. Entries that this node cannot check count as equal.
+func (s *session) checkHistory(ctx context.Context, stored []position) error {
+	if len(stored) != len(s.logs) {
+		return fmt.Errorf("%w: it has %d groups, and this cluster has %d", ErrConflict, len(stored)-1, len(s.logs)-1)
+	}
+	ctx, cancel := context.WithTimeout(ctx, historyTimeout)
+	defer cancel()
+	for group, p := range stored {
+		var differs bool
+		if log := s.logs[group]; p.Command > log.Applied() {
+			index, err := s.cfg.Node.ReadIndex(ctx, group, true)
+			differs = err == nil && index < p.Command
+		} else if l := new(raft.Log); p.Command > 0 && log.ReadEntry(p.Command, l) == nil {
+			differs = entryCRC(l) != p.CRC
+		}
+		if differs {
+			return fmt.Errorf("%w: its entry %d of group %d is not in this cluster's log. A data directory that was copied or rolled back needs an empty location",
+				ErrConflict, p.Command, group)
+		}
+	}
+	return nil
+}

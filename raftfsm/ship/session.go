@@ -1,0 +1,227 @@
+package ship
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/klauspost/compress/s2"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+)
+
+// errSuperseded ends a session if the store does not end with what the session wrote. The next one continues whatever is there.
+var errSuperseded = errors.New("the backup was continued by another node, or changed")
+
+// session ships one run, from where the store ends until the node stops shipping or finds a gap.
+type session struct {
+	*Shipper
+	cluster string // the name under which the cluster owns the place
+	writer  string // random
+	run     checkpointID
+
+	wantsSegment atomic.Bool // a checkpoint waits for the open segment, even if that is empty
+
+	state       sync.Mutex // guards the fields below; taken before Shipper.mu
+	open        cursor     // where the segment that is being filled begins
+	uploaded    cursor     // where the store ends
+	checkpoints []checkpointName
+	latest      *manifest // nil until the run has a checkpoint
+}
+
+// cursor is the end of a segment, or the beginning of a run.
+type cursor struct {
+	name segmentName // seq is 0 at the beginning
+	segmentHeader
+}
+
+// runSession returns why the session has ended. With afterGap it begins a new run.
+func (s *Shipper) runSession(ctx context.Context, afterGap bool) (err error) {
+	ss := &session{Shipper: s, writer: randomName()}
+	if ss.cluster, err = s.clusterName(ctx); err != nil {
+		return err
+	}
+	end, err := s.findEnd(ctx)
+	if err == nil {
+		err = ss.claim(ctx, end)
+	}
+	if err != nil {
+		return err
+	}
+	if err := ss.begin(ctx, end, afterGap); err != nil {
+		return err
+	}
+	s.setProblem("session", nil)
+	jobs, ctx := errgroup.WithContext(ctx)
+	jobs.Go(func() error { return ss.stream(ctx) })
+	jobs.Go(func() error { return ss.keepCheckpoints(ctx) })
+	jobs.Go(func() error { return ss.keepPruned(ctx) })
+	jobs.Go(func() error { return ss.watchStore(ctx) })
+	return jobs.Wait()
+}
+
+// storeEnd is the newest content of a place.
+type storeEnd struct {
+	checkpoints []checkpointName
+	latest      *manifest   // of the last checkpoint; nil if there is none, or it is corrupt
+	segment     segmentName // the last of that one's run; seq is 0 if there is none
+}
+
+func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
+	if end.checkpoints, err = s.place.checkpoints(ctx); err != nil || len(end.checkpoints) == 0 {
+		return end, err
+	}
+	if end.latest, err = s.place.manifest(ctx, end.checkpoints[len(end.checkpoints)-1]); err != nil {
+		return end, s.unlessBad(err)
+	}
+	chain, err := s.place.chain(ctx, end.latest.Run, maxSeq)
+	if len(chain) > 0 {
+		end.segment = chain[0]
+	}
+	return end, err
+}
+
+// unlessBad logs and drops the error for a corrupt object.
+func (s *Shipper) unlessBad(err error) error {
+	if !isBad(err) {
+		return err
+	}
+	s.cfg.Logger.Warn("usher: the continuous backup has a corrupt object", "err", err)
+	return nil
+}
+
+// begin continues the store's last run, or prepares a new one.
+func (s *session) begin(ctx context.Context, end storeEnd, afterGap bool) error {
+	s.checkpoints = end.checkpoints
+	last, err := s.readEnd(ctx, end)
+	if err != nil {
+		return err
+	}
+	s.update(func(p *progress) { *p = progress{} })
+	if last != nil {
+		s.run, s.latest, s.open, s.uploaded = end.latest.Run, end.latest, *last, *last
+		if s.report(); !afterGap {
+			return nil
+		}
+	}
+	s.run, s.latest = s.nextCheckpointID(), nil
+	s.open = cursor{name: segmentName{run: s.run, writer: s.writer}}
+	for _, l := range s.logs {
+		s.open.To = append(s.open.To, position{Index: l.Applied()})
+	}
+	s.uploaded = s.open
+	return nil
+}
+
+// readEnd returns where the store's last run ends, or nil if it cannot be continued.
+func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
+	if end.latest == nil || end.segment.seq < end.latest.Through {
+		return nil, nil
+	}
+	last := &cursor{name: end.segment}
+	o, err := s.place.get(ctx, end.segment.String())
+	if err == nil {
+		err = o.readHeader(&last.segmentHeader)
+	}
+	if err != nil {
+		return nil, s.unlessBad(err)
+	}
+	return last, s.checkHistory(ctx, last.To)
+}
+
+// nextCheckpointID needs s.state once the session runs.
+func (s *session) nextCheckpointID() checkpointID {
+	if n := len(s.checkpoints); n > 0 {
+		return newCheckpointID(s.checkpoints[n-1].id.number() + 1)
+	}
+	return newCheckpointID(1)
+}
+
+// report publishes what can be restored. It needs s.state once the session runs.
+func (s *session) report() {
+	if s.latest == nil {
+		return
+	}
+	s.update(func(p *progress) {
+		p.Stored, p.Newest = indexes(s.uploaded.To), s.uploaded.name.at
+		p.Oldest, p.LastSnapshot = s.checkpoints[0].at, s.checkpoints[len(s.checkpoints)-1].at
+	})
+}
+
+// watchStore ends the session if the store does not end with what the session wrote: another node has shipped too, or objects were deleted.
+func (s *session) watchStore(ctx context.Context) error {
+	var checked uint64
+	for clock.Sleep(ctx, s.checkEvery()) {
+		s.state.Lock()
+		mine, anchored := s.uploaded.name, s.latest != nil
+		s.state.Unlock()
+		if !anchored || mine.seq == checked { // an idle cluster looks as rarely as it writes
+			continue
+		}
+		end, err := s.findEnd(ctx)
+		if err != nil {
+			return err
+		}
+		if last := end.segment; last.run != s.run || last.seq < mine.seq || last.writer != s.writer && last.String() != mine.String() {
+			return errSuperseded
+		}
+		checked = mine.seq
+	}
+	return ctx.Err()
+}
+
+// uploader writes objects. It reuses its memory, so each goroutine needs its own.
+type uploader struct {
+	*Shipper
+	compressed, encoded []byte
+}
+
+// put uploads an object. header and payload may be nil. It returns an error only if ctx ends.
+func (u *uploader) put(ctx context.Context, name string, header any, payload []byte, compress bool) (err error) {
+	o := object{name: name, payload: payload}
+	if header != nil {
+		if o.header, err = json.Marshal(header); err != nil {
+			return fmt.Errorf("usher: object %s: %w", name, err)
+		}
+	}
+	if compress {
+		u.compressed = s2.Encode(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
+		o.flags, o.payload = flagCompressed, u.compressed
+	}
+	if plain := o.payload; u.cfg.Encrypt != nil && len(payload) > 0 {
+		o.flags |= flagEncrypted
+		if err := u.place.do(ctx, "Encrypt", name, 0, func(context.Context) (err error) {
+			o.payload, err = u.cfg.Encrypt(plain)
+			return err
+		}); err != nil {
+			return err
+		}
+	}
+	u.encoded = o.encode(u.encoded)
+	if err := u.place.put(ctx, name, u.encoded); err != nil {
+		return err
+	}
+	u.metrics.bytes.Add(float64(len(u.encoded)))
+	return nil
+}
+
+// await calls done with s.state locked, until it returns true or ctx ends.
+func (s *session) await(ctx context.Context, every time.Duration, done func() bool) error {
+	for {
+		s.state.Lock()
+		ok := done()
+		s.state.Unlock()
+		if ok {
+			return nil
+		}
+		if !clock.Sleep(ctx, every) {
+			return ctx.Err()
+		}
+	}
+}

@@ -1,0 +1,103 @@
+package raftfsm
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/causal"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file has what a continuous backup needs of a node: the vector clock, and read access to logs and snapshots. Package ship
+// has the rest.
+
+// Causes returns the vector clock of the node's process.
+func (n *Node) Causes() *causal.Clock { return n.cfg.Causes }
+
+// position returns the last entry that the replica has applied.
+func (g *Group) position() causal.Position {
+	index := g.Applied()
+	return causal.Position{Index: index, Term: g.Term()} // the term last, so that it is not before the entry's
+}
+
+// followCauses makes the process's vector clock include what this replica applies. It is called once raft has started.
+func (g *Group) followCauses() {
+	g.node.cfg.Causes.Follow(g.no, g.position)
+	if !g.aheadLog.IsMonotonic() && !g.node.cfg.isAlone() {
+		g.installed.CompareAndSwap(0, g.snapshotIndex()) // the snapshot may have come from a leader
+	}
+}
+
+// noteInstall is called before a leader's snapshot is installed. Its state becomes visible before Applied rises, so the vector
+// clock must learn of it now. Raft may also keep the replica's old entries below the snapshot, even ones that the leader had
+// overwritten.
+func (g *Group) noteInstall(req *raft.InstallSnapshotRequest) {
+	g.node.cfg.Causes.Learn(g.no, causal.Position{Index: req.LastLogIndex, Term: req.Term})
+	g.installed.Store(max(g.installed.Load(), req.LastLogIndex))
+}
+
+// followInstall raises Applied to an installed snapshot. In a quiet group no later entry would, and a backup could not begin there.
+func (g *Group) followInstall() {
+	if g.installed.Load() > g.Applied() && !g.Halted() {
+		g.appliedBySnapshot()
+	}
+}
+
+// enableCauses starts writing vector clocks once the directory shows that all nodes can read them.
+func (g *Group) enableCauses() {
+	causes := g.node.cfg.Causes
+	if g.no != 0 || causes.Enabled() {
+		return
+	}
+	_ = g.ViewDirectory(func(d *directory.Directory) { // an error: the node stops
+		if d.ClusterVersion() >= shard.RecoveryVersion {
+			causes.Enable()
+		}
+	})
+}
+
+// CommitIndex returns the last entry that this replica knows to be committed.
+func (g *Group) CommitIndex() uint64 { return g.raft.CommitIndex() }
+
+// ReadEntry reads and verifies an entry of this replica's log. The error is raft.ErrLogNotFound if the log does not have it, or no longer.
+func (g *Group) ReadEntry(index uint64, l *raft.Log) error {
+	if err := g.sealedLog.Read(index, l); err != nil {
+		return err
+	}
+	if index <= g.installed.Load() {
+		return raft.ErrLogNotFound
+	}
+	return nil
+}
+
+// OpenSnapshot returns the newest snapshot, as raft stores it, and its last entry. If that is before the entry atLeast, it first tries
+// to take a new one. Without a snapshot it returns 0 and nil.
+func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, err error) {
+	var notTaken error
+	if g.snapshotIndex() < atLeast {
+		notTaken = g.Snapshot()
+	}
+	metas, err := g.snapshots.List()
+	if err != nil || len(metas) == 0 {
+		return 0, nil, err
+	}
+	meta, in, err := g.snapshots.Open(metas[0].ID)
+	if err != nil {
+		return 0, nil, errors.Join(err, notTaken)
+	}
+	return meta.Index, in, nil
+}
+
+// AnswerBackupProgress sets the handler for AskBackupProgress calls of other nodes. Call it once.
+func (n *Node) AnswerBackupProgress(progress func() any) {
+	n.calls.Handle(callBackup, false, jsonHandler(func(context.Context, string, struct{}) (any, error) { return progress(), nil }))
+}
+
+// AskBackupProgress asks another node how far it has shipped the backup. A node without a continuous backup rejects the call.
+func (n *Node) AskBackupProgress(ctx context.Context, id string, progress any) error {
+	return n.ask(ctx, id, callBackup, struct{}{}, progress)
+}
