@@ -141,6 +141,7 @@ import (
 //	guard        runs the embedder's code, and catches its panics
 //	access       keys, roles, and the audit log
 //	integration  the webhooks and allowed origins of venues
+//	objectstore  where a continuous backup is kept
 //	quota        what the events and charts of one organizer may take
 //
 // enginetest has an engine in memory, for the tests of applications. examples/member is an application with a node built

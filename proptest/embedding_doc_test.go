@@ -24,6 +24,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/objectstore/filestore"
 	"github.com/usherhq/usher/proptest/guides"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/transport"
@@ -336,6 +337,36 @@ func TestEmbeddingGateway(t *testing.T) {
 		return process.Unless(len(seats) > 0, "no seats: %v", err)
 	}
 	if err := readSeats([]string{node.URL}, ""); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestEmbeddingContinuousBackup(t *testing.T) {
+	ctx, dir, backups, newDir := t.Context(), t.TempDir(), t.TempDir(), t.TempDir()
+	e, err := engine.Open(ctx, engine.Config{Dir: dir, Backup: &engine.ContinuousBackup{
+		Store:     filestore.New(backups),
+		Retention: 30 * 24 * time.Hour,
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	event := enginetest.Hall(t, e)
+	if err := errors.Join(e.FlushBackup(ctx), e.Close()); err != nil {
+		t.Fatal(err)
+	}
+	moment := time.Now().Add(time.Second)
+	restore := func() error {
+		report, err := engine.RestoreFrom(ctx, engine.BackupSource{Store: filestore.New(backups), At: moment}, newDir, engine.RestoreOptions{})
+		if err != nil {
+			return err
+		}
+		log.Printf("restored the cut of %v; warnings: %q", report.Cut, report.Warnings)
+		return nil
+	}
+	if err := restore(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Dir: newDir})).Event(ctx, event); err != nil {
 		t.Error(err)
 	}
 }

@@ -19,6 +19,8 @@
 //	forward    commands forwarded to the leader, in one hop
 //	inspect    reads and checks data directories offline
 //	backup     a file with all groups at one moment, and data directories made from it
+//	causal     vector clocks: which entries of other groups an entry may depend on
+//	ship       a continuous backup in an object store, and its restore to any moment
 //	assembly   how nodes find each other, and found or join a cluster
 //	health     whether the other nodes are reachable, and when their certificates end
 //	logging    writes raft's log lines to slog

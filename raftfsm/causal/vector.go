@@ -2,8 +2,8 @@
 //
 // A process learns of a committed entry by applying it, or from a forwarded batch of commands or its response. Its
 // [Clock] has the last such entry of each group, and each entry that the process proposes carries that [Vector]. A
-// continuous backup uses the vectors to find consistent cuts without a pause: see package ship, and "Continuous backup"
-// in docs/internals/design.md.
+// continuous backup uses the vectors to find consistent cuts without a pause: see package ship, and
+// docs/internals/continuous-backup.md.
 package causal
 
 import (

@@ -58,6 +58,8 @@ func (s *Shipper) runSession(ctx context.Context, afterGap bool) (err error) {
 		return err
 	}
 	s.setProblem("session", nil)
+	s.setProblem("checkpoint", nil) // of the last session; this one may not need to retry it
+	s.setProblem("Delete", nil)
 	jobs, ctx := errgroup.WithContext(ctx)
 	jobs.Go(func() error { return ss.stream(ctx) })
 	jobs.Go(func() error { return ss.keepCheckpoints(ctx) })

@@ -230,7 +230,11 @@ func (s *Shipper) Finish() {
 	if s == nil {
 		return
 	}
-	if st := s.Status(); st.Shipper != s.cfg.Node.ID() || st.Error != "" || s.cfg.Node.Err() != nil {
+	s.mu.Lock()
+	_, undeleted := s.problems["Delete"] // does not hold up uploads
+	ships := s.shipper == s.cfg.Node.ID() && (len(s.problems) == 0 || len(s.problems) == 1 && undeleted)
+	s.mu.Unlock()
+	if !ships || s.cfg.Node.Err() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), finishTimeout)
