@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -42,7 +43,7 @@ func (c *recoverCmd) Run(ctx context.Context, t *term.Term) error {
 	for _, w := range rep.Warnings {
 		t.Printf("WARNING: %s\n", w)
 	}
-	t.Printf("%s", undone)
+	printUndone(t, time.Time{})
 	t.Printf("Never start a node of the old cluster again.\n")
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -25,9 +26,11 @@ func (f *newNodeFlags) options() engine.RestoreOptions {
 
 // restoreCmd makes a data directory from a backup, or verifies one.
 type restoreCmd struct {
-	File   string `required:"" placeholder:"FILE" help:"The backup; - reads standard input, and needs space for a copy of it beside --data."`
+	From   string `required:"" xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
+	File   string `required:"" xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
 	Data   string `placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
-	Verify bool   `help:"Only check the backup: every checksum and every invariant."`
+	Verify bool   `help:"Only rehearse the restore: check every checksum and every invariant, and write nothing."`
+	momentFlags
 	term.JSONFlag
 	newNodeFlags
 }
@@ -35,10 +38,14 @@ type restoreCmd struct {
 // Run restores the backup, or only verifies it.
 func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	switch {
-	case c.Verify && c.Data != "":
-		return errors.New("--verify only reads the backup: leave out --data")
 	case !c.Verify && c.Data == "":
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
+	case c.File == "":
+		return c.fromStore(ctx, t)
+	case c.Verify && c.Data != "":
+		return errors.New("--verify only reads the backup: leave out --data")
+	case !c.At.IsZero() || c.IdentityFile != "" || c.AllowPartial:
+		return errors.New("--at, --identity-file and --allow-partial need --from: a backup file has one moment, and is not encrypted")
 	}
 	f, err := c.open(t.In)
 	if err != nil {
@@ -65,15 +72,25 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	printTotals(t, rep.Groups)
 	if !c.Verify {
-		t.Printf("%s", undone)
+		printUndone(t, rep.Manifest.MadeAt)
 	}
 	return nil
 }
 
-// undone says what an operator must redo after a restore or a recovery. docs/operations/backup.md has the details.
+// printUndone says what an operator must redo after a restore or a recovery to the state of a time, which is zero if it is unknown.
+// docs/operations/backup.md has the details.
+func printUndone(t *term.Term, at time.Time) {
+	since := "TIME"
+	if !at.IsZero() {
+		since = exact(at.Add(-5 * time.Minute).Truncate(time.Minute)) // the provider's clock may be behind
+	}
+	t.Printf(undone, since)
+}
+
 const undone = `Changes that this data lacks are undone. Before buyers can reach the server:
   - revoke API keys again that were revoked since: they work again (usher key list)
   - compare the payment provider's records with the bookings: later payments have no booking, and refunded tickets admit again
+    (usher payments reconcile --since %s)
   - withdraw vouchers and invitations again; those that were used since can be used once more
   - upload the scans of the doors again: tickets that were used since admit again
   - have shops read the feed from the beginning

@@ -28,6 +28,7 @@ type serveCmd struct {
 	settings.ServerFlags
 	settings.PeopleFlags
 	settings.DiskFlags
+	settings.BackupFlags
 	settings.PaymentFlags
 	settings.ClusterFlags
 	settings.LogFlags
@@ -49,6 +50,9 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	cfg.TokenAudience = c.TokenAudience
 	secrets := settings.NewSecrets(log)
 	if err := c.PaymentFlags.Fill(&cfg, secrets); err != nil {
+		return err
+	}
+	if cfg.Backup, err = c.Backup(ctx, c.Data); err != nil {
 		return err
 	}
 	server, err := c.Server(c.StripePublishableKey)

@@ -20,6 +20,7 @@ func (c *serveCmd) checkup(s *node.Node, cfg *engine.Config) func(context.Contex
 		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
 		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.Config.TrustedProxies),
 		Payments: slices.Sorted(maps.Keys(cfg.Payments)), PeersInsecure: c.InsecurePeers,
+		DataDir: c.Data, BackupDir: c.BackupDir(), BackupEncrypted: cfg.Backup != nil && cfg.Backup.Encrypt != nil,
 		LimitsOff: c.LimitsOff(), PeopleChecked: len(c.CheckPeople) > 0, AnyHostname: c.CheckURL != "" && len(c.CheckHostname) == 0,
 	}}
 	if p, ok := cfg.Payments["stripe"].(*stripe.Provider); ok {

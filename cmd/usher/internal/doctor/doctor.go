@@ -29,6 +29,10 @@ type Settings struct {
 
 	PeersInsecure bool
 
+	DataDir         string
+	BackupDir       string // of a continuous backup to file://
+	BackupEncrypted bool
+
 	LimitsOff     []string // names of the limits on callers that are off
 	PeopleChecked bool     // bot protection is on
 	AnyHostname   bool     // it uses a service, and accepts tokens from pages of any host
@@ -48,7 +52,10 @@ type Facts struct {
 
 	Cluster    *engine.ClusterView
 	Warnings   []string  // Engine.Warnings
-	LastBackup time.Time // zero: the audit has none
+	LastBackup time.Time // of a backup file; zero: the audit has none
+
+	Backup           engine.BackupStatus
+	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
 
 	Files uint64 // how many may be open; 0: unknown
 	Clock Clock
@@ -63,7 +70,8 @@ type check func(*Facts) transport.Finding
 // checks are in order of importance.
 var checks = []check{
 	someKey, trustedCallers, payments, stripeKey, roots, https, operationsListener, adminKey, peers,
-	certificate, backup, cluster, zones, proxies, limits, people, notices, endingKeys, endlessKeys, unusedKeys, disk, clock, files, warnings,
+	certificate, backup, backupLocation, backupEncryption, cluster, zones, proxies,
+	limits, people, notices, endingKeys, endlessKeys, unusedKeys, disk, clock, files, warnings,
 }
 
 // Examine returns what the checks find: first what must be fixed, then what else is open, what is unknown, and what is done.

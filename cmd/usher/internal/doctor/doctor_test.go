@@ -48,6 +48,15 @@ func fit() *Facts {
 	}
 }
 
+// shipping replaces the backup files by a healthy continuous backup, and then changes something.
+func shipping(change func(*Facts)) func(*Facts) {
+	return func(f *Facts) {
+		f.LastBackup, f.BackupEncrypted = time.Time{}, true
+		f.Backup = engine.BackupStatus{Enabled: true, Restorable: true, Lag: 400 * time.Millisecond, Oldest: now.Add(-day)}
+		change(f)
+	}
+}
+
 func TestAShopThatIsFit(t *testing.T) {
 	c := Examine(fit())
 	for _, f := range c.Findings {
@@ -77,43 +86,51 @@ func TestWhatIsOpen(t *testing.T) {
 		change           func(*Facts)
 		check, is, words string
 	}{
-		"closed without keys":     {func(f *Facts) { f.Keys = nil }, "keys", mustNot, "only health checks"},
-		"open without keys":       {func(f *Facts) { f.Keys, f.Public = nil, false }, "keys", mustNot, "every caller may do everything"},
-		"all keys ended":          {func(f *Facts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
-		"keys cannot be read":     {func(f *Facts) { f.Keys, f.Unknown["keys"] = nil, broken }, "keys", unknown, "broken"},
-		"no admin":                {func(f *Facts) { f.Keys = f.Keys[:1] }, "admin_key", open, "--role admin"},
-		"calls without a key":     {func(f *Facts) { f.TrustCallers, f.Keyless = true, 17 }, "trust_callers", mustNot, "17 calls without a key came"},
-		"no more without a key":   {func(f *Facts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},
-		"a key ends":              {func(f *Facts) { f.Keys[0].ExpiresAt = now.Add(13 * day) }, "ending_keys", open, "web (shop)"},
-		"a key never ends":        {func(f *Facts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
-		"a key is not used":       {func(f *Facts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
-		"a node that just began":  {func(f *Facts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
-		"the sandbox":             {func(f *Facts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
-		"a test key":              {func(f *Facts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
-		"no secret for notices":   {func(f *Facts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
-		"HTTP in public":          {func(f *Facts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},
-		"HTTP on this machine":    {func(f *Facts) { f.HTTPS, f.Public = false, false }, "https", unknown, "does not know whether a proxy"},
-		"no certificate":          {func(f *Facts) { f.Certificate = nil }, "certificate", mustNot, "no HTTPS certificate yet"},
-		"a certificate ended":     {func(f *Facts) { f.Certificate = valid(90*day, 0) }, "certificate", mustNot, "expired on 2030-05-01"},
-		"a certificate ends":      {func(f *Facts) { f.Certificate = valid(90*day, 2*day) }, "certificate", mustNot, "expires on"},
-		"a certificate ends soon": {func(f *Facts) { f.Certificate = valid(90*day, 14*day) }, "certificate", open, "expires on"},
-		"a short one ends soon":   {func(f *Facts) { f.Certificate = valid(6*day, day) }, "certificate", open, "expires on"},
-		"no roots for Stripe":     {func(f *Facts) { f.NoRoots, f.CallsOut = true, []string{"Stripe"} }, "root_certificates", mustNot, "cannot reach Stripe"},
-		"no roots":                {func(f *Facts) { f.NoRoots = true }, "root_certificates", open, "ca-certificates"},
-		"tokens of any site":      {func(f *Facts) { f.AnyHostname = true }, "people", open, "--check-hostname"},
-		"a proxy is not trusted":  {func(f *Facts) { f.HTTPS, f.HTTPSByProxy = false, true }, "trusted_proxy", open, "--trusted-proxy"},
-		"a limit is off":          {func(f *Facts) { f.LimitsOff = []string{"holder-calls"} }, "limits", open, "--limit holder-calls=off"},
-		"nobody is checked":       {func(f *Facts) { f.PeopleChecked = false }, "people", open, "--check-people join"},
-		"open operations":         {func(f *Facts) { f.OpenOperations = true }, "operations_listener", open, "over HTTP"},
-		"no backup":               {func(f *Facts) { f.LastBackup = time.Time{} }, "backup", open, "usher backup"},
-		"an old backup":           {func(f *Facts) { f.LastBackup = now.Add(-25 * time.Hour) }, "backup", open, "2030-04-30 11:00"},
-		"backup is unknown":       {func(f *Facts) { f.Unknown["backup"] = broken }, "backup", unknown, "broken"},
-		"a node is silent":        {func(f *Facts) { f.Cluster.Nodes[1].Health = "silent" }, "cluster", open, "Node b is not ready: silent"},
-		"one voter a group":       {func(f *Facts) { f.Cluster.Voters = 1 }, "cluster", open, "If one node fails"},
-		"no zones":                {func(f *Facts) { f.Cluster.Nodes[2].Zone = "" }, "zones", unknown, "--zone"},
-		"two in a zone":           {func(f *Facts) { f.Cluster.Nodes[2].Zone = "x" }, "zones", open, "zone x"},
-		"peers without TLS":       {func(f *Facts) { f.PeersInsecure = true }, "peers", open, "usher cert"},
-		"a full disk":             {func(f *Facts) { f.Cluster.Nodes[2].Disk.Problem = "1 GiB is left." }, "disk", open, "Node c: 1 GiB is left."},
+		"closed without keys":      {func(f *Facts) { f.Keys = nil }, "keys", mustNot, "only health checks"},
+		"open without keys":        {func(f *Facts) { f.Keys, f.Public = nil, false }, "keys", mustNot, "every caller may do everything"},
+		"all keys ended":           {func(f *Facts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
+		"keys cannot be read":      {func(f *Facts) { f.Keys, f.Unknown["keys"] = nil, broken }, "keys", unknown, "broken"},
+		"no admin":                 {func(f *Facts) { f.Keys = f.Keys[:1] }, "admin_key", open, "--role admin"},
+		"calls without a key":      {func(f *Facts) { f.TrustCallers, f.Keyless = true, 17 }, "trust_callers", mustNot, "17 calls without a key came"},
+		"no more without a key":    {func(f *Facts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},
+		"a key ends":               {func(f *Facts) { f.Keys[0].ExpiresAt = now.Add(13 * day) }, "ending_keys", open, "web (shop)"},
+		"a key never ends":         {func(f *Facts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
+		"a key is not used":        {func(f *Facts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
+		"a node that just began":   {func(f *Facts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
+		"the sandbox":              {func(f *Facts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
+		"a test key":               {func(f *Facts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
+		"no secret for notices":    {func(f *Facts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
+		"HTTP in public":           {func(f *Facts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},
+		"HTTP on this machine":     {func(f *Facts) { f.HTTPS, f.Public = false, false }, "https", unknown, "does not know whether a proxy"},
+		"no certificate":           {func(f *Facts) { f.Certificate = nil }, "certificate", mustNot, "no HTTPS certificate yet"},
+		"a certificate ended":      {func(f *Facts) { f.Certificate = valid(90*day, 0) }, "certificate", mustNot, "expired on 2030-05-01"},
+		"a certificate ends":       {func(f *Facts) { f.Certificate = valid(90*day, 2*day) }, "certificate", mustNot, "expires on"},
+		"a certificate ends soon":  {func(f *Facts) { f.Certificate = valid(90*day, 14*day) }, "certificate", open, "expires on"},
+		"a short one ends soon":    {func(f *Facts) { f.Certificate = valid(6*day, day) }, "certificate", open, "expires on"},
+		"no roots for Stripe":      {func(f *Facts) { f.NoRoots, f.CallsOut = true, []string{"Stripe"} }, "root_certificates", mustNot, "cannot reach Stripe"},
+		"no roots":                 {func(f *Facts) { f.NoRoots = true }, "root_certificates", open, "ca-certificates"},
+		"tokens of any site":       {func(f *Facts) { f.AnyHostname = true }, "people", open, "--check-hostname"},
+		"a proxy is not trusted":   {func(f *Facts) { f.HTTPS, f.HTTPSByProxy = false, true }, "trusted_proxy", open, "--trusted-proxy"},
+		"a limit is off":           {func(f *Facts) { f.LimitsOff = []string{"holder-calls"} }, "limits", open, "--limit holder-calls=off"},
+		"nobody is checked":        {func(f *Facts) { f.PeopleChecked = false }, "people", open, "--check-people join"},
+		"open operations":          {func(f *Facts) { f.OpenOperations = true }, "operations_listener", open, "over HTTP"},
+		"no backup":                {func(f *Facts) { f.LastBackup = time.Time{} }, "backup", open, "usher backup"},
+		"an old backup":            {func(f *Facts) { f.LastBackup = now.Add(-25 * time.Hour) }, "backup", open, "2030-04-30 11:00"},
+		"backup is unknown":        {func(f *Facts) { f.Unknown["backup"] = broken }, "backup", unknown, "broken"},
+		"a backup is behind":       {shipping(func(f *Facts) { f.Backup.Lag = 90 * time.Second }), "backup", open, "90.0 s behind"},
+		"a backup fails":           {shipping(func(f *Facts) { f.Backup.Error = "refused" }), "backup", open, "refused"},
+		"a backup begins":          {shipping(func(f *Facts) { f.Backup.Restorable = false }), "backup", open, "not complete yet"},
+		"a backup never worked":    {shipping(func(f *Facts) { f.Backup.Restorable, f.Backup.Error = false, "no bucket" }), "backup", mustNot, "no bucket"},
+		"a foreign backup":         {shipping(func(f *Facts) { f.Backup.Conflict = true }), "backup", mustNot, "another cluster"},
+		"a readable backup":        {shipping(func(f *Facts) { f.BackupEncrypted = false }), "backup_encryption", open, "--backup-public-key"},
+		"a backup beside the data": {shipping(func(f *Facts) { f.BackupDir, f.BackupOnDataDisk = "/b", true }), "backup_location", open, "same file system"},
+		"a directory in a cluster": {shipping(func(f *Facts) { f.BackupDir = "/b" }), "backup_location", unknown, "shared"},
+		"a node is silent":         {func(f *Facts) { f.Cluster.Nodes[1].Health = "silent" }, "cluster", open, "Node b is not ready: silent"},
+		"one voter a group":        {func(f *Facts) { f.Cluster.Voters = 1 }, "cluster", open, "If one node fails"},
+		"no zones":                 {func(f *Facts) { f.Cluster.Nodes[2].Zone = "" }, "zones", unknown, "--zone"},
+		"two in a zone":            {func(f *Facts) { f.Cluster.Nodes[2].Zone = "x" }, "zones", open, "zone x"},
+		"peers without TLS":        {func(f *Facts) { f.PeersInsecure = true }, "peers", open, "usher cert"},
+		"a full disk":              {func(f *Facts) { f.Cluster.Nodes[2].Disk.Problem = "1 GiB is left." }, "disk", open, "Node c: 1 GiB is left."},
 		"no disk is known": {func(f *Facts) {
 			f.Cluster.Nodes = []engine.ClusterNode{{NodeID: "a", State: "active", Health: "ready", Zone: "x"}, {NodeID: "b", State: "active", Health: "ready", Zone: "y"}, {NodeID: "c", State: "active", Health: "ready", Zone: "z"}}
 		}, "disk", unknown, "could not be read"},

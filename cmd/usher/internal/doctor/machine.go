@@ -13,22 +13,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// backupEvery is how old the last backup may be.
-const backupEvery = 24 * time.Hour
-
-func backup(f *Facts) transport.Finding {
-	const id, do = "backup", "usher backup --out FILE, every hour, and copy the file to another building"
-	switch {
-	case f.Unknown[id] != nil:
-		return cannotTell(id, fmt.Sprintf("The time of the last backup could not be read: %v", f.Unknown[id]), do)
-	case f.LastBackup.IsZero():
-		return should(id, "The audit log records no backup.", do)
-	case f.Now.Sub(f.LastBackup) > backupEvery:
-		return should(id, fmt.Sprintf("The last backup was made on %s. What was sold since would be lost with the disks.", when(f.LastBackup)), do)
-	}
-	return done(id, fmt.Sprintf("The last backup was made on %s. The node does not know whether it is kept.", when(f.LastBackup)))
-}
-
 // voters returns the nodes that can vote.
 func (f *Facts) voters() (all []engine.ClusterNode) {
 	for _, n := range f.Cluster.Nodes {

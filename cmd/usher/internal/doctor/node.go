@@ -36,8 +36,11 @@ func (n *Node) look(ctx context.Context) *Facts {
 	var err error
 	f.Keys, err = n.Engine.Access().Keys(ctx)
 	note("keys", err)
-	f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
-	note("backup", err)
+	if f.Backup = n.Engine.BackupStatus(); !f.Backup.Enabled {
+		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
+		note("backup", err)
+	}
+	f.BackupOnDataDisk = n.BackupDir != "" && sameFileSystem(n.BackupDir, n.DataDir)
 	f.Cluster, err = n.Engine.ClusterStatus(ctx)
 	note("cluster", err)
 	if n.Certificate != nil {

@@ -14,6 +14,8 @@ var FlagOf = map[string]string{
 	"Payments": "--payments", "PaymentGrace": "--payment-grace", "Hooks": "--hook",
 	"WebhookNetworks": "--webhook-network", "PauseVenueWebhooks": "--pause-venue-webhooks", "TokenAudience": "--token-audience",
 
+	"Backup": "--backup-to", "Backup.Retention": "--backup-retention", "Backup.SnapshotEvery": "--backup-snapshot-interval",
+
 	"Cluster":        "--raft-listen",
 	"Cluster.NodeID": "--node-id", "Cluster.Listen": "--raft-listen", "Cluster.Advertise": "--raft-advertise",
 	"Cluster.Join": "--join", "Cluster.BootstrapExpect": "--bootstrap-expect", "Cluster.Zone": "--zone",

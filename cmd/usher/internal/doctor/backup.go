@@ -1,0 +1,94 @@
+package doctor
+
+import (
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/usherhq/usher/transport"
+)
+
+const (
+	// backupEvery is how old the last backup file may be.
+	backupEvery = 24 * time.Hour
+	// backupLag is how far a continuous backup may be behind. It is above the usual two seconds, to allow for a failover.
+	backupLag = 10 * time.Second
+)
+
+func backup(f *Facts) transport.Finding {
+	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and copy the file off site."
+	switch {
+	case f.Backup.Enabled:
+		return continuousBackup(id, f)
+	case f.Unknown[id] != nil:
+		return cannotTell(id, fmt.Sprintf("The time of the last backup could not be read: %v", f.Unknown[id]), do)
+	case f.LastBackup.IsZero():
+		return should(id, "The audit log records no backup.", do)
+	case f.Now.Sub(f.LastBackup) > backupEvery:
+		return should(id, fmt.Sprintf("The last backup was made on %s. What was sold since would be lost with the disks.", when(f.LastBackup)), do)
+	}
+	return done(id, fmt.Sprintf("The last backup was made on %s. The node does not know whether it is kept.", when(f.LastBackup)))
+}
+
+func continuousBackup(id string, f *Facts) transport.Finding {
+	b := &f.Backup
+	behind, cause := fmt.Sprintf("The continuous backup is %.1f s behind.", b.Lag.Seconds()), ""
+	if b.Error != "" {
+		cause = " It fails: " + b.Error
+	}
+	const repair = "Check the store, its credentials and --backup-to on every node. The backup catches up by itself."
+	switch {
+	case b.Conflict:
+		return must(id, "Nothing is backed up: --backup-to has the backup of another cluster, such as the one that this was restored from.", "Start every node with an empty location in --backup-to, such as a new prefix.")
+	case !b.Restorable && b.Error != "":
+		return must(id, "No complete continuous backup is known. "+behind+cause, repair)
+	case !b.Restorable:
+		return should(id, "The first continuous backup is not complete yet. "+behind, "Wait until the snapshots are uploaded, and run usher doctor again.")
+	case b.Lag > backupLag, b.Error != "":
+		return should(id, behind+" What was sold in that time would be lost with the disks."+cause, repair)
+	}
+	return done(id, fmt.Sprintf("%s Any moment since %s can be restored.", behind, when(b.Oldest)))
+}
+
+func backupLocation(f *Facts) transport.Finding {
+	const id = "backup_location"
+	switch {
+	case f.BackupDir == "":
+		return none
+	case f.BackupOnDataDisk:
+		return should(id, "The continuous backup is on the same file system as the data, and would be lost with it.", "Give --backup-to a bucket, or a directory on another machine.")
+	case f.Cluster != nil && len(f.voters()) > 1:
+		return cannotTell(id, fmt.Sprintf("The node does not know whether %s is the same directory on all nodes. They take turns writing to it.", f.BackupDir), "Check that it is a shared file system.")
+	}
+	return done(id, "The continuous backup is on another file system than the data.")
+}
+
+func backupEncryption(f *Facts) transport.Finding {
+	const id = "backup_encryption"
+	switch {
+	case !f.Backup.Enabled:
+		return none
+	case !f.BackupEncrypted:
+		return should(id, "The continuous backup is not encrypted: whoever can read the store has all bookings and signing keys.", "Start every node with --backup-public-key, from age-keygen.")
+	}
+	return done(id, "The continuous backup is encrypted.")
+}
+
+// sameFileSystem reports whether two paths are on one device. A path that does not exist counts as its parent.
+func sameFileSystem(a, b string) bool {
+	device := func(path string) (dev uint64, ok bool) {
+		var st unix.Stat_t
+		for unix.Stat(path, &st) != nil {
+			if path == filepath.Dir(path) {
+				return 0, false
+			}
+			path = filepath.Dir(path)
+		}
+		return uint64(st.Dev), true
+	}
+	x, okX := device(a)
+	y, okY := device(b)
+	return okX && okY && x == y
+}

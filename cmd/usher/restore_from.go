@@ -1,0 +1,126 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/objectstore/agecrypt"
+	"github.com/usherhq/usher/engine/objectstore/storeurl"
+)
+
+// momentFlags are the flags of usher restore that only a continuous backup has.
+type momentFlags struct {
+	At           values.Moment `placeholder:"TIME" help:"With --from: restore the latest cut at or before this time, e.g. 2027-05-01T18:30:00Z. Default: the latest of all."`
+	IdentityFile string        `placeholder:"FILE" help:"With --from: the file from age-keygen that decrypts the backup; - reads standard input."`
+	AllowPartial bool          `help:"With --from: if an object is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
+}
+
+// fromStore restores a continuous backup, or rehearses that.
+func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term) error {
+	source, err := c.source(ctx, t.In)
+	if err != nil {
+		return err
+	}
+	bar := t.Progress("objects")
+	source.Progress = bar.Set
+	var rep *engine.RestoreReport
+	if c.Verify {
+		rep, err = engine.VerifyFrom(ctx, source)
+	} else {
+		rep, err = engine.RestoreFrom(ctx, source, c.Data, c.options())
+	}
+	bar.End()
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w%s", c.From, settings.InFlags(err), c.remedy(err))
+	case c.JSON:
+		return t.JSON(rep)
+	}
+	c.printCut(t, rep)
+	return nil
+}
+
+func (c *restoreCmd) source(ctx context.Context, stdin io.Reader) (engine.BackupSource, error) {
+	source := engine.BackupSource{At: c.At.Time, AllowPartial: c.AllowPartial}
+	at, err := storeurl.Parse(c.From)
+	if err == nil && at.Dir != "" {
+		err = isDirectory(at.Dir)
+	}
+	if err == nil {
+		source.Store, err = at.Open(ctx)
+	}
+	if err != nil {
+		return source, fmt.Errorf("--from: %w", err)
+	}
+	switch c.IdentityFile {
+	case "":
+	case "-":
+		source.Decrypt, err = agecrypt.Decrypter(stdin)
+	default:
+		var f *os.File
+		if f, err = os.Open(c.IdentityFile); err == nil {
+			defer f.Close()
+			source.Decrypt, err = agecrypt.Decrypter(f)
+		}
+	}
+	if err != nil {
+		return source, fmt.Errorf("--identity-file: %w", err)
+	}
+	return source, nil
+}
+
+func isDirectory(path string) error {
+	info, err := os.Stat(path)
+	if err == nil && !info.IsDir() {
+		return fmt.Errorf("%s is not a directory: restore a file of usher backup with --file", path)
+	}
+	return err
+}
+
+// remedy returns what to append to an error that a flag can fix.
+func (c *restoreCmd) remedy(err error) string {
+	switch {
+	case errors.Is(err, engine.ErrBackupEncrypted) && c.IdentityFile == "":
+		return "; give --identity-file"
+	case errors.Is(err, engine.ErrBackupEncrypted):
+		return "; --identity-file needs the identity of a --backup-public-key of that time"
+	case errors.Is(err, engine.ErrBadBackup) && !c.AllowPartial:
+		return "; --allow-partial restores as much as is intact"
+	}
+	return ""
+}
+
+func (c *restoreCmd) printCut(t *term.Term, rep *engine.RestoreReport) {
+	if c.Verify {
+		t.Printf("%s: verified the cut of %s; every checksum and every invariant holds. Nothing was written.\n", c.From, exact(rep.Cut))
+	} else {
+		t.Printf("%s: restored the cut of %s.\n", c.Data, exact(rep.Cut))
+	}
+	printTotals(t, rep.Groups)
+	t.Printf("The backup covers %s to %s.\n", exact(rep.Oldest), exact(rep.Newest))
+	for _, w := range rep.Warnings {
+		t.Line("WARNING: %s", w)
+	}
+	if rep.Partial || !c.At.IsZero() && c.At.Before(rep.Newest) {
+		t.Printf("Everything that was sold or changed after the cut is lost, although the backup continues for %v.\n", rep.Newest.Sub(rep.Cut).Round(time.Millisecond))
+	} else {
+		t.Printf("What was acknowledged after the cut may be lost: the last two seconds before the nodes stopped, or more if the backup was behind.\n")
+	}
+	if c.Verify {
+		t.Printf("After this restore, API keys that were revoked later would be valid again.\n")
+		return
+	}
+	printUndone(t, rep.Cut)
+	t.Printf("Never start a node of the old cluster again. Give the new one another --backup-to, such as a new prefix.\n")
+}
+
+// exact formats a time so that it can be given to --at.
+func exact(at time.Time) string { return at.UTC().Format(time.RFC3339Nano) }
