@@ -33,10 +33,17 @@ type Flags struct {
 	Dir           string `json:"-" placeholder:"DIR" help:"A new or empty data directory on the disk to measure. It is kept. Default: a temporary directory."`
 	CPUProfile    string `json:"-" name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the measured time."`
 	term.JSONFlag `json:"-"`
+	backupFlags
 }
 
 // Setup describes the engine for a report.
-func (f *Flags) Setup() string { return term.Counted(f.Nodes, "node") + ", log store " + f.LogStore }
+func (f *Flags) Setup() string {
+	setup := term.Counted(f.Nodes, "node") + ", log store " + f.LogStore
+	if f.BackupTo != "" {
+		setup += ", continuous backup"
+	}
+	return setup
+}
 
 // Report has the results of a benchmark. With --json it is printed as JSON.
 type Report interface {
@@ -57,11 +64,18 @@ func Run[R Report](ctx context.Context, t *term.Term, f *Flags, inFlight int, cf
 	}
 	defer remove()
 	cfg.Dir, cfg.Replicas, cfg.LogStore, cfg.MaxInFlight = dir, f.Nodes, engine.LogStore(f.LogStore), max(1<<16, 2*inFlight)
+	if cfg.Backup, err = f.backup(ctx, dir); err != nil {
+		return err
+	}
 	e, err := engine.Open(ctx, cfg)
 	if err != nil {
 		return err
 	}
-	report, err := measure(e)
+	var report R
+	err = whileBackingUp(ctx, t, e, func() (err error) {
+		report, err = measure(e)
+		return err
+	})
 	if err := errors.Join(err, ctx.Err(), e.Err(), problems(e), e.Close()); err != nil {
 		return err
 	}
