@@ -185,6 +185,38 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: backups that are healthy, behind and in conflict
+    interval: 1m
+    input_series:
+      - series: usher_group_term{job="healthy", instance="n1", group="0"}
+        values: 1x20
+      - series: usher_backup_lag_seconds{job="healthy", instance="n1"}
+        values: 0.5x9 15 0.5x9
+      - series: usher_backup_conflict{job="healthy", instance="n1"}
+        values: 0x20
+      - series: usher_backup_gaps_total{job="healthy", instance="n1"}
+        values: 0x20
+      - series: usher_backup_lag_seconds{job="outage", instance="n1"}
+        values: 0.5x9 0+60x5 0.5x4
+      - series: usher_backup_conflict{job="outage", instance="n1"}
+        values: 0x20
+      - series: usher_backup_gaps_total{job="outage", instance="n1"}
+        values: 0x15 1x4
+      - series: usher_backup_lag_seconds{job="restored", instance="n1"}
+        values: 0+60x20
+      - series: usher_backup_conflict{job="restored", instance="n1"}
+        values: 1x20
+    promql_expr_test:
+      - expr: count by (alertname, job) (max_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="UsherBackupBehind", job="outage"}'
+            value: 1
+          - labels: '{alertname="UsherBackupGap", job="outage"}'
+            value: 1
+          - labels: '{alertname="UsherBackupConflict", job="restored"}'
+            value: 1
+
   - name: a full gateway that keeps losing its upstream
     interval: 1m
     input_series:

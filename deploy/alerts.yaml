@@ -60,6 +60,20 @@ groups:
         expr: usher_data_short > 0
         annotations:
           summary: The disk of {{ $labels.instance }} is full or nearly full.
+      # Every node reports the backup's lag and conflict, whichever of them ships. Nodes without --backup-to have neither.
+      - alert: UsherBackupBehind
+        expr: max by (job) (usher_backup_lag_seconds) > 10 unless max by (job) (usher_backup_conflict) > 0
+        for: 1m
+        annotations:
+          summary: The continuous backup is {{ $value | humanizeDuration }} behind. usher doctor says why.
+      - alert: UsherBackupConflict
+        expr: max by (job) (usher_backup_conflict) > 0
+        annotations:
+          summary: Nothing is backed up, because the location has the backup of another cluster.
+      - alert: UsherBackupGap
+        expr: sum by (job) (increase(usher_backup_gaps_total[1h])) > 0
+        annotations:
+          summary: The continuous backup has started again from snapshots. Some moments cannot be restored.
       - alert: UsherWritesFail
         expr: rate(usher_log_entry_failures_total[5m]) > 0 or rate(usher_outcomes_unknown_total[5m]) > 0
         for: 10m

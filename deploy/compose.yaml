@@ -14,6 +14,8 @@
 #
 # Two one-off services create a CA and the nodes' certificates, keeping any that are still valid. Here all nodes share
 # one key directory. On separate machines, give each node only its own key.
+#
+# Nothing is backed up. deploy/README.md lists the variables for a continuous backup.
 name: usher
 
 x-base: &base

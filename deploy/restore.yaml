@@ -33,10 +33,16 @@ spec:
     - name: restore
       # As in kubernetes/statefulset.yaml.
       image: registry.example/usher:v1
+      # For a continuous backup, replace --file=- with --from=URL and --identity-file=-, and attach the identity file.
       args:
         - restore
         - --file=-
         - --data=/data/usher
+      # The store's credentials.
+      envFrom:
+        - secretRef:
+            name: usher-backup
+            optional: true
       stdin: true
       stdinOnce: true
       resources:

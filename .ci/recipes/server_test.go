@@ -124,7 +124,7 @@ func TestGoLive(t *testing.T) {
 func TestCron(t *testing.T) {
 	m := newNetwork(t).boot("shop")
 	m.serve("usher serve --data /var/lib/usher")
-	steps := recipe(t, backupPage, "Take backups", 2)
+	steps := recipe(t, backupPage, "Backup files", 2)
 	m.run("rm -rf /etc/cron* /var/spool/cron; mkdir -p /var/spool/cron/crontabs; echo 'auth required pam_permit.so' >/etc/pam.d/cron; " + steps[0])
 	m.write("/etc/cron.d/usher", with(t, steps[1], "0 * * * *", "@reboot"))
 	m.start("cron -f")

@@ -76,6 +76,11 @@ spec:
             - --replace-lost
             - --peer-ca=/certs/ca.pem
             - --log-format=json
+          # The continuous backup: USHER_BACKUP_TO, USHER_BACKUP_PUBLIC_KEY and the store's credentials.
+          envFrom:
+            - secretRef:
+                name: usher-backup
+                optional: true
           env:
             - name: USHER_NODE_ID
               valueFrom:
