@@ -128,21 +128,29 @@ func callerVenues(ctx context.Context) []string {
 	}
 }
 
-// callerValue is a Caller in a context.
+// callerValue is a context with a Caller. It takes one allocation, where context.WithValue would take two.
 type callerValue struct {
+	context.Context
 	Caller
 	key apikey.ID
+}
+
+func (v *callerValue) Value(key any) any {
+	if _, ok := key.(replicas.CallerKey); ok {
+		return v
+	}
+	return v.Context.Value(key)
 }
 
 func (v *callerValue) APIKey() apikey.ID { return v.key }
 
 // WithCaller returns a context that carries the caller c.
 func WithCaller(ctx context.Context, c Caller) context.Context {
-	v := &callerValue{Caller: c}
+	v := &callerValue{Context: orBackground(ctx), Caller: c}
 	if c.Identity != nil {
 		v.key = apikey.Of(c.Identity.KeyID)
 	}
-	return context.WithValue(ctx, replicas.CallerKey{}, v)
+	return v
 }
 
 // CallerFrom returns the caller in the context, or the zero Caller.

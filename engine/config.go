@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
@@ -56,6 +57,9 @@ type Config struct {
 	Logger *slog.Logger
 	// Registerer receives the metrics; nil disables them.
 	Registerer prometheus.Registerer
+	// TracerProvider gets OpenTelemetry spans; nil disables them. A call whose context has a recording span gets child spans for
+	// its waits, its commands and its payment, also on the other nodes. Other calls to payment providers start new traces.
+	TracerProvider trace.TracerProvider
 	// Clock replaces the system's clock; nil means the system's.
 	Clock Clock
 	// Payments are the payment providers by method name, at least one; nil means only the sandbox.

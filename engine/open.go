@@ -31,6 +31,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/peertls"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/tracing"
 )
 
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
@@ -64,6 +65,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	}
 	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
+	e.replicas.Tracer = tracing.New(cfg.TracerProvider)
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
 	e.jobs, e.leaderJobs, e.stopLeading = scheduler.NewRunner(e.ctx), scheduler.NewRunner(running), stop
@@ -85,6 +87,9 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.payments = payments.New(checkout.New(checkout.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Shop: checkoutShop{e}, Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
 	}), e.catalog, e)
+	if t := e.replicas.Tracer; t != nil {
+		t.OnPropose = e.payments.NoteCause
+	}
 	if err := e.open(ctx); err != nil {
 		return nil, errors.Join(err, e.Close())
 	}
@@ -99,7 +104,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 func (e *Engine) open(ctx context.Context) error {
 	node := raftfsm.Config{
 		Dir: e.cfg.Dir, InMemory: e.cfg.inMemory, Groups: e.cfg.Groups, LogStore: store.Kind(e.cfg.LogStore),
-		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler,
+		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Tracer: e.replicas.Tracer,
 		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalog.SettingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise,
 		MaxPending: e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter,
 	}

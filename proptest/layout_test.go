@@ -55,6 +55,9 @@ var soleImporter = map[string]string{
 	"go.etcd.io/":                "raftfsm",
 	"github.com/gorilla/":        "transport",
 	"github.com/alecthomas/kong": "cmd",
+
+	"go.opentelemetry.io/otel/sdk":        "cmd", // applications that embed Usher bring their own
+	"go.opentelemetry.io/otel/exporters/": "cmd",
 }
 
 // websocketClient may import gorilla too: it plays browsers, which are outside of all layers.

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/tracing"
 )
 
 // Config configures a Node.
@@ -60,6 +61,8 @@ type Config struct {
 	// Causes is the vector clock of the process. Nodes whose callers read from one and write to another must share it. nil
 	// means a new one.
 	Causes *causal.Clock
+	// Tracer starts the spans of sampled calls; nil turns tracing off.
+	Tracer *tracing.Tracer
 	// Jobs times the background work; nil means real time.
 	Jobs *jobs.Scheduler
 	// Heartbeat is raft's HeartbeatTimeout and ElectionTimeout. 0 means 1 s, or 100 ms for a node that is alone.

@@ -26,6 +26,7 @@
 //	logging    writes raft's log lines to slog
 //	peer       connections and calls between nodes; peertls has the certificates
 //	placement  which nodes vote in a group, and which one leads it
+//	tracing    OpenTelemetry spans
 //	calmlog    keeps repeated faults from filling the log
 //	owner      explains errors about file permissions
 //

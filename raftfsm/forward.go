@@ -5,11 +5,16 @@ import (
 	"fmt"
 	"time"
 
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/forward"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/tracing"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -33,7 +38,24 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
 		return nil
 	}
+	if n.cfg.Tracer.Sampled(ctx) {
+		return n.forwardTraced(ctx, leader, group, r)
+	}
 	return n.forwards.Propose(ctx, leader, group, r)
+}
+
+// forwardTraced forwards the command of a sampled call. While the cluster has older nodes, the trace ends here.
+func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *propose.Request) error {
+	_, span := n.cfg.Tracer.Start(ctx, "forward", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.leader", leader)))
+	var parent *trace.SpanContext
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted replica knows no version
+		if d.ClusterVersion() >= shard.RecoveryVersion {
+			parent = new(span.SpanContext())
+		}
+	})
+	err := n.forwards.ProposeTraced(ctx, leader, group, r, parent)
+	tracing.End(span, err)
+	return err
 }
 
 // ProposeMany is Propose for the requests of a batch. It does not wait for their results: the caller must call Await with
@@ -135,7 +157,8 @@ const forwardHandlers = 1024
 
 // handleForwards registers the handlers for commands and index questions that other nodes forward.
 func (n *Node) handleForwards() {
-	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward)
+	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward(forward.ReadBatch))
+	n.calls.HandleMany(forward.CallTracedBatch, forwardHandlers, n.serveForward(forward.ReadTracedBatch))
 	n.calls.Handle(forward.CallReadIndex, false, n.serveReadIndex)
 }
 
@@ -155,17 +178,20 @@ func (n *Node) localLeader(group int) (*Group, error) {
 	return g, nil
 }
 
-// serveForward proposes all commands of a batch together and responds when all are decided.
-func (n *Node) serveForward(ctx context.Context, _ string, body []byte) ([]byte, error) {
-	came := time.Now()
-	b, err := forward.ReadBatch(body)
-	if err != nil {
-		return nil, err
+// serveForward returns a handler that proposes all commands of a batch together, and responds when all are decided.
+func (n *Node) serveForward(read func(body []byte) (*forward.Batch, error)) peer.Handler {
+	return func(ctx context.Context, _ string, body []byte) ([]byte, error) {
+		came := time.Now()
+		b, err := read(body)
+		if err != nil {
+			return nil, err
+		}
+		g, err := n.localLeader(b.Group)
+		if err != nil {
+			b.Free()
+			return nil, err
+		}
+		b.Trace(ctx, n.cfg.Tracer, n.cfg.NodeID)
+		return b.Answer(ctx, came, g.proposer, n.cfg.Causes, g.position), nil
 	}
-	g, err := n.localLeader(b.Group)
-	if err != nil {
-		b.Free()
-		return nil, err
-	}
-	return b.Answer(ctx, came, g.proposer, n.cfg.Causes, g.position), nil
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/raftnet"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/tracing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
@@ -364,8 +365,12 @@ func (g *Group) Leader() string {
 // error, r.Result has the state machine's decision, which may be a refusal in r.Result.Err. Other errors come from
 // consensus: outcome.Of tells whether the request was applied. After such an error the request must not be used
 // again.
-func (g *Group) Propose(ctx context.Context, r *propose.Request) error {
-	err := g.proposer.Propose(ctx, r)
+func (g *Group) Propose(ctx context.Context, r *propose.Request) (err error) {
+	if t := g.node.cfg.Tracer; t.Sampled(ctx) {
+		span := t.Propose(ctx, g.node.cfg.NodeID, g.No(), r.Cmd)
+		defer func() { tracing.End(span, err) }()
+	}
+	err = g.proposer.Propose(ctx, r)
 	if err != nil {
 		g.node.cfg.Metrics.forwards.CountUnknown(err)
 	}

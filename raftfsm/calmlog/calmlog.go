@@ -22,10 +22,15 @@ const (
 // varying has the attributes that may differ between two lines about the same fault.
 var varying = []string{"err", "error", "remote", "for", "after", "retry_in"}
 
+// ownLimit has the attributes that mark the lines about single requests. Each of these differs from all others, so they would only
+// displace the faults that are remembered. Their writer limits their rate.
+var ownLimit = []string{"request_id", "left_out"}
+
 // New returns a logger over l that logs repeated warnings and errors at level Debug. At its own level, a repeated line
 // appears again after a minute, after ten more, and then once an hour. Then it has the attribute "repeated": how many
 // lines were suppressed since the last one. Two lines are the same if level, message and attributes are, except for the
-// cause (err, error) and for what differs each time (remote, for, after, retry_in). Lines below Warn are not changed.
+// cause (err, error) and for what differs each time (remote, for, after, retry_in). Lines below Warn are not changed,
+// and neither are those with request_id or left_out.
 func New(l *slog.Logger) *slog.Logger {
 	if _, ok := l.Handler().(*handler); ok {
 		return l
@@ -42,7 +47,7 @@ type handler struct {
 
 // Handle logs the record, but at level Debug if it repeats a recent one.
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
-	if r.Level < slog.LevelWarn {
+	if r.Level < slog.LevelWarn || hasOwnLimit(&r) {
 		return h.Handler.Handle(ctx, r)
 	}
 	left, tell := h.faults.meet(h.key(&r))
@@ -57,6 +62,14 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 		r.AddAttrs(slog.Int("repeated", left))
 	}
 	return h.Handler.Handle(ctx, r)
+}
+
+func hasOwnLimit(r *slog.Record) (has bool) {
+	r.Attrs(func(a slog.Attr) bool {
+		has = slices.Contains(ownLimit, a.Key)
+		return !has
+	})
+	return has
 }
 
 // WithAttrs implements slog.Handler.

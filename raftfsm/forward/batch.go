@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -46,12 +48,15 @@ type Batch struct {
 	causes   causal.Vector // what the sender knew of all groups; nil if it did not say
 	requests []*propose.Request
 	budgets  []time.Duration // how long the caller of each request still waits
+	traces   []traced
+	spans    []trace.Span // one for each of traces, or none
 }
 
 // The kinds of calls of this package, see peer.Calls. Package raftfsm defines the others.
 const (
-	CallBatch     = 1
-	CallReadIndex = 2
+	CallBatch       = 1
+	CallReadIndex   = 2
+	CallTracedBatch = 3 // since shard.RecoveryVersion
 )
 
 // appendBatch appends the head of a batch. The caller appends the commands.

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
@@ -37,7 +39,12 @@ func New(calls *peer.Calls, groups int, known *causal.Clock, m *Metrics) *Forwar
 // Propose has the node leader propose a request to the log of a group, and waits for the result. Its errors are those of
 // propose.Proposer.Propose.
 func (f *Forwarder) Propose(ctx context.Context, leader string, group int, r *propose.Request) error {
-	err := f.lane(leader, group).propose(ctx, r)
+	return f.ProposeTraced(ctx, leader, group, r, nil)
+}
+
+// ProposeTraced is Propose for a leader that continues the trace of span, unless that is nil. The leader must know CallTracedBatch.
+func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int, r *propose.Request, span *trace.SpanContext) error {
+	err := f.lane(leader, group).propose(ctx, r, span)
 	f.metrics.answered(err)
 	return err
 }

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -43,9 +45,10 @@ type lane struct {
 type forwarded struct {
 	*propose.Request
 	until time.Time
+	span  *trace.SpanContext // nil unless the leader continues a trace
 }
 
-func (l *lane) propose(ctx context.Context, r *propose.Request) error {
+func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.SpanContext) error {
 	if err := ctx.Err(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
 	}
@@ -53,7 +56,7 @@ func (l *lane) propose(ctx context.Context, r *propose.Request) error {
 	if l.callers.Add(1) > maxCallers {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrOverload}
 	}
-	if err := l.enqueue(Deadline(ctx), r); err != nil {
+	if err := l.enqueue(Deadline(ctx), span, r); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
 	}
 	return r.Await(ctx)
@@ -65,7 +68,7 @@ func (l *lane) proposeMany(b *propose.Batch, until time.Time) {
 	if len(rs) == 0 {
 		return
 	}
-	if err := l.enqueue(until, rs...); err != nil {
+	if err := l.enqueue(until, nil, rs...); err != nil {
 		b.Refuse(rs, err)
 	}
 }
@@ -78,7 +81,7 @@ func Deadline(ctx context.Context) time.Time {
 	return time.Now().Add(maxForwardTime)
 }
 
-func (l *lane) enqueue(until time.Time, rs ...*propose.Request) error {
+func (l *lane) enqueue(until time.Time, span *trace.SpanContext, rs ...*propose.Request) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.pending)+len(rs) > maxCallers { // includes requests whose callers have left
@@ -91,7 +94,7 @@ func (l *lane) enqueue(until time.Time, rs ...*propose.Request) error {
 		l.carriers++
 	}
 	for _, r := range rs {
-		l.pending = append(l.pending, forwarded{r, until})
+		l.pending = append(l.pending, forwarded{r, until, span})
 	}
 	return nil
 }
@@ -129,6 +132,7 @@ type outBatch struct {
 	requests  []*propose.Request
 	budgets   []time.Duration
 	commands  []byte
+	traces    []traced
 	longest   time.Duration // the largest budget
 	hasCauses bool          // it was sent with a vector clock
 }
@@ -159,7 +163,7 @@ func (l *lane) take(b *outBatch) {
 
 // fill packs requests until the batch is full, and returns the rest.
 func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
-	b.requests, b.budgets, b.commands, b.longest = b.requests[:0], b.budgets[:0], b.commands[:0], 0
+	b.requests, b.budgets, b.commands, b.traces, b.longest = b.requests[:0], b.budgets[:0], b.commands[:0], b.traces[:0], 0
 	now := time.Now()
 	for i, f := range all {
 		if len(b.requests) == batchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
@@ -176,6 +180,9 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 		if !f.Take() {
 			continue // its caller has left
 		}
+		if f.span != nil {
+			b.traces = append(b.traces, traced{len(b.requests), *f.span})
+		}
 		b.requests, b.budgets = append(b.requests, f.Request), append(b.budgets, budget)
 		b.commands = f.AppendTo(b.commands)
 		b.longest = max(b.longest, min(budget, maxForwardTime))
@@ -187,6 +194,9 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 func (l *lane) encode(b *outBatch) []byte {
 	const usualVector = 8 // bytes for each group
 	body := make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)+usualVector*len(l.forwarder.floors))
+	if len(b.traces) > 0 {
+		body = appendTraces(body, b.traces)
+	}
 	if b.hasCauses = l.forwarder.known.Enabled(); !b.hasCauses {
 		return append(appendBatch(body, l.group, b.budgets), b.commands...)
 	}
@@ -195,11 +205,14 @@ func (l *lane) encode(b *outBatch) []byte {
 
 // send sends a batch to the leader, waits for the response, and completes the requests.
 func (l *lane) send(b *outBatch) {
-	body := l.encode(b)
+	kind, body := uint8(CallBatch), l.encode(b)
+	if len(b.traces) > 0 {
+		kind = CallTracedBatch
+	}
 	ctx, cancel := context.WithTimeout(l.forwarder.calls.Context(), b.longest+responseGrace)
 	defer cancel()
 	begun := time.Now()
-	reply, err := l.forwarder.calls.Call(ctx, l.node, CallBatch, body)
+	reply, err := l.forwarder.calls.Call(ctx, l.node, kind, body)
 	l.forwarder.metrics.sent(len(b.requests), len(body), time.Since(begun))
 	if err != nil {
 		b.fail(0, lostBatch(l.node, err))

@@ -31,6 +31,7 @@ func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer,
 		until[i] = came.Add(budget)
 	}
 	many.Await(ctx, until)
+	b.endSpans()
 	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests)))
 	f := new(fields.Fields)
 	for _, r := range b.requests {

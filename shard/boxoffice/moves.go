@@ -78,6 +78,14 @@ type MoveInfo struct {
 	State          MoveState
 }
 
+// MovePaidBy returns the move that a checkout pays for; false: there is none. Read-only.
+func (o *Office) MovePaidBy(checkout uint32) (MoveInfo, bool) {
+	if n := o.moves.byCheckout[checkout]; n != 0 {
+		return o.Move(n)
+	}
+	return MoveInfo{}, false
+}
+
 // Move returns a move; false: there is none, or it was forgotten. Read-only.
 func (o *Office) Move(n uint32) (MoveInfo, bool) {
 	r := o.moves.get(n)

@@ -10,6 +10,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
@@ -234,7 +236,7 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	ctx := &callContext{parent: s.ctx, deadline: time.Now().Add(CallTimeout)}
 	defer ctx.cancel()
 	d.noteCall(info.State, ctx.cancel)
-	a.Payment, a.Err = s.Ask(ctx, p, step)
+	a.Payment, a.Err = s.Ask(d.withCause(ctx, info), info.Method, p, step)
 	d.noteCall(0, nil)
 	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
 		d.w.noteProblem(info.Number, crash.Error(), nil)
@@ -261,8 +263,13 @@ func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) 
 	d.asked, d.cancel, d.polls = asked, cancel, false
 }
 
-// Ask makes a step's call to a provider, and counts it.
-func (s *Service) Ask(ctx context.Context, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
+// Ask makes a step's call to the provider of a method, and counts it.
+func (s *Service) Ask(ctx context.Context, method string, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
+	if s.Replicas.Tracer != nil {
+		var span trace.Span
+		ctx, span = s.startCall(ctx, method, step.Ask)
+		defer endCall(span, &got, &err)
+	}
 	defer s.metrics.countCall(step.Ask, time.Now(), &got, &err)
 	switch step.Ask {
 	case saga.Authorize:

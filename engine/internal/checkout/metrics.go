@@ -87,17 +87,21 @@ func (s *Service) CountStep(to shard.CheckoutState) {
 
 // countCall counts a call to a provider, and its duration.
 func (m *metrics) countCall(ask saga.Ask, began time.Time, p *payment.Payment, err *error) {
-	outcome := "failed"
-	switch {
-	case *err == nil:
-		outcome = statusName(p.Status)
-	case errors.Is(*err, payment.ErrUnknownPayment):
-		outcome = "unknown"
-	case errors.Is(*err, payment.ErrRejected), errors.Is(*err, payment.ErrBadOptions):
-		outcome = "rejected"
-	}
-	m.calls.WithLabelValues(ask.String(), outcome).Inc()
+	m.calls.WithLabelValues(ask.String(), outcomeOf(p, *err)).Inc()
 	m.seconds.WithLabelValues(ask.String()).Observe(time.Since(began).Seconds())
+}
+
+// outcomeOf names the result of a call to a provider, for metrics and traces.
+func outcomeOf(p *payment.Payment, err error) string {
+	switch {
+	case err == nil:
+		return statusName(p.Status)
+	case errors.Is(err, payment.ErrUnknownPayment):
+		return "unknown"
+	case errors.Is(err, payment.ErrRejected), errors.Is(err, payment.ErrBadOptions):
+		return "rejected"
+	}
+	return "failed"
 }
 
 // statusName returns the metrics label for a status. A status that package payment does not define

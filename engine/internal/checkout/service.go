@@ -65,6 +65,7 @@ type Service struct {
 	turns   map[string]*turns.Turns     // by method; only providers with limits
 	pending map[string]*pendingPayments // likewise
 	metrics metrics
+	causes  causes
 
 	mu        sync.Mutex
 	workers   []*worker // by group; nil for group 0, the directory

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -43,7 +44,8 @@ type Batch struct {
 	round    int
 	marks    propose.Marks
 	waiting  []Claim
-	sent     []Claim // those that this round proposes
+	sent     []Claim     // those that this round proposes
+	wait     timing.Wait // for them
 
 	packed propose.Holds
 	// If the claims cannot be packed, or their entry has failed, each is a request of its own.
@@ -108,10 +110,11 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	if len(b.sent) == 0 {
 		clear(b.sent[:cap(b.sent)])
 		clear(b.waiting[:cap(b.waiting)])
-		b.set, b.check, b.command = nil, propose.EarlyCheck{}, command.Buffer{}
+		b.set, b.check, b.command, b.wait = nil, propose.EarlyCheck{}, command.Buffer{}, timing.Wait{}
 		batches.Put(b)
 		return false
 	}
+	b.wait = timing.Begin(ctx, timing.Log)
 	if !b.pack() || !b.set.ProposeHolds(ctx, b.group, &b.packed) {
 		b.packed.Reset()
 		b.many = b.set.ProposeWithKeys(ctx, b.group, b.unpack())
@@ -163,6 +166,7 @@ func (b *Batch) finishRound(ctx context.Context) {
 		}
 	}
 	if b.many == nil {
+		b.wait.End()
 		b.marks.Clear()
 		for i, c := range b.sent {
 			c.Done(&b.packed.Results[i].Result, nil)
@@ -171,6 +175,7 @@ func (b *Batch) finishRound(ctx context.Context) {
 		return
 	}
 	b.many.Wait(ctx, hasKey)
+	b.wait.End()
 	b.marks.Clear()
 	for i, r := range b.requests {
 		b.sent[i].Done(&r.Result.Result, b.many.Err(r))

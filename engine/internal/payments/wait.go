@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/checkout"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -31,6 +32,8 @@ type Pending struct {
 // Await waits for the outcome of a checkout, and returns its state. If done is not nil, the outcome is when done returns
 // true, and the state may be zero.
 func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (u checkout.Update, p *Pending) {
+	ctx, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
+	defer wait.End(nil)
 	w := s.Wait(ref.Group, number)
 	defer w.Leave()
 	began, poll := time.Now(), w.After(firstPoll)
@@ -84,7 +87,7 @@ func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number ui
 		return nil
 	}
 	defer turn.End()
-	p, err := s.Ask(ctx, s.Providers[c.Method], lookup)
+	p, err := s.Ask(ctx, c.Method, s.Providers[c.Method], lookup)
 	if err != nil || p.Status != payment.Pending || len(p.Next) == 0 {
 		return nil
 	}
@@ -119,6 +122,8 @@ func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint3
 	if info.Checkout == 0 || c.Disputes.Open || info.Money != inventory.MoneyReturning && info.Money != inventory.MoneyReserved {
 		return nil
 	}
+	_, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
+	defer wait.End(nil)
 	w := s.Wait(ref.Group, info.Checkout)
 	defer w.Leave()
 	timeout := w.After(Timeout)

@@ -139,7 +139,7 @@ func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provide
 	defer turn.End()
 	ctx, cancel := context.WithTimeout(ctx, checkout.CallTimeout)
 	defer cancel()
-	got, err := s.Ask(ctx, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
+	got, err := s.Ask(ctx, method, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
 	if err != nil && !errors.Is(err, payment.ErrUnknownPayment) {
 		return "", fmt.Errorf("usher: payment provider %s: %w", method, err)
 	}
@@ -270,7 +270,7 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 	if another || c.Payment == "" {
 		lookup.Charge.PaymentID = reported.ID
 	}
-	got, err := s.Ask(ctx, p, lookup)
+	got, err := s.Ask(ctx, c.Method, p, lookup)
 	switch {
 	case errors.Is(err, payment.ErrUnknownPayment):
 		return nil, nil

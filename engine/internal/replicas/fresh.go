@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/apikey"
@@ -71,6 +72,8 @@ func (s *Set) awaitWritesBriefly(ctx context.Context, group int) (waited bool) {
 	pause(ctx)
 	ctx, cancel := context.WithTimeout(ctx, StaleWait)
 	defer cancel()
+	_, wait := s.BeginWait(ctx, timing.CatchUp, group)
+	defer wait.End(nil)
 	if g.WaitApplied(ctx, newest) != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		s.gaveUpAt[group].Store(newest)
 	}
@@ -98,13 +101,18 @@ func (s *Set) AwaitWrites(ctx context.Context, group int) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, ElectionWait)
 	defer cancel()
-	return s.awaitApplied(ctx, group, newest)
+	_, wait := s.BeginWait(ctx, timing.CatchUp, group)
+	err := s.awaitApplied(ctx, group, newest)
+	wait.End(err)
+	return err
 }
 
 // CatchUp waits until Reader shows what the group's leader has now. It waits out elections. l is
 // Leader or Linearizable. With Linearizable the leader first confirms that it still leads.
-func (s *Set) CatchUp(ctx context.Context, group int, l Level) error {
+func (s *Set) CatchUp(ctx context.Context, group int, l Level) (err error) {
 	pause(ctx)
+	ctx, wait := s.BeginWait(ctx, timing.CatchUp, group)
+	defer func() { wait.End(err) }()
 	ctx, cancel := context.WithTimeout(ctx, ElectionWait)
 	defer cancel()
 	index, err := s.readIndex(ctx, group, l == Linearizable)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -46,10 +47,13 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 // may be another request than r.
 func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
 	r.APIKey = s.APIKey(ctx)
-	if err := s.proposeOnce(ctx, group, r); err != nil {
-		return s.retry(ctx, group, r, retryable, err)
+	ctx, wait := s.BeginWait(ctx, timing.Log, group)
+	err := s.proposeOnce(ctx, group, r)
+	if err != nil {
+		r, err = s.retry(ctx, group, r, retryable, err)
 	}
-	return r, nil
+	wait.End(err)
+	return r, err
 }
 
 // retry continues Decide after the first attempt has failed with err.

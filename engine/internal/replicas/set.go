@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/tracing"
 )
 
 // MaxGroups is the highest number of groups, without the directory.
@@ -31,6 +32,8 @@ type Owner interface {
 type Set struct {
 	// Changes wakes callers that wait for a group to change. It can be used before nodes are added.
 	Changes Signal
+	// Tracer is nil if tracing is off. Set it before nodes are added.
+	Tracer *tracing.Tracer
 
 	owner Owner
 	alone bool
