@@ -129,8 +129,8 @@ func (s *Server) unreadable(c *fasthttp.RequestCtx, err error) {
 		p = &problem.Problem{Kind: problem.BodyTooSlow, Detail: fmt.Sprintf("the body did not arrive within %v", request.BodyTimeout)}
 	}
 	f := &fastConn{directConn: directConn{server: s, socket: c.Conn()}, c: c}
-	f.Conn, f.Method = f, http.MethodPost // the method is not known, so the response has an outcome
-	s.pipeline.Fail(&f.Request, p)
+	f.Conn, f.Method, f.Header = f, http.MethodPost, &f.header // the method is not known, so the response has an outcome
+	s.pipeline.Refuse(&f.Request, p)
 }
 
 // inHeaders reports whether a timeout is that for the headers. fasthttp says so only if some of them have come. Otherwise

@@ -21,6 +21,8 @@ func sameOnBoth(main, port *testServer, method, path, body string, headers ...st
 	main.Helper()
 	want, got := main.call(method, path, body, headers...), port.call(method, path, body, headers...)
 	for _, a := range []reply{want, got} {
+		a.require(a.header.Get(RequestIDHeader) != "", "want a request id")
+		a.header.Del(RequestIDHeader)
 		a.header.Del("Date")
 		slices.Sort(a.header["Vary"])
 	}

@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net/http"
 	"net/netip"
 	"net/url"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -63,6 +65,10 @@ type Config struct {
 	// is no /metrics.
 	Registerer prometheus.Registerer
 	Gatherer   prometheus.Gatherer
+	// SlowRequest is the duration from which a request is logged as slow. 0 means 1 s, and negative means never.
+	SlowRequest time.Duration
+	// TracerProvider gets an OpenTelemetry span for each request. If it is nil, there are none. Give [engine.Config] the same one.
+	TracerProvider trace.TracerProvider
 	// Limits bounds what clients may use. Zero fields have the values of DefaultLimits.
 	Limits Limits
 }
@@ -152,6 +158,9 @@ func (c Config) withDefaults() Config {
 	c.Limits.FeedWaits = or(c.Limits.FeedWaits, d.FeedWaits)
 	c.Limits.Drain = or(c.Limits.Drain, d.Drain)
 	c.Limits.VersionWait = or(c.Limits.VersionWait, d.VersionWait)
+	if c.SlowRequest = or(c.SlowRequest, time.Second); c.SlowRequest < 0 {
+		c.SlowRequest = math.MaxInt64
+	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}

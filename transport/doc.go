@@ -28,6 +28,7 @@ package transport
 //	internal/live/wire the bytes of seat maps and their changes
 //	internal/gateway   both ends of a gateway's link, and its mirrors
 //	internal/front     serves the most frequent reads of the main listener without net/http
+//	internal/observe   request ids, the log of slow and failed requests, and spans
 //	internal/ops       the operations listener
 //	internal/sender    the client's address, also behind proxies
 //	internal/limits    rate limits

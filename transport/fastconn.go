@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/front"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -51,6 +52,7 @@ func (d *directConn) sender() (addr netip.Addr, known bool) {
 // addHeaders is [dispatch.Request.CopyHeaders] without a map. It may leave out Content-Length.
 func (d *directConn) addHeaders(add func(name, value string)) {
 	res, caching := &d.Response, false
+	add(observe.IDHeader, d.RequestID())
 	for _, header := range d.Headers() {
 		for name, values := range header {
 			if name == "Content-Type" && res.Type != "" || name == "Location" && res.Location != "" {
@@ -122,17 +124,18 @@ func (f *fastConn) serve() {
 	s, c := f.server, f.c
 	f.Conn, f.Method, f.Header = f, intern(c.Method(), http.MethodPost, http.MethodGet), &f.header
 	if !f.copyRequest() {
-		s.pipeline.Fail(&f.Request, problem.BadField("body", "ended before it was complete"))
+		s.pipeline.Refuse(&f.Request, problem.BadField("body", "ended before it was complete"))
 		return
 	}
 	if !f.SetTarget(intern(c.RequestURI(), api.ClaimPath)) {
-		s.pipeline.Fail(&f.Request, problem.BadField("query", "is malformed"))
+		s.pipeline.Refuse(&f.Request, problem.BadField("query", "is malformed"))
 		return
 	}
 	if !s.pipeline.Match(&f.Request) && outsideAPI(&f.Request) {
 		f.Resource = s.page
 	}
 	if s.cors(&f.Request, s.places.mainFor(string(c.Host())), c.Response.Header.Add) {
+		c.Response.Header.Set(observe.IDHeader, f.RequestID())
 		c.SetStatusCode(http.StatusNoContent)
 		return
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -21,12 +22,16 @@ type httpConn struct {
 	w            http.ResponseWriter
 	r            *http.Request
 	authenticate func(*http.Request) (context.Context, error)
+	id           [1]string // memory for the response's header
 }
 
 func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http.Request) (context.Context, error)) *httpConn {
 	c := &httpConn{w: w, r: r, authenticate: authenticate}
 	c.Conn, c.Method, c.URL, c.Header = c, r.Method, *r.URL, r.Header
 	c.Multiplexed = r.ProtoMajor > 1
+	c.ID = observe.GivenID(w.Header()) // an application's middleware may have chosen one
+	c.id[0] = c.RequestID()
+	w.Header()[observe.IDHeader] = c.id[:]
 	return c
 }
 

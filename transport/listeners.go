@@ -85,6 +85,7 @@ func (s *Server) drain(servers []portServer) {
 	s.closeSockets() // http.Server does not close hijacked connections
 	ending.Wait()
 	s.mirrors.Close()
+	s.pipeline.Observer.Close()
 }
 
 func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {

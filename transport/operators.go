@@ -1,8 +1,11 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"net/http"
+	"strings"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -16,7 +19,7 @@ import (
 
 // forOperators serves operators with h. Others get only probes and metrics, without the names of nodes.
 func (s *Server) forOperators(h http.Handler) http.Handler {
-	serve := func(w http.ResponseWriter, r *http.Request) error {
+	serve := func(w http.ResponseWriter, r *http.Request) (pattern string, _ error) {
 		caller, err := s.callers.operator(r)
 		ctx := engine.WithCaller(r.Context(), caller)
 		if err == nil {
@@ -28,15 +31,34 @@ func (s *Server) forOperators(h http.Handler) http.Handler {
 		case r.URL.Path == "/livez", r.URL.Path == "/readyz", r.URL.Path == "/metrics":
 			r = withoutQuery(r)
 		default:
-			return err
+			return "", err
 		}
 		h.ServeHTTP(w, r)
-		return nil
+		return r.Pattern, nil
 	}
-	stream := func(*dispatch.Request) (dispatch.Response, error) { return dispatch.Response{Stream: serve}, nil }
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.pipeline.Run(&newHTTPConn(w, r, nil).Request, stream) // errors and panics become problem documents
+		c, pattern, start := newHTTPConn(w, r, nil), "", time.Now()
+		s.pipeline.Run(&c.Request, func(*dispatch.Request) (dispatch.Response, error) { // errors and panics become problem documents
+			return dispatch.Response{Stream: func(w http.ResponseWriter, r *http.Request) (err error) {
+				pattern, err = serve(w, r)
+				return err
+			}}, nil
+		})
+		s.logOperation(&c.Request, pattern, time.Since(start))
 	})
+}
+
+// logOperation logs a request on the operations listener, if it was slow or has failed. pattern is that of its [http.ServeMux].
+func (s *Server) logOperation(r *dispatch.Request, pattern string, took time.Duration) {
+	_, route, ofMethod := strings.Cut(pattern, " ")
+	if pattern == "/" || route == "/livez" || route == "/readyz" { // the routes for keys log themselves, and a probe's 503 is a result
+		return
+	}
+	if ofMethod && route != "/backup" { // backups and profiles are streams
+		r.Response.Stream = nil
+	}
+	r.Resource = &dispatch.Resource{Pattern: cmp.Or(route, pattern, "operations")}
+	s.pipeline.LogRequest(r, took)
 }
 
 // withoutQuery removes ?verbose from a request for /readyz, because that response names the nodes.

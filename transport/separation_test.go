@@ -81,6 +81,7 @@ func (s *sharedServer) send(key, method, target, body string) (text string) {
 	for {
 		r, w := httptest.NewRequest(method, target, strings.NewReader(body)), httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer "+key)
+		r.Header.Set(RequestIDHeader, "same")
 		s.server.Handler().ServeHTTP(w, r)
 		if w.Code == http.StatusAccepted { // the body has the progress of a job that has just begun; later reads have its result
 			return text + "202"

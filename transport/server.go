@@ -11,22 +11,22 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/usherhq/usher/transport/internal/budget"
-	"github.com/usherhq/usher/transport/internal/conns"
-	"golang.org/x/time/rate"
-
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/forward"
 	"github.com/usherhq/usher/transport/internal/gateway/relay"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/live"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/ops"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -133,7 +133,10 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		return err
 	}
 	onSockets := socketCallers{s.callers, limiter}
-	s.pipeline = dispatch.New(dispatch.Config{Engine: b, Log: s.log, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject})
+	s.pipeline = dispatch.New(dispatch.Config{
+		Engine: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,
+		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider),
+	})
 	s.answers = api.New(api.Config{
 		Engine: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
 
@@ -168,13 +171,17 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))
 	}
 	if r := cfg.Registerer; r != nil {
-		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.callers.keyless), r.Register(s.relay.Links), r.Register(s.readiness(operators.NotReady)))
+		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.pipeline.Observer.Requests), r.Register(s.callers.keyless), r.Register(s.relay.Links), r.Register(s.readiness(operators.NotReady)))
 	}
 	return nil
 }
 
 // Handler serves the API and the page. Without a page it serves the documentation at /docs.
 func (s *Server) Handler() http.Handler { return s.public }
+
+// RequestIDHeader is a header that every response has. It identifies the request in the log and in traces. Its value is that of the
+// request, or one that a middleware has set on the response, if that has 1 to 128 letters, digits or characters of "-_.:+/=".
+const RequestIDHeader = observe.IDHeader // "X-Request-Id"
 
 // OperatorHeader is a header that must be sent, with any value, with every request that changes something on the
 // operations listener. A page in an operator's browser can send requests to this machine's ports, but a browser adds
@@ -202,6 +209,7 @@ func (s *Server) Close() {
 	s.stop()
 	s.closeSockets()
 	s.mirrors.Close()
+	s.pipeline.Observer.Close()
 }
 
 // closeSockets closes the websockets of clients and of gateways.

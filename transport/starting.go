@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/observe"
 	operators "github.com/usherhq/usher/transport/internal/ops" // ops is a result here
 	"github.com/usherhq/usher/transport/internal/problem"
 )
@@ -18,7 +19,14 @@ func Starting(why func() string) (api, ops http.Handler) {
 		p.Detail = why()
 		p.Write(w, dispatch.Outcome(r.Method, false, p.Status, engine.ErrStarting))
 	})
-	return besideDocumentation(starting), withDocumentation(operators.Starting(why, starting))
+	return withRequestID(besideDocumentation(starting)), withRequestID(withDocumentation(operators.Starting(why, starting)))
+}
+
+func withRequestID(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(observe.IDHeader, observe.ID(r.Header))
+		h.ServeHTTP(w, r)
+	})
 }
 
 // Lobby is the old name of Starting.

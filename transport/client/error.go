@@ -19,6 +19,7 @@ import (
 type Error struct {
 	Problem                      // Status is 0 if there was no response
 	IdempotencyKey string        // of the write; "" if it had none
+	RequestID      string        // finds the last attempt in the server's log and traces; "" if there was no response
 	RetryAfter     time.Duration // how long the server asks the client to wait
 	Err            error         // the cause if there was no response or the context ended; otherwise nil
 }
@@ -85,5 +86,5 @@ func errorOf(response *http.Response, body []byte, server string) *Error {
 		p.Help = server + p.Help
 	}
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After")) // 0 without it
-	return &Error{Problem: p, RetryAfter: time.Duration(seconds) * time.Second}
+	return &Error{Problem: p, RequestID: response.Header.Get("X-Request-Id"), RetryAfter: time.Duration(seconds) * time.Second}
 }

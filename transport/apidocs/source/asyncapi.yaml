@@ -387,9 +387,9 @@ components:
         properties:
           id: {type: integer, format: int64, description: 'The call''s `id`. Absent if the call had none, or used one that is already in flight.'}
           status: {type: integer}
-          headers: {type: object, additionalProperties: {type: string}, description: 'Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.'}
+          headers: {type: object, additionalProperties: {type: string}, description: '`X-Request-Id`, and any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.'}
           body: {description: 'Absent for 204 and 304.'}
-      examples: [{name: held, payload: {id: 7, status: 201, headers: {Location: /v1/reservations/hold_7f3k}, body: {hold_id: hold_7f3k}}}]
+      examples: [{name: held, payload: {id: 7, status: 201, headers: {Location: /v1/reservations/hold_7f3k, X-Request-Id: JX4QW7ZK2M5TRB3D}, body: {hold_id: hold_7f3k}}}]
     ok:
       title: Done
       summary: The request with this `id` succeeded.

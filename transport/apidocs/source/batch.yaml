@@ -45,8 +45,8 @@ paths:
               schema: {$ref: '#/components/schemas/BatchAnswer'}
               example:
                 answers:
-                - {id: 1, status: 201, headers: {Location: /v1/reservations/hold_7f3k}, body: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-7-1], holder_id: ada, status: held, fencing_token: 7, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z', version: 31}}
-                - {id: 2, status: 404, body: {type: 'about:blank', title: No such event, status: 404, detail: 'no such event: metalist:2030-05-02', code: unknown_event, retryable: false, help: /docs/api/errors#unknown_event}}
+                - {id: 1, status: 201, headers: {Location: /v1/reservations/hold_7f3k, X-Request-Id: JX4QW7ZK2M5TRB3D.0}, body: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-7-1], holder_id: ada, status: held, fencing_token: 7, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z', version: 31}}
+                - {id: 2, status: 404, headers: {X-Request-Id: JX4QW7ZK2M5TRB3D.1}, body: {type: 'about:blank', title: No such event, status: 404, detail: 'no such event: metalist:2030-05-02', code: unknown_event, retryable: false, help: /docs/api/errors#unknown_event}}
       x-errors: [not_found]
 components:
   schemas:
@@ -78,5 +78,5 @@ components:
       properties:
         id: {type: integer, format: int64, description: The call's `id`. Absent if it had none.}
         status: {type: integer, format: int64, description: The HTTP status code.}
-        headers: {type: object, additionalProperties: {type: string}, description: 'Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.'}
+        headers: {type: object, additionalProperties: {type: string}, description: '`X-Request-Id`, and any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.'}
         body: {type: object, additionalProperties: true, description: 'The response body, or a [problem](/docs/api/errors). Absent for 204 and 304.'}

@@ -44,6 +44,18 @@ info:
     [`--allowed-origin`](/docs/operations/server#flags), or [by a venue](/docs/api/integrations#set-the-allowed-origins). The server's
     own pages are always allowed, and `/usher.js` can be imported from any origin.
 
+    ## Request ids
+
+    Every response has an `X-Request-Id` header. With it, the operator can [explain a slow or failed call](/docs/operations/slow-calls),
+    so put it into your own logs. To choose the id, send the header with 1 to 128 ASCII letters, digits or characters of `-_.:+/=`, and
+    without personal data. Any other value is replaced by a random id. The id stays the same through gateways, and pages of allowed
+    origins can send and read it. It does not make a retry safe; an [idempotency key](#idempotency) does.
+
+    A call in a batch or over a websocket has its id in `headers`, in both directions. If a call in a batch brings none, it gets the
+    batch's id, a dot and its index, such as `order-7.0`. A response from a browser's or a CDN's cache has the id of the request that was cached.
+
+    A W3C `traceparent` header makes the call part of your [trace](/docs/operations/slow-calls#traces), if the server has tracing on.
+
     ## Idempotency
 
     To retry a write safely, send an `Idempotency-Key` of 1 to 128 printable ASCII characters. A request with the same key and body
@@ -351,7 +363,7 @@ components:
               key: {type: string, description: 'The header or value that this parameter must map.'}
         columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions` about a file of bookings: how its columns were read.'}
         problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is truncated.'}
-        id: {type: string, description: 'Identifies an `internal` error in the server''s log.'}
+        id: {type: string, description: 'With status 500: the [request id](/docs/api/#request-ids), under which the server''s log has the details.'}
         check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: the challenge to solve.'}
     Check:
       type: object

@@ -118,9 +118,9 @@ func (c *Checker) problem(body []byte) (code string, err error) {
 	return p.Code, c.validateText("#/components/schemas/Problem", body)
 }
 
-// plainHeaders are headers of HTTP itself, which say nothing about the API.
+// plainHeaders are headers of HTTP itself, which say nothing about the API, and the request id, which is described once for all.
 var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
-	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers"}
+	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "X-Request-Id"}
 
 func (c *Checker) response(at string, x *Exchange) error {
 	at = below(at, "responses", strconv.Itoa(x.Status))

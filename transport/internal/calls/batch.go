@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,8 +61,11 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	b.begun, b.answers = time.Now(), make([]Frame, len(texts))
 	calls, claims := make([]*Call, len(texts)), make([]*Call, 0, len(texts))
 	places, others := make([]int, 0, len(texts)), []int(nil)
+	ids := callIDs(b.request.RequestID(), len(texts))
 	for i, text := range texts {
-		if calls[i] = ReadCall(request.ReadObject(text), b.inherited); b.server.IsClaim(calls[i]) {
+		var id string
+		id, ids, _ = strings.Cut(ids, " ")
+		if calls[i] = readCall(request.ReadObject(text), b.inherited, id); b.server.IsClaim(calls[i]) {
 			claims, places = append(claims, calls[i]), append(places, i)
 		} else {
 			others = append(others, i)
@@ -90,6 +95,21 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	}
 	open.Wait()
 	return b.answers, nil
+}
+
+// callIDs returns the request ids of a batch's n calls, each followed by a space: the batch's id, a dot and the call's index. They are
+// one string, so that a claim needs no allocation for its own.
+func callIDs(batch string, n int) string {
+	var ids strings.Builder
+	ids.Grow(n * (len(batch) + len(".999 ")))
+	for i := range n {
+		var digits [4]byte
+		ids.WriteString(batch)
+		ids.WriteByte('.')
+		ids.Write(strconv.AppendInt(digits[:0], int64(i), 10))
+		ids.WriteByte(' ')
+	}
+	return ids.String()
 }
 
 func (b *batch) do(ctx context.Context, c *Call) Frame {

@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -36,12 +38,17 @@ type Server struct {
 
 // Do serves a call, which takes as long as the same HTTP request. backlog is [dispatch.Request.Backlog].
 func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}) Frame {
+	return s.do(ctx, c, backlog, nil)
+}
+
+// do is Do for a call that may have its span already.
+func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}, span trace.Span) Frame {
 	if c.err != nil {
 		return s.Refuse(c, nil)
 	}
 	x := &exchange{server: s, ctx: ctx}
 	x.begin(c)
-	x.Backlog = backlog
+	x.Backlog, x.Span = backlog, span
 	x.Method = strings.Clone(c.Method) // routes may keep strings, and these are parts of the frame
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
 		return s.Refuse(c, problem.BadField("call", badRoute))
@@ -55,7 +62,7 @@ func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 func (s *Server) Refuse(c *Call, err error) Frame {
 	x := &exchange{server: s}
 	x.begin(c)
-	s.Pipeline.Fail(&x.Request, cmp.Or(c.err, err))
+	s.Pipeline.Refuse(&x.Request, cmp.Or(c.err, err))
 	return x.frame
 }
 

@@ -7,10 +7,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -22,7 +26,7 @@ func (s *Server) IsClaim(c *Call) bool {
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.
 type claims struct {
 	*Server
-	ctx      context.Context
+	ctx      timing.Context // shared by the claims, which wait together
 	resource *dispatch.Resource
 	begun    time.Time
 	calls    []*Call
@@ -39,7 +43,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 	x := &exchange{server: s, ctx: ctx} // for all claims in turn
 	x.begin(calls[0])
 	s.Pipeline.Match(&x.Request)
-	c := &claims{s, ctx, x.Resource, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
+	c := &claims{s, timing.Context{Context: ctx}, x.Resource, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
@@ -51,7 +55,11 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 	rs, places := make([]engine.HoldRequest, len(calls)), make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
-		err := s.Pipeline.Admit(&x.Request, api.ClaimPermission)
+		x.Resource = c.resource
+		err := api.ErrNotAsync // a batch of claims has no spans
+		if !s.Pipeline.StartSpan(&x.Request) {
+			err = s.Pipeline.Admit(&x.Request, api.ClaimPermission)
+		}
 		if err == nil {
 			rs[len(places)], err = api.ReadClaim(&x.Request)
 		}
@@ -60,12 +68,12 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			places = append(places, i)
 		case api.ErrNotAsync:
 			c.done[i].Store(true)
-			go func() { answered(i, s.Do(ctx, call, nil)) }()
+			go func(span trace.Span) { answered(i, s.do(ctx, call, nil, span)) }(x.Span)
 		default:
 			c.refuse(i, err)
 		}
 	}
-	s.API.HoldAsync(ctx, nil, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(places[k], r, res) })
+	s.API.HoldAsync(&c.ctx, nil, rs[:len(places)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(places[k], r, res) })
 }
 
 // decided responds to claim i.
@@ -74,19 +82,32 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 		go c.refuseWithSeats(i, *r, res.Err) // at most a few each second
 		return
 	}
-	to, status := make([]byte, 0, answer.UsualResponse), http.StatusCreated
+	to, status, call := make([]byte, 0, answer.UsualResponse), http.StatusCreated, c.calls[i]
 	if res.Err == nil {
-		to = append(append(appendHead(to, c.calls[i].ID, status), `,"headers":{"Location":"`+api.ClaimPath+`/`...), res.Hold.HoldID...)
-		to = answer.AppendGranted(append(to, `"},"body":`...), res.Hold)
-	} else if taken, ok := answer.AppendTaken(append(appendHead(to, c.calls[i].ID, http.StatusConflict), `,"body":`...), res.Err); ok {
+		to = append(append(appendHead(to, call.ID, status), `,"headers":{"Location":"`+api.ClaimPath+`/`...), res.Hold.HoldID...)
+		to = answer.AppendGranted(call.endHeaders(append(to, `",`...)), res.Hold)
+	} else if taken, ok := answer.AppendTaken(call.endHeaders(append(appendHead(to, call.ID, http.StatusConflict), `,"headers":{`...)), res.Err); ok {
 		to, status = taken, http.StatusConflict
 	} else {
-		c.refuse(i, c.API.Refusal(c.ctx, *r, res.Err, false))
+		c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, false))
 		return
 	}
-	if !c.done[i].Swap(true) {
-		c.respond(i, status, Frame{Text: bytes.Clone(append(to, FrameEnd...))}) // so that the buffer stays on the stack
+	if c.done[i].Swap(true) {
+		return
 	}
+	took := time.Since(c.begun)
+	if c.Pipeline.Observer.MayLog(status, took) {
+		x := c.exchangeOf(i)
+		x.Sent = status
+		c.Pipeline.LogRequest(&x.Request, took)
+	}
+	c.Pipeline.Measure(c.resource, http.MethodPost, status, took)
+	c.answered(i, Frame{Text: bytes.Clone(append(to, FrameEnd...))}) // so that the buffer stays on the stack
+}
+
+// endHeaders appends a response's last header, and begins its body.
+func (c *Call) endHeaders(to []byte) []byte {
+	return append(append(append(to, `"`+observe.IDHeader+`":"`...), c.requestID...), `"},"body":`...) // an id needs no escaping
 }
 
 // refuseWithSeats refuses claim i, and names the seats that could be had instead.
@@ -96,16 +117,22 @@ func (c *claims) refuseWithSeats(i int, r engine.HoldRequest, err error) {
 			c.refuse(i, problem.OfPanic(v))
 		}
 	}()
-	c.refuse(i, c.API.Refusal(c.ctx, r, err, true))
+	c.refuse(i, c.API.Refusal(&c.ctx, r, err, true))
 }
 
 func (c *claims) refuse(i int, err error) {
 	if !c.done[i].Swap(true) {
-		c.respond(i, problem.Of(err).Status, c.Refuse(c.calls[i], err))
+		x := c.exchangeOf(i)
+		c.Pipeline.Fail(&x.Request, err)
+		c.Pipeline.End(&x.Request, time.Since(c.begun))
+		c.answered(i, x.frame)
 	}
 }
 
-func (c *claims) respond(i, status int, frame Frame) {
-	c.Pipeline.Measure(c.resource, http.MethodPost, status, time.Since(c.begun))
-	c.answered(i, frame)
+// exchangeOf returns claim i as a request that has not been served.
+func (c *claims) exchangeOf(i int) *exchange {
+	x := &exchange{server: c.Server, ctx: &c.ctx}
+	x.begin(c.calls[i])
+	x.Resource, x.Times, x.Caller = c.resource, &c.ctx, engine.CallerFrom(x.ctx)
+	return x
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"log/slog"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -59,13 +59,10 @@ func (oracle) Alternatives(context.Context, string, []string, int) ([][]string, 
 	return nil, errors.New("too busy")
 }
 
-// anonymous hides the id that an internal error has in the log.
-var anonymous = regexp.MustCompile(`"id":"\w{13}"`)
-
 func serverOf(e backend.Engine) *Server {
 	b, log := backend.Resolve(e, nil, false), slog.New(slog.DiscardHandler)
 	s := &Server{
-		Pipeline: dispatch.New(dispatch.Config{Engine: b, Log: log, Latency: dispatch.NewLatency()}),
+		Pipeline: dispatch.New(dispatch.Config{Engine: b, Latency: dispatch.NewLatency(), Observer: observe.New(log, time.Second, nil)}),
 		API:      api.New(api.Config{Engine: b, Log: log, CacheBytes: 1 << 20}),
 		Resumed:  func(context.Context) {},
 	}
@@ -87,11 +84,11 @@ func (e *recorded) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, e
 func TestRoutesNeedNoListener(t *testing.T) {
 	e := &recorded{}
 	call := func(body string) string {
-		frame := `{"call":"POST /v1/reservations","idempotency_key":"k","body":` + body + `}`
+		frame := `{"call":"POST /v1/reservations","idempotency_key":"k","headers":{"x-request-id":"r"},"body":` + body + `}`
 		return string(serverOf(e).Do(t.Context(), ReadCall(request.ReadObject(frame), nil), nil).Text)
 	}
 	got := call(`{"event_id":"e","seat_ids":["s1"],"holder_id":"ann","ttl_seconds":5}`)
-	if !strings.HasPrefix(got, `{"status":201,"headers":{"Location":"/v1/reservations/hold_1"},"body":{"hold_id":"hold_1",`) {
+	if !strings.HasPrefix(got, `{"status":201,"headers":{"Location":"/v1/reservations/hold_1","X-Request-Id":"r"},"body":{"hold_id":"hold_1",`) {
 		t.Errorf("got %s", got)
 	}
 	if e.asked.TTL != 5*time.Second || e.asked.IdempotencyKey != "k" {
@@ -134,7 +131,7 @@ func FuzzFrame(f *testing.F) {
 		}
 		answer := make(chan string, 1)
 		s.Decide(t.Context(), []*Call{call}, func(_ int, frame Frame) { answer <- string(frame.Text) })
-		if got := <-answer; anonymous.ReplaceAllString(got, "") != anonymous.ReplaceAllString(general, "") {
+		if got := <-answer; got != general {
 			t.Fatalf("%s\nas a claim %s\nas a call  %s", data, got, general)
 		}
 	})

@@ -14,12 +14,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/jsonw"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
 // ResponseHeaders are the headers that mean something to the caller. All others are about HTTP.
-var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Next", "Link", "Allow", people.Header}
+var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Next", "Link", "Allow", people.Header, observe.IDHeader}
 
 // exchange is the [dispatch.Conn] of one call.
 type exchange struct {
@@ -31,7 +32,7 @@ type exchange struct {
 }
 
 func (x *exchange) begin(c *Call) {
-	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, Nested: true}
+	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, Nested: true, ID: c.requestID}
 	x.URL.Path, x.id = api.ClaimPath, c.ID // Do sets the URL of other calls
 }
 
@@ -54,14 +55,14 @@ func (x *exchange) CanStream() error {
 
 // Send encodes the response:
 //
-//	{"id":7,"status":201,"headers":{"Location":"…"},"body":{…}}
+//	{"id":7,"status":201,"headers":{"Location":"…","X-Request-Id":"…"},"body":{…}}
 func (x *exchange) Send() error {
 	res, h := &x.Response, http.Header{}
 	x.CopyHeaders(h)
 	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != answer.TypeJSON && media != problem.Type {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}
 	}
-	shown := map[string]string{}
+	shown := map[string]string{observe.IDHeader: x.ID}
 	for _, name := range ResponseHeaders {
 		if values := h.Values(name); len(values) > 0 {
 			shown[name] = strings.Join(values, ", ")
@@ -76,9 +77,7 @@ func (x *exchange) Send() error {
 		copied, x.frame.Body = nil, body
 	}
 	to := appendHead(make([]byte, 0, len(copied)+256), x.id, res.Status)
-	if len(shown) > 0 {
-		to = jsonw.Value(to, `,"headers":`, shown)
-	}
+	to = jsonw.Value(to, `,"headers":`, shown)
 	if len(body) > 0 {
 		to = append(append(to, `,"body":`...), copied...)
 	}

@@ -1,11 +1,13 @@
 package calls
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 	"unicode"
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -23,15 +25,19 @@ type Call struct {
 	ID     ID
 	Method string
 
-	target string // path and query
-	header request.HeaderList
-	body   string // JSON; "" if there is none
-	err    error  // an error in the frame itself
+	requestID string
+	target    string // path and query
+	header    request.HeaderList
+	body      string // JSON; "" if there is none
+	err       error  // an error in the frame itself
 }
 
 // ReadCall reads a call, and frees f. Invalid input becomes its response. If the request for the websocket or the batch
 // names a holder, as an authenticating proxy does, the call acts for that holder; see Inherited.
-func ReadCall(f *request.Fields, inherited []string) *Call {
+func ReadCall(f *request.Fields, inherited []string) *Call { return readCall(f, inherited, "") }
+
+// readCall is ReadCall with the request id for a call that brings none; "" for a random one.
+func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	defer f.Free()
 	f.Share()
 	c := &Call{Method: http.MethodPost}
@@ -48,6 +54,9 @@ func ReadCall(f *request.Fields, inherited []string) *Call {
 	}
 	if f.Has("headers") {
 		c.readHeaders(f.Object("headers"))
+	}
+	if c.requestID = cmp.Or(observe.GivenID(&c.header), requestID); c.requestID == "" {
+		c.requestID = observe.NewID()
 	}
 	if c.err = f.Done(); c.err == nil {
 		c.err = c.inherit(inherited)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -82,6 +83,7 @@ func (r *Request) reserve(n int) error {
 	if n <= 0 {
 		return nil
 	}
+	defer r.Times.Begin(timing.Queue).End()
 	return r.Memory().Wait(r.Context(), n, memoryTimeout)
 }
 
@@ -113,7 +115,9 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 		if timeout > request.BodyTimeout {
 			r.Conn.SetReadDeadline(time.Now().Add(min(request.BodyTimeout, time.Until(end))))
 		}
+		wait := r.Times.Begin(timing.Receive)
 		n, err := from.Read(body[len(body):cap(body)])
+		wait.End()
 		_, over := err.(*http.MaxBytesError)
 		switch body = body[:len(body)+n]; {
 		case over || int64(len(body)) > limit:
@@ -154,7 +158,9 @@ func tooSlow(timeout time.Duration, cause error) error {
 func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
 	r.upload, r.costlyWrite = true, true
 	if body, ok = r.RawBody(limit, timeout); ok {
+		wait := r.Times.Begin(timing.Queue)
 		r.held.slot, r.err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.Party(), 1, uploadTimeout)
+		wait.End()
 	}
 	if ok && r.err == nil {
 		r.err = r.takeWriteTurn()
@@ -197,6 +203,7 @@ func (r *Request) send() (err error) {
 			r.held.slot, err = b.ForLists(r.Party()).Take(r.Party(), 1)
 		}
 	case res.size() > budget.Small && r.Method != http.MethodHead:
+		defer r.Times.Begin(timing.Send).End()
 		if !r.WritesFirst {
 			r.CountUnread()
 		}

@@ -4,7 +4,7 @@
 //	authenticate, rate-limit, authorize    Pipeline.Admit
 //	check the path's subject, read a body  Request.Body
 //	decode, audit, check the scope, call   Define
-//	encode, send, measure                  Pipeline.Serve
+//	encode, send, measure, log             Pipeline.Serve
 //
 // On its way, a request takes memory, CPU and slots from its caller's share of the budget; see budget.go.
 //

@@ -24,15 +24,21 @@ var methods = [...]string{
 	http.MethodPost, http.MethodGet, http.MethodHead, http.MethodPut, http.MethodDelete, http.MethodPatch, http.MethodOptions, "other",
 }
 
+func methodIndex(method string) int {
+	if i := slices.Index(methods[:], method); i >= 0 {
+		return i
+	}
+	return len(methods) - 1
+}
+
+func methodName(method string) string { return methods[methodIndex(method)] }
+
 // latencies caches a resource's time series, by method and by the first digit of the status.
 type latencies [len(methods)][10]atomic.Pointer[prometheus.Observer]
 
 // Series returns the time series for such responses, and creates it if necessary.
 func (p *Pipeline) Series(res *Resource, method string, status int) prometheus.Observer {
-	i := slices.Index(methods[:], method)
-	if i < 0 {
-		i = len(methods) - 1
-	}
+	i := methodIndex(method)
 	cached := &res.latency[i][status/100]
 	if cached.Load() == nil {
 		series := p.Latency.WithLabelValues(res.Pattern, methods[i], strconv.Itoa(status/100)+"xx")

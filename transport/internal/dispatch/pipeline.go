@@ -3,11 +3,8 @@ package dispatch
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"fmt"
-	"log/slog"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -17,6 +14,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -24,11 +22,11 @@ import (
 
 // Config has what a pipeline needs besides its routes.
 type Config struct {
-	Engine  *backend.Backend
-	Log     *slog.Logger
-	Latency *prometheus.HistogramVec
-	Limiter *limits.Limiter // nil for no rate limits
-	Budget  budget.Budget
+	Engine   *backend.Backend
+	Latency  *prometheus.HistogramVec
+	Observer *observe.Observer
+	Limiter  *limits.Limiter // nil for no rate limits
+	Budget   budget.Budget
 	// Closed reports whether even public routes are refused, because the server waits for its first key.
 	Closed func() bool
 	// Subject rejects a request whose path names something that does not exist for its caller. It precedes the body.
@@ -48,8 +46,9 @@ func New(c Config) *Pipeline { return &Pipeline{Config: c, unknown: Resource{Pat
 // Serve serves a request that has its Resource, and sends the response.
 func (p *Pipeline) Serve(r *Request) {
 	start := time.Now()
+	p.StartSpan(r)
 	p.Run(r, p.respond)
-	p.Measure(r.Resource, r.Method, cmp.Or(r.Sent, http.StatusOK), time.Since(start))
+	p.End(r, time.Since(start))
 }
 
 func (p *Pipeline) respond(r *Request) (Response, error) {
@@ -70,6 +69,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	} else if err := p.Admit(r, t.Needs); err != nil {
 		return Response{}, err
 	}
+	r.observeContext()
 	if solution := r.Header.Values(people.Header); len(solution) > 0 || people.InContext(r.ctx) {
 		r.ctx = people.With(r.ctx, request.First(solution), r.ResponseHeader())
 	}
@@ -158,19 +158,20 @@ func (r *Request) try(respond func(*Request) (Response, error)) (err error) {
 	return r.send()
 }
 
-// Fail sends an error's problem document. An internal error gets an id, under which the log has the details that clients
-// must not see.
+// Fail sends an error's problem document. That of an internal error has the request's id, under which LogRequest logs the details
+// that clients must not see.
 func (p *Pipeline) Fail(r *Request, err error) {
 	doc, err := describe(err)
-	cause := cmp.Or(doc.Cause, err) // doc itself has only what clients may see
-	if doc.Status == http.StatusInternalServerError {
-		id := rand.Text()[:13]
-		doc.Extra = map[string]any{"id": id}
-		p.Log.Error("a request failed", "id", id, "method", r.Method, "path", r.loggedPath(), "error", cause)
+	if doc.Status == http.StatusInternalServerError || r.Sent != 0 {
+		r.cause = cmp.Or(doc.Cause, err) // doc itself has only what clients may see
 	}
 	if r.Sent != 0 {
-		p.Log.Error("a request failed after its response had begun", "path", r.loggedPath(), "error", cause)
 		return
+	}
+	if doc.Status == http.StatusInternalServerError {
+		own := *doc // requests that have failed together share doc
+		own.Extra = map[string]any{"id": r.RequestID()}
+		doc = &own
 	}
 	outcome := Outcome(r.Method, r.applied, doc.Status, err)
 	if r.mayRepeat {
@@ -179,14 +180,6 @@ func (p *Pipeline) Fail(r *Request, err error) {
 	r.Response = Response{Status: doc.Status, Type: problem.Type, Header: doc.Header(), Body: doc.Body(outcome)}
 	r.pipeline, r.Failure = p, err
 	_ = r.send() // every transport can send a problem document
-}
-
-// loggedPath returns a request's path without tickets. Anyone who has a queue ticket gets its admission token.
-func (r *Request) loggedPath() string {
-	if r.Resource != nil && slices.Contains(r.Resource.Params, "ticket") {
-		return r.Resource.Pattern
-	}
-	return r.URL.Path
 }
 
 // Outcome says whether a write that failed with this status was applied; "" for a read. done means that the engine's method had

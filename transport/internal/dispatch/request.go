@@ -9,7 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/limits"
@@ -53,6 +56,10 @@ type Request struct {
 	// Backlog returns a channel while the client is behind with reading earlier responses. Reads wait until it is closed. Backlog
 	// may be nil.
 	Backlog func() <-chan struct{}
+	// ID, Span and Times are set by the pipeline, unless the adapter has done so. Read ID with RequestID. The others may stay nil.
+	ID    string
+	Span  trace.Span
+	Times *timing.Context
 
 	Resource *Resource
 	Caller   engine.Caller
@@ -80,6 +87,7 @@ type Request struct {
 	body   *request.Fields // nil until Body or BodyOf is called
 	key    string
 	err    error // the first invalid input outside of the query and the JSON body
+	cause  error // of an internal error, or of a response that was cut off
 	denied error // why the body was not read; see Deny
 
 	audited   bool

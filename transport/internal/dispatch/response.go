@@ -69,14 +69,16 @@ func (r *Request) CopyHeaders(h http.Header) {
 		}
 	}
 	res := &r.Response
+	values := []string{res.Location, res.Type, "", "no-store"} // one allocation for all
 	if res.Location != "" {
-		h["Location"] = []string{res.Location}
+		h["Location"] = values[0:1:1]
 	}
 	if res.Type == "" || res.Stream != nil {
 		return
 	}
-	h["Content-Type"], h["Content-Length"] = []string{res.Type}, []string{strconv.Itoa(res.size())}
+	values[2] = strconv.Itoa(res.size())
+	h["Content-Type"], h["Content-Length"] = values[1:2:2], values[2:3:3]
 	if h["Cache-Control"] == nil {
-		h["Cache-Control"] = []string{"no-store"}
+		h["Cache-Control"] = values[3:4:4]
 	}
 }

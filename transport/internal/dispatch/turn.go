@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/budget"
 )
 
@@ -55,6 +56,7 @@ func (t *turn) begin(ctx context.Context, resumes bool) error {
 }
 
 func (t *turn) take(ctx context.Context) error {
+	defer timing.Begin(ctx, timing.Queue).End()
 	for t.grant == nil {
 		grant, err := t.pool.Wait(ctx, t.party, 1, turnTimeout)
 		if grant == nil {
@@ -124,6 +126,7 @@ const largeBody = 256 << 10
 // seconds, does not keep its buyers from the seat map.
 func (r *Request) takeWriteTurn() (err error) {
 	if r.held.writeTurn == nil && r.needsTurns() {
+		defer r.Times.Begin(timing.Queue).End()
 		r.held.writeTurn, err = r.pipeline.Budget.Writes.Wait(r.Context(), r.Party(), 1, uploadTimeout)
 	}
 	return err

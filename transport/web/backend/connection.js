@@ -171,6 +171,7 @@ async function errorOf(response, base) {
     status,
     help: problem.help?.startsWith('/') ? base + problem.help : problem.help,
     retryAfter: 1000 * (Number(response.headers.get('Retry-After')) || 0),
+    requestId: response.headers.get('X-Request-Id') ?? '',
   });
 }
 

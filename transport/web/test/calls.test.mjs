@@ -66,10 +66,10 @@ test('answers without a body, and refusals, are those of HTTP', async () => {
   await sent(socket, 2);
   assert.equal(socket.sent[0].call, 'DELETE /v1/reservations/hold_1?fencing_token=9');
   socket.say({ id: socket.sent[0].id, status: 204 });
-  socket.say({ id: socket.sent[1].id, status: 503, headers: { 'Retry-After': '2' }, body: { code: 'no_quorum', outcome: 'unknown', retryable: true } });
+  socket.say({ id: socket.sent[1].id, status: 503, headers: { 'Retry-After': '2', 'X-Request-Id': 'R1' }, body: { code: 'no_quorum', outcome: 'unknown', retryable: true } });
   assert.equal(await released, null);
   const error = await refused;
-  assert.deepEqual([error.code, error.status, error.outcome, error.retryAfter], ['no_quorum', 503, 'unknown', 2000]);
+  assert.deepEqual([error.code, error.status, error.outcome, error.retryAfter, error.requestId], ['no_quorum', 503, 'unknown', 2000, 'R1']);
   assert.equal(error.idempotencyKey, socket.sent[1].idempotency_key);
   assert.equal(fetched.length, 0);
 });

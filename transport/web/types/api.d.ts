@@ -1470,7 +1470,7 @@ export interface components {
             columns?: components["schemas"]["FileColumn"][];
             /** The total number of errors, if `problems` is truncated. */
             problems_total?: number;
-            /** Identifies an `internal` error in the server's log. */
+            /** With status 500: the request id, under which the server's log has the details. */
             id?: string;
             /** With `check_required`: the challenge to solve. */
             check?: components["schemas"]["Check"];
@@ -3468,7 +3468,7 @@ export interface components {
             id?: number;
             /** The HTTP status code. */
             status: number;
-            /** Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response. */
+            /** `X-Request-Id`, and any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response. */
             headers?: {
                 [key: string]: string;
             };

@@ -234,7 +234,7 @@ export interface components {
 			columns?: components["schemas"]["FileColumn"][];
 			/** The total number of errors, if `problems` is truncated. */
 			problems_total?: number;
-			/** Identifies an `internal` error in the server's log. */
+			/** With status 500: the request id, under which the server's log has the details. */
 			id?: string;
 			/** With `check_required`: the challenge to solve. */
 			check?: components["schemas"]["Check"];
@@ -2232,7 +2232,7 @@ export interface components {
 			id?: number;
 			/** The HTTP status code. */
 			status: number;
-			/** Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response. */
+			/** `X-Request-Id`, and any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response. */
 			headers?: {
 				[key: string]: string;
 			};
@@ -4598,6 +4598,7 @@ export interface operations {
  *   outcome?: Outcome|null,
  *   retryAfter?: number,
  *   idempotencyKey?: string,
+ *   requestId?: string,
  *   cause?: unknown,
  * }} ErrorFields  what an UsherError is made of
  */
@@ -4608,6 +4609,7 @@ export type ErrorFields = Partial<Omit<Problem, "outcome">> & {
 	outcome?: Outcome | null;
 	retryAfter?: number;
 	idempotencyKey?: string;
+	requestId?: string;
 	cause?: unknown;
 };
 declare const ApiError: new (message?: string, options?: ErrorOptions) => Error & Partial<Omit<Problem, "outcome">>;
@@ -4680,6 +4682,8 @@ export declare class UsherError extends ApiError {
 	retryAfter: number;
 	/** The idempotency key of the failed write, for retrying it; '' for reads. */
 	idempotencyKey: string;
+	/** Finds the last attempt in the server's log and traces; '' if there was no response. */
+	requestId: string;
 	/** @param {ErrorFields} p */
 	constructor(p: ErrorFields);
 }

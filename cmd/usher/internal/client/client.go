@@ -100,6 +100,7 @@ type Problem struct {
 	Problems  []chart.Problem `json:"problems"`
 	Questions []chart.Problem `json:"questions"`
 	CheckinID string          `json:"checkin_id"` // of already_checked_in
+	RequestID string          `json:"-"`          // from the response's header
 }
 
 // Questions returns what a server has found unclear in a file.
@@ -116,6 +117,9 @@ func (p *Problem) Error() string {
 		text = p.Title
 	}
 	text = fmt.Sprintf("%s (%d %s)", text, p.Status, p.Code)
+	if p.Status >= http.StatusInternalServerError && p.RequestID != "" { // the server's log has these
+		text += "; request id " + p.RequestID
+	}
 	if p.Outcome == "unknown" {
 		text += "; it may have been done all the same"
 	}
@@ -243,7 +247,7 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 	switch {
 	case kind == "application/problem+json":
-		return res.StatusCode, raw, a.explained(problemFrom(raw))
+		return res.StatusCode, raw, a.explained(problemFrom(res, raw))
 	case res.StatusCode == http.StatusNoContent:
 		return res.StatusCode, nil, nil
 	case res.StatusCode/100 != 2 || kind != "application/json":
@@ -252,8 +256,8 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	return res.StatusCode, raw, nil
 }
 
-func problemFrom(raw []byte) error {
-	p := &Problem{}
+func problemFrom(res *http.Response, raw []byte) error {
+	p := &Problem{RequestID: res.Header.Get("X-Request-Id")}
 	if err := json.Unmarshal(raw, p); err != nil {
 		return fmt.Errorf("the server sent an error that cannot be read: %w: %s", err, wrongServer)
 	}
@@ -269,7 +273,7 @@ func ProblemIn(res *http.Response) error {
 	if err != nil {
 		return err
 	}
-	return problemFrom(raw)
+	return problemFrom(res, raw)
 }
 
 // UnwrapURL removes method and address from an error whose message names them already.

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/accept"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -92,7 +93,7 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 // get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
 func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 	needs := c.upstream.Writes.Of(ctx)
-	for {
+	for waited := false; ; waited = true {
 		old, f := c.lookUp(key, needs)
 		if f == nil {
 			return old, nil
@@ -100,6 +101,9 @@ func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 		var impatient <-chan time.Time
 		if old.shareable {
 			impatient = time.After(staleWait - time.Since(f.begun))
+		}
+		if !waited {
+			defer timing.Begin(ctx, timing.Upstream).End()
 		}
 		select {
 		case <-ctx.Done():

@@ -16,13 +16,17 @@ import (
 	"net/url"
 	"strings"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -136,7 +140,26 @@ func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string
 }
 
 func callOf(r *dispatch.Request, client string) *link.Call {
-	return &link.Call{Client: client, Method: r.Method, Target: r.URL.RequestURI(), Header: r.Header, Body: r.Text, Nested: r.Nested, Counted: r.Counted}
+	return &link.Call{Client: client, Method: r.Method, Target: r.URL.RequestURI(), Header: r.Header, Body: r.Text, Nested: r.Nested, Counted: r.Counted, RequestID: r.RequestID()}
+}
+
+// upstreamWait is a request's wait for the upstream's response.
+type upstreamWait struct {
+	timed timing.Wait
+	span  trace.Span // nil unless the request is sampled
+}
+
+// awaitUpstream begins a wait, whose span becomes the parent of c.
+func awaitUpstream(r *dispatch.Request, c *link.Call) (w upstreamWait) {
+	w.span, c.Traceparent = observe.StartUpstream(r.Span)
+	w.timed = r.Times.Begin(timing.Upstream)
+	return w
+}
+
+func (w upstreamWait) end() {
+	if w.timed.End(); w.span != nil {
+		w.span.End()
+	}
 }
 
 // call passes a call upstream, in a batch if it fits into one.
@@ -165,7 +188,9 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 			c.Body = string(body)
 		}
 	}
+	wait := awaitUpstream(r, c)
 	res, err := f.Mirrors.Upstream.Call(r.Context(), class, client.Address, c)
+	wait.end()
 	if err == nil && res.Status == link.UseHTTP {
 		r.Counted, c.Counted = true, true
 		return f.longRead(r, client.Address, c)
@@ -184,6 +209,7 @@ func (f *Forwarder) longRead(r *dispatch.Request, from netip.Addr, c *link.Call)
 	if err := r.TakeTurn(); err != nil { // bounds the bodies in memory
 		return dispatch.Response{}, err
 	}
+	defer awaitUpstream(r, c).end()
 	res, err := readWhole(ctx, f.Mirrors.Upstream, from, c)
 	if err == errDownload { // the adapter says in its own words that it has no streams
 		return dispatch.Response{Type: res.Type, Stream: func(http.ResponseWriter, *http.Request) error { return err }}, nil

@@ -45,7 +45,9 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 			length = 0
 		}
 		defer body.end()
+		wait := awaitUpstream(r, c)
 		res, err := f.Mirrors.Upstream.RoundTrip(in.Context(), client.Address, c, body, length)
+		wait.end()
 		_ = body.control.SetWriteDeadline(time.Now().Add(writePause))
 		if p := body.failed.Load(); err != nil && p != nil {
 			return p

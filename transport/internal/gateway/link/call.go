@@ -3,9 +3,11 @@ package link
 import (
 	"context"
 	"encoding/binary"
+	"iter"
 	"net/http"
 	"net/netip"
 
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -73,6 +75,23 @@ type Call struct {
 	Nested         bool // it came in a websocket frame
 	// Counted exempts a read from the rate limit, because it has been counted or is made for many callers.
 	Counted bool
+	// RequestID and Traceparent replace the client's headers, unless they are "". They are sent as headers, which older nodes ignore.
+	RequestID, Traceparent string
+}
+
+// Lines returns the names and values of the headers that are sent with the call.
+func (c *Call) Lines() iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		if c.RequestID != "" && !yield(observe.IDHeader, c.RequestID) || c.Traceparent != "" && !yield(observe.ParentHeader, c.Traceparent) {
+			return
+		}
+		for name, value := range request.Lines(c.Header) {
+			replaced := name == observe.IDHeader && c.RequestID != "" || name == observe.ParentHeader && c.Traceparent != ""
+			if Travels(name) && !replaced && !yield(name, value) {
+				return
+			}
+		}
+	}
 }
 
 // IsRead reports whether the call changes nothing, and so can be repeated.
@@ -81,10 +100,8 @@ func (c *Call) IsRead() bool { return c.Method == http.MethodGet || c.Method == 
 // Append appends the call's payload.
 func (c *Call) Append(to []byte) []byte {
 	to = appendText(appendText(appendText(append(to, flags(c.Nested, c.Counted)), c.Client), c.Method), c.Target)
-	for name, value := range request.Lines(c.Header) {
-		if Travels(name) {
-			to = appendLine(to, name, value)
-		}
+	for name, value := range c.Lines() {
+		to = appendLine(to, name, value)
 	}
 	return appendText(append(to, endOfHeader), c.Body)
 }

@@ -2,10 +2,10 @@ package relay
 
 import (
 	"context"
-	"net/http"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -28,7 +28,7 @@ func (l *session) decide(claims []*exchange) {
 	if len(claims) == 0 {
 		return
 	}
-	begun := time.Now()
+	begun, times := time.Now(), timing.Measure(l.ctx) // the claims wait together
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
@@ -39,19 +39,21 @@ func (l *session) decide(claims []*exchange) {
 	}()
 	admitted, callers, rs := make([]*exchange, 0, len(claims)), make([]context.Context, 0, len(claims)), make([]engine.HoldRequest, 0, len(claims))
 	for _, x := range claims {
+		x.Times = times
 		switch r, err := x.admitClaim(); err {
 		case nil:
 			admitted, callers, rs = append(admitted, x), append(callers, x.Context()), append(rs, r)
 		case api.ErrNotAsync:
 			x.answered.Store(true)
+			span := x.Span
 			x.begin()
-			x.Counted = x.caller != nil
+			x.Counted, x.Span = x.caller != nil, span
 			l.start(x.id, x.serve)
 		default:
 			x.refuse(begun, err)
 		}
 	}
-	l.Claims.HoldAsync(l.ctx, callers, rs, func(i int, r *engine.HoldRequest, res engine.HoldResult) {
+	l.Claims.HoldAsync(times, callers, rs, func(i int, r *engine.HoldRequest, res engine.HoldResult) {
 		switch x := admitted[i]; {
 		case res.Err == nil:
 			x.respond(begun, func(*dispatch.Request) (dispatch.Response, error) { return api.HoldCreated(*res.Hold), nil })
@@ -67,6 +69,9 @@ func (l *session) decide(claims []*exchange) {
 
 // admitClaim takes a claim through the pipeline up to the engine. It may return [api.ErrNotAsync].
 func (x *exchange) admitClaim() (r engine.HoldRequest, _ error) {
+	if x.session.Pipeline.StartSpan(&x.Request) {
+		return r, api.ErrNotAsync // a batch of claims has no spans
+	}
 	caller, _, err := x.session.Callers.OfCall(noWait, x.call.Client, &x.Request)
 	if err != nil {
 		return r, api.ErrNotAsync
@@ -86,6 +91,6 @@ func (x *exchange) refuse(begun time.Time, err error) {
 func (x *exchange) respond(begun time.Time, with func(*dispatch.Request) (dispatch.Response, error)) {
 	if p := x.session.Pipeline; !x.answered.Swap(true) {
 		p.Run(&x.Request, with)
-		p.Measure(x.Resource, http.MethodPost, x.Sent, time.Since(begun))
+		p.End(&x.Request, time.Since(begun))
 	}
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/lines"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/live"
+	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -97,7 +98,7 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() err
 			refused = &problem.Problem{Kind: problem.BadRequest, Detail: reason.Error()}
 		},
 	}
-	ws, err := upgrader.Upgrade(w, r, nil)
+	ws, err := upgrader.Upgrade(w, r, observe.OnlyID(w))
 	if err != nil {
 		return refused
 	}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/gateway/link"
-	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/observe"
 )
 
 func newTransport(c *Config) *http.Transport {
@@ -71,10 +71,8 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 
 func (u *Upstream) headerOf(c *link.Call) http.Header {
 	h := http.Header{link.ClientHeader: {base64.StdEncoding.EncodeToString([]byte(c.Client))}, link.KeyHeader: {u.config.Key}}
-	for name, value := range request.Lines(c.Header) {
-		if link.Travels(name) {
-			h.Add(name, value)
-		}
+	for name, value := range c.Lines() {
+		h.Add(name, value)
 	}
 	if c.Counted {
 		h.Set(link.CountedHeader, "1")
@@ -85,7 +83,7 @@ func (u *Upstream) headerOf(c *link.Call) http.Header {
 // dropOwnHeaders removes the response headers that each server sets for itself.
 func dropOwnHeaders(h http.Header) {
 	for _, name := range [...]string{"Connection", "Keep-Alive", "Date", "Server", "Strict-Transport-Security", "X-Content-Type-Options", "Usher-Reads",
-		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers"} {
+		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers", observe.IDHeader} {
 		delete(h, name)
 	}
 	if h["Vary"] = slices.DeleteFunc(h["Vary"], func(v string) bool { return strings.EqualFold(v, "Origin") }); len(h["Vary"]) == 0 {

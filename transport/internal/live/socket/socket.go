@@ -19,6 +19,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/observe"
 )
 
 // Socket is the net.Conn of the websocket library, which reads frames and writes control frames. Messages must be
@@ -69,7 +70,7 @@ func (s *Socket) makeInput() { s.input = *bufio.NewReaderSize(s, inputSize) }
 func Upgrade(u websocket.Upgrader, w http.ResponseWriter, r *http.Request) (*websocket.Conn, error) {
 	u.ReadBufferSize = 0  // takes the hijacker's reader
 	u.WriteBufferSize = 1 // control frames need none, and 0 would keep that of net/http
-	return u.Upgrade(hijacker{w}, r, nil)
+	return u.Upgrade(hijacker{w}, r, observe.OnlyID(w))
 }
 
 type hijacker struct{ http.ResponseWriter }

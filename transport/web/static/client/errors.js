@@ -8,6 +8,7 @@
  *   outcome?: Outcome|null,
  *   retryAfter?: number,
  *   idempotencyKey?: string,
+ *   requestId?: string,
  *   cause?: unknown,
  * }} ErrorFields  what an UsherError is made of
  */
@@ -76,6 +77,8 @@ export class UsherError extends ApiError {
     this.retryAfter = p.retryAfter ?? 0;
     /** The idempotency key of the failed write, for retrying it; '' for reads. */
     this.idempotencyKey = p.idempotencyKey ?? '';
+    /** Finds the last attempt in the server's log and traces; '' if there was no response. */
+    this.requestId = p.requestId ?? '';
   }
 }
 
@@ -114,6 +117,7 @@ export async function errorFrom(response, isWrite, idempotencyKey, base = '') {
     title: body.title || response.statusText,
     help: body.help && absolute(base + body.help),
     retryAfter: retryAfter(response.headers.get('Retry-After')),
+    requestId: response.headers.get('X-Request-Id') ?? '',
     idempotencyKey,
   });
 }

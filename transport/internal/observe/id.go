@@ -1,0 +1,79 @@
+package observe
+
+import (
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"sync"
+
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// IDHeader has the request id, in requests and in responses.
+const IDHeader = "X-Request-Id"
+
+// MaxID is the length of the longest id that a caller may choose.
+const MaxID = 128
+
+// ID returns the id that a request has brought or, unless that is valid, a new one.
+func ID(h request.Header) string {
+	if id := GivenID(h); id != "" {
+		return id
+	}
+	return NewID()
+}
+
+// GivenID returns the id in a header, "" if it has no valid one.
+func GivenID(h request.Header) string {
+	if id := request.First(h.Values(IDHeader)); IsID(id) {
+		return id
+	}
+	return ""
+}
+
+// IsID reports whether text may be a request id. The characters cover UUIDs, base64 and the ids of common load balancers. They
+// need no escaping in headers, JSON or logs, and cannot spell an e-mail address.
+func IsID(text string) bool {
+	for i := range len(text) {
+		if c := text[i]; (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && strings.IndexByte("-_.:+/=", c) < 0 {
+			return false
+		}
+	}
+	return text != "" && len(text) <= MaxID
+}
+
+// OnlyID returns a header with the id of a response, for a websocket's handshake, which ignores w's header.
+func OnlyID(w http.ResponseWriter) http.Header { return http.Header{IDHeader: w.Header()[IDHeader]} }
+
+const (
+	idLength = 16 // characters of base32: 80 random bits
+	// blockIDs is how many ids share one allocation. Each claim needs an id, and costs only a few allocations itself.
+	blockIDs = 256
+	alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
+)
+
+var blocks = sync.Pool{New: func() any { return new(string) }}
+
+// NewID returns a random id. It is no secret.
+func NewID() string {
+	block := blocks.Get().(*string)
+	if *block == "" {
+		*block = newBlock()
+	}
+	id := (*block)[:idLength]
+	*block = (*block)[idLength:]
+	blocks.Put(block)
+	return id
+}
+
+//go:noinline
+func newBlock() string { // not inlined, so that its buffer does not grow the stack of every request
+	var text [blockIDs * idLength]byte
+	for i := 0; i < len(text); i += 8 {
+		bits, part := rand.Uint64(), text[i:i+8]
+		for k := range part {
+			part[k], bits = alphabet[bits&31], bits>>5
+		}
+	}
+	return string(text[:])
+}

@@ -1,0 +1,62 @@
+package observe
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// At most linesInWindow lines are written for one reason in each window.
+const (
+	window        = time.Second
+	linesInWindow = 20
+)
+
+// limit bounds the lines for one reason. The first line begins a window, and its end logs how many were left out. In an overload
+// all requests fail, so leaving one out takes no lock.
+type limit struct {
+	why              reason
+	log              *slog.Logger
+	written, leftOut prometheus.Counter
+
+	count atomic.Int64 // requests in this window; 0: there is no window
+
+	mu    sync.Mutex
+	timer *time.Timer // ends the window
+}
+
+func (l *limit) init(why reason, log *slog.Logger, metric *prometheus.CounterVec) {
+	l.why, l.log = why, log
+	l.written, l.leftOut = metric.WithLabelValues(lines[why].name, "written"), metric.WithLabelValues(lines[why].name, "left_out")
+}
+
+// admit reports whether a line may be written now.
+func (l *limit) admit() bool {
+	n := l.count.Add(1)
+	if n > linesInWindow {
+		l.leftOut.Inc()
+		return false
+	}
+	if n == 1 {
+		l.mu.Lock()
+		l.timer = time.AfterFunc(window, l.endWindow)
+		l.mu.Unlock()
+	}
+	l.written.Inc()
+	return true
+}
+
+func (l *limit) endWindow() {
+	l.mu.Lock()
+	defer l.mu.Unlock() // so that Close waits for the timer's line
+	if l.timer != nil {
+		l.timer.Stop()
+	}
+	if n := l.count.Swap(0) - linesInWindow; n > 0 {
+		l.log.Log(context.Background(), lines[l.why].level, "requests were left out of the log", "reason", lines[l.why].name, "left_out", n)
+	}
+}
