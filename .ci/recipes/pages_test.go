@@ -31,6 +31,7 @@ var elsewhere = map[string]string{
 	backupPage + ": Move a sale to another region":            "TestRunbook in proptest/disaster",
 	serverPage + ": With Let's Encrypt":                       ".ci/acme, with Pebble as the authority",
 	"docs/operations/gateways.md: Try it on one machine":      "TestGatewayGuide in proptest/guides",
+	"docs/operations/slow-calls.md: Try it on one machine":    "TestSlowCallGuide in proptest/guides",
 	"docs/operations/payments.md: Chargebacks":                "bookings.txtar in cmd/usher",
 	"docs/operations/payments.md: Resolve a payment manually": "payments.txtar in cmd/usher, which has a refund that fails",
 }

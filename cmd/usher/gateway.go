@@ -58,6 +58,12 @@ func (c *gatewayCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
+	traces, stopTraces, err := c.Traces(ctx, "usher-gateway", "", log)
+	if err != nil {
+		return err
+	}
+	defer stopTraces()
+	server.TracerProvider = traces
 	site, err := node.Listen(log, c.Listen, "", c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err

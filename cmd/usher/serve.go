@@ -68,6 +68,12 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	server.ReadURL = settings.OriginOf(c.ReadURL)
 	server.TrustCallers, server.ClosedWithoutKeys = c.TrustCallers, c.public
+	traces, stopTraces, err := c.Traces(ctx, "usher", c.NodeID, log)
+	if err != nil {
+		return err
+	}
+	defer stopTraces()
+	cfg.TracerProvider, server.TracerProvider = traces, traces
 	site, err := node.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err

@@ -61,6 +61,15 @@ func TestGatewayGuide(t *testing.T) {
 	}
 }
 
+func TestSlowCallGuide(t *testing.T) {
+	t.Parallel()
+	g := Open(t, "docs/operations/slow-calls.md")
+	g.Follow()
+	if left := g.Running(); left != "" {
+		t.Errorf("the page leaves this running:\n%s", left)
+	}
+}
+
 // useClone gives a new module this repository's code and the dependencies that it has already.
 const useClone = `sed 's|^module .*|module example.com/shop|' ../go.mod > go.mod && cp ../go.sum . && export GOFLAGS="$GOFLAGS -mod=mod" &&
 go mod edit -require=github.com/usherhq/usher@v0.0.0 -replace=github.com/usherhq/usher="$(dirname "$(readlink -f ../go.mod)")"`

@@ -9,13 +9,19 @@ import (
 // have the Secret of the first upstream's.
 func (c *Cluster) StartGateway(key Key, upstreams ...*Node) *Node {
 	c.T.Helper()
+	return c.StartGatewayWith(nil, key, upstreams...)
+}
+
+// StartGatewayWith is StartGateway with further flags.
+func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) *Node {
+	c.T.Helper()
 	var urls []string
 	for _, n := range upstreams {
 		urls = append(urls, n.API)
 	}
 	g := c.place(fmt.Sprint("g", len(c.Gateways)+1))
 	g.Dir, g.Raft, g.Addr, g.peers = "", "", "", nil
-	g.Flags = []string{"--upstream", strings.Join(urls, ","), "--key-file", key.File}
+	g.Flags = append([]string{"--upstream", strings.Join(urls, ","), "--key-file", key.File}, flags...)
 	g.Secret = upstreams[0].Secret
 	c.Gateways = append(c.Gateways, g)
 	g.Start(c.T)

@@ -1,9 +1,11 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/transport"
@@ -12,9 +14,11 @@ import (
 
 // ServerFlags are the flags of the HTTP server, which usher serve and usher gateway share.
 type ServerFlags struct {
-	MonitorListen string   `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
-	AllowedOrigin []string `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
-	NoCalls       bool     `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API. Gateways cannot use such a server as their upstream."`
+	MonitorListen string        `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
+	AllowedOrigin []string      `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
+	NoCalls       bool          `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API. Gateways cannot use such a server as their upstream."`
+	SlowRequest   time.Duration `default:"1s" placeholder:"D" help:"Log requests that take at least this long (1s), with their request id and where the time went; 0: never."`
+	TraceFlags
 	HTTPSFlags
 	LimitFlags
 	MemoryFlags
@@ -23,6 +27,10 @@ type ServerFlags struct {
 // Server returns the server's page, origins, proxies and limits. stripeKey is the value of --stripe-publishable-key.
 func (f *ServerFlags) Server(stripeKey string) (cfg transport.Config, err error) {
 	cfg.NoCalls = f.NoCalls
+	if f.SlowRequest < 0 {
+		return cfg, fmt.Errorf("--slow-request %v is negative: give 0 to log no slow requests", f.SlowRequest)
+	}
+	cfg.SlowRequest = cmp.Or(f.SlowRequest, -1)
 	for _, given := range f.AllowedOrigin {
 		cfg.AllowedOrigins = append(cfg.AllowedOrigins, OriginOf(given))
 	}

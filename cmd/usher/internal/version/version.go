@@ -88,6 +88,9 @@ func binarySum() string {
 	return "sha256:" + hex.EncodeToString(sum.Sum(nil))
 }
 
+// Version returns the name of the release.
+func (b Build) Version() string { return b.version }
+
 func (b Build) String() string {
 	what := ""
 	if sum, ok := strings.CutPrefix(b.revision, "sha256:"); ok {
