@@ -511,7 +511,7 @@ type Answer struct {
 	// Body The response body, or a problem. Absent for 204 and 304.
 	Body map[string]any `json:"body,omitzero"`
 
-	// Headers Any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.
+	// Headers `X-Request-Id`, and any `Location`, `Retry-After`, `ETag`, `Allow`, `Link` and `Usher-…` headers of the response.
 	Headers map[string]string `json:"headers,omitzero"`
 
 	// ID The call's `id`. Absent if it had none.
@@ -2692,7 +2692,7 @@ type Problem struct {
 	// Help A link to this error's entry on this page.
 	Help string `json:"help,omitzero"`
 
-	// ID Identifies an `internal` error in the server's log.
+	// ID With status 500: the request id, under which the server's log has the details.
 	ID string `json:"id,omitzero"`
 
 	// Limit The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.
