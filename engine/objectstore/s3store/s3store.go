@@ -46,7 +46,7 @@ func (s *Store) Put(ctx context.Context, name string, data []byte) error {
 	// Every service verifies Content-MD5, and a bucket with object lock requires it.
 	sum := md5.Sum(data)
 	data = bytes.Clone(data) // after an error, net/http may still be reading the body
-	return s.call(ctx, "put", name, func(ctx context.Context, key *string) error {
+	return s.call(ctx, name, func(ctx context.Context, key *string) error {
 		_, err := s.client.PutObject(ctx, &s3.PutObjectInput{
 			Bucket: &s.bucket, Key: key, Body: bytes.NewReader(data), ContentMD5: aws.String(base64.StdEncoding.EncodeToString(sum[:])),
 		})
@@ -56,7 +56,7 @@ func (s *Store) Put(ctx context.Context, name string, data []byte) error {
 
 // Get implements objectstore.Store.
 func (s *Store) Get(ctx context.Context, name string) (data []byte, err error) {
-	err = s.call(ctx, "get", name, func(ctx context.Context, key *string) error {
+	err = s.call(ctx, name, func(ctx context.Context, key *string) error {
 		out, err := s.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &s.bucket, Key: key})
 		if isMissing(err) {
 			return objectstore.ErrNotFound
@@ -77,7 +77,7 @@ func (s *Store) Get(ctx context.Context, name string) (data []byte, err error) {
 
 // Delete implements objectstore.Store.
 func (s *Store) Delete(ctx context.Context, name string) error {
-	return s.call(ctx, "delete", name, func(ctx context.Context, key *string) error {
+	return s.call(ctx, name, func(ctx context.Context, key *string) error {
 		if _, err := s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: key}); !isMissing(err) {
 			return err
 		}
@@ -91,7 +91,7 @@ func (s *Store) List(ctx context.Context, dir string) iter.Seq2[string, error] {
 		in := s3.ListObjectsV2Input{Bucket: &s.bucket, Prefix: aws.String(s.prefix + dir), MaxKeys: aws.Int32(firstPage)}
 		for {
 			var page *s3.ListObjectsV2Output
-			err := s.call(ctx, "list", strings.TrimSuffix(dir, "/"), func(ctx context.Context, _ *string) (err error) {
+			err := s.call(ctx, strings.TrimSuffix(dir, "/"), func(ctx context.Context, _ *string) (err error) {
 				if page, err = s.client.ListObjectsV2(ctx, &in); err == nil && aws.ToBool(page.IsTruncated) && aws.ToString(page.NextContinuationToken) == "" {
 					return errors.New("the list is truncated and cannot be continued: the service does not support ListObjectsV2")
 				}
@@ -114,15 +114,15 @@ func (s *Store) List(ctx context.Context, dir string) iter.Seq2[string, error] {
 	}
 }
 
-// call runs one operation on an object's key, within the timeout.
-func (s *Store) call(ctx context.Context, op, name string, do func(ctx context.Context, key *string) error) error {
+// call runs one operation on an object's key, within the timeout. Errors name only the location, since the engine adds the object.
+func (s *Store) call(ctx context.Context, name string, do func(ctx context.Context, key *string) error) error {
 	if !objectstore.ValidName(name) {
 		return fmt.Errorf("s3store: %q is not the name of an object", name)
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	if err := do(ctx, aws.String(s.prefix+name)); err != nil {
-		return fmt.Errorf("%s s3://%s/%s%s: %w", op, s.bucket, s.prefix, name, explain(err))
+		return fmt.Errorf("s3://%s/%s: %w", s.bucket, s.prefix, explain(err))
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func explain(err error) error {
 		return api
 	}
 	if send, ok := errors.AsType[*url.Error](err); ok && !strings.Contains(err.Error(), "credentials") {
-		return send.Err
+		return fmt.Errorf("no response: %w", send.Err)
 	}
 	return err
 }
