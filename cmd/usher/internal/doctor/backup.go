@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"math"
 	"path/filepath"
 	"time"
 
@@ -34,7 +35,8 @@ func backup(f *Facts) transport.Finding {
 
 func continuousBackup(id string, f *Facts) transport.Finding {
 	b := &f.Backup
-	behind, cause := fmt.Sprintf("The continuous backup is %.1f s behind.", b.Lag.Seconds()), ""
+	// Rounded up, because operators wait for 0.0 before they leave a region.
+	behind, cause := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(b.Lag.Seconds()*10)/10), ""
 	if b.Error != "" {
 		cause = " It fails: " + b.Error
 	}
