@@ -73,11 +73,19 @@ cluster() { go_test_slow ./proptest/cluster -run '^TestClusterLeaderKilled$'; }
 # browser buys seats in Chromium.
 browser() { go_test_slow ./proptest/browser -run '^TestBrowser$'; }
 
-# slow runs all tests that no step before it has run.
+# disaster deletes the disks of a cluster under load, and restores it from SeaweedFS. It checks a deadline of two seconds, so it
+# runs alone.
+disaster() {
+	have weed || conda_install seaweedfs=4
+	have age-keygen || unpack age
+	PATH=$PATH:$WORK/conda/bin go_test_slow ./proptest/disaster
+}
+
+# slow runs all tests that no step before it has run, except those of disaster.
 slow() {
 	local rc=0 list
 	have nginx || unpack nginx # for proptest/browser
-	list=$(pending "$PASSED" slow)
+	list=$(pending "$PASSED" slow | sed "\\#^$MODULE/proptest/disaster #d")
 	{ grep -Ev "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow || rc=1
 	{ grep -E "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow -p 2 || rc=1
 	return "$rc"

@@ -41,9 +41,11 @@ unpack() {
 
 # conda_install installs programs that Debian lacks for this run, in $WORK/conda/bin.
 conda_install() {
+	local verb=install
 	have micromamba || { echo "install micromamba first, which gets these from conda-forge: $*"; return 1; }
 	echo "installing $*"
-	micromamba create --quiet --yes --prefix "$WORK/conda" --channel conda-forge "$@"
+	[ -d "$WORK/conda" ] || verb=create
+	micromamba "$verb" --quiet --yes --prefix "$WORK/conda" --channel conda-forge "$@"
 }
 
 # tools installs the system packages of the default steps, and downloads the Go modules.
