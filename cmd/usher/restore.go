@@ -26,13 +26,21 @@ func (f *newNodeFlags) options() engine.RestoreOptions {
 
 // restoreCmd makes a data directory from a backup, or verifies one.
 type restoreCmd struct {
-	From   string `required:"" xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
-	File   string `required:"" xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
+	From   string `xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
+	File   string `xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
 	Data   string `placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
 	Verify bool   `help:"Only rehearse the restore: check every checksum and every invariant, and write nothing."`
 	momentFlags
 	term.JSONFlag
 	newNodeFlags
+}
+
+// Validate is called by kong. With the tag required, the usage line would demand both flags.
+func (c *restoreCmd) Validate() error {
+	if c.From == "" && c.File == "" {
+		return errors.New("give --from URL for a continuous backup, or --file FILE")
+	}
+	return nil
 }
 
 // Run restores the backup, or only verifies it.
