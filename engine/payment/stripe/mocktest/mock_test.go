@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stripe/stripe-mock/embedded"
 	"github.com/stripe/stripe-mock/server"
@@ -205,6 +206,16 @@ func TestVoid(t *testing.T) {
 	p, err = m.provider(t).Void(t.Context(), call("", "void"))
 	wants(t, p, err, payment.Voided)
 	m.check(t, create, cancel)
+}
+
+func TestPayments(t *testing.T) {
+	m := newMock(t, "succeeded")
+	for after, want := range map[string]string{"": "GET /v1/payment_intents", "intents:pi_1": "GET /v1/payment_intents", "refunds:re_1": refunds} {
+		if _, _, err := m.provider(t).Payments(t.Context(), time.Now(), after); err != nil {
+			t.Error(err)
+		}
+		m.check(t, want)
+	}
 }
 
 // TestTheMockLooksAtRequests: the mock refuses invalid requests. Otherwise the other tests would
