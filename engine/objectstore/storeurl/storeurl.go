@@ -25,8 +25,8 @@ import (
 
 // Location is a parsed URL. Exactly one field is set.
 type Location struct {
-	Dir string
-	S3  *s3store.Config
+	Dir string          // the absolute path of a file URL
+	S3  *s3store.Config // without credentials, which Open takes from the environment
 }
 
 // Open returns the store at a URL. It does not contact the store.
