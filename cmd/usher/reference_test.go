@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 	"github.com/usherhq/usher/cmd/usher/internal/node"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/objectstore/filestore"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/gateway"
@@ -176,7 +177,7 @@ func longest(flags map[string][]string, words []string) string {
 	return ""
 }
 
-// figures returns the labels of every metric that a node with HTTPS and a webhook has, or a gateway.
+// figures returns the labels of every metric that a node with HTTPS, a webhook and a continuous backup has, or a gateway.
 func figures(t *testing.T) map[string][]string {
 	t.Helper()
 	secret, err := signed.ParseSecret("whsec_" + strings.Repeat("c2Vj", 8))
@@ -189,7 +190,10 @@ func figures(t *testing.T) map[string][]string {
 		t.Fatal(err)
 	}
 	s := &node.Node{Site: &node.Site{Log: log, HTTPS: certificates}}
-	err = s.Open(t.Context(), engine.Config{Dir: t.TempDir(), Groups: 1, Hooks: []engine.Hook{{URL: "http://127.0.0.1:1/", Secrets: []signed.Secret{secret}}}})
+	err = s.Open(t.Context(), engine.Config{
+		Dir: t.TempDir(), Groups: 1, Hooks: []engine.Hook{{URL: "http://127.0.0.1:1/", Secrets: []signed.Secret{secret}}},
+		Backup: &engine.ContinuousBackup{Store: filestore.New(t.TempDir())},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
