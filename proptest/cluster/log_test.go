@@ -5,6 +5,7 @@ package cluster
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -99,6 +100,9 @@ func TestClusterNodeDownInTheLog(t *testing.T) {
 	wantEach("level=INFO", "after=")
 	l.stop()
 	checkFew(t, 0, "a node that was away", linesWith(faults(), "level=ERROR"))
-	checkFew(t, 10, "a node that was away", faults()) // two, and more if the machine stalls
+	ofNodes := slices.DeleteFunc(faults(), func(l logLine) bool { // requests that have waited for the election have a rate limit of their own
+		return strings.Contains(l.text, " request_id=") || strings.Contains(l.text, " left_out=")
+	})
+	checkFew(t, 10, "a node that was away", ofNodes) // two, and more if the machine stalls
 	c.verify(l)
 }

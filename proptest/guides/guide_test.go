@@ -63,7 +63,7 @@ func TestGatewayGuide(t *testing.T) {
 
 func TestSlowCallGuide(t *testing.T) {
 	t.Parallel()
-	g := Open(t, "docs/operations/slow-calls.md")
+	g := Open(t, "docs/operations/slow-calls.md", " 2>", " --log-level warn 2>") // the guides run with the level error
 	g.Follow()
 	if left := g.Running(); left != "" {
 		t.Errorf("the page leaves this running:\n%s", left)
