@@ -321,3 +321,13 @@ func (s *State) archivedEntries(events EventSet, seq uint64, limit int) (found [
 	}
 	return found
 }
+
+// AppendStored appends what the state still needs of its archive. Read-only.
+func (s *State) AppendStored(list []frame.Stored) []frame.Stored {
+	for _, a := range s.archive.events {
+		if a != nil {
+			list = append(list, a.stored, a.meta)
+		}
+	}
+	return list
+}

@@ -330,3 +330,12 @@ func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 
 // Checkouts returns how many checkouts were ever created. They are numbered 1…Checkouts().
 func (s *State) Checkouts() uint32 { return s.checkouts.Last }
+
+// DropOptions removes the provider's own fields from checkout n, if it still has them.
+func (s *State) DropOptions(n uint32) {
+	if was := s.checkouts.Get(n); was != nil && was.pending != nil && len(was.pending.options) > 0 {
+		r, pending := *was, *was.pending
+		pending.options, r.pending = nil, &pending
+		s.putCheckout(n, r)
+	}
+}

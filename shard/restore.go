@@ -54,6 +54,9 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	if f.Err == nil && kind == frameVersion {
 		kind = s.readVersion(f)
 	}
+	if f.Err == nil && kind == frameRemovals {
+		kind = s.readRemovals(f)
+	}
 	if f.Err == nil && kind == frameDisputes {
 		kind = s.disputes.Read(f, kind, s.gen)
 	}

@@ -27,10 +27,11 @@ func versionHasDeadLetters(version uint16) bool { return version > 4 && version 
 
 // Frozen is a state at one moment. One goroutine may read it and write it out while the original changes.
 type Frozen struct {
-	now     int64
-	version uint32
-	charts  []*Chart
-	events  []*inventory.Event // nil: it is in archived
+	now      int64
+	version  uint32
+	removals uint64
+	charts   []*Chart
+	events   []*inventory.Event // nil: it is in archived
 
 	archived  []*archivedEvent
 	bundles   bundleTable
@@ -45,7 +46,7 @@ type Frozen struct {
 func (s *State) Freeze() *Frozen {
 	s.gen++
 	return &Frozen{
-		now: s.now, version: s.version, charts: s.Charts.Freeze(), events: slices.Clone(s.events), archived: s.archive.events,
+		now: s.now, version: s.version, removals: s.removals, charts: s.Charts.Freeze(), events: slices.Clone(s.events), archived: s.archive.events,
 		bundles: s.bundles.Freeze(), checkouts: s.checkouts.Freeze(), endings: s.endings.Freeze(), disputes: s.disputes.Freeze(), feed: s.feed.freeze(),
 	}
 }
@@ -95,9 +96,10 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	z.feed.writeKey(f)
 	z.feed.past.write(f)
 	writeVersion(f, z.version)
+	writeRemovals(f, z.removals)
 	z.disputes.Write(f, frameDisputes)
 	f.Begin(frameTrailer)
-	f.U64(z.disputes.Mix(mixVersion(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed), z.version)))
+	f.U64(z.disputes.Mix(mixVersion(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed), z.version, z.removals)))
 	f.End()
 	return f.Written(), f.Err
 }
@@ -318,6 +320,7 @@ const (
 	frameFeedKey       frame.Kind = 25 // only after a KeyFeed
 	frameSubscriber    frame.Kind = 26 // one of those for which frameFeed has no room
 	framePastEra       frame.Kind = 70 // one for each era of the feed that a restore has ended
+	frameRemovals      frame.Kind = 71 // only after a NoteRemoval
 	frameDisputes      frame.Kind = 65 // only if there are disputes
 )
 
@@ -330,7 +333,7 @@ var ErrBadSnapshot = errors.New("usher: corrupt snapshot")
 // event.
 func (s *State) Digest() uint64 {
 	h := digest(s.now, s.Charts.list, s.events, s.archive.events, &s.bundles.bundleTable, &s.checkouts.checkoutTable, &s.endings, &s.feed)
-	return s.disputes.Mix(mixVersion(h, s.version))
+	return s.disputes.Mix(mixVersion(h, s.version, s.removals))
 }
 
 func digest(now int64, charts []*Chart, events []*inventory.Event, archived []*archivedEvent, b *bundleTable, c *checkoutTable, d *endingTable, f *feed) uint64 {

@@ -17,7 +17,8 @@ type State struct {
 
 	deleted map[incarnation]uint32 // tombstones, by their epochs and by their secrets; derived
 
-	version uint32 // see Upgrade
+	version  uint32 // see Upgrade
+	removals uint64 // see NoteRemoval
 
 	archive archive // evicted events: they are nil in events
 

@@ -34,7 +34,10 @@ func (c *Upgrade) MinVersion() uint32 { return c.Version }
 
 func (c *Upgrade) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
-	s.version = max(s.version, c.Version)
+	uncounted := s.version < RecoveryVersion && s.feed.seq > 0 // details of its bookings may have been removed
+	if s.version = max(s.version, c.Version); uncounted {
+		s.NoteRemoval()
+	}
 }
 
 // Version returns the cluster version whose rules the group follows; 0 stands for all before IsolationVersion.
@@ -59,10 +62,41 @@ func (s *State) readVersion(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
-// mixVersion adds the group's version to the digest h.
-func mixVersion(h uint64, version uint32) uint64 {
+// mixVersion adds the group's version and its count of removals to the digest h.
+func mixVersion(h uint64, version uint32, removals uint64) uint64 {
 	if version == 0 {
 		return h
 	}
+	if removals > 0 {
+		h = frame.Mix(h, removals^frame.K2)
+	}
 	return frame.Mix(h, uint64(version))
+}
+
+// NoteRemoval records that a command has removed personal data, which older log entries and snapshots still have. It does nothing
+// below RecoveryVersion.
+func (s *State) NoteRemoval() {
+	if s.version >= RecoveryVersion {
+		s.removals++
+	}
+}
+
+// Removals counts the calls of NoteRemoval. A node purges the group's files when it has grown. Read-only.
+func (s *State) Removals() uint64 { return s.removals }
+
+func writeRemovals(f *frame.Writer, removals uint64) {
+	if removals > 0 {
+		f.Begin(frameRemovals)
+		f.U64(removals)
+		f.End()
+	}
+}
+
+// readRemovals reads the count, whose frame has already been read, and returns the kind of the next frame.
+func (s *State) readRemovals(f *frame.Reader) frame.Kind {
+	s.removals = f.U64()
+	if f.Done(); s.removals == 0 || s.version < RecoveryVersion {
+		f.Fail("%d removals in a group of cluster version %d", s.removals, s.version)
+	}
+	return f.Read()
 }

@@ -118,3 +118,13 @@ func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (done 
 	}
 	return done
 }
+
+// AppendStored appends what the rooms still need of the archive. Read-only.
+func (rs *Rooms) AppendStored(list []frame.Stored) []frame.Stored {
+	for _, a := range rs.archived {
+		if a != nil {
+			list = append(list, a.stored)
+		}
+	}
+	return list
+}

@@ -310,3 +310,31 @@ func (r *Room) Invitations(from uint32, limit int, each func(InvitationInfo)) (n
 	})
 	return next
 }
+
+// InvitationAt returns invitation n; false if there is none, or it was withdrawn.
+func (r *Room) InvitationAt(n uint32) (info InvitationInfo, ok bool) {
+	eachInvitation(r.guests.pages, max(n, 1), min(n, r.invitations), func(_ uint32, v *invitation) bool {
+		info, ok = v.info(), true
+		return false
+	})
+	return info, ok
+}
+
+// LastInvitation returns the number of the newest invitation; 0: there was none.
+func (r *Room) LastInvitation() uint32 { return r.invitations }
+
+// EraseInvitation gives invitation n of an event's room another holder, if it has one. It stays used. With an empty holder, the
+// invitation is withdrawn instead, which also removes its code.
+func (rs *Rooms) EraseInvitation(now int64, event, n uint32, holder string) {
+	r := rs.before(event)
+	if r == nil {
+		return
+	}
+	switch v, ok := r.InvitationAt(n); {
+	case ok && holder == "":
+		_ = rs.Withdraw(now, &Withdraw{Room: r.no, Code: v.Code}) // both exist
+	case v.Holder != "":
+		r.change(n, func(to *invitation) { to.holder = holder })
+		r.version++
+	}
+}

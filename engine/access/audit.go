@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -54,19 +55,8 @@ type AuditPage struct {
 	Next  string       `json:"next,omitempty"`
 }
 
-// record is the text of an action, or of its result. Below raftfsm.IsolationVersion, a result is an entry of its own, with Of.
-type record struct {
-	KeyID     string `json:"k,omitempty"`
-	Name      string `json:"n,omitempty"`
-	Address   string `json:"a,omitempty"`
-	Action    string `json:"d,omitempty"`
-	Reason    string `json:"r,omitempty"`
-	Holder    string `json:"h,omitempty"`
-	Privilege string `json:"p,omitempty"`
-	Of        uint32 `json:"of,omitempty"`
-	Status    int    `json:"s,omitempty"`
-	Made      string `json:"m,omitempty"`
-}
+// record is the text of an action, or of its result.
+type record audit.Record
 
 // longestText is how long a text in an entry may be, in bytes. Longer ones are cut.
 const longestText = 1024

@@ -1,5 +1,5 @@
 // Package boxoffice compares everything that a box office does with an event with a model, all mixed: sales with vouchers, imports,
-// moves, resale, the waiting list and the queue before it, check-ins, and changes of prices, of the chart and of the end of the sale, up to a cancellation.
+// moves, resale, the waiting list and the queue before it, check-ins, erasures, and changes of prices, of the chart and of the end of the sale, up to a cancellation.
 //
 // A [House] applies commands to two replicas of a group, as a log would. The second one is now and then restored from a snapshot,
 // and archives the event as soon as it can. The model knows each ticket, with its price, its name and whether somebody has come in

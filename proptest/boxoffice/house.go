@@ -93,6 +93,7 @@ func (h *House) Actions() map[string]func() error {
 		"check in": h.checkIn, "undo": h.undoCheckIn, "join": h.join, "leave": h.leave, "queue": h.moveQueue, "upgrade": h.upgrade,
 		"change prices": h.changePrices, "change chart": h.changeChart, "end or go on": h.endOrGoOn, "cancel the event": h.cancelEvent,
 		"change a voucher": h.changeVoucher, "a party's voucher": h.setPartyVoucher, "time passes": h.wait, "restart": h.restart,
+		"erase": h.erase,
 	}
 }
 

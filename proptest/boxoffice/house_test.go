@@ -29,6 +29,7 @@ func TestOfficeFromSeeds(t *testing.T) {
 		"given back from inside", "given back again", "undone", "offered", "offered after the queue", "seats taken out", "refunded with the event", "archived",
 		boxoffice.ErrVoucherUsedUp.Error(), boxoffice.ErrTooManyVouchers.Error(), boxoffice.ErrAlreadyCheckedIn.Error(), boxoffice.ErrTicketEnded.Error(),
 		boxoffice.ErrVoucherExpired.Error(), boxoffice.ErrVoucherTooSmall.Error(), "offered with the voucher", "offered without the voucher", "offered again",
+		"booking erased", "party erased",
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),
 	)
 	chance.Seeds(t, 20, 100, reach, func(d chance.Dice) (chance.Tally, error) {

@@ -41,6 +41,21 @@ type Entry struct {
 	Result  string // empty if there is none
 }
 
+// Record is the JSON of an entry's Action or Result. Below cluster version 10, a result is an entry of its own, with Of. The log
+// does not read it.
+type Record struct {
+	KeyID     string `json:"k,omitempty"`
+	Name      string `json:"n,omitempty"`
+	Address   string `json:"a,omitempty"`
+	Action    string `json:"d,omitempty"`
+	Reason    string `json:"r,omitempty"`
+	Holder    string `json:"h,omitempty"`
+	Privilege string `json:"p,omitempty"`
+	Of        uint32 `json:"of,omitempty"`
+	Status    int    `json:"s,omitempty"`
+	Made      string `json:"m,omitempty"`
+}
+
 // overhead is the memory of an entry besides its texts, in bytes.
 const overhead = 80
 
@@ -117,6 +132,27 @@ func (p *pool) evict() {
 	largest.bytes -= size
 	if p.bytes -= size; len(largest.entries) == 0 {
 		delete(p.shares, id)
+	}
+}
+
+// Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.
+func (l *Log) Redact(number uint32, action string) {
+	replace := func(entries []*Entry) (saved int) {
+		at := slices.IndexFunc(entries, func(e *Entry) bool { return e.Number == number })
+		if at < 0 || len(action) > len(entries[at].Action) {
+			return 0
+		}
+		e := *entries[at]
+		saved, e.Action, entries[at] = len(e.Action)-len(action), action, &e
+		return saved
+	}
+	replace(l.pending)
+	for i := range l.pools {
+		for _, s := range l.pools[i].shares {
+			saved := replace(s.entries)
+			s.bytes -= saved
+			l.pools[i].bytes -= saved
+		}
 	}
 }
 

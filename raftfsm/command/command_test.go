@@ -88,14 +88,14 @@ func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 // TestForwarded checks that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
 // that can apply them.
 func TestForwarded(t *testing.T) {
-	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip"}
+	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip", "Erasure"}
 	for _, op := range opcode.All() {
 		c := op.New()
 		name, toDirectory, toShards := reflect.TypeOf(c).Elem().Name(), Forwardable(c, 0), Forwardable(c, 1)
 		if slices.Contains(own, name) == (toDirectory || toShards) {
 			t.Errorf("%T is forwarded: %v", c, toDirectory || toShards)
 		}
-		if (toDirectory && toShards) != (name == "ChartChunk") {
+		if (toDirectory && toShards) != (name == "ChartChunk" || name == "Filler") {
 			t.Errorf("%T is forwarded to both kinds of groups: %v", c, toDirectory && toShards)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
@@ -36,6 +37,10 @@ func everyCommand() []Envelope {
 		ID: "wembley:2024-08-16:19:30", Chart: [32]byte{5}, Epoch: [16]byte{6}, Secret: [32]byte{7},
 		TokenBase: 8, OnsaleAt: 1_700_000_000_000, MaxKeys: 9, Meta: []byte(`{"name":"x"}`),
 	}
+	erasure := directory.PutErasure{
+		ID: [16]byte{1}, KeyID: [8]byte{2}, Kind: directory.OfEvent, Subject: [16]byte{3}, EventID: "a:1", Venues: directory.Scope{"a"}, At: 4, Deadline: 5, Until: []int64{6, 7},
+	}
+	found, payments := directory.Found{Bookings: 1, Holds: 2, Parties: 3, Invitations: 4, AuditEntries: 5}, []directory.CheckoutAt{{Group: 1, Number: 2}}
 	ruled := create
 	ruled.Plan, ruled.Rules = [32]byte{1}, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
 	until := ruled
@@ -165,6 +170,14 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.RecordDispute{Report: dispute.Report{Payment: dispute.Payment{Event: 1, Booking: 2}, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
 		{Cmd: &Skip{Index: 1 << 40, Position: 2, Term: 3}},
 		{Cmd: &directory.SetBackupID{ID: directory.ID128{1, 2}}},
+		{Cmd: &group.Erase{Event: 1, Items: []group.EraseItem{{Kind: group.EraseBooking, Number: 2, Holder: group.Pseudonym{3}}}}},
+		{Cmd: &group.Filler{}},
+		{Cmd: &erasure},
+		{Cmd: &directory.Erasure{ErasureSpec: directory.ErasureSpec(erasure), Number: 1, Found: found, Erased: true, Payments: payments, Sequence: 2, FinishedAt: 3}},
+		{Cmd: &directory.AdvanceErasure{ID: [16]byte{1}, Erased: true, Found: found, Payments: payments}},
+		{Cmd: &directory.SetErasureKey{Key: [32]byte{1}}},
+		{Cmd: &directory.RedactAudit{Number: 1, Action: "{}"}},
+		{Cmd: &directory.NotePurged{NodeID: "n1", Groups: []directory.Purged{{Erasures: 1, Removals: 2}}}},
 	}
 }
 

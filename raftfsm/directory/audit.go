@@ -64,6 +64,29 @@ func (c *EndAudit) apply(d *Directory, _ int64, _ *shard.Result) {
 	d.audit.entries.End(c.Number, c.Rejected, c.Result)
 }
 
+// RedactAudit replaces the action of an entry by a text without personal data. It does nothing if the entry is gone, or if the new
+// text is longer, so the log never grows.
+type RedactAudit struct {
+	Number uint32
+	Action string
+}
+
+var opRedactAudit = opcode.Define[RedactAudit](opcode.Op{Number: 111, Since: shard.RecoveryVersion})
+
+func (*RedactAudit) Op() *opcode.Op { return opRedactAudit }
+
+func (c *RedactAudit) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Number)
+	fields.Blob(f, fields.Len16, &c.Action, MaxAuditRecord)
+	f.Require(c.Action != "", "an audit entry has no action")
+}
+
+func (c *RedactAudit) apply(d *Directory, _ int64, _ *shard.Result) {
+	if !d.audit.chunks.redact(c.Number, c.Action) {
+		d.audit.entries.Redact(c.Number, c.Action)
+	}
+}
+
 // AuditEntries are entries of the audit log in a snapshot.
 type AuditEntries struct {
 	Last    uint32 // the newest number, whose entry may have been evicted

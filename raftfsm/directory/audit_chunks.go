@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/shard"
@@ -64,10 +65,7 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 	if n := len(a.list); n == 0 || len(a.list[n-1].Data)+size > maxAuditChunk || a.last+1 != d.audit.last {
 		a.list = append(a.list, AuditChunk{First: d.audit.last})
 	}
-	at := &a.list[len(a.list)-1].Data
-	*at = binary.LittleEndian.AppendUint64(*at, uint64(now))
-	*at = binary.LittleEndian.AppendUint32(*at, uint32(len(c.Record)))
-	*at = append(*at, c.Record...)
+	a.list[len(a.list)-1].add(now, string(c.Record))
 	a.last = d.audit.last
 	a.bytes += size
 	for a.bytes > maxAuditChunks {
@@ -75,6 +73,31 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 		a.list = slices.Clone(a.list[1:]) // releases the memory
 	}
 	out.Number = a.last
+}
+
+// add appends a record with its time, in unix ms.
+func (c *AuditChunk) add(at int64, text string) {
+	c.Data = binary.LittleEndian.AppendUint64(c.Data, uint64(at))
+	c.Data = binary.LittleEndian.AppendUint32(c.Data, uint32(len(text)))
+	c.Data = append(c.Data, text...)
+}
+
+// redact replaces the text of a record, unless the new one is longer. It returns false if no chunk has the record.
+func (a *auditChunks) redact(number uint32, text string) (found bool) {
+	i := sort.Search(len(a.list), func(i int) bool { return a.list[i].First > number }) - 1
+	if i < 0 {
+		return false
+	}
+	next := AuditChunk{First: a.list[i].First}
+	for _, r := range a.list[i].records() {
+		if found = found || r.Number == number; r.Number == number && len(text) <= len(r.Action) {
+			r.Action = text
+		}
+		next.add(r.At, r.Action)
+	}
+	a.bytes += len(next.Data) - len(a.list[i].Data)
+	a.list[i] = next
+	return found
 }
 
 // RestoreAudit appends a chunk from a snapshot. It returns false if the chunk cannot be the next one.

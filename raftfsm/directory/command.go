@@ -2,6 +2,7 @@ package directory
 
 import (
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -12,10 +13,10 @@ type Command interface {
 	apply(d *Directory, now int64, out *shard.Result)
 }
 
-// Applies reports whether the directory can apply c: its own commands, and three that shard groups apply too.
+// Applies reports whether the directory can apply c: its own commands, and four that shard groups apply too.
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
-	case Command, *shard.ChartChunk, *shard.Tick, *shard.Checksum:
+	case Command, *shard.ChartChunk, *shard.Tick, *shard.Checksum, *group.Filler:
 		return true
 	}
 	return false

@@ -106,6 +106,7 @@ type Directory struct {
 	era       Era
 	ring      keyring
 	audit     auditLog
+	erasures  erasures
 
 	integrations Integrations
 	chartLists   chartLists

@@ -48,6 +48,7 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	d.era.Base, d.era.BackupID = base, ID128{}
 	copy(d.era.Salt[:], h[:])
 	d.forgetCluster()
+	d.erasures.purged = nil
 	return nil
 }
 

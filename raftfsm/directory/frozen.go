@@ -27,6 +27,7 @@ type Frozen struct {
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
 	Tombstones   []Tombstones // by group
+	erasures     erasures
 }
 
 // Freeze returns the directory's present state. Later changes do not affect it. It does not read the archive.
@@ -37,7 +38,7 @@ func (d *Directory) Freeze() *Frozen {
 		Names: slices.Clip(d.names), Listed: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,
 		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless,
 
-		Integrations: d.integrations,
+		Integrations: d.integrations, erasures: d.erasures,
 	}
 }
 

@@ -111,6 +111,9 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for c := range z.Integrations.Commands {
 		e.entry(z.Time, 0, c)
 	}
+	for _, c := range z.ErasureCommands() {
+		e.entry(z.Time, 0, c)
+	}
 	e.entry(z.Time, 0, &shard.Tick{})
 }
 
@@ -258,6 +261,8 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 		}
 	case *directory.Deletion:
 		d.RestoreDeletion(*c)
+	case *directory.Erasure:
+		d.RestoreErasure(*c)
 	case *directory.Tombstones:
 		if !d.RestoreTombstones(*c) {
 			return fmt.Errorf("there are deleted events of the unknown group %d", c.Group)

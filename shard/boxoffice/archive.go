@@ -110,3 +110,13 @@ func (o *Office) Evict(list []Eviction) (done int) {
 	}
 	return done
 }
+
+// AppendStored appends what the office still needs of the archive. Some elements may be nil. Read-only.
+func (o *Office) AppendStored(list []frame.Stored) []frame.Stored {
+	for _, s := range o.slots {
+		if s.archived != nil {
+			list = append(list, s.archived.stored, s.archived.words)
+		}
+	}
+	return list
+}

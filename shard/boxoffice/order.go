@@ -93,6 +93,13 @@ func (r *Order) equal(s *Order) bool {
 	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free)
 }
 
+// keepsAllOf reports whether the order has every text of an earlier one.
+func (r *Order) keepsAllOf(was *Order) bool {
+	return (was.Reference == "" || was.Reference == r.Reference) && (was.Email == "" || was.Email == r.Email) &&
+		!slices.ContainsFunc(was.Names, func(n SeatName) bool { return r.NameOn(int(n.Part), n.Seat) != n.Name }) &&
+		!slices.ContainsFunc(was.Free, func(d OrderField) bool { return !slices.Contains(r.Free, d) })
+}
+
 // Fits reports whether the order is within its limits.
 func (r *Order) Fits() bool {
 	return r.size() <= MaxOrder && len(r.Names) <= seating.MaxSeatsPerHold && len(r.Free) <= MaxOrderFields

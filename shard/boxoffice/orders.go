@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -98,8 +99,24 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 			o.write(c.Event).orders.store(o.gen, next)
 			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
 		}
+		if !next.Order.keepsAllOf(&r.Order) {
+			o.seats.NoteRemoval()
+		}
 		out.Number = c.Booking
 	})
+}
+
+// EraseOrder removes the e-mail address, the names and the metadata from a booking's order, and replaces its reference unless
+// reference is empty. It reports whether that has changed anything.
+func (o *Office) EraseOrder(event, booking uint32, reference string) bool {
+	r := o.read(event).orders.of(booking)
+	erased := Order{Reference: cmp.Or(reference, r.Order.Reference)}
+	if r.Order.IsZero() || erased.equal(&r.Order) {
+		return false
+	}
+	r.Order = erased
+	o.write(event).orders.store(o.gen, r)
+	return true
 }
 
 // orderRecord is the order of a booking.

@@ -2,6 +2,8 @@ package boxoffice
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
 )
@@ -85,4 +87,30 @@ func (u *unpaidOrders) check() error {
 		}
 	}
 	return nil
+}
+
+// UnpaidOrder returns the order of a checkout that has made no booking; nil: it has none. Callers must not change it. Read-only.
+func (o *Office) UnpaidOrder(checkout uint32) *Order {
+	if r := o.unpaid.get(o.unpaid.byCheckout[checkout]); r != nil {
+		return &r.Order
+	}
+	return nil
+}
+
+// UnpaidCheckouts returns the checkouts that have an UnpaidOrder, in no order. Some may be forgotten. Read-only.
+func (o *Office) UnpaidCheckouts() []uint32 { return slices.Collect(maps.Keys(o.unpaid.byCheckout)) }
+
+// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. The reference stays if keepReference is set, for the
+// booking that the checkout may still make.
+func (o *Office) EraseUnpaidOrder(checkout uint32, keepReference bool) {
+	n := o.unpaid.byCheckout[checkout]
+	if n == 0 {
+		return
+	}
+	if r := *o.unpaid.get(n); keepReference && r.Order.Reference != "" {
+		r.Order = Order{Reference: r.Order.Reference}
+		o.unpaid.put(o.gen, n, r)
+	} else {
+		o.unpaid.take(o.gen, checkout)
+	}
 }

@@ -198,6 +198,26 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
+// EraseParty gives a party another holder. A party that still waits leaves the list, because nobody could take its offer.
+func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
+	was := o.read(event).waitlist.get(party)
+	if was == nil {
+		return
+	}
+	r, w := *was, &o.write(event).waitlist
+	if w.byHolder[string(r.Holder)] == party {
+		delete(w.byHolder, string(r.Holder)) // the holder's older parties have ended
+	}
+	if r.Holder = holder; r.waits() {
+		r.LeftAt = max(now, 1)
+	}
+	w.put(o.gen, party, r)
+	o.wake(now, event)
+}
+
+// LastParty returns the number of an event's newest party; 0: there was none. Read-only.
+func (o *Office) LastParty(event uint32) uint32 { return o.read(event).waitlist.last() }
+
 // partyRecord is a party that is or was on a waiting list.
 type partyRecord struct {
 	Wish      Wish

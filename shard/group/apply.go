@@ -17,7 +17,7 @@ type Result struct {
 // Applies reports whether a shard group can apply c.
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
-	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke:
+	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *Erase, *Filler:
 		return true
 	}
 	return false
@@ -59,6 +59,10 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 	case *apikey.Revoke:
 		out.Reset(now)
 		g.revoked.Add(c.Key)
+	case *Erase:
+		g.erase(now, c, &out.Result)
+	case *Filler:
+		out.Reset(now)
 	default:
 		return false
 	}

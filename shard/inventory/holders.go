@@ -1,5 +1,7 @@
 package inventory
 
+import "slices"
+
 // holderCounts has the seats and places of each holder, held plus booked. They are counted only if there is a limit. The counts
 // follow from holds and bookings, so they are in no snapshot.
 type holderCounts struct {
@@ -91,4 +93,54 @@ func (e *Event) countHolders() *holderCounts {
 		}
 	}
 	return has
+}
+
+// SetHoldHolder gives hold n another holder, of 1…MaxHolderLen bytes. It does nothing if the hold is unknown or forgotten.
+func (e *Event) SetHoldHolder(n uint32, holder []byte) {
+	if _, ok := e.Hold(n); !ok {
+		return
+	}
+	p, i := e.ownHold(n)
+	count := func(sign int) {
+		if p.state[i] != HoldHeld {
+			return
+		}
+		e.countFor(p.holder(i), sign, p.seatsOf(i))
+		if p.flags[i]&HoldBuyer != 0 {
+			e.countHeld(&e.buyerSeats, p, i, sign)
+		}
+	}
+	e.sum -= p.sum(i, n)
+	count(-1)
+	from, to := p.textAt[i], p.textAt[i+1]
+	p.text = slices.Concat(p.text[:from], holder, p.text[to:]) // a frozen page may share the old text
+	for later := i + 1; later <= p.used; later++ {
+		p.textAt[later] += uint16(len(holder)) - (to - from)
+	}
+	count(1)
+	e.sum += p.sum(i, n)
+}
+
+// SetBookingHolder gives booking n, 1 ≤ n ≤ Bookings(), another holder, of 1…MaxHolderLen bytes.
+func (e *Event) SetBookingHolder(n uint32, holder []byte) {
+	p, i := e.ownBooking(n)
+	r := &p.recs[i]
+	if r.State == BookingBooked {
+		e.countFor(p.holder(i), -1, p.seatsOf(i))
+		e.countFor(holder, 1, p.seatsOf(i))
+	}
+	e.sum -= p.sum(i, n)
+	p.text = slices.Concat(p.text[:r.textAt], holder, p.text[r.textAt+uint32(r.holderLen):]) // a frozen page may share the old text
+	for later := i + 1; later < p.used; later++ {
+		p.recs[later].textAt += uint32(len(holder)) - uint32(r.holderLen)
+	}
+	r.holderLen = uint16(len(holder))
+	e.sum += p.sum(i, n)
+}
+
+// countFor adds seats to a holder's count (sign 1) or takes them away (sign -1), without putting them on sale.
+func (e *Event) countFor(holder []byte, sign int, seats []uint32) {
+	if e.holders != nil {
+		e.holders.add(holder, sign*int(countPeople(seats)))
+	}
 }
