@@ -89,6 +89,8 @@ type Config struct {
 	// ArchiveAfter is how long after the end of its sale an event stays in memory. Then it is read from disk when somebody
 	// asks for it. 0 means 30 days, negative means forever.
 	ArchiveAfter time.Duration
+	// EraseWithin is how long personal data that was removed from a booking may stay in the node's files. 0 means 24 hours.
+	EraseWithin time.Duration
 	// spreadAfter is how long all nodes must have been up before the planner spreads leadership evenly. 0 means 30 s;
 	// tests set less.
 	spreadAfter time.Duration
@@ -142,6 +144,7 @@ func (c *Config) fill() error {
 		c.ChecksumEvery = checksumEvery
 	}
 	c.ArchiveAfter = cmp.Or(c.ArchiveAfter, archiveAfter)
+	c.EraseWithin = cmp.Or(c.EraseWithin, EraseWithin)
 	c.spreadAfter = cmp.Or(c.spreadAfter, spreadAfter)
 	if c.CommitLimit <= 0 {
 		c.CommitLimit = commitLimit

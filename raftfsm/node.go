@@ -36,6 +36,7 @@ type Node struct {
 	port          *assembly.Port // of a node of a cluster; it made mux and calls. Else nil
 	forwards      *forward.Forwarder
 	pauses        pauses
+	purger        purger
 	otherClusters otherClusters // of a node of a cluster
 	health        clusterHealth // of a node of a cluster
 	origin        uint64
@@ -72,6 +73,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	if err := n.openGroups(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
+	n.purger.start(n)
 	n.handleForwards()
 	n.handleChecksums()
 	n.calls.Handle(callStatus, false, n.answerStatus)
@@ -195,9 +197,12 @@ func (n *Node) Group(no int) *Group { return n.groups[no] }
 func (n *Node) Groups() int { return len(n.groups) }
 
 // Ready returns nil when every group has applied what was committed when the node started or has panicked, and no other
-// cluster takes precedence over this one: see assembly.Rival.
+// cluster takes precedence over this one: see assembly.Rival. Personal data that was erased before the start must be purged too.
 func (n *Node) Ready() error {
-	if err := n.groupsReady(); err != nil || n.port == nil {
+	if err := n.groupsReady(); err != nil {
+		return err
+	}
+	if err := n.purger.ready(); err != nil || n.port == nil {
 		return err
 	}
 	return n.otherClusters.err()
@@ -254,6 +259,7 @@ func (n *Node) Close() error {
 			n.endLife()
 		}
 		n.mu.Unlock()
+		n.purger.stop()
 		n.transferAllLeads()
 		results := make(chan error, len(n.groups))
 		for _, g := range n.groups {

@@ -88,6 +88,9 @@ func (n *Node) Warnings() []string {
 	if p := n.certificate().Problem(); p != "" {
 		all = append(all, p)
 	}
+	if p := n.erasureWarning(); p != "" {
+		all = append(all, p)
+	}
 	n.told.mu.Lock()
 	defer n.told.mu.Unlock()
 	for _, about := range slices.Sorted(maps.Keys(n.told.texts)) {

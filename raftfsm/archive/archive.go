@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
+	"weak"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -50,9 +52,10 @@ type Archive struct {
 	dir    string // if empty, there is no file and the compressed data stays in memory
 	recent recent
 
-	mu   sync.Mutex // guards the two below
-	file *os.File   // nil until something is stored; closed once it is unreachable
-	size int64
+	mu      sync.Mutex // guards the three below
+	file    *os.File   // nil until something is stored; closed once it is unreachable
+	size    int64
+	extents []extent
 }
 
 // In returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
@@ -93,6 +96,7 @@ func (a *Archive) Store(data []byte) (frame.Stored, error) {
 	}
 	s := &inFile{in: a, at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
 	a.size += int64(len(packed))
+	a.extents = append(a.extents, extent{s.at, s.len, weak.Make(s)})
 	return s, nil
 }
 
@@ -110,22 +114,36 @@ func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
 }
 
 type inFile struct {
-	in  *Archive
-	at  int64
-	len uint32
-	sum uint32
+	in    *Archive
+	at    int64
+	len   uint32
+	sum   uint32
+	moved atomic.Pointer[[]byte] // the packed data, set before Wipe overwrites it in the file
 }
 
 // Load reads the data. The error is disk.ErrDamaged if it is not what was stored.
 func (s *inFile) Load() ([]byte, error) {
+	packed, err := s.read()
+	if err != nil {
+		return nil, err
+	}
+	return unpack(packed)
+}
+
+// read returns the packed data.
+func (s *inFile) read() ([]byte, error) {
 	packed := make([]byte, s.len)
-	if _, err := s.in.file.ReadAt(packed, s.at); err != nil {
+	_, err := s.in.file.ReadAt(packed, s.at)
+	if moved := s.moved.Load(); moved != nil { // after the read, which Wipe may have overtaken
+		return *moved, nil
+	}
+	if err != nil {
 		return nil, err
 	}
 	if crc32.Checksum(packed, castagnoli) != s.sum {
 		return nil, fmt.Errorf("%w: %d archived bytes at %d have changed", disk.ErrDamaged, s.len, s.at)
 	}
-	return unpack(packed)
+	return packed, nil
 }
 
 // Parsed implements frame.Stored.

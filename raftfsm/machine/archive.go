@@ -86,6 +86,24 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
 }
 
+// WipeArchive overwrites the old versions of archived events, which may have personal data that was erased since.
+func (f *FSM) WipeArchive() error {
+	f.archiveMu.Lock()
+	defer f.archiveMu.Unlock()
+	var in *archive.Archive
+	var keep []frame.Stored
+	err := f.View(func(m Machine) {
+		if s, ok := m.(*Seats); ok { // the directory archives only settings
+			in, _ = s.archiveTo().(*archive.Archive)
+			keep = s.Rooms.AppendStored(s.Office.AppendStored(s.State.AppendStored(nil)))
+		}
+	})
+	if err != nil || in == nil {
+		return err
+	}
+	return in.Wipe(keep)
+}
+
 // archiver is a machine with an archive, which may be nil. A restore may give it another one.
 type archiver interface{ archiveTo() frame.Archive }
 

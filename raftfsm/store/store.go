@@ -41,7 +41,7 @@ const (
 // Stores has a group's log (wal/ or log.db) and its stable store (stable.db). What a call has written is
 // durable when it returns; NoSync is never set.
 type Stores struct {
-	Log    raft.LogStore
+	Log    raft.LogStore // also a Purger, unless it is in memory
 	Stable raft.StableStore
 
 	closers []func() error // called from last to first
@@ -139,7 +139,8 @@ func (s *Stores) openBoltLog(path string, readOnly bool) error {
 	if err != nil {
 		return err
 	}
-	s.Log, s.closers = db, append(s.closers, db.Close)
+	log := &boltLog{path: path, db: db}
+	s.Log, s.closers = log, append(s.closers, log.Close)
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -40,7 +41,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 	if err != nil {
 		return errors.Join(err, meta.Close())
 	}
-	s.Log = &walLog{w, func() error { return errors.Join(meta.failed.get(), filer.failed.get()) }}
+	s.Log = &walLog{w, meta, filer}
 	s.closers = append(s.closers, meta.Close, w.Close) // the log first, then its metadata
 	return nil
 }
@@ -54,7 +55,8 @@ type walMeta struct {
 	segmentBytes int
 	readOnly     bool
 	db           *bbolt.DB
-	failed       lastError // the last result of CommitState
+	failed       lastError                           // the last result of CommitState
+	segments     atomic.Pointer[[]types.SegmentInfo] // as last loaded or committed, oldest first
 }
 
 var _ types.MetaStore = (*walMeta)(nil)
@@ -79,7 +81,7 @@ func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 		}
 		return nil
 	})
-	if err != nil || m.readOnly {
+	if m.segments.Store(new(slices.Clone(state.Segments))); err != nil || m.readOnly {
 		return state, err
 	}
 	return m.finishRotation(dir, state)
@@ -164,9 +166,13 @@ func (m *walMeta) CommitState(state types.PersistentState) error {
 	if err != nil {
 		return err
 	}
-	return m.failed.set(m.db.Update(func(tx *bbolt.Tx) error {
+	err = m.db.Update(func(tx *bbolt.Tx) error {
 		return tx.Bucket([]byte(metadb.MetaBucket)).Put([]byte(metadb.MetaKey), raw)
-	}))
+	})
+	if err == nil {
+		m.segments.Store(new(slices.Clone(state.Segments)))
+	}
+	return m.failed.set(err)
 }
 
 // GetStable and SetStable are never called: term and vote live in stable.db.
@@ -189,7 +195,8 @@ func (m *walMeta) Close() error {
 // one. If that fails, it only logs the cause, and the next append fails with "segment is sealed".
 type walLog struct {
 	*wal.WAL
-	why func() error
+	meta  *walMeta
+	filer *walFiler
 }
 
 // StoreLog stores one entry.
@@ -199,21 +206,25 @@ func (l *walLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{
 func (l *walLog) StoreLogs(logs []*raft.Log) error {
 	err := l.WAL.StoreLogs(logs)
 	if errors.Is(err, types.ErrSealed) {
-		return fmt.Errorf("no new segment could be made: %w", errors.Join(l.why(), err))
+		return fmt.Errorf("no new segment could be made: %w", errors.Join(l.meta.failed.get(), l.filer.failed.get(), err))
 	}
 	return err
 }
 
-// walFiler remembers why a segment could not be created.
+// walFiler remembers why a segment could not be created, and lets Boundary end a segment early.
 type walFiler struct {
 	*segment.Filer
-	failed lastError
+	failed    lastError
+	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
 }
 
 // Create creates a segment's file.
 func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	w, err := f.Filer.Create(info)
-	return w, f.failed.set(err)
+	if f.failed.set(err) != nil {
+		return nil, err
+	}
+	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
 }
 
 // lastError is the result of the last attempt. Any goroutine may read it.

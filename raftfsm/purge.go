@@ -1,0 +1,307 @@
+package raftfsm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
+)
+
+// Personal data that has left the state is still in older log entries, snapshots and archived events. Each node purges these for
+// itself, and reports that to the directory. An erasure concerns all groups, because a log also has the claims that lost. Details
+// that are removed from one booking concern only its group: see shard.State.NoteRemoval.
+
+const (
+	// EraseWithin is the default of Config.EraseWithin.
+	EraseWithin = 24 * time.Hour
+
+	purgePoll    = 250 * time.Millisecond
+	purgeBackoff = 2 * time.Second
+	// purgeTrailing is how many entries stay in the log behind a purge's snapshot, at least. Raft compares an append with the entry
+	// before it, so a follower without that entry would reject it, and the leader would go back until it sends a snapshot.
+	purgeTrailing = 2
+	// purgeSettle is how long the log stays after the snapshot, for followers and for a continuous backup that are slightly behind.
+	purgeSettle = time.Second
+)
+
+// purger is a node's job that purges its files.
+type purger struct {
+	node    *Node
+	jobs    *jobs.Runner          // nil until start
+	started atomic.Bool           // nothing is left that was erased before the node started
+	failure atomic.Pointer[error] // of the last round; points to nil after a success
+
+	// The other fields belong to the job.
+	purged   []directory.Purged // by group; nil until the groups are ready
+	removed  int64              // when the oldest removal that is not purged was first seen, unix ms; 0: there is none
+	failedAt time.Time
+}
+
+// start starts the job, once the node's groups are open.
+func (p *purger) start(n *Node) {
+	p.node, p.jobs = n, n.cfg.Jobs.NewRunner(n.life)
+	p.jobs.Poll(purgePoll, p.poll)
+}
+
+// stop waits for the job, which uses the stores. The node's life must have ended.
+func (p *purger) stop() {
+	if p.jobs != nil {
+		p.jobs.Close()
+	}
+}
+
+// backlog is what a node has yet to purge.
+type backlog struct {
+	reported []directory.Purged // by group, as the directory has it
+	groups   []*Group           // that must be purged
+	removals bool               // some of them because of shard.State.Removals
+	erasures uint32             // the sequence number of the newest finished erasure
+	due      int64              // when the first of the erasures must be purged, unix ms; 0: there is none
+}
+
+// backlog compares the state with what was purged; nil stands for what the directory has. It leaves out halted replicas, which
+// can take no snapshot.
+func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
+	n := p.node
+	var erasures []*directory.Erasure
+	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+		b.reported, b.erasures, erasures = d.PurgedBy(n.cfg.NodeID), d.FinishedErasures(), d.Erasures()
+	}); err != nil {
+		return b, err
+	}
+	if purged == nil {
+		purged = b.reported
+	}
+	oldest := b.erasures
+	for no, g := range n.groups {
+		removals, err := g.removals()
+		if removed := removals > purged[no].Removals; err == nil && (removed || purged[no].Erasures < b.erasures) {
+			b.groups, b.removals, oldest = append(b.groups, g), b.removals || removed, min(oldest, purged[no].Erasures)
+		}
+	}
+	for i := 0; oldest < b.erasures && i < len(erasures); i++ {
+		if e := erasures[i]; e.Sequence > oldest && (b.due == 0 || e.PurgeAt() < b.due) {
+			b.due = e.PurgeAt()
+		}
+	}
+	return b, nil
+}
+
+// removals returns shard.State.Removals; 0 for the directory.
+func (g *Group) removals() (count uint64, err error) {
+	if g.no == 0 {
+		return 0, g.fsm.HaltedErr()
+	}
+	err = g.View(func(s *shard.State) { count = s.Removals() })
+	return count, err
+}
+
+// ready returns an ErrStarting until the node has purged what was erased before it started. The groups must be ready.
+func (p *purger) ready() error {
+	if p.started.Load() {
+		return nil
+	}
+	if b, err := p.backlog(nil); err != nil || len(b.groups) == 0 {
+		p.started.Store(true)
+		return nil
+	}
+	if err := p.failure.Load(); err != nil && *err != nil {
+		return fmt.Errorf("%w: erased personal data must first be purged from the data directory: %v", outcome.ErrStarting, *err)
+	}
+	return fmt.Errorf("%w: erased personal data is being purged from the data directory", outcome.ErrStarting)
+}
+
+// poll purges what is due. For its result see jobs.Runner.Poll.
+func (p *purger) poll() time.Duration {
+	n := p.node
+	if n.groupsReady() != nil {
+		return jobs.Never
+	}
+	b, err := p.backlog(p.purged)
+	if err != nil {
+		return jobs.Never
+	}
+	if p.purged == nil {
+		p.purged = slices.Clone(b.reported)
+	}
+	if time.Since(p.failedAt) < purgeBackoff {
+		return jobs.Never
+	}
+	if p.isDue(&b) {
+		err = p.purge(&b)
+		p.failure.Store(new(err))
+	}
+	if err == nil {
+		p.started.Store(true)
+	}
+	if !slices.Equal(p.purged, b.reported) {
+		err = errors.Join(err, n.Group(0).commit(&directory.NotePurged{NodeID: n.cfg.NodeID, Groups: slices.Clone(p.purged)}))
+	}
+	if err != nil && n.life.Err() == nil {
+		p.failedAt = time.Now()
+		n.cfg.Logger.Warn("usher: could not purge erased personal data from the data directory; retrying", "err", err)
+	}
+	return jobs.Never
+}
+
+// isDue reports whether to purge now. Waiting lets one purge serve all erasures of half a deadline.
+func (p *purger) isDue(b *backlog) bool {
+	now := p.node.Group(0).Now()
+	if !b.removals {
+		p.removed = 0
+	} else if p.removed == 0 {
+		p.removed = now
+	}
+	return len(b.groups) > 0 &&
+		(!p.started.Load() || b.due != 0 && now >= b.due || p.removed != 0 && now >= p.removed+p.node.cfg.EraseWithin.Milliseconds()/2)
+}
+
+// purge purges the groups of a backlog, one at a time, so that sales compete with at most one snapshot.
+func (p *purger) purge(b *backlog) (errs error) {
+	var cuts []logCut
+	for _, g := range b.groups {
+		c, err := g.beginPurge()
+		if err != nil {
+			errs = errors.Join(errs, fmt.Errorf("group %d: %w", g.no, err))
+			continue
+		}
+		cuts = append(cuts, c)
+	}
+	if len(cuts) > 0 && !p.node.cfg.InMemory && !clock.Sleep(p.node.life, purgeSettle) {
+		return outcome.ErrClosed
+	}
+	for _, c := range cuts {
+		if err := c.finish(); err != nil {
+			errs = errors.Join(errs, fmt.Errorf("group %d: %w", c.g.no, err))
+			continue
+		}
+		p.purged[c.g.no] = directory.Purged{Erasures: b.erasures, Removals: c.removals}
+	}
+	if errs == nil {
+		p.removed = 0
+	}
+	return errs
+}
+
+// logCut is a purge of one replica that has taken its snapshot.
+type logCut struct {
+	g        *Group
+	removals uint64
+	index    uint64 // no later entry, and no state from this one on, has the erased data
+	boundary uint64 // the log is deleted up to this entry
+}
+
+// beginPurge ends the log's present file, and takes a snapshot.
+func (g *Group) beginPurge() (c logCut, err error) {
+	c.g = g
+	if g.node.cfg.InMemory {
+		c.removals, err = g.removals()
+		return c, err
+	}
+	if err := g.commit(&group.Filler{}); err != nil { // the replica then has the commands of every finished erasure
+		return c, err
+	}
+	if c.removals, err = g.removals(); err != nil {
+		return c, err
+	}
+	if c.index, err = g.snapshotFiles().Newest(); err != nil { // Applied may not know yet of a snapshot that was installed
+		return c, err
+	}
+	c.index = max(c.index, g.Applied())
+	for known, after := false, 0; after < purgeTrailing; {
+		if !known {
+			c.boundary, known = g.logFiles().Boundary(c.index)
+		}
+		if err := g.commit(&group.Filler{}); err != nil {
+			return c, err
+		}
+		if known && g.Applied() > c.boundary {
+			after++
+		}
+	}
+	if err := g.Snapshot(); err != nil {
+		return c, err
+	}
+	if has := g.snapshotIndex(); has <= max(c.boundary, c.index) {
+		return c, fmt.Errorf("the snapshot ends at entry %d, and must have entry %d", has, max(c.boundary, c.index)+1)
+	}
+	return c, nil
+}
+
+// finish removes everything that is older than the snapshot.
+func (c *logCut) finish() error {
+	g := c.g
+	if g.node.cfg.InMemory {
+		return nil
+	}
+	first, err := g.aheadLog.FirstIndex()
+	if err == nil && first != 0 && first <= c.boundary {
+		err = g.aheadLog.DeleteRange(first, c.boundary)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(g.logFiles().Purge(c.index), g.snapshotFiles().RemoveBefore(c.index), g.fsm.WipeArchive())
+}
+
+// logFiles and snapshotFiles return the stores of a replica that is not in memory.
+func (g *Group) logFiles() store.Purger              { return g.stores.Log.(store.Purger) }
+func (g *Group) snapshotFiles() *store.SnapshotStore { return g.snapshots.(*store.SnapshotStore) }
+
+// commit proposes a command through whichever node leads, and waits until this replica has applied it, at most ownWait.
+func (g *Group) commit(c command.Command) error {
+	ctx, cancel := context.WithTimeout(g.node.life, ownWait)
+	defer cancel()
+	r := propose.NewRequest()
+	r.Cmd = c
+	if err := g.node.Propose(ctx, g.no, r); err != nil {
+		return err
+	}
+	defer r.Free()
+	return errors.Join(r.Result.Err, g.WaitApplied(ctx, g.node.Floor(g.no)))
+}
+
+// Unpurged returns the nodes whose files may still have data of an erasure. d is this node's directory, in ViewDirectory.
+func (n *Node) Unpurged(d *directory.Directory, e *directory.Erasure) []string {
+	return d.Unpurged(e, n.cfg.Voters)
+}
+
+// erasureWarning returns a warning if an erasure has missed its deadline, or if this node cannot purge; otherwise "".
+func (n *Node) erasureWarning() (text string) {
+	if err := n.purger.failure.Load(); err != nil && *err != nil {
+		text = fmt.Sprintf("erased personal data cannot be purged from the data directory: %v", *err)
+	}
+	now := n.Group(0).Now()
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted directory has a warning of its own
+		all, open := d.Erasures(), d.OpenErasures()
+		checked := false // a finished erasure that is overdue; nodes purge in order, so one tells enough
+		for i := len(all) - 1; i >= 0 && (open > 0 || !checked); i-- {
+			switch e := all[i]; {
+			case e.Sequence == 0:
+				if open--; e.Deadline < now {
+					text = "an erasure has missed its deadline, because a group is halted or has no leader: see `usher cluster status`"
+					return
+				}
+			case e.Deadline < now && !checked:
+				checked = true
+				if nodes := n.Unpurged(d, e); len(nodes) > 0 && text == "" {
+					text = fmt.Sprintf("an erasure has missed its deadline on %s: start each of these nodes, or remove it and wipe its disk", strings.Join(nodes, ", "))
+				}
+			}
+		}
+	})
+	return text
+}

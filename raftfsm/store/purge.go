@@ -1,0 +1,205 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+)
+
+// Deleting entries does not remove their bytes: raft-wal keeps a segment's file until its last entry is deleted, and bbolt only
+// marks pages as free. This file removes the bytes too.
+
+// Purger removes the bytes of old entries from a log's files. Its methods may run together with those of the log.
+type Purger interface {
+	// Boundary returns up to which entry the log must be deleted, so that Purge can remove those up to index. If that is not
+	// known yet, it returns false, and the next append ends the log's present file: ask again after that.
+	Boundary(index uint64) (uint64, bool)
+	// Purge removes the bytes of the deleted entries up to index. It returns an error if some may be left.
+	Purge(index uint64) error
+}
+
+// Boundary implements Purger.
+func (l *walLog) Boundary(index uint64) (end uint64, ok bool) {
+	for _, s := range *l.meta.segments.Load() {
+		switch {
+		case s.BaseIndex > index:
+		case s.SealTime.IsZero():
+			l.filer.sealBelow.Store(s.ID + 1)
+			return 0, false
+		default:
+			end = s.MaxIndex
+		}
+	}
+	return end, true
+}
+
+// Purge implements Purger. raft-wal removes a segment's file once its last reader is done, and only logs a failure.
+func (l *walLog) Purge(index uint64) error {
+	files, err := l.filer.List()
+	for _, first := range files {
+		if first <= index {
+			return fmt.Errorf("the log segment that begins with entry %d has not been removed yet", first)
+		}
+	}
+	return err
+}
+
+// RecoverTail opens the newest segment.
+func (f *walFiler) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, error) {
+	w, err := f.Filer.RecoverTail(info)
+	if err != nil {
+		return nil, err
+	}
+	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
+}
+
+// sealingWriter can seal its segment before it is full. raft-wal has no call for that, but begins a new segment whenever an
+// append leaves the tail sealed.
+type sealingWriter struct {
+	types.SegmentWriter
+	id        uint64
+	sealBelow *atomic.Uint64
+}
+
+// Append stores entries.
+func (w *sealingWriter) Append(entries []types.LogEntry) error {
+	err := w.SegmentWriter.Append(entries)
+	if err == nil && w.id < w.sealBelow.Load() {
+		_, err = w.ForceSeal()
+	}
+	return err
+}
+
+// boltLog is a log in a bbolt file that Purge can replace.
+type boltLog struct {
+	path string
+	mu   sync.RWMutex // write-locked while db is replaced
+	db   *raftboltdb.BoltStore
+}
+
+// Boundary implements Purger.
+func (*boltLog) Boundary(index uint64) (uint64, bool) { return index, true }
+
+// Purge implements Purger. It copies the remaining entries to a new file, and appends wait meanwhile. Call it soon after a snapshot,
+// when there are few.
+func (l *boltLog) Purge(uint64) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	path := l.path + ".new"
+	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) { // of a crash
+		return err
+	}
+	next, err := raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: boltOptions(false)})
+	if err != nil {
+		return err
+	}
+	if err = copyLog(next, l.db); err == nil {
+		err = os.Rename(path, l.path)
+	}
+	if err != nil {
+		return errors.Join(err, next.Close(), os.Remove(path))
+	}
+	old := l.db
+	l.db = next
+	if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
+		// A crash could bring the old file back, without later entries. So appends must fail.
+		return errors.Join(err, old.Close(), next.Close())
+	}
+	return old.Close()
+}
+
+// copyBytes is how much data copyLog writes in one transaction, unless an entry is larger.
+const copyBytes = 16 << 20
+
+func copyLog(to, from raft.LogStore) error {
+	first, firstErr := from.FirstIndex()
+	last, lastErr := from.LastIndex()
+	if err := errors.Join(firstErr, lastErr); err != nil {
+		return err
+	}
+	var batch []*raft.Log
+	for index, size := max(first, 1), 0; index <= last; index++ {
+		l := new(raft.Log)
+		if err := from.GetLog(index, l); errors.Is(err, raft.ErrLogNotFound) {
+			continue // a gap behind an installed snapshot
+		} else if err != nil {
+			return err
+		}
+		if batch, size = append(batch, l), size+len(l.Data); size >= copyBytes {
+			if err := to.StoreLogs(batch); err != nil {
+				return err
+			}
+			batch, size = nil, 0
+		}
+	}
+	return to.StoreLogs(batch)
+}
+
+func (l *boltLog) FirstIndex() (uint64, error) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.db.FirstIndex()
+}
+
+func (l *boltLog) LastIndex() (uint64, error) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.db.LastIndex()
+}
+
+func (l *boltLog) GetLog(index uint64, log *raft.Log) error {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.db.GetLog(index, log)
+}
+
+func (l *boltLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{log}) }
+
+func (l *boltLog) StoreLogs(logs []*raft.Log) error {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.db.StoreLogs(logs)
+}
+
+func (l *boltLog) DeleteRange(from, to uint64) error {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.db.DeleteRange(from, to)
+}
+
+func (l *boltLog) Close() error {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.db.Close()
+}
+
+// Newest returns the last entry of the newest snapshot; 0 if there is none.
+func (s *SnapshotStore) Newest() (index uint64, err error) {
+	metas, err := s.List()
+	for _, m := range metas {
+		index = max(index, m.Index)
+	}
+	return index, err
+}
+
+// RemoveBefore removes the snapshots that end before an entry. It also finds those that List leaves out: ones with a corrupt
+// description, and ones beyond SnapshotsKept after a crash.
+func (s *SnapshotStore) RemoveBefore(index uint64) error {
+	all, err := os.ReadDir(s.dir)
+	for _, d := range all {
+		var term, last uint64
+		if _, bad := fmt.Sscanf(d.Name(), "%d-%d-", &term, &last); bad == nil && last < index {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, d.Name())))
+		}
+	}
+	return errors.Join(err, disk.SyncDir(s.dir))
+}
