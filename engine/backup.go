@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/datadir"
+	"github.com/usherhq/usher/engine/internal/erasures"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/raftfsm/backup"
@@ -332,7 +333,7 @@ func (e *Engine) openShipper() error {
 	}
 	e.shipper = ship.New(ship.Config{
 		Store: b.Store, Encrypt: b.Encrypt, Retention: b.Retention, SnapshotEvery: b.SnapshotEvery, Interval: b.Interval,
-		Node: e.replicas.Node(), Alone: e.replicas.Alone(), Wall: e.cfg.Clock.Wall, Logger: e.cfg.Logger,
+		Node: e.replicas.Node(), Alone: e.replicas.Alone(), Wall: e.cfg.Clock.Wall, Logger: e.cfg.Logger, Erasures: e.erasures.Records,
 		Guard: func(method string, call func() error) error { return e.guard.Run("Config.Backup", method, call) },
 	})
 	if err := e.registered.Add(e.shipper.Collectors()...); err != nil {
@@ -436,6 +437,8 @@ type RestoreReport struct {
 	Oldest time.Time     `json:"oldest"`
 	Newest time.Time     `json:"newest"`
 	Groups []GroupTotals `json:"groups"` // by number; the first is the directory
+	// Erasures counts the erasures of personal data after the cut, which were applied again.
+	Erasures int `json:"erasures"`
 	// Partial is true if AllowPartial was needed.
 	Partial bool `json:"partial"`
 	// Warnings names corrupt objects, and says what is missing because of them or of a gap.
@@ -444,7 +447,7 @@ type RestoreReport struct {
 
 // RestoreFrom creates the data directory dir from a continuous backup, with the latest cut at or before from.At. A cut has a prefix of
 // each group's log, and nothing in it depends on an entry outside it. The result is like that of [Restore], which says what is lost and what is
-// valid again.
+// valid again. Personal data that [Engine.Erase] has removed after the cut is erased again.
 //
 // All groups are held in memory and verified before anything is written. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup,
 // ErrFolderInUse, *DirInUseError, *InvalidError, and those of the store, whose calls are retried for half a minute.
@@ -476,7 +479,12 @@ func (from BackupSource) load(ctx context.Context, use func(*ship.State) error) 
 	if err != nil {
 		return nil, err
 	}
-	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Partial: s.Partial, Warnings: append([]string{}, s.Warnings...)}
+	erased, warnings, err := erasures.Reapply(s.Machines, s.Erasures)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
+	}
+	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Erasures: erased, Partial: s.Partial}
+	r.Warnings = append(append([]string{}, s.Warnings...), warnings...)
 	for group, m := range s.Machines {
 		r.Groups = append(r.Groups, GroupTotals{group, s.Indexes[group], Totals(machine.TotalsOf(m))})
 	}

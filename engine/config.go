@@ -94,6 +94,10 @@ type Config struct {
 	ArchiveAfter time.Duration
 	// Backup, if not nil, ships every change to an object store, from which RestoreFrom restores any moment.
 	Backup *ContinuousBackup
+	// EraseWithin is how long personal data may stay in the files of Dir after Engine.Erase or Engine.ChangeBooking has removed it.
+	// The node purges its files after half that time, which takes a snapshot of each group. 0 means 24 hours. Give all nodes of a
+	// cluster the same value.
+	EraseWithin time.Duration
 	// Router has the thresholds for ModeAuto; nil means router.DefaultTable.
 	Router *router.Table
 	// HeatOff turns off the counting of contention, to measure what counting costs. Heat and the router
@@ -124,6 +128,8 @@ func (c *Config) fill() error {
 	switch {
 	case c.MaxInFlight < 0:
 		return input.Invalid("MaxInFlight", "%d is negative", c.MaxInFlight)
+	case c.EraseWithin < 0:
+		return input.Invalid("EraseWithin", "%v is negative", c.EraseWithin)
 	case c.PaymentGrace > maxGrace:
 		return input.Invalid("PaymentGrace", "%v is more than the maximum, %v", c.PaymentGrace, maxGrace)
 	}

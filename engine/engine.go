@@ -29,7 +29,8 @@
 //     [Engine.CancelBooking]. [Config.Payments] has the payment providers; pass their webhooks to [Engine.PaymentNotice].
 //   - Change what is on sale: [Engine.ChangeEvent], [Engine.ChangeChart], [Engine.CancelEvent]. Package pricing has ticket
 //     types, fees and vouchers.
-//   - Clean up: [Engine.DeleteEvent], [Engine.DeleteChart]. [Engine.Quotas] limits what one organizer can store.
+//   - Clean up: [Engine.DeleteEvent], [Engine.DeleteChart], and [Engine.Erase] for personal data. [Engine.Quotas] limits what
+//     one organizer can store.
 //   - Serve buyers: [Engine.MoveBooking], [Engine.ChangeBooking], [Engine.ImportBookings], [Engine.JoinWaitlist],
 //     [Engine.GiveBack].
 //   - Check tickets in: [Engine.SignedTickets], [Engine.CheckIn], [Engine.Guests].
@@ -74,6 +75,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/bundles"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/chartstore"
+	"github.com/usherhq/usher/engine/internal/erasures"
 	"github.com/usherhq/usher/engine/internal/events"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/metrics"
@@ -120,6 +122,7 @@ import (
 //	tickets      finds and lists tickets; ticketcode signs them
 //	queue        the waiting rooms
 //	outbox       the feed of bookings, and its delivery to shops; webhooks sends one message
+//	erasures     finds and removes personal data
 //	watch        wakes those who follow the seats of events
 //
 // Support:
@@ -156,6 +159,7 @@ type Engine struct {
 	catalog    *catalog.Catalog
 	access     *access.Access
 	events     *events.Manager
+	erasures   *erasures.Service
 	router     *routing.Router
 	lines      sync.Map // *queue.Room → *Line
 	watchers   *watch.Table

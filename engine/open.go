@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/engine/internal/checkout"
+	"github.com/usherhq/usher/engine/internal/erasures"
 	"github.com/usherhq/usher/engine/internal/events"
 	"github.com/usherhq/usher/engine/internal/metrics"
 	"github.com/usherhq/usher/engine/internal/nodes"
@@ -72,6 +74,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
 	e.bundles = bundles.New(e.ctx, e.replicas, cfg.Logger)
+	e.erasures = &erasures.Service{Replicas: e.replicas, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
 	e.heat = newHeat()
 	e.router = &routing.Router{Clock: cfg.Clock, Table: cfg.Router}
 	e.charts = chartstore.New(e.replicas)
@@ -106,7 +109,7 @@ func (e *Engine) open(ctx context.Context) error {
 		Dir: e.cfg.Dir, InMemory: e.cfg.inMemory, Groups: e.cfg.Groups, LogStore: store.Kind(e.cfg.LogStore),
 		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Tracer: e.replicas.Tracer,
 		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalog.SettingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise,
-		MaxPending: e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter,
+		MaxPending: e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter, EraseWithin: e.cfg.EraseWithin,
 	}
 	var err error
 	add := e.registered.Add
@@ -158,6 +161,7 @@ func (e *Engine) startJobs() {
 	})
 	e.payments.Refunds.Watch(e.leaderJobs)
 	e.payments.WatchDisputes(e.leaderJobs)
+	e.erasures.Start(e.leaderJobs)
 	if !e.cfg.PauseVenueWebhooks {
 		e.outbox.WatchVenues()
 	}

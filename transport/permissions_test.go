@@ -92,6 +92,8 @@ var rights = []right{
 	{call: "POST /v1/events/{event_id}/cancel", ask: (*rightsWorld).cancelEvent, want: "401 401   403 403 403   403 403 202 202   403 403 404"},
 	{call: "DELETE /v1/events/{event_id}", ask: (*rightsWorld).unusedEvent, want: "401 401   403 403 403   403 403 204 204   403 403 404"},
 	{call: "DELETE /v1/charts/{chart_id}", ask: (*rightsWorld).unusedChart, want: "401 401   403 403 403   403 403 204 204   403 403 403"},
+	{call: "POST /v1/erasures", ask: (*rightsWorld).eraseEvent, want: "401 401   403 403 403   403 403 202 202   403 403 404"},
+	{call: "GET /v1/erasures/{erasure_id}", ask: (*rightsWorld).erasure, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/venues/{venue_id}/usage", ask: path("/v1/venues/hall/usage"), want: "401 401   403 403 403   200 200 200 200   403 403 403"},
 	{call: "PATCH /v1/venues/{venue_id}/quota", ask: (*rightsWorld).newQuota, want: fmt.Sprintf(admins, 200)},
 	{call: "POST /v1/events/{event_id}/seats", ask: (*rightsWorld).block, want: "401 401   403 403 403   403 200 200 200   403 404 404"},

@@ -381,6 +381,20 @@ func (w *rightsWorld) newQuota() asked {
 	return asked{path: "/v1/venues/other/quota", body: fmt.Sprintf(`{"events":%d}`, w.made)}
 }
 
+// eraseEvent erases in an event of its own, because other rows need their holders.
+func (w *rightsWorld) eraseEvent() asked {
+	w.made++
+	event := w.create(engine.EventSpec{VenueID: "hall", EventDate: "2098-01-01", ShowTime: fmt.Sprintf("%02d:%02d", w.made/60%24, w.made%60), ChartID: "small"})
+	sold := engine.ImportItem{EventID: event, SeatIDs: []string{"s0"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "ann@example.org"}}
+	w.booking = must(w.e.ImportBookings(w.Context(), engine.ImportRequest{Items: []engine.ImportItem{sold}}))[0].BookingID
+	return asked{path: "/v1/erasures", body: fmt.Sprintf(`{"event_id":%q}`, event)}
+}
+
+func (w *rightsWorld) erasure() asked {
+	ctx := engine.WithCaller(w.Context(), engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{"hall"}}})
+	return asked{path: "/v1/erasures/" + must(w.e.Erase(ctx, engine.EraseRequest{HolderID: "nobody"})).ErasureID}
+}
+
 func (w *rightsWorld) block() asked {
 	return asked{path: "/v1/events/" + w.event + "/seats", body: fmt.Sprintf(`{"action":"block","seat_ids":[%q]}`, w.seat())}
 }

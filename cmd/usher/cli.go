@@ -56,6 +56,7 @@ type cli struct {
 	Hooks    admin.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
 	Venue    venues.Cmd        `cmd:"" help:"Manage what belongs to one venue."`
 	Feed     sales.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
+	Erase    sales.EraseCmd    `cmd:"" help:"Erase the personal data of a holder, an e-mail address or an event, or show the progress of an erasure."`
 	Bench    struct {
 		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many seat claims per second this machine handles."`
 		API      bench.APICmd      `cmd:"" name:"api" help:"Measure claims through the API: HTTP requests, batches, and calls over a websocket."`

@@ -106,6 +106,9 @@ func (c *restoreCmd) printCut(t *term.Term, rep *engine.RestoreReport) {
 	}
 	printTotals(t, rep.Groups)
 	t.Printf("The backup covers %s to %s.\n", exact(rep.Oldest), exact(rep.Newest))
+	if rep.Erasures > 0 {
+		t.Printf("Personal data is erased again for %s after the cut.\n", term.Counted(rep.Erasures, "erasure"))
+	}
 	for _, w := range rep.Warnings {
 		t.Line("WARNING: %s", w)
 	}

@@ -47,7 +47,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	cfg := engine.Config{Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter), Logger: log}
-	cfg.TokenAudience = c.TokenAudience
+	cfg.TokenAudience, cfg.EraseWithin = c.TokenAudience, time.Duration(c.EraseWithin)
 	secrets := settings.NewSecrets(log)
 	if err := c.PaymentFlags.Fill(&cfg, secrets); err != nil {
 		return err

@@ -91,6 +91,20 @@ const (
 	DisputeRequestStatusWon  DisputeRequestStatus = "won"
 )
 
+// Defines values for ErasureBy.
+const (
+	ErasureByEmail    ErasureBy = "email"
+	ErasureByEventID  ErasureBy = "event_id"
+	ErasureByHolderID ErasureBy = "holder_id"
+)
+
+// Defines values for ErasureStatus.
+const (
+	ErasureStatusDone    ErasureStatus = "done"
+	ErasureStatusErasing ErasureStatus = "erasing"
+	ErasureStatusPurging ErasureStatus = "purging"
+)
+
 // Defines values for EventCancelOnDispute.
 const (
 	EventCancelOnDisputeLost EventCancelOnDispute = "lost"
@@ -1376,6 +1390,61 @@ type Draw struct {
 type DropDeadLettersResult struct {
 	Messages int `json:"messages"`
 }
+
+// EraseRequest defines model for EraseRequest.
+type EraseRequest struct {
+	// Email Erase the bookings with this address, and everything of a holder whose ID it is.
+	Email string `json:"email,omitzero"`
+
+	// EventID Erase everybody's data in this event.
+	EventID EventID `json:"event_id,omitzero"`
+
+	// HolderID Erase everything of this holder.
+	HolderID string `json:"holder_id,omitzero"`
+}
+
+// ErasedCounts The records from which data was removed. After a change of leader, the counts may be too low.
+type ErasedCounts struct {
+	AuditEntries int `json:"audit_entries"`
+	Bookings     int `json:"bookings"`
+
+	// Holds Including holds that have ended or were booked, which are kept for a day.
+	Holds           int `json:"holds"`
+	Invitations     int `json:"invitations"`
+	WaitlistEntries int `json:"waitlist_entries"`
+}
+
+// Erasure defines model for Erasure.
+type Erasure struct {
+	// By The field that the request had.
+	By ErasureBy `json:"by"`
+
+	// Deadline When the data must be gone from all data directories.
+	Deadline time.Time `json:"deadline"`
+
+	// Erased The records from which data was removed. After a change of leader, the counts may be too low.
+	Erased    ErasedCounts `json:"erased"`
+	ErasureID string       `json:"erasure_id"`
+
+	// EventID Only if the request had it.
+	EventID EventID `json:"event_id,omitzero"`
+
+	// PendingNodes The nodes whose data directories may still have the data.
+	PendingNodes []string  `json:"pending_nodes,omitzero"`
+	RequestedAt  time.Time `json:"requested_at"`
+
+	// Status See the deadline.
+	Status ErasureStatus `json:"status"`
+
+	// Venues The only venues in which it erases. Absent for all venues.
+	Venues []string `json:"venues,omitzero"`
+}
+
+// ErasureBy The field that the request had.
+type ErasureBy string
+
+// ErasureStatus See the deadline.
+type ErasureStatus string
 
 // Event Settings are returned as they were given. Omitted settings have their default value or are absent.
 type Event struct {
@@ -3853,6 +3922,12 @@ type ListDisputesParams struct {
 // ListDisputesParamsStatus defines parameters for ListDisputes.
 type ListDisputesParamsStatus string
 
+// ErasureParams defines parameters for Erasure.
+type ErasureParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // EventsParams defines parameters for Events.
 type EventsParams struct {
 	Series  string `form:"series" json:"series,omitzero"`
@@ -4501,6 +4576,19 @@ func (c *Client) ListDisputes(ctx context.Context, options ...Option) (*DisputeP
 }
 
 func (p ListDisputesParams) apply(c *call) error { return c.addQuery(p) }
+
+// Erase calls POST /v1/erasures: erase personal data.
+func (c *Client) Erase(ctx context.Context, body EraseRequest, options ...Option) (*Erasure, error) {
+	return answer[Erasure](ctx, c, call{method: "POST", path: "/v1/erasures", keyed: true, body: body}, options)
+}
+
+// Erasure calls GET /v1/erasures/{erasure_id}: read an erasure.
+// It takes [ErasureParams] as an option.
+func (c *Client) Erasure(ctx context.Context, erasureID string, options ...Option) (*Erasure, error) {
+	return answer[Erasure](ctx, c, call{method: "GET", path: "/v1/erasures/{erasure_id}", ids: []string{erasureID}}, options)
+}
+
+func (p ErasureParams) apply(c *call) error { return c.addQuery(p) }
 
 // Events calls GET /v1/events: list events.
 // It takes [EventsParams] as an option.

@@ -79,11 +79,8 @@ func Convert(ctx context.Context, c *catalog.Catalog, d *Details, seats []Seats)
 	if o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference); err != nil {
 		return o, err
 	}
-	if o.Email, err = orderText("email", d.Email, boxoffice.MaxOrderEmail); err != nil {
+	if o.Email, err = Email(d.Email); err != nil {
 		return o, err
-	}
-	if user, host, _ := strings.Cut(o.Email, "@"); o.Email != "" && (user == "" || host == "" || strings.Contains(o.Email, " ")) {
-		return o, input.Invalid("email", "%q is not an e-mail address, such as ann@example.org", o.Email)
 	}
 	if o.Names, err = seatNames(ctx, c, d.Names, seats); err != nil {
 		return o, err
@@ -102,6 +99,16 @@ func Convert(ctx context.Context, c *catalog.Catalog, d *Details, seats []Seats)
 		return o, ErrTooLarge
 	}
 	return o, nil
+}
+
+// Email returns an e-mail address as it is stored. It may be empty. The error does not quote the text, because a rejection can be
+// stored as the response to an idempotency key, where no erasure finds it.
+func Email(text string) (string, error) {
+	email, err := orderText("email", text, boxoffice.MaxOrderEmail)
+	if user, host, _ := strings.Cut(email, "@"); email != "" && (user == "" || host == "" || strings.Contains(email, " ")) {
+		return "", input.Invalid("email", "is not an e-mail address, such as ann@example.org")
+	}
+	return email, err
 }
 
 // ErrTooLarge means that a booking would have more names or metadata than fit.

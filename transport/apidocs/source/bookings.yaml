@@ -178,9 +178,10 @@ tags:
      "names": {"west-1-1-1": "Ada Lovelace"}, "metadata": {"crm_id": 12}}
     ```
 
-    Order details are personal data. They are kept in each node's memory and data directory, and in backups. To erase them, set them
-    to `null`. They are removed from memory immediately, from data directories after the next two snapshots, and from backups when
-    you delete those. Details sent with a payment that did not result in a booking are removed after 30 days.
+    Order details are personal data. They are kept in each node's memory and data directory, and in backups. To remove them from one
+    booking, set them to `null`. They are gone from responses immediately, and from the data directories of all nodes within
+    `--erase-within`, 24 hours by default. The same goes for values that you replace. An [erasure](/docs/api/erasures) also removes
+    the `holder_id`, covers all records of a person, and is applied again after a restore. Details sent with a payment that did not result in a booking are removed after 30 days.
 
     ## Booking ownership
 

@@ -403,6 +403,12 @@ already_booked:
   group: Holds and bookings
   cause: 'The hold is booked, so it cannot be released or extended.'
   do: 'To free the seats, [cancel the booking](/docs/api/bookings#cancel-a-booking).'
+unknown_erasure:
+  status: 404
+  title: No such erasure
+  group: Holds and bookings
+  cause: "The erasure does not exist, or it covers a venue that the key is not for."
+  do: 'Use the `erasure_id` that `POST /v1/erasures` has returned, with a key for the same venues.'
 unknown_booking:
   status: 404
   title: No such booking

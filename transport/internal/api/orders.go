@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"net/http"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -11,13 +12,28 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// orderRoutes returns the routes for what shops store with their orders.
+// orderRoutes returns the routes for what shops store with their orders, and for erasing it.
 func (a *API) orderRoutes() []Route {
 	e := a.Engine
 	change := backend.Method(e, "ChangeBooking", e.Core.ChangeBooking)
+	erase, erasure := backend.Method(e, "Erase", e.Core.Erase), backend.Method(e, "Erasure", e.Core.Erasure)
 	return []Route{
 		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, change, bookingReply),
+		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, erase, erasureReply), // the engine limits both to the caller
+		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, readID("erasure_id"), erasure, ok),
 	}
+}
+
+// readErasure does not act for the holder, because the audit log would then name it.
+func readErasure(c *Request) engine.EraseRequest {
+	body := c.Body()
+	return engine.EraseRequest{
+		HolderID: body.OptionalText("holder_id"), Email: body.OptionalText("email"), EventID: body.OptionalText("event_id"), IdempotencyKey: c.IdempotencyKey(),
+	}
+}
+
+func erasureReply(r engine.Erasure) Response {
+	return Response{Status: http.StatusAccepted, Location: "/v1/erasures/" + r.ErasureID, Value: r}
 }
 
 // readOrder reads what a shop stores with a booking.

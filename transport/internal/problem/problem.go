@@ -86,6 +86,7 @@ var kinds = []struct {
 	{engine.ErrClaimSize, Kind{409, "claim_size", "Too few or too many seats for one claim", false}},
 	{engine.ErrPartOfWhole, Kind{409, "sold_whole", "The table or box is only sold as a whole", false}},
 	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left isolated", false}},
+	{engine.ErrUnknownErasure, Kind{404, "unknown_erasure", "No such erasure", false}},
 	{engine.ErrUnknownVoucher, Kind{404, "unknown_voucher", "No such voucher", false}},
 	{engine.ErrVoucherUsedUp, Kind{409, "voucher_used_up", "The voucher is used up", false}},
 	{engine.ErrVoucherExpired, Kind{409, "voucher_expired", "The voucher has expired", false}},

@@ -88,4 +88,6 @@ export class Backend extends Connection {
   async caller(o) { return this.call('GET', '/v1/caller', o); }
   async venueUsage(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/usage`, o); }
   async setVenueQuota(venue_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/quota`, o, { body }); }
+  async erase(body, o) { return this.call('POST', '/v1/erasures', o, { body, keyed: true }); }
+  async erasure(erasure_id, o) { return this.call('GET', `/v1/erasures/${segment('erasure_id', erasure_id)}`, o); }
 }

@@ -263,6 +263,10 @@ export class Backend extends Connection {
     venueUsage(venue_id: string, o?: CallOptions & Query<"venueUsage">): Promise<VenueUsage>;
     /** Set a venue's quotas: `PATCH /v1/venues/{venue_id}/quota` */
     setVenueQuota(venue_id: string, body: QuotaChange, o?: CallOptions): Promise<VenueUsage>;
+    /** Erase personal data: `POST /v1/erasures` */
+    erase(body: EraseRequest, o?: WriteOptions): Promise<Erasure>;
+    /** Read an erasure: `GET /v1/erasures/{erasure_id}` */
+    erasure(erasure_id: string, o?: CallOptions & Query<"erasure">): Promise<Erasure>;
 }
 
 export type Answer = Api["Answer"];
@@ -308,6 +312,9 @@ export type Dispute = Api["Dispute"];
 export type DisputePage = Api["DisputePage"];
 export type DisputeRequest = Api["DisputeRequest"];
 export type Draw = Api["Draw"];
+export type EraseRequest = Api["EraseRequest"];
+export type ErasedCounts = Api["ErasedCounts"];
+export type Erasure = Api["Erasure"];
 export type Event = Api["Event"];
 export type EventChange = Api["EventChange"];
 export type EventID = Api["EventID"];

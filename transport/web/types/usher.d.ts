@@ -2353,6 +2353,44 @@ export interface components {
 			/** No limit is set for the venue. A default applies only to keys that are scoped to venues. */
 			default: boolean;
 		};
+		EraseRequest: {
+			/** Erase everything of this holder. */
+			holder_id?: string;
+			/** Erase the bookings with this address, and everything of a holder whose ID it is. */
+			email?: string;
+			/** Erase everybody's data in this event. */
+			event_id?: components["schemas"]["EventID"];
+		};
+		Erasure: {
+			erasure_id: string;
+			/**
+			 * See the deadline.
+			 */
+			status: "erasing" | "purging" | "done";
+			/**
+			 * The field that the request had.
+			 */
+			by: "holder_id" | "email" | "event_id";
+			/** Only if the request had it. */
+			event_id?: components["schemas"]["EventID"];
+			/** The only venues in which it erases. Absent for all venues. */
+			venues?: string[];
+			requested_at: string;
+			/** When the data must be gone from all data directories. */
+			deadline: string;
+			erased: components["schemas"]["ErasedCounts"];
+			/** The nodes whose data directories may still have the data. */
+			pending_nodes?: string[];
+		};
+		/** The records from which data was removed. After a change of leader, the counts may be too low. */
+		ErasedCounts: {
+			bookings: number;
+			/** Including holds that have ended or were booked, which are kept for a day. */
+			holds: number;
+			waitlist_entries: number;
+			invitations: number;
+			audit_entries: number;
+		};
 		Readiness: {
 			/** `ready`, or the reason why the node is not ready. */
 			status: string;
@@ -4300,6 +4338,34 @@ export interface operations {
 			header?: never;
 			path: {
 				venue_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	erase: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	erasure: {
+		parameters: {
+			query?: {
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				erasure_id: string;
 			};
 			cookie?: never;
 		};

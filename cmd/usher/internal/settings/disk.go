@@ -13,8 +13,9 @@ import (
 
 // DiskFlags set how much of the disk has to stay free, and what is on the disk alone.
 type DiskFlags struct {
-	DiskReserve  reserve `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
-	ArchiveAfter period  `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
+	DiskReserve  reserve       `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
+	ArchiveAfter period        `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
+	EraseWithin  values.Period `placeholder:"TIME" help:"How long erased personal data may stay in the data directory, e.g. 6h or 7d. Give all nodes the same value (24h)."`
 }
 
 // reserve is the value of engine.Config.DiskReserve: a number of bytes, or -1 for no reserve.

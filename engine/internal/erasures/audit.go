@@ -1,0 +1,99 @@
+package erasures
+
+import (
+	"context"
+	"encoding/json"
+	"net/url"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/raftfsm/audit"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// redactAtOnce is how many redactions are in flight, so that they share log entries.
+const redactAtOnce = 16
+
+// redactAudit removes the person from the audit log. The entries stay, with their key, action and status.
+func (r *run) redactAudit(ctx context.Context) error {
+	if err := r.catchUp(ctx, 0); err != nil {
+		return err
+	}
+	var log directory.AuditLog
+	own := make(map[string]bool) // the keys that have no venues but the erasure's
+	if err := r.viewDirectory(func(d *directory.Directory) {
+		log = d.AuditLog()
+		for _, k := range d.Keys() {
+			own[k.ID] = len(k.Venues) > 0 && !slices.ContainsFunc(k.Venues, func(v string) bool { return !r.hasVenueOf(v) })
+		}
+	}); err != nil {
+		return err
+	}
+	var commits errgroup.Group
+	commits.SetLimit(redactAtOnce)
+	count := uint32(0)
+	for e := range log.Newest() {
+		var was, result audit.Record
+		if e.At > r.Until[0] || json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
+			continue
+		}
+		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
+		searched, erased := r.refersTo(was.Action + "/" + result.Made)
+		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !own[was.KeyID]) {
+			continue
+		}
+		if next := r.redacted(was, erased || r.Kind == directory.OfEvent && was.Holder != ""); next != was {
+			text, _ := json.Marshal(next) // strings and numbers can always be encoded
+			count++
+			commits.Go(func() error { return r.commit(ctx, 0, &directory.RedactAudit{Number: e.Number, Action: string(text)}) })
+		}
+	}
+	if err := commits.Wait(); err != nil {
+		return err
+	}
+	r.progress.Found.AuditEntries += count
+	return nil
+}
+
+// refersTo reports whether a path names something of an event that the erasure searches, and a hold or booking that it has erased.
+func (r *run) refersTo(path string) (searched, erased bool) {
+	parts := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
+	for i, part := range parts {
+		if i > 0 && parts[i-1] == "events" {
+			id, _ := url.PathUnescape(part) // "" is no event's id
+			searched = searched || r.hasVenueOf(id) && (r.Kind != directory.OfEvent || id == r.EventID)
+		}
+		for _, kind := range []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party} {
+			if id, ok := publicid.Parse(kind, part); ok {
+				at := place{id.Group, id.Event}
+				searched = searched || r.searches(at)
+				erased = erased || kind != publicid.Party && r.erased[record{at, kind == publicid.Booking, id.Number}]
+			}
+		}
+	}
+	return searched, erased
+}
+
+// redacted returns a record without the subject. No text gets longer. A reason is free text, so it goes as a whole.
+func (r *run) redacted(e audit.Record, isAbout bool) audit.Record {
+	mentions := func(part string) bool {
+		plain, err := url.PathUnescape(part)
+		return r.isMentioned([]byte(part)) || err == nil && r.isMentioned([]byte(plain))
+	}
+	path, query, _ := strings.Cut(e.Action, "?")
+	if isAbout = isAbout || r.is([]byte(e.Holder)); isAbout || mentions(query) {
+		e.Action, e.Holder = path, ""
+	}
+	if isAbout || r.isMentioned([]byte(e.Reason)) || r.is([]byte(e.Reason)) {
+		e.Reason = ""
+	}
+	for part := range strings.SplitSeq(path, "/") {
+		if mentions(part) {
+			e.Action = strings.Replace(e.Action, part, "-", 1)
+		}
+	}
+	return e
+}

@@ -1,0 +1,183 @@
+package erasures
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// cluster is what an erasure is applied to: the replicas of a running engine, or the state machines of a restore.
+type cluster interface {
+	viewDirectory(func(*directory.Directory)) error
+	viewOffice(group int, f func(*boxoffice.Office)) error
+	viewRooms(group int, f func(*waitroom.Rooms)) error
+	// catchUp waits until the views show everything that the group has acknowledged.
+	catchUp(ctx context.Context, group int) error
+	// commit applies a command, and waits until the views show it. Calls may be concurrent.
+	commit(ctx context.Context, group int, c command.Command) error
+}
+
+// place is an event in the cluster.
+type place struct {
+	group int
+	event uint32
+}
+
+// run is one attempt to apply an erasure. Whatever it has done stays done, so the next attempt continues by searching again.
+type run struct {
+	cluster
+	*subject
+	progress directory.AdvanceErasure
+
+	events map[place]string // the ids of the events in the erasure's venues
+	erased map[record]bool  // the holds and bookings that this run has erased
+}
+
+// record is a hold or a booking.
+type record struct {
+	place
+	booking bool
+	number  uint32
+}
+
+// apply takes an erasure as far as it can go. now is the directory's time, in unix ms.
+func apply(ctx context.Context, c cluster, k key, e *directory.Erasure, now int64) error {
+	r := &run{cluster: c, subject: newSubject(k, &e.ErasureSpec), events: make(map[place]string), erased: make(map[record]bool)}
+	r.progress = directory.AdvanceErasure{ID: e.ID, Erased: e.Erased, Found: e.Found, Payments: slices.Clone(e.Payments)}
+	var err error
+	if !e.Erased {
+		err = r.eraseState(ctx)
+		r.progress.Erased = err == nil
+	}
+	if err == nil {
+		err = r.endPayments(ctx, now >= e.PurgeAt())
+	}
+	if p := &r.progress; p.Erased == e.Erased && p.Found == e.Found && slices.Equal(p.Payments, e.Payments) {
+		return err // nothing new
+	}
+	return errors.Join(err, r.saveProgress(ctx))
+}
+
+func (r *run) saveProgress(ctx context.Context) error {
+	saved := r.progress
+	saved.Payments = slices.Clone(saved.Payments)
+	return r.commit(ctx, 0, &saved)
+}
+
+// eraseState erases in all groups. One that fails does not keep the others waiting.
+func (r *run) eraseState(ctx context.Context) error {
+	errs := make([]error, len(r.Until))
+	events := make([][]place, len(r.Until))
+	for g := 1; g < len(r.Until); g++ { // first of all groups, because a booking can span them
+		events[g], errs[g] = r.listEvents(ctx, g)
+	}
+	for g := 1; g < len(r.Until); g++ {
+		if errs[g] == nil {
+			errs[g] = r.eraseGroup(ctx, g, events[g])
+		}
+		if errs[g] != nil {
+			errs[g] = fmt.Errorf("group %d: %w", g, errs[g])
+		}
+	}
+	errs[0] = r.redactAudit(ctx)
+	return errors.Join(errs...)
+}
+
+// listEvents returns the events of a group that must be searched.
+func (r *run) listEvents(ctx context.Context, g int) (search []place, err error) {
+	if err := r.catchUp(ctx, g); err != nil {
+		return nil, err
+	}
+	err = r.viewOffice(g, func(o *boxoffice.Office) {
+		for no := range uint32(o.Seats().Events()) {
+			if id := o.Seats().Facts(no).ID; r.hasVenueOf(id) {
+				r.events[place{g, no}] = id
+			}
+			if r.searches(place{g, no}) {
+				search = append(search, place{g, no})
+			}
+		}
+	})
+	return search, err
+}
+
+func (r *run) hasVenueOf(eventID string) bool {
+	return len(r.Venues) == 0 || slices.Contains(r.Venues, access.VenueOf(eventID))
+}
+
+// searches reports whether an event is searched. The other events of the erasure's venues are changed only for a booking that
+// spans several.
+func (r *run) searches(at place) bool {
+	id, ok := r.events[at]
+	return ok && (r.Kind != directory.OfEvent || id == r.EventID)
+}
+
+// eraseGroup erases orders that wait for their payment before the bookings that they may become.
+func (r *run) eraseGroup(ctx context.Context, g int, events []place) error {
+	if err := r.eraseCheckouts(ctx, g); err != nil {
+		return err
+	}
+	for _, at := range events {
+		if err := r.eraseEvent(ctx, at); err != nil {
+			return err
+		}
+	}
+	return r.eraseInvitations(ctx, g, events)
+}
+
+// endPayments forgets the payments whose options are gone. With force it removes the options of the others first.
+func (r *run) endPayments(ctx context.Context, force bool) error {
+	var open []directory.CheckoutAt
+	for _, at := range r.progress.Payments {
+		var c shard.CheckoutInfo
+		if err := r.viewOffice(int(at.Group), func(o *boxoffice.Office) { c, _ = o.Seats().Checkout(at.Number) }); err != nil {
+			return err
+		}
+		if len(c.Options) == 0 {
+			continue
+		}
+		if !force {
+			open = append(open, at)
+		} else if err := r.commit(ctx, int(at.Group), &group.Erase{Items: []group.EraseItem{{Kind: group.EraseOptions, Number: at.Number}}}); err != nil {
+			return err
+		}
+	}
+	r.progress.Payments = open
+	return nil
+}
+
+// erase commits items of one event in order, in commands that delay sales by about a millisecond each.
+func (r *run) erase(ctx context.Context, at place, items []group.EraseItem) error {
+	for some := range slices.Chunk(items, group.MaxErase) {
+		if err := r.commit(ctx, at.group, &group.Erase{Event: at.event, Items: some}); err != nil {
+			return err
+		}
+		for _, it := range some {
+			r.count(at, it)
+		}
+	}
+	return nil
+}
+
+func (r *run) count(at place, it group.EraseItem) {
+	switch found := &r.progress.Found; it.Kind {
+	case group.EraseHold:
+		r.erased[record{at, false, it.Number}] = true
+		found.Holds++
+	case group.EraseBooking, group.EraseReference:
+		r.erased[record{at, true, it.Number}] = true
+	case group.EraseParty:
+		found.Parties++
+	case group.EraseInvitation, group.EraseInvitationCode:
+		found.Invitations++
+	}
+}

@@ -1,0 +1,344 @@
+package erasures
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// searchAtOnce is how many records are compared while a group applies no entry. That takes about a millisecond.
+const searchAtOnce = 1024
+
+// walk calls visit for the numbers from 1 to last, in views of searchAtOnce. last is evaluated in each view.
+func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last func(S) uint32, visit func(S, uint32)) error {
+	for n, done := uint32(0), false; !done; {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := view(g, func(state S) {
+			end := last(state)
+			for i := 0; i < searchAtOnce && n < end; i++ {
+				n++
+				visit(state, n)
+			}
+			done = n >= end
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findings is what a search has found in one event.
+type findings struct {
+	*run
+	at place
+
+	parties, holds, bookings []group.EraseItem
+	shown                    uint32   // how many of the bookings callers see as such
+	bundles                  []uint32 // whose other parts must be erased too
+
+	// The holds and bookings that belong to something of the person, whatever their own holder and time.
+	linkedHolds, linkedBookings map[uint32]bool
+}
+
+func (r *run) newFindings(at place) *findings {
+	return &findings{run: r, at: at, linkedHolds: make(map[uint32]bool), linkedBookings: make(map[uint32]bool)}
+}
+
+// inTime reports whether a record of this age is covered. created is in unix ms of the group's time.
+func (f *findings) inTime(created int64) bool { return created <= f.Until[f.at.group] }
+
+// eraseEvent searches twice if it finds anything: a hold may have become a booking between the search and the command.
+func (r *run) eraseEvent(ctx context.Context, at place) error {
+	for range 2 {
+		f := r.newFindings(at)
+		if err := f.search(ctx); err != nil || len(f.parties)+len(f.holds)+len(f.bookings) == 0 {
+			return err
+		}
+		if err := f.commitAll(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *findings) search(ctx context.Context) error {
+	g, no := f.at.group, f.at.event
+	if err := walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(no).Bookings() }, f.visitBooking); err != nil {
+		return err
+	}
+	if err := walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.LastParty(no) }, f.visitParty); err != nil {
+		return err
+	}
+	return walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(no).LastHold() }, f.visitHold)
+}
+
+// commitAll erases bookings last. Only their orders have e-mail addresses, so an attempt that fails earlier can find the rest again.
+func (f *findings) commitAll(ctx context.Context) error {
+	for _, n := range f.bundles {
+		if err := f.eraseOtherParts(ctx, n); err != nil {
+			return err
+		}
+	}
+	if err := f.erase(ctx, f.at, slices.Concat(f.parties, f.holds, f.bookings)); err != nil {
+		return err
+	}
+	f.progress.Found.Bookings += f.shown
+	return nil
+}
+
+func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
+	e := o.Seats().Event(f.at.event)
+	b := e.Booking(n)
+	order := o.Order(f.at.event, n)
+	if f.linkedBookings[n] || !f.owns(e.BookingHolder(n), order.Email) && !f.is([]byte(order.Reference)) {
+		return
+	}
+	if f.Kind == directory.OfHolder && !f.is(e.BookingHolder(n)) {
+		return // another holder's reference can be any number
+	}
+	if c, ok := o.Seats().Checkout(b.Checkout); !f.inTime(b.BookedAt) && !(ok && c.Booking == n && f.inTime(c.Began)) {
+		return
+	}
+	for _, extra := range o.PaymentsOf(f.at.event, n) {
+		f.addBooking(o, extra)
+	}
+	if f.addBooking(o, n) && b.Bundle != 0 && f.Kind != directory.OfHolder { // all parts have one holder
+		f.bundles = append(f.bundles, b.Bundle)
+	}
+}
+
+// addBooking reports whether the booking has anything to erase.
+func (f *findings) addBooking(o *boxoffice.Office, n uint32) bool {
+	f.linkedBookings[n] = true
+	holder, order := o.Seats().Event(f.at.event).BookingHolder(n), o.Order(f.at.event, n)
+	it := group.EraseItem{Kind: group.EraseBooking, Number: n, Holder: f.pseudonym(holder)}
+	if f.isPersonal(&order.Order, holder) {
+		it.Kind = group.EraseReference
+	} else if isErased(holder) && order.Email == "" && len(order.Names)+len(order.Free) == 0 {
+		return false
+	}
+	if f.bookings = append(f.bookings, it); o.Seats().BookingIsShown(f.at.event, n) {
+		f.shown++
+	}
+	return true
+}
+
+// isPersonal reports whether the reference of an order is the subject or the order's e-mail address. Other references stay, for
+// the shop's accounts.
+func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
+	reference := []byte(order.Reference)
+	if isErased(reference) {
+		return false
+	}
+	return f.is(reference) || isAddress(reference) && (f.hash(reference) == f.hash([]byte(order.Email)) || f.hash(reference) == f.hash(holder))
+}
+
+func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
+	p, ok := o.Party(f.at.event, n)
+	if holder := []byte(p.Holder); ok && !isErased(holder) && (f.linkedBookings[p.Booking] || f.inTime(p.JoinedAt) && f.owns(holder, "")) {
+		f.parties = append(f.parties, group.EraseItem{Kind: group.EraseParty, Number: n, Holder: f.pseudonym(holder)})
+		f.linkedHolds[p.Hold] = true
+	}
+}
+
+func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
+	h, ok := o.Seats().Event(f.at.event).Hold(n)
+	if ok && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()] || f.inTime(h.HeldAt()) && f.owns(h.Holder(), "")) {
+		f.addHold(h, n)
+	}
+}
+
+func (f *findings) addHold(h inventory.Hold, n uint32) {
+	if !isErased(h.Holder()) {
+		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})
+	}
+}
+
+// eraseOtherParts erases the holds and bookings that bundle n of this group has in the other events of the erasure's venues.
+func (f *findings) eraseOtherParts(ctx context.Context, n uint32) error {
+	var b shard.BundleInfo
+	if err := f.viewOffice(f.at.group, func(o *boxoffice.Office) { b, _ = o.Seats().Bundle(n) }); err != nil {
+		return err
+	}
+	home := shard.Txn{Home: uint16(f.at.group), Bundle: n}
+	if b.Home != 0 {
+		home = shard.Txn{Home: b.Home, Bundle: b.At}
+	}
+	groups := []int{int(home.Home)} // the home lists the others
+	for i := 0; i < len(groups); i++ {
+		g := groups[i]
+		var parts []*findings
+		if err := f.viewOffice(g, func(o *boxoffice.Office) {
+			if b, _ = o.Seats().JoinedBundle(home); i == 0 {
+				b, _ = o.Seats().Bundle(home.Bundle)
+			}
+			for _, p := range b.Parts {
+				if at := (place{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" {
+					parts = append(parts, f.newFindings(at).addPart(o, p))
+				} else if p.Group != 0 && !slices.Contains(groups, int(p.Group)) {
+					groups = append(groups, int(p.Group))
+				}
+			}
+		}); err != nil {
+			return err
+		}
+		for _, part := range parts {
+			if err := part.commitAll(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (f *findings) addPart(o *boxoffice.Office, p shard.Part) *findings {
+	if h, ok := o.Seats().Event(p.Event).Hold(p.Hold); ok {
+		f.addHold(h, p.Hold)
+	}
+	if p.Booking != 0 {
+		f.addBooking(o, p.Booking)
+	}
+	return f
+}
+
+// eraseCheckouts erases the orders of payments that have made no booking, with their holds. Options stay while their payment is in
+// progress, because providers need them for retries: see endPayments.
+func (r *run) eraseCheckouts(ctx context.Context, g int) error {
+	var numbers []uint32
+	if err := r.viewOffice(g, func(o *boxoffice.Office) {
+		numbers = o.UnpaidCheckouts()
+		for c := range o.Seats().OpenCheckouts(0) {
+			if len(c.Options) > 0 && o.UnpaidOrder(c.Number) == nil {
+				numbers = append(numbers, c.Number)
+			}
+		}
+	}); err != nil {
+		return err
+	}
+	var items []group.EraseItem
+	var holds []*findings
+	known := len(r.progress.Payments)
+	if err := walk(ctx, g, r.viewOffice, func(*boxoffice.Office) uint32 { return uint32(len(numbers)) }, func(o *boxoffice.Office, i uint32) {
+		var hold *findings
+		if items, hold = r.visitCheckout(o, g, numbers[i-1], items); hold != nil {
+			holds = append(holds, hold)
+		}
+	}); err != nil {
+		return err
+	}
+	if len(r.progress.Payments) > known { // first, because nothing leads to them afterwards
+		if err := r.saveProgress(ctx); err != nil {
+			return err
+		}
+	}
+	for _, f := range holds {
+		if err := f.commitAll(ctx); err != nil {
+			return err
+		}
+	}
+	return r.erase(ctx, place{group: g}, items)
+}
+
+// visitCheckout appends what to erase of checkout n. It also returns its hold, if the search of the event would miss that.
+func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.EraseItem) (_ []group.EraseItem, hold *findings) {
+	c, known := o.Seats().Checkout(n)
+	order := o.UnpaidOrder(n)
+	if !known { // nothing tells whose order it is, and it can no longer become that of a booking
+		return append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n}), nil
+	}
+	f := &findings{run: r, at: place{g, c.Event}}
+	if !r.searches(f.at) || !f.inTime(c.Began) {
+		return items, nil
+	}
+	var holder []byte
+	h, held := o.Seats().Event(c.Event).Hold(c.Hold)
+	if held {
+		holder = h.Holder()
+	}
+	if owned := r.owns(holder, ""); !owned && held {
+		if !r.isMentioned(c.Options) && (order == nil || !r.owns(nil, order.Email)) {
+			return items, nil
+		}
+		if f.addHold(h, c.Hold); h.Bundle() != 0 {
+			f.bundles = append(f.bundles, h.Bundle())
+		}
+		hold = f
+	}
+	switch {
+	case order == nil:
+	case !held || f.isPersonal(order, holder): // without its hold it can no longer be booked
+		items = append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n})
+	default:
+		items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
+	}
+	switch at := (directory.CheckoutAt{Group: uint16(g), Number: n}); {
+	case len(c.Options) == 0 || slices.Contains(r.progress.Payments, at):
+	case !held && r.Kind != directory.OfEvent && !r.isMentioned(c.Options): // it may be anybody's
+	case len(r.progress.Payments) < directory.MaxErasurePayments:
+		r.progress.Payments = append(r.progress.Payments, at)
+	default:
+		items = append(items, group.EraseItem{Kind: group.EraseOptions, Number: n})
+	}
+	return items, hold
+}
+
+// eraseInvitations erases in the waiting rooms of some events of a group.
+func (r *run) eraseInvitations(ctx context.Context, g int, events []place) error {
+	seen := make(map[uint32]bool)
+	for _, at := range events {
+		var room uint32
+		var nights []uint32
+		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
+			if no, ok := rs.ForEvent(at.event); ok && !seen[no] {
+				room, nights, seen[no] = no, slices.Clone(rs.EventsWith(at.event)), true
+			}
+		}); err != nil {
+			return err
+		}
+		if covered, err := r.coversRoom(g, nights); err != nil {
+			return err
+		} else if !covered {
+			continue
+		}
+		var items []group.EraseItem
+		if err := walk(ctx, g, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
+			v, ok := rs.Room(room).InvitationAt(n)
+			switch code, holder := []byte(v.Code), []byte(v.Holder); {
+			case !ok:
+			case r.is(code) || r.Kind == directory.OfEvent && isAddress(code):
+				items = append(items, group.EraseItem{Kind: group.EraseInvitationCode, Number: n})
+			case len(holder) > 0 && !isErased(holder) && r.owns(holder, ""):
+				items = append(items, group.EraseItem{Kind: group.EraseInvitation, Number: n, Holder: r.pseudonym(holder)})
+			}
+		}); err != nil {
+			return err
+		}
+		if err := r.erase(ctx, at, items); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// coversRoom reports whether the invitations for these events may be erased. Those of a series are needed until the sales of all its
+// events that the erasure does not search have ended.
+func (r *run) coversRoom(g int, nights []uint32) (covered bool, err error) {
+	if len(nights) == 0 {
+		return false, nil
+	}
+	err = r.viewOffice(g, func(o *boxoffice.Office) {
+		covered = !slices.ContainsFunc(nights, func(no uint32) bool {
+			end := o.Seats().Facts(no).OffsaleAt
+			return r.events[place{g, no}] == "" || !r.searches(place{g, no}) && (end == 0 || end > max(o.Seats().Now(), r.Until[g]))
+		})
+	})
+	return covered, err
+}

@@ -1,0 +1,99 @@
+package erasures
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"hash"
+	"strings"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/group"
+)
+
+// key is the cluster's secret for everything that an erasure stores about a person.
+type key [32]byte
+
+func (k key) sum(purpose string, parts ...string) [32]byte {
+	h := hmac.New(sha256.New, k[:])
+	h.Write([]byte(strings.Join(append([]string{purpose}, parts...), "\x00")))
+	return [32]byte(h.Sum(nil))
+}
+
+func (k key) id() [8]byte {
+	sum := k.sum("id")
+	return [8]byte(sum[:])
+}
+
+// keyOfEvent derives a key from the secret of an event. A cluster takes that of its oldest event, so that a backup from before
+// its first erasure has the key too.
+func keyOfEvent(l *directory.Listed) (key, error) {
+	p, err := l.Placement()
+	if err != nil {
+		return key{}, err
+	}
+	return key(p.Create.Secret).sum("erasure key"), nil
+}
+
+// subject recognizes the person of one erasure, by a keyed hash. Use it from one goroutine.
+type subject struct {
+	*directory.ErasureSpec
+	hashes, pseudonyms hash.Hash // have keys of this erasure alone, so that two erasures of one person look unrelated
+	buf                [32]byte
+}
+
+func newSubject(k key, e *directory.ErasureSpec) *subject {
+	hashes, pseudonyms := k.sum("subject", string(e.ID[:])), k.sum("pseudonym", string(e.ID[:]))
+	return &subject{ErasureSpec: e, hashes: hmac.New(sha256.New, hashes[:]), pseudonyms: hmac.New(sha256.New, pseudonyms[:])}
+}
+
+func isAddress(text []byte) bool { return bytes.IndexByte(text, '@') > 0 }
+
+// digest returns the keyed hash of a text, until the next call. Letter case counts, except in e-mail addresses.
+func (s *subject) digest(h hash.Hash, text []byte) []byte {
+	if isAddress(text) {
+		text = bytes.ToLower(text)
+	}
+	h.Reset()
+	h.Write(text)
+	return h.Sum(s.buf[:0])
+}
+
+func (s *subject) hash(text []byte) [16]byte { return [16]byte(s.digest(s.hashes, text)) }
+
+// is reports whether a text is the holder id or the e-mail address to erase.
+func (s *subject) is(text []byte) bool {
+	return len(text) > 0 && (s.Kind == directory.OfHolder || s.Kind == directory.OfEmail && isAddress(text)) && s.hash(text) == s.Subject
+}
+
+// owns reports whether a record of an event in scope is to be erased. email is that of its order, if it has one.
+func (s *subject) owns(holder []byte, email string) bool {
+	return s.Kind == directory.OfEvent || s.is(holder) || s.Kind == directory.OfEmail && s.is([]byte(email))
+}
+
+// isMentioned reports whether the subject is an e-mail address that occurs in a text, a path or JSON. Other holder ids can be as
+// short as "1", so they are not searched for.
+func (s *subject) isMentioned(text []byte) bool {
+	if !isAddress(text) {
+		return false
+	}
+	for word := range bytes.FieldsFuncSeq(text, func(r rune) bool { return r <= ' ' || strings.ContainsRune(`"<>()[]{},;:/\?&=`, r) }) {
+		if word = bytes.Trim(word, ".!'"); isAddress(word) && s.is(word) {
+			return true
+		}
+	}
+	return false
+}
+
+// pseudonym returns what replaces a holder id. All records of a holder get the same one.
+func (s *subject) pseudonym(holder []byte) group.Pseudonym {
+	if p, erased := group.PseudonymOf(holder); erased {
+		return p
+	}
+	return group.Pseudonym(s.digest(s.pseudonyms, holder))
+}
+
+func isErased(holder []byte) bool {
+	_, erased := group.PseudonymOf(holder)
+	return erased
+}
