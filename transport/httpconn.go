@@ -22,7 +22,10 @@ type httpConn struct {
 	w            http.ResponseWriter
 	r            *http.Request
 	authenticate func(*http.Request) (context.Context, error)
-	id           [1]string // memory for the response's header
+
+	// Memory for the values of addHeader: the request id, nosniff, and the three headers of CORS.
+	values [5]string
+	used   int
 }
 
 func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http.Request) (context.Context, error)) *httpConn {
@@ -30,14 +33,13 @@ func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http
 	c.Conn, c.Method, c.URL, c.Header = c, r.Method, *r.URL, r.Header
 	c.Multiplexed = r.ProtoMajor > 1
 	c.ID = observe.GivenID(w.Header()) // an application's middleware may have chosen one
-	c.id[0] = c.RequestID()
-	w.Header()[observe.IDHeader] = c.id[:]
+	c.addHeader(observe.IDHeader, c.RequestID())
 	return c
 }
 
 // serve serves a request that has its Resource.
 func (c *httpConn) serve(p *dispatch.Pipeline) {
-	c.w.Header().Set("X-Content-Type-Options", "nosniff")
+	c.addHeader("X-Content-Type-Options", "nosniff")
 	if c.r.ContentLength != 0 {
 		// The deadline is for a body that the route does not read: net/http drains it afterwards.
 		c.SetReadDeadline(time.Now().Add(request.BodyTimeout))
@@ -56,7 +58,7 @@ func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	if c.Resource.Pattern == "/v1/events" {
 		s.announceReadURL(w, r)
 	}
-	if s.cors(&c.Request, "", func(name, value string) { addHeader(w.Header(), name, value) }) {
+	if s.cors(&c.Request, "", c.addHeader) {
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
@@ -157,10 +159,15 @@ func (w statusWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 
-// addHeader adds to Vary, and replaces any other header that an application's middleware has set.
-func addHeader(h http.Header, name, value string) {
-	if name != "Vary" {
-		h.Del(name)
+// addHeader adds to Vary, and replaces any other header that an application's middleware has set. name must be in canonical form.
+func (c *httpConn) addHeader(name, value string) {
+	switch h := c.w.Header(); {
+	case name == "Vary" && h[name] != nil:
+		h.Add(name, value)
+	case c.used < len(c.values):
+		c.values[c.used], h[name] = value, c.values[c.used:c.used+1:c.used+1]
+		c.used++
+	default:
+		h.Set(name, value)
 	}
-	h.Add(name, value)
 }

@@ -91,7 +91,7 @@ func TestRefusalIsNotTriedAgain(t *testing.T) {
 	c, n := unlucky()
 	wanted.HolderID = "bob"
 	_, err := c.Reserve(t.Context(), wanted)
-	if e := wantError(t, err, "seats_unavailable", "not_applied"); e.Status != 409 || !strings.HasPrefix(e.Help, server) || len(n.keys) != 1 {
+	if e := wantError(t, err, "seats_unavailable", "not_applied"); e.Status != 409 || e.RequestID == "" || !strings.HasPrefix(e.Help, server) || len(n.keys) != 1 {
 		t.Errorf("%#v after %d tries", e, len(n.keys))
 	}
 }
