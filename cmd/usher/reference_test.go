@@ -242,7 +242,9 @@ func figure(all map[string][]string, mention string) (name string, labels []stri
 	}
 	slices.Sort(labels)
 	for _, suffix := range []string{"_bucket", "_sum", "_count"} {
-		if short := strings.TrimSuffix(name, suffix); all[name] == nil && all[short] != nil {
+		short := strings.TrimSuffix(name, suffix)
+		_, known := all[name]
+		if _, histogram := all[short]; histogram && !known {
 			return short, labels
 		}
 	}
