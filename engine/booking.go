@@ -326,6 +326,8 @@ type BookingQuery struct {
 type BookingPage struct {
 	Items []Booking `json:"items"`
 	Next  string    `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // Bookings lists the bookings of an event, of a holder, or of a holder for one event. A multi-event booking is in the
@@ -339,7 +341,7 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 	if err := e.checkReady(ctx, err); err != nil {
 		return BookingPage{}, err
 	}
-	items, next, err := records.Bookings(ctx, e.catalog, query, func(r records.Ref) (b Booking, ok bool, err error) {
+	page, err := records.Bookings(ctx, e.catalog, query, func(r records.Ref) (b Booking, ok bool, err error) {
 		whole, err := records.WholeBooking(ctx, r)
 		if err == nil {
 			reader := txn.AsIs // the scan has waited for this group
@@ -356,7 +358,7 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 	if err != nil {
 		return BookingPage{}, err
 	}
-	return BookingPage{Items: items, Next: next}, nil
+	return BookingPage(page), nil
 }
 
 // check validates the query, and converts it for the scan.

@@ -289,6 +289,8 @@ type EventFilter struct {
 type EventPage struct {
 	Items []Event `json:"items"`
 	Next  string  `json:"next,omitempty"`
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // Events lists events by date, then by show time, then by id. It leaves out those that the caller may not see. Errors:
@@ -323,6 +325,10 @@ func (e *Engine) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listi
 	page, last := EventPage{Items: []Event{}}, ""
 	caller, now, folded := identityFrom(ctx), e.cfg.Clock.Wall(), spelling.Fold(f.Query)
 	for l := range list {
+		if l.Halted {
+			page.Incomplete = true
+			continue
+		}
 		s, err := e.catalog.Summary(l)
 		if err != nil {
 			return EventPage{}, err

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/machine/faulty"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -34,6 +35,15 @@ func (e *Engine) Halt(ctx context.Context, group int) error {
 	r.Cmd = &directory.ActivateEvent{}
 	_, err := e.replicas.Propose(ctx, group, r, false)
 	return err
+}
+
+// Panic proposes a command that panics in an event's group, and returns the group.
+func (e *Engine) Panic(ctx context.Context, eventID string) (group int, err error) {
+	ref, err := e.catalog.Event(ctx, eventID)
+	if err == nil {
+		_, err = e.replicas.Commit(ctx, ref.Group, faulty.NewBug().Hold(ref.No, 0))
+	}
+	return ref.Group, err
 }
 
 // AwaitReplicas waits until all replicas of this process have what any of them has applied. A write waits only for a majority.

@@ -73,6 +73,8 @@ type FeedPage struct {
 	Items []FeedItem `json:"items"`
 	Next  string     `json:"next"` // for the next query; also set if Items is empty
 	More  bool       `json:"more"` // more changes are available now
+	// Incomplete means that changes are held back, because a group has halted. None is lost: they follow Next once it has resumed.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // Feed returns the bookings that have changed since an earlier page. After can come from any node: changes
@@ -127,12 +129,17 @@ func (e *Engine) feedPage(ctx context.Context, r *outbox.Reader, q *FeedQuery) (
 	if err != nil {
 		return FeedPage{}, err
 	}
-	page := FeedPage{Items: []FeedItem{}, Next: r.Position(), More: more}
+	page, stalled := FeedPage{Items: []FeedItem{}, More: more}, false
 	for i := range entries {
-		if entries[i].Kind.IsNews() && !q.News {
+		if entries[i].Kind.IsNews() && !q.News || r.Stalled(entries[i].Group) {
 			continue
 		}
 		item, err := e.feedItem(ctx, &entries[i], q.Scope)
+		if errors.Is(err, ErrHalted) { // e.g. a booking that has a part in a halted group
+			r.Stall(&entries[i])
+			stalled = true
+			continue
+		}
 		if err != nil {
 			return FeedPage{}, err
 		}
@@ -144,6 +151,10 @@ func (e *Engine) feedPage(ctx context.Context, r *outbox.Reader, q *FeedQuery) (
 		f := &entries[i]
 		_ = txn.Group(e.replicas, f.Group, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
 	}
+	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
+		return e.feedPage(ctx, r, q)
+	}
+	page.Next, page.Incomplete = r.Position(), r.Incomplete()
 	return page, nil
 }
 
@@ -244,6 +255,8 @@ type FailedMessageQuery struct {
 type FailedMessagePage struct {
 	Items []FailedMessage `json:"items"`
 	Next  string          `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // FailedMessageChoice selects failed messages.
@@ -275,11 +288,11 @@ func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fail
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), outbox.CheckFailedPosition(q.After)); err != nil {
 		return FailedMessagePage{}, err
 	}
-	found, next, err := e.outbox.Failed(ctx, e.outbox.Configured(), q.After, q.Limit)
+	found, next, incomplete, err := e.outbox.Failed(ctx, e.outbox.Configured(), q.After, q.Limit)
 	if err != nil {
 		return FailedMessagePage{}, err
 	}
-	page := FailedMessagePage{Items: []FailedMessage{}, Next: next}
+	page := FailedMessagePage{Items: []FailedMessage{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
 		page.Items = append(page.Items, FailedMessage{
 			Hook: f.Hook, Host: e.cfg.Hooks[f.Hook].Host(), MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,

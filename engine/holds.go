@@ -205,25 +205,28 @@ type HoldQuery struct {
 type HoldPage struct {
 	Items []Hold `json:"items"`
 	Next  string `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // Holds lists a holder's active holds, including those being paid for. A multi-event hold is in the list of each event,
 // and once in the list of all events. There is no index by holder: the list of all events scans all holds, a few at a
 // time. Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (e *Engine) Holds(ctx context.Context, q HoldQuery) (page HoldPage, err error) {
+func (e *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err error) {
 	q.HolderID, err = input.Holder(q.HolderID)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), err); err != nil {
 		return HoldPage{}, err
 	}
-	if page.Items, page.Next, err = records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (Hold, bool, error) {
+	page, err := records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (Hold, bool, error) {
 		h, _, err := readHold(ctx, r.Event, r.Number)
 		if errors.Is(err, ErrUnknownHold) {
 			return h, false, nil
 		}
 		active := h.Status == HoldHeld || h.Status == HoldPaying // it may have ended since the scan
 		return h, active && InScope(q.Scope, h.HolderID, h.EventID, h.Items), err
-	}); err != nil {
+	})
+	if err != nil {
 		return HoldPage{}, err
 	}
-	return page, nil
+	return HoldPage(page), nil
 }

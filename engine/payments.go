@@ -63,6 +63,8 @@ type OpenPaymentPage struct {
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitempty"`
 	// FailedRefundsProblem says why FailedRefunds may be incomplete; empty if it is complete.
 	FailedRefundsProblem string `json:"failed_refunds_problem,omitempty"`
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // EndedPayment is a payment that an operator resolved manually. State is its state since then.
@@ -78,6 +80,8 @@ type EndedPayment struct {
 type EndedPaymentPage struct {
 	Items []EndedPayment `json:"items"`
 	Next  string         `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // OpenPayments lists the payments that need another step by their provider. A payment that takes a step while the pages
@@ -87,8 +91,8 @@ func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPay
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return OpenPaymentPage{}, err
 	}
-	found, next, err := e.payments.ListOpen(ctx, payments.Query(q))
-	page = OpenPaymentPage{Items: make([]OpenPayment, len(found)), Next: next}
+	found, next, incomplete, err := e.payments.ListOpen(ctx, payments.Query(q))
+	page = OpenPaymentPage{Items: make([]OpenPayment, len(found)), Next: next, Incomplete: incomplete}
 	for i, f := range found {
 		c, p := &f.Item.CheckoutInfo, &page.Items[i]
 		*p = OpenPayment{
@@ -120,8 +124,8 @@ func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedP
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return EndedPaymentPage{}, err
 	}
-	found, next, err := e.payments.ListEnded(ctx, payments.Query(q))
-	page = EndedPaymentPage{Items: make([]EndedPayment, len(found)), Next: next}
+	found, next, incomplete, err := e.payments.ListEnded(ctx, payments.Query(q))
+	page = EndedPaymentPage{Items: make([]EndedPayment, len(found)), Next: next, Incomplete: incomplete}
 	for i, f := range found {
 		d := &f.Item
 		c := shard.CheckoutInfo{State: d.State, Hold: d.Hold, Booking: d.Booking, Try: d.Try, Returned: d.Step, Method: d.Method, Payment: d.Payment}

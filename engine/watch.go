@@ -223,6 +223,9 @@ func (w *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 			delete(w.epochs, ev)
 			continue
 		}
+		if errors.Is(err, ErrHalted) { // all events of a group count as changed when it resumes
+			continue
+		}
 		if err != nil {
 			w.changed.Return(ev)
 			return EventDelta{}, err
@@ -290,12 +293,13 @@ func (w *AllWatcher) Close() {
 }
 
 // Cursors returns the current cursors of all events, by event id. Pass them to WatchAll to receive only future changes.
+// The events of a halted group are missing, so a watcher gets all their seats once it has resumed.
 func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
 	if err := e.checkReady(ctx); err != nil {
 		return nil, err
 	}
 	all := make(map[string]Cursor)
-	if err := txn.EachGroup(ctx, e.replicas, func(group int) error {
+	if _, err := txn.EachRunningGroup(ctx, e.replicas, func(group int) error {
 		return txn.Group(e.replicas, group, func(s *shard.State) {
 			for no := range s.Events() {
 				if ev := s.Facts(uint32(no)); !ev.Deleted {

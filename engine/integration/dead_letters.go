@@ -32,6 +32,8 @@ type DeadLetterQuery struct {
 type DeadLetterPage struct {
 	Items []DeadLetter `json:"items"`
 	Next  string       `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see engine.ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // DeadLetters lists a webhook's dead letters. Error: ErrUnknownWebhook.
@@ -40,8 +42,8 @@ func (s *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLette
 	if err != nil {
 		return DeadLetterPage{}, err
 	}
-	found, next, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(w.ID)}, q.After, q.Limit)
-	page := DeadLetterPage{Items: []DeadLetter{}, Next: next}
+	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(w.ID)}, q.After, q.Limit)
+	page := DeadLetterPage{Items: []DeadLetter{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
 		page.Items = append(page.Items, DeadLetter{
 			MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,

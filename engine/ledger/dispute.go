@@ -47,4 +47,6 @@ type DisputeQuery struct {
 type DisputePage struct {
 	Items []Dispute `json:"items"`
 	Next  string    `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see engine.ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
 }

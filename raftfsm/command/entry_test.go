@@ -178,6 +178,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.SetErasureKey{Key: [32]byte{1}}},
 		{Cmd: &directory.RedactAudit{Number: 1, Action: "{}"}},
 		{Cmd: &directory.NotePurged{NodeID: "n1", Groups: []directory.Purged{{Erasures: 1, Removals: 2}}}},
+		{Cmd: &directory.PlaceEvent{ChartID: "a", Create: until, Avoid: 1<<63 | 2}},
 	}
 }
 

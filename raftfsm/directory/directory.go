@@ -19,6 +19,8 @@ type PlaceEvent struct {
 	By      Scope
 	// SeriesNo tells series of one name apart. The directory chooses it, see [Directory.Series].
 	SeriesNo uint32
+	// Avoid has bit n−1 set if group n has halted. Such a group gets the event only if it has the series, or if all have halted.
+	Avoid uint64
 }
 
 var (
@@ -26,10 +28,13 @@ var (
 	opPlaceRuled = opcode.Define[PlaceEvent](opcode.Op{Number: 35, Since: 1})                      // with Plan and Rules
 	opPlaceUntil = opcode.Define[PlaceEvent](opcode.Op{Number: 45, Since: 6})                      // also with OffsaleAt
 	opPlaceBy    = opcode.Define[PlaceEvent](opcode.Op{Number: 81, Since: shard.IsolationVersion}) // also with By and SeriesNo
+	opPlaceAvoid = opcode.Define[PlaceEvent](opcode.Op{Number: 104, Since: shard.RecoveryVersion}) // also with Avoid
 )
 
 func (c *PlaceEvent) Op() *opcode.Op {
 	switch {
+	case c.Avoid != 0:
+		return opPlaceAvoid
 	case len(c.By) > 0 || c.SeriesNo != 0:
 		return opPlaceBy
 	case c.Create.OffsaleAt != 0:
@@ -44,11 +49,14 @@ func (c *PlaceEvent) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Series, math.MaxUint8)
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
 	c.Create.FieldsUpTo(f, f.Variant() != opPlaceEvent.Number, f.Variant() == opPlaceUntil.Number)
-	if f.Variant() == opPlaceBy.Number {
+	if f.Variant() == opPlaceBy.Number || f.Variant() == opPlaceAvoid.Number {
 		fields.Fixed64(f, &c.Create.OffsaleAt) // may be 0
 		c.By.list(f)
 		fields.Fixed32(f, &c.SeriesNo)
-		f.Require(c.Op() == opPlaceBy, "it has neither venues nor the number of a series")
+		if f.Variant() == opPlaceAvoid.Number {
+			fields.Fixed64(f, &c.Avoid)
+		}
+		f.Require(c.Op().Number == f.Variant(), "it has no venues, number of a series or groups to avoid")
 	}
 }
 
@@ -166,8 +174,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrUnknownChart
 		return
 	}
-	p := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(), PlacedAt: now}
-	p.Create.Meta, p.By = bytes.Clone(c.Create.Meta), slices.Clone(c.By)
+	p := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
+	p.Create.Meta, p.By, p.Avoid = bytes.Clone(c.Create.Meta), slices.Clone(c.By), 0
 	var series []*Listed
 	if series, p.SeriesNo = d.Series(c.Series, venueOf(c.Create.ID), c.By); len(series) > 0 {
 		p.Group = series[0].Group
@@ -186,13 +194,16 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 // placed returns how many events a group has been given, deleted ones included.
 func (d *Directory) placed(group int) int { return d.load[group] + int(d.removed[group]) }
 
-// emptiestGroup returns the group that has been given the fewest events.
-func (d *Directory) emptiestGroup() uint16 {
-	best := 1
-	for g := 2; g <= d.groups; g++ {
-		if d.placed(g) < d.placed(best) {
+// emptiestGroup returns the group that has been given the fewest events. avoid is as in PlaceEvent.
+func (d *Directory) emptiestGroup(avoid uint64) uint16 {
+	best := 0
+	for g := 1; g <= d.groups; g++ {
+		if avoid>>(g-1)&1 == 0 && (best == 0 || d.placed(g) < d.placed(best)) {
 			best = g
 		}
+	}
+	if best == 0 {
+		return d.emptiestGroup(0)
 	}
 	return uint16(best)
 }

@@ -132,6 +132,9 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32) {
 				one.Parts = append(one.Parts, shard.Part{Event: p.Event, Hold: p.Hold, Amount: p.Amount})
 			}
 		}
+		if c.replicas.Halted(int(g)) {
+			continue // it may be for long, and the other groups keep their seats until they are told
+		}
 		if !c.TellGroup(ctx, int(g), &one) {
 			return
 		}

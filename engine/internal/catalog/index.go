@@ -19,6 +19,7 @@ type index struct {
 	placed   []*directory.Listed // that it was built from
 	stamps   []stamp             // likewise, by group
 	listings []*Listing          // by Key
+	halted   []*Listing          // the events of groups that have halted, which are not in listings
 	groups   []int               // that have events
 	charts   sync.Map            // chart id → []string: the result of hiddenUsers
 }
@@ -27,6 +28,7 @@ type index struct {
 type stamp struct {
 	events   int
 	revision uint64
+	halted   bool
 }
 
 // Listing is an event in a list. Only what it has of the settings is read on demand: a cluster may have tens of thousands of
@@ -37,6 +39,7 @@ type Listing struct {
 	LowerID   string // for searches
 	Offsale   int64  // as in Event
 	Cancelled bool
+	Halted    bool // its group has, so only Listed is set
 
 	venue, date string
 	epoch       [16]byte // tells the event from an earlier one with its id
@@ -109,7 +112,8 @@ func (c *Catalog) newIndex() (x *index, err error) {
 	x = &index{stamps: make([]stamp, c.Replicas.Groups())}
 	x.placed, err = c.All()
 	for group := 1; group < len(x.stamps) && err == nil; group++ {
-		err = c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { x.stamps[group] = stamp{o.Seats().Events(), o.Revision()} })
+		err = c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { x.stamps[group] = stamp{events: o.Seats().Events(), revision: o.Revision()} })
+		err = replicas.SkipHalted(err, &x.stamps[group].halted)
 	}
 	return x, err
 }
@@ -129,7 +133,11 @@ func (c *Catalog) fill(x, old *index) error {
 	}
 	byGroup := make([][]*Listing, len(x.stamps))
 	for _, p := range x.placed {
-		l := &Listing{Listed: p}
+		l := &Listing{Listed: p, Halted: x.stamps[p.Group].halted}
+		if l.Halted {
+			x.halted = append(x.halted, l)
+			continue
+		}
 		x.listings, byGroup[p.Group] = append(x.listings, l), append(byGroup[p.Group], l)
 	}
 	for group, list := range byGroup {

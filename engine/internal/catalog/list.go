@@ -27,7 +27,7 @@ func (f Filter) hasDate(date string) bool {
 }
 
 // List returns the events that have a filter's series, venue and dates, and come after its position, in the order of their keys.
-// It loads none of them.
+// It loads none of them. Those of halted groups come first, whatever their dates and keys, since these may have been changed.
 func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	x, err := c.index()
 	if err != nil {
@@ -35,6 +35,11 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	}
 	first := sort.Search(len(x.listings), func(i int) bool { return x.listings[i].Key > f.After && x.listings[i].date >= f.From })
 	return func(yield func(*Listing) bool) {
+		for _, l := range x.halted {
+			if f.hasPlace(l.Series, l.Venue()) && !yield(l) {
+				return
+			}
+		}
 		for _, l := range x.listings[first:] {
 			if !f.hasDate(l.date) || f.hasPlace(l.Series, l.venue) && !yield(l) {
 				return

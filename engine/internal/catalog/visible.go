@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -67,6 +69,9 @@ func (c *Catalog) CheckChart(ctx context.Context, chartID, hexSum string) (priva
 	if i := c.Identity(ctx); slices.ContainsFunc(users, i.IsStaffOf) || i.May(access.Make) && c.ownsChart(i, chartID) {
 		return true, nil
 	}
+	if x, err := c.index(); err != nil || slices.ContainsFunc(x.halted, func(l *Listing) bool { return l.ID == users[0] }) {
+		return true, cmp.Or(err, outcome.ErrHalted) // that event may be published
+	}
 	return true, chartstore.Unknown(chartID, hexSum)
 }
 
@@ -88,7 +93,7 @@ func (c *Catalog) ownsChart(i *access.Identity, chartID string) (owns bool) {
 	return owns
 }
 
-// hiddenUsers returns the events that use a chart, if all of them are unpublished.
+// hiddenUsers returns the events that use a chart, if none of them is known to be published. Those of halted groups come first.
 func (c *Catalog) hiddenUsers(chartID string) (ids []string, _ error) {
 	x, err := c.index()
 	if err != nil {
@@ -96,6 +101,11 @@ func (c *Catalog) hiddenUsers(chartID string) (ids []string, _ error) {
 	}
 	if known, ok := x.charts.Load(chartID); ok {
 		return known.([]string), nil
+	}
+	for _, l := range x.halted {
+		if slices.ContainsFunc(l.Charts, func(u directory.ChartUse) bool { return u.ChartID == chartID }) {
+			ids = append(ids, l.ID)
+		}
 	}
 	for _, l := range slices.Backward(x.listings) { // archived events come last, and are seldom needed
 		s, err := c.Summary(l)

@@ -132,6 +132,9 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 // place commits a placement. It is safe to retry: a second placement with the same epoch finds the first one's event.
 func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key txn.Key) error {
 	id := place.Create.ID
+	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.RecoveryVersion) {
+		place.Avoid = halted
+	}
 	commit := func() error { return chartstore.ExplainQuota(m.Replicas.Commit(ctx, 0, place)) }
 	err := commit()
 	if errors.Is(err, shard.ErrEventExists) {

@@ -130,7 +130,7 @@ func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error)
 	for _, p := range all {
 		if p.ID == createdSo {
 			ids = append(ids, createdSo)
-		} else if strings.HasPrefix(p.ID, venue) {
+		} else if strings.HasPrefix(p.ID, venue) && !c.Replicas.Halted(int(p.Group)) {
 			byGroup[int(p.Group)] = append(byGroup[int(p.Group)], p)
 		}
 	}

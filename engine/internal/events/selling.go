@@ -59,7 +59,7 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 	}
 	groups := make(map[int]bool)
 	for _, p := range all {
-		if g := int(p.Group); !groups[g] {
+		if g := int(p.Group); !groups[g] && !s.Catalog.Replicas.Halted(g) {
 			if groups[g], err = s.sells(p, now); err != nil {
 				return nil, err
 			}

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -76,23 +79,21 @@ func parseFailedPosition(text string) (p failedPosition, err error) {
 }
 
 // Failed returns up to limit dead-lettered messages of some subscribers, oldest first. after is the value of next from an
-// earlier call, or empty to start. next is empty if there are no more. Failed returns input.ErrCursor, or an error of the read.
-func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, after string, limit int) (found []Failed, next string, err error) {
+// earlier call, or empty to start. next is empty if there are no more. incomplete says that a group has halted.
+// Failed returns input.ErrCursor, or an error of the read.
+func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, after string, limit int) (found []Failed, next string, incomplete bool, err error) {
 	from, err := parseFailedPosition(after)
 	if err != nil {
-		return nil, "", err
+		return nil, "", false, err
 	}
-	for group := 1; group < o.Replicas.Groups(); group++ {
-		if err := o.Replicas.AwaitFreshness(ctx, group); err != nil {
-			return nil, "", err
-		}
+	if incomplete, err = txn.EachRunningGroup(ctx, o.Replicas, func(group int) error {
 		more, err := o.deadLetters(group, hooks)
-		if err != nil {
-			return nil, "", err
-		}
 		found = append(found, slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 })...)
 		slices.SortFunc(found, func(a, b Failed) int { return a.position.compare(b.position) })
 		found = found[:min(len(found), limit+1)]
+		return err
+	}); err != nil {
+		return nil, "", false, err
 	}
 	if len(found) > limit {
 		found = found[:limit]
@@ -102,12 +103,12 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, after string, lim
 		if f := &found[i]; f.Booking != 0 {
 			ref, err := o.Catalog.ByNumber(ctx, f.Group, f.Event)
 			if err != nil {
-				return nil, "", err
+				return nil, "", false, err
 			}
 			f.BookingID = ref.BookingID(f.Booking)
 		}
 	}
-	return found, next, nil
+	return found, next, incomplete, nil
 }
 
 // deadLetters returns those of some subscribers in a group, without their BookingID.
@@ -148,13 +149,17 @@ func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 }
 
 // ResendOrDrop has dead-lettered messages of some subscribers sent again, or drops them. It returns how many it changed, and an
-// error if a write fails.
+// error if a write fails. A halted group is an error too, but only after the others have been changed.
 func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choice, step shard.AsideStep) (changed int, err error) {
+	var halted error
 	for group := 1; group < o.Replicas.Groups(); group++ {
 		if which != nil && !slices.ContainsFunc(which, func(id messageID) bool { return id.group() == group }) {
 			continue
 		}
-		if err := o.Replicas.CatchUp(ctx, group, replicas.Leader); err != nil {
+		if err := o.Replicas.CatchUp(ctx, group, replicas.Leader); errors.Is(err, outcome.ErrHalted) {
+			halted = err
+			continue
+		} else if err != nil {
 			return changed, replicas.AfterSteps(changed, err)
 		}
 		for _, c := range o.stepCommands(group, hooks, which, step) {
@@ -165,7 +170,7 @@ func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choic
 			changed += res.Changed()
 		}
 	}
-	return changed, nil
+	return changed, replicas.AfterSteps(changed, halted)
 }
 
 // stepCommands returns the commands that apply a step to a group's selected messages.

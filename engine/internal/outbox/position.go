@@ -4,6 +4,7 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/publicid"
@@ -18,6 +19,9 @@ type Position struct {
 	// Encrypted means that Era and Seq together are the ciphertext of a position, by the feed's key.
 	Encrypted bool
 }
+
+// unread is the position of a new reader in a group that has halted, whose era it cannot know. It is the beginning of any era.
+var unread = Position{Era: math.MaxUint64}
 
 // encrypt returns the position for a reader that must not learn its Seq.
 func (p Position) encrypt(key *shard.FeedKey) Position {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
@@ -32,6 +33,7 @@ type piece struct {
 	at      Position              // encrypted only while this replica lacks the key
 	entries []inventory.FeedEntry // that were read; those from next on are not returned yet
 	next    int
+	stalled bool // by a halted group: the reader stays at its position
 }
 
 // NewReader returns a reader that starts after a position from Reader.Position, or at the beginning
@@ -44,11 +46,18 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 	}
 	for i := range r.pieces {
 		p := &r.pieces[i]
-		if err := set.Reader(i + 1).View(func(s *shard.State) { p.feed = feedOf(i+1, s) }); err != nil {
+		err := set.Reader(i + 1).View(func(s *shard.State) { p.feed = feedOf(i+1, s) })
+		if err := replicas.SkipHalted(err, &p.stalled); err != nil {
 			return nil, err
 		}
-		if p.scope, p.at = scope, (Position{Era: p.feed.Era}); after != "" {
+		if p.scope, p.at = scope, unread; after != "" {
 			p.at = at[i]
+		}
+		if p.stalled {
+			continue
+		}
+		if p.at == unread {
+			p.at = Position{Era: p.feed.Era}
 		}
 		// Anybody can make a plain position, and by trying some would learn the Seq of changes. A real one beyond the key's
 		// beginning was given to a reader of all events, who gets some changes again.
@@ -90,19 +99,39 @@ func (r *Reader) Position() string {
 // reached the reader's position in a group, it gets up to wait to catch up.
 func (r *Reader) AwaitFreshness(ctx context.Context, wait time.Duration) error {
 	for i := range r.pieces {
-		group := i + 1
-		if err := r.replicas.AwaitFreshness(ctx, group); err != nil {
-			return err
-		}
-		ahead, err := r.ahead(group)
-		if err == nil && ahead {
-			err = r.reach(ctx, group, wait)
-		}
-		if err != nil {
-			return err
+		if p := &r.pieces[i]; !p.stalled {
+			if err := replicas.SkipHalted(r.awaitGroup(ctx, i+1, wait), &p.stalled); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) error {
+	if err := r.replicas.AwaitFreshness(ctx, group); err != nil {
+		return err
+	}
+	ahead, err := r.ahead(group)
+	if err == nil && ahead {
+		err = r.reach(ctx, group, wait)
+	}
+	return err
+}
+
+// Stall puts the reader back before an entry that Next has returned, but that cannot be described because a group has halted. It
+// reads no more of the entry's group. The caller must drop the later entries of that group too.
+func (r *Reader) Stall(e *Entry) {
+	p := &r.pieces[e.Group-1]
+	p.at.Seq, p.stalled = e.Seq-1, true
+}
+
+// Stalled reports whether the reader reads no more of a group, because it or another one has halted.
+func (r *Reader) Stalled(group int) bool { return r.pieces[group-1].stalled }
+
+// Incomplete reports whether the reader is stalled in any group.
+func (r *Reader) Incomplete() bool {
+	return slices.ContainsFunc(r.pieces, func(p piece) bool { return p.stalled })
 }
 
 // ahead reports whether the reader's position is beyond the end of this replica's feed.
@@ -164,13 +193,15 @@ func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
 // read reads the next changes of a group.
 func (r *Reader) read(i, limit int) (err error) {
 	p := &r.pieces[i]
-	p.entries, p.next = p.entries[:0], 0
+	if p.entries, p.next = p.entries[:0], 0; p.stalled {
+		return nil
+	}
 	halted := r.replicas.Reader(i + 1).View(func(s *shard.State) {
 		if err = p.check(feedOf(i+1, s)); err == nil && !p.at.Encrypted {
 			p.entries = p.view.next(s, p.at.Seq, limit, p.entries)
 		}
 	})
-	return cmp.Or(halted, err)
+	return cmp.Or(replicas.SkipHalted(halted, &p.stalled), err)
 }
 
 // oldest returns the index of the group whose next change is the oldest; -1: there are no changes.

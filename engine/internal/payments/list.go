@@ -22,7 +22,7 @@ type Query struct {
 }
 
 // ListOpen returns a page of the checkouts that need another step by their provider, the longest waiting first.
-func (s *Service) ListOpen(ctx context.Context, q Query) (found []Entry[Open], next string, err error) {
+func (s *Service) ListOpen(ctx context.Context, q Query) (found []Entry[Open], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "open payments",
 		func(g *raftfsm.Group, after shard.Place, most int) ([]Open, error) {
 			return LongestWaiting(g, after, most, checkout.ScanAtOnce)
@@ -31,7 +31,7 @@ func (s *Service) ListOpen(ctx context.Context, q Query) (found []Entry[Open], n
 }
 
 // ListEnded returns a page of the payments that operators have ended, the oldest first.
-func (s *Service) ListEnded(ctx context.Context, q Query) (found []Entry[shard.EndingInfo], next string, err error) {
+func (s *Service) ListEnded(ctx context.Context, q Query) (found []Entry[shard.EndingInfo], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "ended payments",
 		func(g *raftfsm.Group, after shard.Place, most int) (found []shard.EndingInfo, err error) {
 			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, most) })
@@ -86,20 +86,20 @@ func (p *Entry[T]) compare(q *Entry[T]) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.group, q.group), cmp.Compare(p.Number, q.Number))
 }
 
-// page merges the entries of all groups after a position; read returns one page from a group. of
+// page merges the entries of all running groups after a position; read returns one page from a group. of
 // returns an entry's event and its position in the group.
 func page[T any](ctx context.Context, s *Service, q Query, list string,
 	read func(*raftfsm.Group, shard.Place, int) ([]T, error), of func(*T) (uint32, shard.Place),
-) (found []Entry[T], next string, err error) {
+) (found []Entry[T], next string, incomplete bool, err error) {
 	var after Entry[T]
 	if q.After != "" {
 		b, ok := publicid.OpenPosition(q.After, list)
 		if !ok || len(b) != 13 {
-			return nil, "", input.ErrCursor
+			return nil, "", false, input.ErrCursor
 		}
 		after.group, after.Place = int(b[0]), shard.Place{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
 	}
-	if err := txn.EachGroup(ctx, s.Replicas, func(group int) error {
+	if incomplete, err = txn.EachRunningGroup(ctx, s.Replicas, func(group int) error {
 		from := after.Place
 		switch {
 		case group < after.group:
@@ -114,7 +114,7 @@ func page[T any](ctx context.Context, s *Service, q Query, list string,
 		}
 		return err
 	}); err != nil {
-		return nil, "", err
+		return nil, "", false, err
 	}
 	slices.SortFunc(found, func(a, b Entry[T]) int { return a.compare(&b) })
 	if len(found) > q.Limit {
@@ -126,8 +126,8 @@ func page[T any](ctx context.Context, s *Service, q Query, list string,
 	for i := range found {
 		no, _ := of(&found[i].Item)
 		if found[i].Event, err = s.catalog.ByNumber(ctx, found[i].group, no); err != nil {
-			return nil, "", err
+			return nil, "", false, err
 		}
 	}
-	return found, next, nil
+	return found, next, incomplete, nil
 }

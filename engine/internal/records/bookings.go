@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
@@ -35,9 +36,9 @@ type bookingWalk struct {
 	want  int        // how many a scan should find
 }
 
-// Bookings returns one page of bookings, and the cursor of the next one, or "". read may get parts: see WholeBooking. In a
-// search for orders it also gets bookings of other events than the query's, since their later parts may be in that event.
-func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (items []T, next string, err error) {
+// Bookings returns one page of bookings. read may get parts: see WholeBooking. In a search for orders it also gets bookings of
+// other events than the query's, since their later parts may be in that event.
+func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
 	w := bookingWalk{BookingQuery: q}
 	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && !q.Order.IsZero() {
 		w.walk, err = newWalk(ctx, c, q.Scope, "")
@@ -47,7 +48,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 		w.at, err = w.resume(ctx)
 	}
 	if err != nil {
-		return nil, "", err
+		return out, err
 	}
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	if err := w.run(ctx, func(g *raftfsm.Group) (bool, error) {
@@ -59,19 +60,19 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 			if err == nil {
 				err = p.offer(at, Ref{ref, at.number})
 			}
-			if err != nil || p.more {
+			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
 				return false, err
 			}
 		}
 		return true, nil
 	}); err != nil || !p.more {
-		return p.items, "", err
+		return Page[T]{p.items, "", w.partial}, err
 	}
 	ref, err := c.ByNumber(ctx, p.last.group, p.last.event)
 	if err != nil {
-		return nil, "", err
+		return out, err
 	}
-	return p.items, p.last.cursor(q.List(ref.Epoch)), nil
+	return Page[T]{p.items, p.last.cursor(q.List(ref.Epoch)), w.partial}, nil
 }
 
 // scan sets found to the next bookings of a group, and advances past them.

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
@@ -18,18 +19,18 @@ type HoldQuery struct {
 	Scope                    *access.Identity
 }
 
-// Holds returns one page of a holder's active holds, and the cursor of the next one, or "". A multi-event hold is in each
-// event's list, and once in the list of all events.
-func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (items []T, next string, err error) {
+// Holds returns one page of a holder's active holds. A multi-event hold is in each event's list, and once in the list of all
+// events.
+func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (out Page[T], err error) {
 	w, err := newWalk(ctx, c, q.Scope, q.EventID)
 	if err != nil {
-		return nil, "", err
+		return out, err
 	}
 	list := []string{"holds", q.EventID, q.HolderID}
 	if q.After != "" {
 		var valid bool
 		if w.at, valid = parseCursor(q.After, list); !valid || !c.Replicas.Has(w.at.group) {
-			return nil, "", input.ErrCursor
+			return out, input.ErrCursor
 		}
 	}
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
@@ -46,16 +47,16 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 			if errors.Is(err, shard.ErrUnknownEvent) {
 				continue // the event has just been deleted, with its holds
 			}
-			if err != nil || p.more {
+			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
 				return false, err
 			}
 		}
 		return true, nil
 	})
-	if p.more {
-		next = p.last.cursor(list)
+	if out.Items, out.Incomplete = p.items, w.partial; p.more {
+		out.Next = p.last.cursor(list)
 	}
-	return p.items, next, err
+	return out, err
 }
 
 // listedHold returns the hold that the list has for one event's hold, if any.

@@ -3,12 +3,14 @@ package records
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -44,6 +46,7 @@ type walk struct {
 	at      position         // the last position that was scanned
 	last    int              // the last group to scan
 	buf     []uint32
+	partial bool // a halted group was left out
 }
 
 // newWalk begins before the first record of an event, or of all events if eventID is empty.
@@ -60,20 +63,22 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 	return w, err
 }
 
-// run calls step until it returns false, or the walk has passed its last group. step must advance w.at.
+// run calls step until it returns false, or the walk has passed its last group. step must advance w.at. A walk over
+// all events leaves out the groups that have halted.
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
 	for fresh := 0; w.at.group <= w.last; {
-		if fresh != w.at.group {
+		more, err := false, ctx.Err()
+		if err == nil && fresh != w.at.group {
 			fresh = w.at.group
-			if err := set.AwaitFreshness(ctx, fresh); err != nil {
-				return err
-			}
+			err = set.AwaitFreshness(ctx, fresh)
 		}
-		if err := ctx.Err(); err != nil {
-			return err
+		if err == nil {
+			more, err = step(set.Reader(fresh))
 		}
-		if more, err := step(set.Reader(fresh)); err != nil || !more {
+		if w.only == nil && errors.Is(err, outcome.ErrHalted) {
+			w.at, w.partial = position{group: fresh + 1}, true
+		} else if err != nil || !more {
 			return err
 		}
 	}
@@ -100,6 +105,13 @@ func (w *walk) skipEvent(s *shard.State) bool {
 
 // Read reads a record that a scan has found. ok is false if it does not belong in the list.
 type Read[T any] func(Ref) (item T, ok bool, err error)
+
+// Page is one page of a list.
+type Page[T any] struct {
+	Items      []T
+	Next       string // the cursor of the next page, or ""
+	Incomplete bool   // records in halted groups, or with a part in one, were left out
+}
 
 // page collects the items of one page. Only an item that belongs in the list can show that there is another page, and the
 // cursor is the position of the page's own last item. So neither depends on records that the caller may not see.

@@ -13,6 +13,16 @@ import (
 // it, and say so.
 func (s *Set) Halted(group int) bool { return s.Reader(group).Halted() }
 
+// HaltedGroups returns the groups that have halted, with bit n−1 for group n.
+func (s *Set) HaltedGroups() (mask uint64) {
+	for group := 1; group < s.Groups(); group++ {
+		if s.Halted(group) {
+			mask |= 1 << (group - 1)
+		}
+	}
+	return mask
+}
+
 // SkipHalted returns nil if err says that a replica has halted, and then sets incomplete. It returns any other error as it is.
 func SkipHalted(err error, incomplete *bool) error {
 	if errors.Is(err, outcome.ErrHalted) {

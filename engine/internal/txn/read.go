@@ -128,3 +128,14 @@ func EachGroup(ctx context.Context, set *replicas.Set, fn func(group int) error)
 	}
 	return nil
 }
+
+// EachRunningGroup is EachGroup for lists, which go on without the groups that have halted. incomplete says that there was one.
+func EachRunningGroup(ctx context.Context, set *replicas.Set, fn func(group int) error) (incomplete bool, err error) {
+	for group := 1; group < set.Groups() && err == nil; group++ {
+		if err = set.AwaitFreshness(ctx, group); err == nil {
+			err = fn(group)
+		}
+		err = replicas.SkipHalted(err, &incomplete)
+	}
+	return incomplete, err
+}

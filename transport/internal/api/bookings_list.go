@@ -76,6 +76,9 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After, r.query.Limit = cmp.Or(after, r.query.After), exportPage
 			page, err := a.bookingPage(ctx, r.query)
+			if err == nil && page.Incomplete {
+				err = engine.ErrHalted // a file has no place to say that it is incomplete
+			}
 			return page.Items, page.Next, err
 		})
 	}), nil
@@ -87,8 +90,9 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 		Covers: func(b *engine.Booking) bool { return scope.Covers(q.Scope, b.HolderID, b.EventID, b.Items) },
 		Read: func(after string, limit int) ([]engine.Booking, string, error) {
 			q.After, q.Limit = after, limit
-			page, err := a.Engine.Bookings(ctx, q)
-			return page.Items, page.Next, err
+			part, err := a.Engine.Bookings(ctx, q)
+			page.Incomplete = page.Incomplete || part.Incomplete
+			return part.Items, part.Next, err
 		},
 		Show: answer.Booking,
 	}

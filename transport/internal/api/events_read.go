@@ -60,7 +60,9 @@ func pageState(page *engine.EventPage) (at answer.State) {
 		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settledName(e), e.Version, e.Stale)
 		at.Private = at.Private || e.Audience != ""
 	}
-	fmt.Fprint(d, page.Next)
+	if fmt.Fprint(d, page.Next); page.Incomplete {
+		fmt.Fprint(d, " incomplete")
+	}
 	at.Name = hex.EncodeToString(d.Sum(nil)[:16])
 	return at
 }

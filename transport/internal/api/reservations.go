@@ -51,8 +51,9 @@ func (holds holdLister) list(ctx context.Context, q engine.HoldQuery) (page engi
 		Covers: func(h *engine.Hold) bool { return scope.Covers(q.Scope, h.HolderID, h.EventID, h.Items) },
 		Read: func(after string, limit int) ([]engine.Hold, string, error) {
 			q.After, q.Limit = after, limit
-			page, err := holds(ctx, q)
-			return page.Items, page.Next, err
+			part, err := holds(ctx, q)
+			page.Incomplete = page.Incomplete || part.Incomplete
+			return part.Items, part.Next, err
 		},
 		Show: answer.Hold,
 	}
