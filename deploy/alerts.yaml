@@ -19,9 +19,13 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} has no leader. Nothing can be sold for its events.
       - alert: UsherReplicaWrong
-        expr: increase(usher_checksum_comparisons_total{result=~"diverged|split"}[1h]) > 0 or usher_group_halted > 0
+        expr: increase(usher_checksum_comparisons_total{result=~"diverged|split"}[1h]) > 0 or (usher_group_halted > 0 unless ignoring (command, type) usher_group_panic_entry)
         annotations:
           summary: A replica of group {{ $labels.group }} has diverged, or could not apply a log entry.
+      - alert: UsherGroupPanicked
+        expr: max by (job, group, command, type) (usher_group_panic_entry)
+        annotations:
+          summary: 'Group {{ $labels.group }} panicked at entry {{ $value | printf "%.0f" }}, command {{ $labels.command }} ({{ $labels.type }}). Its events are not sold.'
       # A leader compares replicas only after the group has changed, since they cannot diverge without a new entry. A
       # standalone node has no replicas to compare.
       - alert: UsherReplicasNotCompared

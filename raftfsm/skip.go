@@ -54,6 +54,8 @@ func (n *Node) Skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 		return nil, refuseSkip("node %s leads the group, and runs a release that cannot skip", leader)
 	case hasOutcome || errors.Is(err, outcome.ErrSkipRefused):
 		return nil, err
+	case errors.Is(err, peer.ErrNotSent): // the leader is gone, and there will be another
+		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: fmt.Errorf("%w: %w", outcome.ErrNoQuorum, err)}
 	}
 	return nil, &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: node %s: %w", outcome.ErrNoQuorum, leader, err)}
 }

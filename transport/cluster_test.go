@@ -64,7 +64,8 @@ func (n *clusterNode) ClusterStatus(context.Context) (*engine.ClusterView, error
 			"disk": {"folder": "/data", "free_bytes": 1, "total_bytes": 9, "reserve_bytes": 2, "problem": "it is nearly full"}}],
 		"groups": [{
 			"group": 1, "leader": "n1", "term": 2, "voters": ["n1"], "wanted": ["n1", "n2"], "read_replicas": ["n4"], "commit": 9,
-			"lag": {"n1": 0}, "selling": true, "quorum": true}]}`), nil
+			"lag": {"n1": 0}, "selling": true, "quorum": true,
+			"panics": {"n1": {"entry": 9, "command": 1, "commands": 2, "type": "shard.Hold", "cause": "runtime error", "objection": "has applied the entry"}}}]}`), nil
 }
 
 func (n *clusterNode) note(verb string, c engine.NodeChange) error {
@@ -95,6 +96,25 @@ func (n *clusterNode) SpreadLeads(context.Context) (*engine.LeadSpread, error) {
 		LeftOut:  []engine.LeftOut{{NodeID: "n3", Why: "it is behind"}},
 		Leads:    map[string]int{"n1": 2, "n2": 2, "n3": 0},
 	}, nil
+}
+
+func (n *clusterNode) SkipCommand(_ context.Context, r engine.SkipRequest) (*engine.SkippedCommand, error) {
+	n.asked += fmt.Sprint("skip ", r)
+	next := &engine.GroupPanic{Entry: 18, Command: 1, Commands: 1, Type: "shard.Hold", Cause: "runtime error"}
+	return &engine.SkippedCommand{SkipRequest: r, Type: "boxoffice.CheckIn", Next: next}, n.err
+}
+
+func TestOperatorsSkipACommand(t *testing.T) {
+	h, node := serveClusterNode(t)
+	ops := h.ops()
+	const path = "/cluster/skip?group=2&entry=17&command=3"
+	ops.post(path, "").lacksOperator()
+	ops.post("/cluster/skip?group=2&entry=17", "", asOperator).invalid("command")
+	ops.post("/cluster/skip?group=2&entry=-1&command=3", "", asOperator).invalid("entry")
+	a := ops.post(path, "", asOperator).is(200).field("next_panic.entry", 18)
+	a.require(node.asked == "skip {2 17 3}", "the engine was asked %q", node.asked)
+	node.err = engine.ErrSkipRefused
+	ops.post(path, "", asOperator).fails(409, "skip_refused")
 }
 
 func TestOperatorsChangeTheCluster(t *testing.T) {

@@ -400,7 +400,7 @@ func TestWhoMayOperate(t *testing.T) {
 var operatorRights = map[string]string{
 	"GET /livez": "everybody", "GET /readyz": "everybody", "GET /metrics": "everybody",
 	"GET /backup": "admins", "GET /doctor": "admins", "GET /rooms/{event_id}/keys": "admins",
-	"GET /cluster": "admins", "POST /cluster/transfer": "admins", "POST /cluster/spread": "admins",
+	"GET /cluster": "admins", "POST /cluster/transfer": "admins", "POST /cluster/spread": "admins", "POST /cluster/skip": "admins",
 	"POST /cluster/nodes/{node_id}/add": "admins", "POST /cluster/nodes/{node_id}/drain": "admins", "POST /cluster/nodes/{node_id}/remove": "admins",
 	"GET /payments/open": "admins", "GET /payments/ended": "admins", "POST /payments/end": "admins", "GET /payments/mismatches": "admins",
 	"GET /hooks/failed": "admins", "POST /hooks/retry": "admins", "POST /hooks/drop": "admins",

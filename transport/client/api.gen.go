@@ -808,7 +808,9 @@ type BookingStatus string
 
 // BookingPage defines model for BookingPage.
 type BookingPage struct {
-	Items []Booking `json:"items"`
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool      `json:"incomplete,omitzero"`
+	Items      []Booking `json:"items"`
 
 	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
@@ -1283,7 +1285,9 @@ type DeadLetterChoice struct {
 
 // DeadLetterPage defines model for DeadLetterPage.
 type DeadLetterPage struct {
-	Items []DeadLetter `json:"items"`
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool         `json:"incomplete,omitzero"`
+	Items      []DeadLetter `json:"items"`
 
 	// Next The cursor to pass as `after`. Absent on the last page.
 	Next string `json:"next,omitzero"`
@@ -1340,7 +1344,9 @@ type DisputeStatus string
 
 // DisputePage defines model for DisputePage.
 type DisputePage struct {
-	Items []Dispute `json:"items"`
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool      `json:"incomplete,omitzero"`
+	Items      []Dispute `json:"items"`
 
 	// Next Pass it as `after` for the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
@@ -1628,7 +1634,9 @@ type EventID = string
 
 // EventPage defines model for EventPage.
 type EventPage struct {
-	Items []Event `json:"items"`
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool    `json:"incomplete,omitzero"`
+	Items      []Event `json:"items"`
 
 	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
@@ -1752,7 +1760,9 @@ type FeePer string
 
 // FeedPage defines model for FeedPage.
 type FeedPage struct {
-	Items []Change `json:"items"`
+	// Incomplete Present if changes are held back because a group has halted. None is lost: they follow `next` once the group has resumed.
+	Incomplete bool     `json:"incomplete,omitzero"`
+	Items      []Change `json:"items"`
 
 	// More More changes are available, so continue without waiting.
 	More bool `json:"more"`
@@ -1957,7 +1967,9 @@ type HoldItem struct {
 
 // HoldPage defines model for HoldPage.
 type HoldPage struct {
-	Items []Hold `json:"items"`
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool   `json:"incomplete,omitzero"`
+	Items      []Hold `json:"items"`
 
 	// Next Pass this as `after` to get the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`

@@ -1042,6 +1042,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Booking'}}
         next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
     MoveRequest:
       type: object
       additionalProperties: false
@@ -1093,6 +1094,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Dispute'}}
         next: {type: string, description: 'Pass it as `after` for the next page. Absent on the last page.'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
     ReissueRequest:
       type: object
       additionalProperties: false

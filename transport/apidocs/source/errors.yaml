@@ -686,8 +686,8 @@ halted:
   group: Servers
   retryable: true
   of: every
-  cause: 'This replica halted on a log entry that it cannot apply.'
-  do: 'Use another node. The operator can find the cause in the server''s log.'
+  cause: 'This node''s replica of the event''s group halted on a log entry that it cannot apply. Other groups are not affected.'
+  do: 'Try another node, and otherwise retry later with the same idempotency key. The operator can [resume the group](/docs/operations/panics).'
 overloaded:
   status: 503
   title: Too many requests in flight
@@ -710,6 +710,12 @@ unknown_node:
   group: Clusters
   cause: 'The cluster has no node with this id.'
   do: '`usher cluster status` lists the nodes.'
+skip_refused:
+  status: 409
+  title: The command cannot be skipped
+  group: Clusters
+  cause: 'A replica may have applied the command, or has not halted at it.'
+  do: '`detail` names each node that objects, and why. See [what to do about each objection](/docs/operations/panics#if-the-skip-is-refused).'
 node_removed:
   status: 409
   title: The node was permanently removed

@@ -268,6 +268,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/DeadLetter'}}
         next: {type: string, description: 'The cursor to pass as `after`. Absent on the last page.'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
     DeadLetterChoice:
       type: object
       description: 'Give either `message_ids` or `all`.'

@@ -219,6 +219,29 @@ paths:
               schema: {$ref: '#/components/schemas/LeadSpread'}
               example: {moved: [{group: 3, from: n1, to: n2}], not_moved: [], left_out: [], leads: {n1: 3, n2: 3, n3: 3}}
       x-errors: *cluster
+  /cluster/skip:
+    post:
+      operationId: skipCommand
+      tags: [Administration]
+      x-right: govern
+      summary: Skip a command that panics
+      description: |
+        Resumes a [group that has halted](/docs/operations/panics) because a command panicked. All replicas and all restores leave
+        that command out. Every replica must have halted at it, and be sure that it has never applied it.
+      servers: *ops
+      parameters:
+      - {$ref: '#/components/parameters/Operator'}
+      - {name: group, in: query, required: true, description: The group that has halted., schema: {type: integer, format: int64, minimum: 1}, example: 2}
+      - {name: entry, in: query, required: true, description: The index of the log entry., schema: {type: integer, format: int64, minimum: 1}, example: 17}
+      - {name: command, in: query, required: true, description: 'The position of the command in the entry, from 1.', schema: {type: integer, format: int64, minimum: 1}, example: 1}
+      responses:
+        '200':
+          description: The command was skipped
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SkippedCommand'}
+              example: {group: 2, entry: 17, command: 1, type: boxoffice.CheckIn}
+      x-errors: [skip_refused]
   /payments/open:
     get:
       operationId: openPayments
@@ -442,6 +465,7 @@ components:
         last: {type: integer, format: int64, description: The last entry in the log.}
         ready: {type: boolean, description: 'The replica has caught up, and is a voter if it should be.'}
         problem: {type: string, description: Why the replica halted.}
+        panic: {$ref: '#/components/schemas/GroupPanic'}
         contact_ms: {type: integer, format: int64, description: 'The time since the last contact with the leader. 0 if this replica is the leader, -1 if there has been no contact.'}
         voters: {type: array, items: {type: string}, description: The group's voters.}
         others: {type: array, items: {type: string}, description: The group's non-voting followers.}
@@ -525,6 +549,27 @@ components:
         lag: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Replication lag in entries, keyed by node.'}
         selling: {type: boolean, description: One of the group's events is on sale.}
         quorum: {type: boolean, description: A majority of the voters are following the leader.}
+        panics: {type: object, additionalProperties: {$ref: '#/components/schemas/GroupPanic'}, description: 'The replicas that a panic has halted, keyed by node.'}
+    GroupPanic:
+      type: object
+      description: A panic that has halted a replica.
+      required: [entry, command, commands, type, cause]
+      properties:
+        entry: {type: integer, format: int64, description: 'The index of the log entry, or 0 if the panic was not in one.'}
+        command: {type: integer, format: int64, description: 'The position of the command in the entry, from 1, or 0 if the panic was not in a command.'}
+        commands: {type: integer, format: int64, description: The number of commands in the entry.}
+        type: &command_type {type: string, description: 'The type of the command, such as `boxoffice.CheckIn`.'}
+        cause: {type: string, description: 'The kind of panic, with its function and line.'}
+        objection: {type: string, description: Why this replica does not let the command be skipped.}
+    SkippedCommand:
+      type: object
+      required: [group, entry, command, type]
+      properties:
+        group: {type: integer, format: int64}
+        entry: {type: integer, format: int64}
+        command: {type: integer, format: int64}
+        type: *command_type
+        next_panic: {$ref: '#/components/schemas/GroupPanic', description: 'Present if the group has halted again, at a later command.'}
     NodeChanged:
       type: object
       required: [node_id, status]
@@ -587,6 +632,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/OpenPayment'}}
         next: &next {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
         failed_refunds: {type: array, items: {$ref: '#/components/schemas/FailedRefund'}, description: 'Refunds that failed after being issued. They are all on the first page.'}
         failed_refunds_problem: {type: string, description: Why `failed_refunds` may be incomplete.}
     FailedRefund:
@@ -626,6 +672,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/EndedPayment'}}
         next: *next
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
     PaymentMismatch:
       type: object
       required: [kind, method, payment_id, hold_id, status, amount, difference, created_at]
@@ -676,6 +723,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/FailedMessage'}}
         next: *next
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
     FailedMessageChoice:
       type: object
       description: Specify either `message_ids` or `all`.

@@ -406,6 +406,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Hold'}}
         next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+        incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/panics).'}
     HoldRequest:
       type: object
       additionalProperties: false

@@ -28,6 +28,24 @@ func (o *Ops) clusterRoutes(mux *http.ServeMux) {
 			return action{do: func(ctx context.Context) (any, error) { return spread(ctx) }}, nil
 		}))
 	}
+	if skip := backend.Method(e, "SkipCommand", e.Core.SkipCommand); skip != nil {
+		mux.HandleFunc("POST /cluster/skip", o.skip(skip))
+	}
+}
+
+// skip makes the handler that skips a command. Its group, entry and position are in the query, so that the audit log has them.
+func (o *Ops) skip(skip func(context.Context, engine.SkipRequest) (*engine.SkippedCommand, error)) http.HandlerFunc {
+	return o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
+		number := func(name string, bits int) uint64 {
+			n, bad := strconv.ParseUint(r.URL.Query().Get(name), 10, bits)
+			if bad != nil && err == nil {
+				err = &engine.InvalidError{Field: name, Problem: "must be the number that usher cluster status shows"}
+			}
+			return n
+		}
+		s := engine.SkipRequest{Group: int(number("group", 31)), Entry: number("entry", 63), Command: int(number("command", 31))}
+		return action{do: func(ctx context.Context) (any, error) { return skip(ctx, s) }}, err
+	})
 }
 
 // changeNode makes a handler that changes a node. The query may have during_sales=true and force=true.

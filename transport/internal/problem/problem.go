@@ -145,6 +145,7 @@ var kinds = []struct {
 	{engine.ErrIdempotencyFull, Kind{503, "idempotency_full", "The idempotency key store is full", true}},
 	{engine.ErrUnknownNode, Kind{404, "unknown_node", "No such node", false}},
 	{engine.ErrNodeRemoved, Kind{409, "node_removed", "The node was permanently removed", false}},
+	{engine.ErrSkipRefused, Kind{409, "skip_refused", "The command cannot be skipped", false}},
 	{engine.ErrOverloaded, Overloaded},
 	{engine.ErrStarting, Kind{503, "starting", "This node is still catching up", true}},
 	{engine.ErrNoQuorum, Kind{503, "no_quorum", "No quorum or leader before the timeout", true}},

@@ -1217,6 +1217,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/cluster/skip": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["skipCommand"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/payments/open": {
         parameters: {
             query?: never;
@@ -2136,6 +2152,8 @@ export interface components {
             items: components["schemas"]["Event"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         SeatList: {
             event_id: components["schemas"]["EventID"];
@@ -2230,6 +2248,8 @@ export interface components {
             items: components["schemas"]["Hold"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         HoldRequest: {
             event_id?: components["schemas"]["EventID"];
@@ -2765,6 +2785,8 @@ export interface components {
             items: components["schemas"]["Booking"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         MoveRequest: {
             /** Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area. */
@@ -2829,6 +2851,8 @@ export interface components {
             items: components["schemas"]["Dispute"][];
             /** Pass it as `after` for the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         ReissueRequest: {
             /** Defaults to all tickets of the booking, except those for its cancelled events. */
@@ -3363,6 +3387,8 @@ export interface components {
             items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"] | components["schemas"]["DeletionItem"])[];
             /** The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque. */
             next: string;
+            /** Present if changes are held back because a group has halted. None is lost: they follow `next` once the group has resumed. */
+            incomplete?: boolean;
             /** More changes are available, so continue without waiting. */
             more: boolean;
         };
@@ -3460,6 +3486,8 @@ export interface components {
             items: components["schemas"]["DeadLetter"][];
             /** The cursor to pass as `after`. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         /** Give either `message_ids` or `all`. */
         DeadLetterChoice: {
@@ -3712,6 +3740,7 @@ export interface components {
             ready: boolean;
             /** Why the replica halted. */
             problem?: string;
+            panic?: components["schemas"]["GroupPanic"];
             /** The time since the last contact with the leader. 0 if this replica is the leader, -1 if there has been no contact. */
             contact_ms: number;
             /** The group's voters. */
@@ -3820,6 +3849,34 @@ export interface components {
             selling: boolean;
             /** A majority of the voters are following the leader. */
             quorum: boolean;
+            /** The replicas that a panic has halted, keyed by node. */
+            panics?: {
+                [key: string]: components["schemas"]["GroupPanic"];
+            };
+        };
+        /** A panic that has halted a replica. */
+        GroupPanic: {
+            /** The index of the log entry, or 0 if the panic was not in one. */
+            entry: number;
+            /** The position of the command in the entry, from 1, or 0 if the panic was not in a command. */
+            command: number;
+            /** The number of commands in the entry. */
+            commands: number;
+            /** The type of the command, such as `boxoffice.CheckIn`. */
+            type: string;
+            /** The kind of panic, with its function and line. */
+            cause: string;
+            /** Why this replica does not let the command be skipped. */
+            objection?: string;
+        };
+        SkippedCommand: {
+            group: number;
+            entry: number;
+            command: number;
+            /** The type of the command, such as `boxoffice.CheckIn`. */
+            type: string;
+            /** Present if the group has halted again, at a later command. */
+            next_panic?: components["schemas"]["GroupPanic"];
         };
         NodeChanged: {
             node_id: string;
@@ -3890,6 +3947,8 @@ export interface components {
             items: components["schemas"]["OpenPayment"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
             /** Refunds that failed after being issued. They are all on the first page. */
             failed_refunds?: components["schemas"]["FailedRefund"][];
             /** Why `failed_refunds` may be incomplete. */
@@ -3939,6 +3998,8 @@ export interface components {
             items: components["schemas"]["EndedPayment"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         PaymentMismatch: {
             kind: "no_booking" | "unknown_refund";
@@ -3998,6 +4059,8 @@ export interface components {
             items: components["schemas"]["FailedMessage"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
+            /** Present if items may be missing because a group has halted. */
+            incomplete?: boolean;
         };
         /** Specify either `message_ids` or `all`. */
         FailedMessageChoice: {
@@ -5783,6 +5846,26 @@ export interface operations {
     spreadLeads: {
         parameters: {
             query?: never;
+            header: {
+                /** Any value. */
+                "Usher-Operator": components["parameters"]["Operator"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    skipCommand: {
+        parameters: {
+            query: {
+                /** The group that has halted. */
+                group: number;
+                /** The index of the log entry. */
+                entry: number;
+                /** The position of the command in the entry, from 1. */
+                command: number;
+            };
             header: {
                 /** Any value. */
                 "Usher-Operator": components["parameters"]["Operator"];

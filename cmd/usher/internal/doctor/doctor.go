@@ -69,7 +69,7 @@ type check func(*Facts) transport.Finding
 
 // checks are in order of importance.
 var checks = []check{
-	someKey, trustedCallers, payments, stripeKey, roots, https, operationsListener, adminKey, peers,
+	panics, someKey, trustedCallers, payments, stripeKey, roots, https, operationsListener, adminKey, peers,
 	certificate, backup, backupLocation, backupEncryption, cluster, zones, proxies,
 	limits, people, notices, endingKeys, endlessKeys, unusedKeys, disk, clock, files, warnings,
 }

@@ -131,6 +131,9 @@ func TestWhatIsOpen(t *testing.T) {
 		"two in a zone":            {func(f *Facts) { f.Cluster.Nodes[2].Zone = "x" }, "zones", open, "zone x"},
 		"peers without TLS":        {func(f *Facts) { f.PeersInsecure = true }, "peers", open, "usher cert"},
 		"a full disk":              {func(f *Facts) { f.Cluster.Nodes[2].Disk.Problem = "1 GiB is left." }, "disk", open, "Node c: 1 GiB is left."},
+		"a panic": {func(f *Facts) {
+			f.Cluster.Groups[0].Panics = map[string]*engine.GroupPanic{"n2": {Entry: 17, Command: 3, Type: "boxoffice.CheckIn"}}
+		}, "panics", mustNot, "entry 17, command 3 (boxoffice.CheckIn)"},
 		"no disk is known": {func(f *Facts) {
 			f.Cluster.Nodes = []engine.ClusterNode{{NodeID: "a", State: "active", Health: "ready", Zone: "x"}, {NodeID: "b", State: "active", Health: "ready", Zone: "y"}, {NodeID: "c", State: "active", Health: "ready", Zone: "z"}}
 		}, "disk", unknown, "could not be read"},

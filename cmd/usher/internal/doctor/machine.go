@@ -1,7 +1,9 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -39,6 +41,24 @@ func cluster(f *Facts) transport.Finding {
 		return should(id, "If one node fails, events are not sold until it is back.", more)
 	}
 	return done(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))
+}
+
+func panics(f *Facts) transport.Finding {
+	if f.Cluster == nil {
+		return none
+	}
+	var halted []string
+	for _, g := range f.Cluster.Groups {
+		if nodes := slices.Sorted(maps.Keys(g.Panics)); len(nodes) > 0 {
+			p := g.Panics[nodes[0]]
+			halted = append(halted, fmt.Sprintf("Group %d has halted on %s: it panicked at entry %d, command %d (%s).",
+				g.Group, strings.Join(nodes, ", "), p.Entry, p.Command, cmp.Or(p.Type, "none")))
+		}
+	}
+	if len(halted) == 0 {
+		return none
+	}
+	return must("panics", strings.Join(halted, " "), "usher cluster status, and then docs/operations/panics.md")
 }
 
 func zones(f *Facts) transport.Finding {

@@ -16,7 +16,9 @@ type Table struct {
 	Empty  string // printed instead of a table without rows
 	Next   string // the cursor of the next page, if there is one
 	Indent string
-	rows   []string
+	// Incomplete says that the server has left out what is in a halted group.
+	Incomplete bool
+	rows       []string
 }
 
 // Add appends a row. Cells may have untrusted text. An empty cell and the zero time are shown as "-".
@@ -33,6 +35,9 @@ func (tb *Table) Add(cells ...any) {
 
 // Print writes the table to t.Out, and the cursor to t.Err.
 func (tb *Table) Print(t *Term) {
+	if tb.Incomplete {
+		t.Notef("the list may be incomplete, because a group has halted: see usher cluster status")
+	}
 	if tb.Next != "" {
 		t.Notef("more results: continue with --after %s", tb.Next)
 	}

@@ -24,6 +24,7 @@ type ClusterCmd struct {
 	Remove   clusterRemoveCmd   `cmd:"" help:"Drain a node, wait until that is done, and remove it permanently. Its id cannot be reused."`
 	Transfer clusterTransferCmd `cmd:"" help:"Make another node the leader of a group, or of all groups that a node leads."`
 	Spread   clusterSpreadCmd   `cmd:"" help:"Spread the leaders evenly over the nodes, e.g. after a restart."`
+	Skip     clusterSkipCmd     `cmd:"" help:"Resume a group that a panic has halted, by skipping the command on all replicas. Refused if any may have applied it."`
 }
 
 type clusterStatusCmd struct {
@@ -63,6 +64,9 @@ func printCluster(t *term.Term, v *engine.ClusterView) {
 		leader := g.Leader
 		if !g.Quorum {
 			leader = strings.TrimSpace(leader + " NO QUORUM")
+		}
+		if len(g.Panics) > 0 && len(g.Panics) == len(g.Lag) {
+			leader = strings.TrimSpace(leader + " HALTED")
 		}
 		groups.Add(term.GroupName(g.Group), leader, g.Term, joinNames(g.Voters), joinNames(g.Wanted), joinNames(g.Others), g.Commit, listBehind(g.Lag), yesOrNo(g.Selling))
 	}
@@ -192,4 +196,26 @@ func printSpread(t *term.Term, s *engine.LeadSpread) {
 		leads = append(leads, fmt.Sprintf("%s leads %d", id, s.Leads[id]))
 	}
 	t.Printf("%s moved. Now %s.\n", term.Counted(len(s.Moved), "group"), strings.Join(leads, ", "))
+}
+
+type clusterSkipCmd struct {
+	Group   int    `required:"" placeholder:"N" help:"The group that has halted. usher cluster status shows the values of all three flags."`
+	Entry   uint64 `required:"" placeholder:"INDEX" help:"The log entry at which it has halted."`
+	Command int    `required:"" placeholder:"N" help:"The position of the command in that entry, from 1."`
+	client.AdminWrite
+}
+
+// Run skips the command, and fails if the group halts again.
+func (c *clusterSkipCmd) Run(ctx context.Context, t *term.Term) error {
+	q := client.Query{"group": fmt.Sprint(c.Group), "entry": fmt.Sprint(c.Entry), "command": fmt.Sprint(c.Command)}
+	s, err := client.ShowAndReturn(ctx, t, c, client.Post(q.On("/cluster/skip"), nil), func(t *term.Term, s *engine.SkippedCommand) {
+		t.Printf("Command %d of entry %d (%s) was skipped.\n", s.Command, s.Entry, s.Type)
+		if s.Next == nil {
+			t.Printf("Group %d has resumed.\n", s.Group)
+		}
+	})
+	if err == nil && s.Next != nil {
+		err = fmt.Errorf("group %d has halted again, at entry %d, command %d (%s): see usher cluster status", s.Group, s.Next.Entry, s.Next.Command, s.Next.Type)
+	}
+	return err
 }

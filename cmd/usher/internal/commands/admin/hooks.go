@@ -25,7 +25,7 @@ func (c *hooksFailedCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printFailedMessages(t *term.Term, page *engine.FailedMessagePage) {
-	table := term.Table{Next: page.Next, Empty: "No dead-lettered messages.", Header: "SINCE\tHOOK\tHOST\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No dead-lettered messages.", Header: "SINCE\tHOOK\tHOST\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
 	for _, m := range page.Items {
 		table.Add(m.Since, m.Hook, m.Host, venues.LastResponse(m.Status, m.Retrying), m.MessageID, m.Type, m.EventID, m.BookingID)
 	}

@@ -27,7 +27,7 @@ func (c *paymentsOpenCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printOpenPayments(t *term.Term, page *engine.OpenPaymentPage) {
-	table := term.Table{Next: page.Next, Empty: "No open payments.", Header: "SINCE\tCHECKOUT\tSTATE\tTO RETURN\tAMOUNT\tMETHOD\tPAYMENT\tEVENT\tBOOKING\tPROBLEM"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No open payments.", Header: "SINCE\tCHECKOUT\tSTATE\tTO RETURN\tAMOUNT\tMETHOD\tPAYMENT\tEVENT\tBOOKING\tPROBLEM"}
 	for _, p := range page.Items {
 		table.Add(p.Since, p.CheckoutID, whatIsOpen(&p), values.MoneyText(p.ToReturn), values.MoneyText(p.Amount), p.Method, p.PaymentID, p.EventID, p.BookingID, p.Problem)
 	}
@@ -67,7 +67,7 @@ func (c *paymentsEndedCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printEndedPayments(t *term.Term, page *engine.EndedPaymentPage) {
-	table := term.Table{Next: page.Next, Empty: "No payment was ended manually.", Header: "ENDED\tCHECKOUT\tSTATE\tRETURNED\tMETHOD\tPAYMENT\tEVENT\tBOOKING\tBY\tREASON"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No payment was ended manually.", Header: "ENDED\tCHECKOUT\tSTATE\tRETURNED\tMETHOD\tPAYMENT\tEVENT\tBOOKING\tBY\tREASON"}
 	for _, p := range page.Items {
 		table.Add(p.At, p.CheckoutID, p.State, values.MoneyText(p.Returned), p.Method, p.PaymentID, p.EventID, p.BookingID, p.By, p.Reason)
 	}

@@ -31,7 +31,7 @@ func (c *eventListCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printEvents(t *term.Term, page *engine.EventPage) {
-	table := term.Table{Next: page.Next, Empty: "No events found.", Header: "EVENT\tDATE\tSTATUS\tBOOKED\tHELD\tFREE\tNAME"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No events found.", Header: "EVENT\tDATE\tSTATUS\tBOOKED\tHELD\tFREE\tNAME"}
 	for _, e := range page.Items {
 		booked, held, free := e.Seats.Booked, e.Seats.Held, e.Seats.Available
 		for _, a := range e.Areas {

@@ -163,7 +163,7 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printBookings(t *term.Term, page *engine.BookingPage) {
-	table := term.Table{Next: page.Next, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS"}
 	for _, b := range page.Items {
 		table.Add(b.BookingID, b.EventID, b.OrderReference, b.HolderID, b.Status, values.MoneyText(b.Amount), placesText(b.SeatIDs, b.Areas))
 	}

@@ -50,7 +50,7 @@ func (c *bookingsDisputesCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printDisputes(t *term.Term, page *ledger.DisputePage) {
-	table := term.Table{Next: page.Next, Empty: "No disputes found.", Header: "OPENED\tDISPUTE\tSTATUS\tAMOUNT\tBOOKING\tEVENT\tPAYMENT\tREASON"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No disputes found.", Header: "OPENED\tDISPUTE\tSTATUS\tAMOUNT\tBOOKING\tEVENT\tPAYMENT\tREASON"}
 	for _, d := range page.Items {
 		table.Add(t.Time(d.EventID, d.OpenedAt), d.DisputeID, d.Status, values.MoneyText(&d.Amount), d.BookingID, d.EventID, d.PaymentID, d.Reason)
 	}

@@ -140,7 +140,7 @@ func (c *holdsListCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func printHolds(t *term.Term, page *engine.HoldPage) {
-	table := term.Table{Next: page.Next, Empty: "This holder has no holds.", Header: "HOLD\tEVENT\tSTATUS\tUNTIL\tAMOUNT\tSEATS"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "This holder has no holds.", Header: "HOLD\tEVENT\tSTATUS\tUNTIL\tAMOUNT\tSEATS"}
 	for _, h := range page.Items {
 		table.Add(h.HoldID, h.EventID, h.Status, t.Time(h.EventID, h.ExpiresAt), values.MoneyText(&h.Amount), placesText(h.SeatIDs, h.Areas))
 		t.Warn(h.Warnings)

@@ -142,7 +142,7 @@ type webhookFailedCmd struct {
 // Run prints a page.
 func (c *webhookFailedCmd) Run(ctx context.Context, t *term.Term) error {
 	return client.Show(ctx, t, c, c.Page(c.path("/dead-letters"), nil), func(t *term.Term, page *integration.DeadLetterPage) {
-		table := term.Table{Next: page.Next, Empty: "No dead-lettered messages.", Header: "SINCE\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
+		table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No dead-lettered messages.", Header: "SINCE\tRESPONSE\tMESSAGE\tTYPE\tEVENT\tBOOKING"}
 		for _, m := range page.Items {
 			table.Add(m.FailedAt, LastResponse(m.Status, m.Retrying), m.MessageID, m.Type, m.EventID, m.BookingID)
 		}
