@@ -14,6 +14,7 @@
 //	directory  the state of group 0: charts, which event is in which group, the nodes
 //	machine    the adapter between raft and a group's state machine
 //	archive    a file for the events that were evicted from memory
+//	unapplied  whether a replica has never applied an entry that panics, so that its command may be skipped
 //	outcome    whether a failed write was applied, and errors sent between nodes
 //	propose    many callers, one log entry; claims that are refused without the log
 //	forward    commands forwarded to the leader, in one hop

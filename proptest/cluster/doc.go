@@ -46,6 +46,10 @@
 //	TestGatewaysWithoutNodes       stale maps while all nodes are down
 //	TestGatewaysAfterRestore, TestGatewayKeyRevoked, TestGatewayKeepsOrganizersApart
 //
+// A binary whose check-ins panic halts one group while buyers book in both. The test follows docs/operations/panics.md.
+//
+//	TestClusterPanic   SIGKILL while halted, a lost node, a new one, a skip, a fixed binary, and a restore
+//
 // For longer:
 //
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times

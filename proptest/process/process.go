@@ -5,6 +5,7 @@
 package process
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -58,6 +59,28 @@ func Binary(t testing.TB) string {
 		t.Fatal(err)
 	}
 	return path
+}
+
+// Patched builds a binary in which old is replaced by new in one source file. file is relative to the test's directory.
+func Patched(t testing.TB, file, old, new string) string {
+	t.Helper()
+	dir := t.TempDir()
+	binary, patched, overlay := filepath.Join(dir, "usher"), filepath.Join(dir, "patched.go"), filepath.Join(dir, "overlay.json")
+	source, err := os.ReadFile(file)
+	if err != nil || strings.Count(string(source), old) != 1 {
+		t.Fatalf("%s must have %q once: %v", file, old, err)
+	}
+	if err := errors.Join(
+		os.WriteFile(patched, []byte(strings.Replace(string(source), old, new, 1)), 0o600),
+		os.WriteFile(overlay, fmt.Appendf(nil, `{"Replace": {%q: %q}}`, file, patched), 0o600),
+	); err != nil {
+		t.Fatal(err)
+	}
+	args := append([]string{"build", "-overlay", overlay, "-o", binary}, buildFlags...)
+	if out, err := exec.Command("go", append(args, "github.com/usherhq/usher/cmd/usher")...).CombinedOutput(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, out)
+	}
+	return binary
 }
 
 // Released returns the paths of the released binaries, the newest last. It builds those that are not cached.
