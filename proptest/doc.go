@@ -10,6 +10,7 @@
 //	claims     real claims through every entry point against a model, on one engine and on three
 //	features   all features of a box office at once, on a real engine, against a record of every ticket and every cent
 //	moments    restores of a continuous backup to random moments against a model; stores that fail
+//	erasure    erased personal data leaves all bytes of the data directories
 //	growth     how long one command takes, with the largest inputs and states
 //	playbook   four typical sales with high demand, on a real engine
 //	cluster    nodes that are killed, paused and disconnected under load

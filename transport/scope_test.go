@@ -46,10 +46,13 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	check(err)
 	_, err = e.RecordDispute(ctx, ledger.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
 	check(err)
+	organizer := engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{venue}}}
+	erasure, err := e.Erase(engine.WithCaller(ctx, organizer), engine.EraseRequest{HolderID: "nobody"})
+	check(err)
 	return map[string]string{
 		"venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,
 		"entry_id": entry.EntryID, "checkin_id": checkin.CheckinID, "code": "SEASON-1", "webhook_id": idleWebhook(t, e, venue),
-		"ticket": place.Ticket, "ticket in a body": tickets[1].Signed,
+		"ticket": place.Ticket, "ticket in a body": tickets[1].Signed, "erasure_id": erasure.ErasureID,
 	}
 }
 

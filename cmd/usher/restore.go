@@ -81,6 +81,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	printTotals(t, rep.Groups)
 	if !c.Verify {
 		printUndone(t, rep.Manifest.MadeAt)
+		t.Printf("  - repeat the erasures of personal data that were made since (usher erase)\n")
 	}
 	return nil
 }

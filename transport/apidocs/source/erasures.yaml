@@ -45,13 +45,14 @@ tags:
 
     | `status` | meaning |
     |---|---|
-    | `erasing` | Responses may still have the data. The call waits up to 10 s for this to end, so you see it only with many events, or while a group has no leader |
+    | `erasing` | Responses may still have the data. The call waits up to 10 s for this to end, so you see it only with many events, or while a group is halted or has no leader. Nodes purge only afterwards |
     | `purging` | Responses no longer have the data. The data directories of `pending_nodes` may |
     | `done` | No node has the data in its log, its snapshots or its archive |
 
     The `deadline` is `--erase-within` after the request, 24 hours by default. After half that time, each node takes a snapshot of
     each group, begins a new log segment, and deletes older segments and snapshots. Sales continue meanwhile. One such purge serves
-    all erasures up to then, and details that were [removed from a booking](/docs/api/bookings#order-details).
+    all erasures up to then, and details that were [removed from a booking](/docs/api/bookings#order-details). It takes a second plus the
+    time of the snapshots, so `--erase-within` must be more than twice that.
 
     A node that starts purges at once, and is not ready before that. While a node is down, it stays in `pending_nodes`. If that
     lasts beyond the deadline, the other nodes show a warning in `usher cluster status`. If you remove the node instead, wipe its disk.
@@ -83,7 +84,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/EraseRequest'}
-            example: {email: former.guest@example.org}
+            example: {event_id: 'metalist:2030-05-01:19:30'}
       responses:
         '202':
           description: The erasure has begun. Unless its `status` is `erasing`, responses no longer have the data.
@@ -95,7 +96,8 @@ paths:
               example:
                 erasure_id: erase_3k7f
                 status: purging
-                by: email
+                by: event_id
+                event_id: 'metalist:2030-05-01:19:30'
                 requested_at: '2030-05-02T09:00:00Z'
                 deadline: '2030-05-03T09:00:00Z'
                 erased: {bookings: 2, holds: 1, waitlist_entries: 0, invitations: 0, audit_entries: 0}
