@@ -1,0 +1,87 @@
+//go:build slow
+
+package engine_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/objectstore/storetest"
+	"github.com/usherhq/usher/shard"
+)
+
+// Package proptest/moments has the tests of continuous backups that need nothing from export_test.go.
+
+func shipTo(store *storetest.Memory) *engine.ContinuousBackup {
+	return &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
+}
+
+// restoreLatest waits until the store has all that e has acknowledged, and opens a restored copy.
+func restoreLatest(t *testing.T, e *engine.Engine, store *storetest.Memory) *engine.Engine {
+	t.Helper()
+	noError(t, e.FlushBackup(t.Context()))
+	dir := filepath.Join(t.TempDir(), "restored")
+	if r := must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: store.Clone()}, dir, engine.RestoreOptions{}))(t); len(r.Warnings) > 0 {
+		t.Errorf("warnings: %q", r.Warnings)
+	}
+	return start(t, engine.Config{Dir: dir})
+}
+
+func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
+	t.Parallel()
+	ctx, store := t.Context(), new(storetest.Memory)
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Backup: shipTo(store)}
+	e, halting := open(t, cfg)
+	selling := newEvent(t, e, "2099-06-01")
+	noError(t, e.FlushBackup(ctx))
+	holds := []engine.Hold{hold(t, e, halting, "A-2")}
+	wantHolds := func() {
+		t.Helper()
+		restored := restoreLatest(t, e, store)
+		for _, h := range holds {
+			readHold(t, restored, h.HoldID)
+		}
+		if held := readCounts(t, restored, halting).Seats.Held + readCounts(t, restored, selling).Seats.Held; int(held) != len(holds) {
+			t.Errorf("%d seats are held, want %d", held, len(holds))
+		}
+	}
+	group, err := e.Panic(ctx, halting)
+	wantIs(t, "the command that panics", err, engine.ErrHalted)
+	holds = append(holds, hold(t, e, selling, "A-1"))
+	wantHolds()
+
+	// A new backup has to begin without the halted group's state.
+	store = new(storetest.Memory)
+	cfg.Backup = shipTo(store)
+	e = reopen(t, e, cfg)
+	holds = append(holds, hold(t, e, selling, "A-2"))
+	wantHolds()
+
+	p := e.Status()[group].Panic
+	must(e.SkipCommand(ctx, engine.SkipRequest{Group: group, Entry: p.Entry, Command: p.Command}))(t)
+	holds = append(holds, hold(t, e, halting, "A-3"))
+	wantHolds()
+}
+
+func TestContinuousBackupBeginsAfterTheUpgrade(t *testing.T) {
+	t.Parallel()
+	m, store := newMembers(t, "a"), new(storetest.Memory)
+	cfg := m.old(shard.RecoveryVersion - 1)
+	cfg.Backup = shipTo(store)
+	e, event := open(t, cfg)
+	before := book(t, e, hold(t, e, event, "A-1"))
+	eventually(t, "a status that asks for the upgrade", func() bool { return strings.Contains(e.BackupStatus().Error, "cluster version 12") })
+	if names := store.Names(""); len(names) > 0 {
+		t.Errorf("the store has %q", names)
+	}
+	cfg.Cluster.Reads(0)
+	e = reopen(t, e, cfg)
+	after := book(t, e, hold(t, e, event, "A-2"))
+	restored := restoreLatest(t, e, store)
+	for _, b := range []engine.Booking{before, after} {
+		must(restored.BookingByID(t.Context(), b.BookingID))(t)
+	}
+}
