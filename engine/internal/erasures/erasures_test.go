@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/erasures"
+	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -260,6 +261,12 @@ func TestErasePaymentInProgress(t *testing.T) {
 
 func TestRestoreErasesAgain(t *testing.T) {
 	store := new(storetest.Memory)
+	store.SetFault(func(_ context.Context, op storetest.Op, name string) error {
+		if op == storetest.Put && !objectstore.ValidName(name) {
+			t.Errorf("real stores reject the name %q", name)
+		}
+		return nil
+	})
 	h := open(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
 	flush := func() time.Time {
 		if err := h.FlushBackup(h.ctx); err != nil {

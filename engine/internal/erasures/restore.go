@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -22,7 +23,7 @@ func (s *Service) Records(stored func(id string) bool) (records []ship.Erasure, 
 	var all []*directory.Erasure
 	err = s.viewDirectory(func(d *directory.Directory) { all = d.Erasures() })
 	for _, e := range all {
-		if id := PublicID(e.ID); !stored(id) {
+		if id := publicid.Encoding.EncodeToString(e.ID[:]); !stored(id) { // without the prefix: an object's name has no _
 			c := (*directory.PutErasure)(&e.ErasureSpec)
 			data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it was in the log, so it fits
 			records = append(records, ship.Erasure{ID: id, Data: data})
