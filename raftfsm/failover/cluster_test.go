@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -27,11 +28,12 @@ type cluster struct {
 	replicas map[string]*replica
 	ids      []string
 
-	disabled atomic.Bool  // the cluster has older nodes
-	fake     atomic.Bool  // a firewall makes every leader's node seem to refuse connections
-	fsync    atomic.Int64 // how long a write of Raft's term or vote takes, in ns
-	stands   atomic.Int32
-	replaced sync.Map // node → the Cause of its last OnReplaced
+	disabled  atomic.Bool  // the cluster has older nodes
+	fake      atomic.Bool  // a firewall makes every leader's node seem to refuse connections
+	resetting atomic.Bool  // new connections between dropped nodes are reset
+	fsync     atomic.Int64 // how long a write of Raft's term or vote takes, in ns
+	stands    atomic.Int32
+	replaced  sync.Map // node → the Cause of its last OnReplaced
 }
 
 type replica struct {
@@ -105,7 +107,9 @@ func (c *cluster) ask(ctx context.Context, from, to string) (Report, error) {
 	r := c.replicas[to].Report()
 	switch {
 	case r.State == raft.Shutdown, r.State == raft.Leader && c.fake.Load():
-		return Report{}, peer.ErrNotSent
+		return Report{}, fmt.Errorf("%w: %w", peer.ErrNotSent, syscall.ECONNREFUSED)
+	case c.resetting.Load() && c.drops(from, to):
+		return Report{}, fmt.Errorf("%w: %w", peer.ErrNotSent, syscall.ECONNRESET)
 	case c.drops(from, to):
 		<-ctx.Done()
 		return Report{}, fmt.Errorf("%w: %w", peer.ErrBroken, ctx.Err())

@@ -3,6 +3,7 @@ package failover
 import (
 	"context"
 	"errors"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -78,7 +79,7 @@ func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 			return ""
 		case err == nil, errors.Is(err, peer.ErrUnknownCall): // a node that has restarted may not have its handlers yet
 			return SteppedDown
-		case ctx.Err() == nil && errors.Is(err, peer.ErrNotSent):
+		case errors.Is(err, syscall.ECONNREFUSED):
 			return Unreachable
 		}
 		// Unless the time is up, one connection broke, which says nothing about the node.

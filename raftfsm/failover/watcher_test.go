@@ -130,6 +130,12 @@ func TestLivingLeaderStays(t *testing.T) {
 			time.Sleep(timeout * 6 / 10)
 			c.reset()
 		},
+		"new connections are reset too": func(c *cluster) {
+			c.resetting.Store(true)
+			c.isolate(c.leader().Node)
+			time.Sleep(timeout * 6 / 10)
+			c.reset()
+		},
 		"a firewall rejects one follower": func(c *cluster) {
 			c.fake.Store(true)
 			c.drop(c.leader().Node, c.followers()[0])
