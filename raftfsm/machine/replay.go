@@ -16,14 +16,17 @@ import (
 type Skips map[uint64][]uint32
 
 // Note adds the command that l skips, if l is such an entry. A skip comes after the command, so a replay notes all its
-// entries before it applies the first.
-func (s *Skips) Note(l *raft.Log) {
-	if c := skipIn(l); c != nil {
-		if *s == nil {
-			*s = Skips{}
-		}
-		(*s)[c.Index] = append((*s)[c.Index], c.Position)
+// entries before it applies the first. Note returns the index of the command's entry, or 0 if it has added nothing.
+func (s *Skips) Note(l *raft.Log) (index uint64) {
+	c := skipIn(l)
+	if c == nil || slices.Contains((*s)[c.Index], c.Position) {
+		return 0
 	}
+	if *s == nil {
+		*s = Skips{}
+	}
+	(*s)[c.Index] = append((*s)[c.Index], c.Position)
+	return c.Index
 }
 
 // skipIn returns the skip that an entry has, unless it is void.

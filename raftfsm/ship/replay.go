@@ -158,7 +158,9 @@ func (r *restorer) noteGap(rp *replayer) {
 
 // apply applies records. If mayStop, it stops at the first time after the moment, and reports that.
 func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
-	rp.noteSkips(records)
+	if rp.noteSkips(records, rp.Indexes) { // a fixed binary has not stopped at the command
+		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
+	}
 	var at time.Time
 	for i := range records {
 		rec := &records[i]
@@ -184,10 +186,16 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 	return false, nil
 }
 
-func (p *plan) noteSkips(records []record) {
+// noteSkips notes the skips among records. It reports whether a new one comes too late for a replay that has applied
+// the entries up to these indexes, by group.
+func (p *plan) noteSkips(records []record, applied []uint64) (late bool) {
 	for i := range records {
-		p.skips[records[i].group].Note(&records[i].entry) // noting one twice does no harm
+		group := records[i].group
+		if index := p.skips[group].Note(&records[i].entry); index != 0 && group < len(applied) && index <= applied[group] {
+			late = true
+		}
 	}
+	return late
 }
 
 // findSkips notes the skipped commands of the whole run, also those beyond the moment.
@@ -202,7 +210,7 @@ func (r *restorer) findSkips(ctx context.Context, p *plan) error {
 		if err != nil && !isBad(err) { // a corrupt segment is reported if the replay needs it
 			return err
 		}
-		p.noteSkips(records)
+		p.noteSkips(records, nil)
 	}
 	return ctx.Err()
 }

@@ -2,6 +2,7 @@ package ship
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
 	"github.com/usherhq/usher/shard"
 )
@@ -91,6 +93,29 @@ func TestSkipInALaterSegment(t *testing.T) {
 	w.segment(3, "a", "a", 3, (&command.Skip{Index: 2, Position: 1, Term: 1}).Entry(0))
 	wantIndex(t, Source{Store: w}, 3, false)
 	wantIndex(t, Source{Store: w, At: second(2)}, 2, false)
+}
+
+// With a fixed binary nothing stops the replay at the skipped command.
+func TestSkipOfAFixedCommand(t *testing.T) {
+	w, bug := newWritten(), faulty.NewBug()
+	bug.SetFixed(true)
+	blob := []byte("chart")
+	sum := sha256.Sum256(blob)
+	w.segment(2, "a", "a", 2, entryOf(&shard.ChartChunk{Sum: sum, Blob: sum, Seats: 2, Size: uint32(len(blob)), Data: blob}),
+		entryOf(&shard.CreateEvent{ID: "a:2026-01-01", Chart: sum}), entryOf(bug.Hold(0, 0)))
+	wantHeld := func(want int) {
+		t.Helper()
+		s, err := Load(t.Context(), Source{Store: w})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if held := int(s.Machines[1].(*machine.Seats).State.Event(0).Counts().Held); held != want {
+			t.Errorf("%d seats are held, want %d", held, want)
+		}
+	}
+	wantHeld(1)
+	w.segment(3, "a", "a", 5, (&command.Skip{Index: 4, Position: 1, Term: 1}).Entry(0))
+	wantHeld(0)
 }
 
 // TestTwoWritersFork: after a failover, the old shipper's last upload and checkpoint arrive although b has continued without them.
