@@ -60,13 +60,32 @@ func (g *Group) awaitCommitted() error {
 	defer cancel()
 	index, err := g.leaderIndex(ctx)
 	if err != nil {
-		return err
+		// A halted leader has acknowledged nothing since its panic. This replica may get past that, with a fixed binary, and
+		// if it does not vote it cannot take over.
+		p := g.leaderPanic(ctx)
+		if p == nil || g.hasStarted() {
+			return err
+		}
+		index = p.Index
 	}
 	if index == 0 {
 		return outcome.ErrStarting
 	}
 	g.appliedBySnapshot()
 	return g.WaitApplied(g.ctx, index)
+}
+
+// leaderPanic returns the panic at which another node's replica has halted, if that one leads the group, and otherwise nil.
+func (g *Group) leaderPanic(ctx context.Context) *PanicStatus {
+	leader := g.Leader()
+	if leader == "" || leader == g.node.cfg.NodeID {
+		return nil
+	}
+	all, err := g.node.statusOf(ctx, leader)
+	if err != nil || g.no >= len(all.Groups) {
+		return nil
+	}
+	return all.Groups[g.no].Panic
 }
 
 // becomeReady is called once, when everything that was committed at the start has been applied.
