@@ -3,6 +3,7 @@
 package engine_test
 
 import (
+	"log/slog"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -83,5 +85,26 @@ func TestContinuousBackupBeginsAfterTheUpgrade(t *testing.T) {
 	restored := restoreLatest(t, e, store)
 	for _, b := range []engine.Booking{before, after} {
 		must(restored.BookingByID(t.Context(), b.BookingID))(t)
+	}
+}
+
+// A node that starts with an erasure outstanding cuts its log at once, with entries in it that it has yet to ship.
+func TestContinuousBackupOutlastsAPurge(t *testing.T) {
+	t.Parallel()
+	var log testkit.Log
+	store := new(storetest.Memory)
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Backup: shipTo(store), Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	cfg.Backup.Interval = 2 * time.Second // longer than a purge waits for followers
+	e, event := open(t, cfg)
+	booking := book(t, e, hold(t, e, event, "A-1"))
+	erasure := must(e.Erase(t.Context(), engine.EraseRequest{HolderID: booking.HolderID}))(t)
+	noError(t, e.FlushBackup(t.Context()))
+	e = reopen(t, e, cfg)
+	eventually(t, "the purge", func() bool { return must(e.Erasure(t.Context(), erasure.ErasureID))(t).Status == engine.ErasureDone })
+	if got := must(restoreLatest(t, e, store).BookingByID(t.Context(), booking.BookingID))(t); got.HolderID == booking.HolderID {
+		t.Errorf("the restored booking has the holder %q", got.HolderID)
+	}
+	if gaps := log.Lines("starts again from new snapshots"); len(gaps) > 0 {
+		t.Errorf("the backup has a gap: %q", gaps)
 	}
 }

@@ -46,7 +46,8 @@ type Node struct {
 	wg            sync.WaitGroup // goroutines that do not belong to one group
 	jobs          *jobs.Runner   // likewise
 	groups        []*Group
-	voted         atomic.Bool // see CheckVotes
+	flushBackup   atomic.Pointer[func(context.Context) error] // see BeforePurge
+	voted         atomic.Bool                                 // see CheckVotes
 
 	done    chan struct{}   // closed when the node has failed or was closed
 	life    context.Context // ends with done
@@ -199,10 +200,15 @@ func (n *Node) Groups() int { return len(n.groups) }
 // Ready returns nil when every group has applied what was committed when the node started or has panicked, and no other
 // cluster takes precedence over this one: see assembly.Rival. Personal data that was erased before the start must be purged too.
 func (n *Node) Ready() error {
-	if err := n.groupsReady(); err != nil {
+	if err := n.CaughtUp(); err != nil {
 		return err
 	}
-	if err := n.purger.ready(); err != nil || n.port == nil {
+	return n.purger.ready()
+}
+
+// CaughtUp is Ready, except that the node may still have to purge erased data from its files.
+func (n *Node) CaughtUp() error {
+	if err := n.groupsReady(); err != nil || n.port == nil {
 		return err
 	}
 	return n.otherClusters.err()

@@ -33,8 +33,12 @@ const (
 	// purgeTrailing is how many entries stay in the log behind a purge's snapshot, at least. Raft compares an append with the entry
 	// before it, so a follower without that entry would reject it, and the leader would go back until it sends a snapshot.
 	purgeTrailing = 2
-	// purgeSettle is how long the log stays after the snapshot, for followers and for a continuous backup that are slightly behind.
+	// purgeSettle is how long the log stays after the snapshot, for followers that are slightly behind.
 	purgeSettle = time.Second
+	// backupWait is how much longer it stays, at most, for a continuous backup, which would otherwise have a gap. The wait is
+	// backupWaitAtStart while it keeps the node from being ready.
+	backupWait        = 10 * time.Minute
+	backupWaitAtStart = 5 * time.Second
 )
 
 // purger is a node's job that purges its files.
@@ -174,13 +178,16 @@ func (p *purger) purge(b *backlog) (errs error) {
 	var cuts []logCut
 	for _, g := range b.groups {
 		c, err := g.beginPurge()
+		if err != nil && g.leaderPanic(p.node.life) != nil {
+			continue // as for a halted replica: the node must be ready without this group
+		}
 		if err != nil {
 			errs = errors.Join(errs, fmt.Errorf("group %d: %w", g.no, err))
 			continue
 		}
 		cuts = append(cuts, c)
 	}
-	if len(cuts) > 0 && !p.node.cfg.InMemory && !clock.Sleep(p.node.life, purgeSettle) {
+	if len(cuts) > 0 && !p.node.cfg.InMemory && !p.awaitReaders() {
 		return outcome.ErrClosed
 	}
 	for _, c := range cuts {
@@ -194,6 +201,25 @@ func (p *purger) purge(b *backlog) (errs error) {
 		p.removed = 0
 	}
 	return errs
+}
+
+// awaitReaders gives followers and the continuous backup time to read the entries that are about to be deleted. It returns
+// false if the node stops.
+func (p *purger) awaitReaders() bool {
+	n := p.node
+	if !clock.Sleep(n.life, purgeSettle) {
+		return false
+	}
+	if flush := n.flushBackup.Load(); flush != nil {
+		wait := min(backupWait, n.cfg.EraseWithin/8)
+		if !p.started.Load() {
+			wait = backupWaitAtStart
+		}
+		ctx, cancel := context.WithTimeout(n.life, wait)
+		defer cancel()
+		_ = (*flush)(ctx) // the erasure has a deadline, and the backup reports its own gap
+	}
+	return n.life.Err() == nil
 }
 
 // logCut is a purge of one replica that has taken its snapshot.

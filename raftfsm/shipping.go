@@ -92,6 +92,9 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 	return meta.Index, in, nil
 }
 
+// BeforePurge sets the function that waits until the backup has all committed entries. A purge calls it before it cuts the logs.
+func (n *Node) BeforePurge(flush func(context.Context) error) { n.flushBackup.Store(&flush) }
+
 // AnswerBackupProgress sets the handler for AskBackupProgress calls of other nodes. Call it once.
 func (n *Node) AnswerBackupProgress(progress func() any) {
 	n.calls.Handle(callBackup, false, jsonHandler(func(context.Context, string, struct{}) (any, error) { return progress(), nil }))

@@ -78,6 +78,7 @@ func New(cfg Config) *Shipper {
 	}
 	s.metrics.init()
 	cfg.Node.AnswerBackupProgress(func() any { return s.ownProgress() })
+	cfg.Node.BeforePurge(s.Flush)
 	return s
 }
 
@@ -119,7 +120,7 @@ func start(ctx context.Context, f func(context.Context)) (stop func()) {
 }
 
 // chooseShipper returns the leader of the lowest group that has one, or "". Nodes may disagree for a moment, which costs only
-// duplicate uploads. A node that is not ready may belong to a cluster that another takes precedence over, so it does not begin to ship.
+// duplicate uploads. A node that has not caught up may belong to a cluster that another takes precedence over, so it does not begin to ship.
 func (s *Shipper) chooseShipper() (id string) {
 	n := s.cfg.Node
 	if s.cfg.Alone {
@@ -128,7 +129,7 @@ func (s *Shipper) chooseShipper() (id string) {
 	for no := 0; no < n.Groups() && id == ""; no++ {
 		id = n.Group(no).Leader()
 	}
-	if id == n.ID() && n.Ready() != nil {
+	if id == n.ID() && n.CaughtUp() != nil {
 		return ""
 	}
 	return id
