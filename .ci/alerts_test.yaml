@@ -185,6 +185,33 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: a group that panicked, and a replica that diverged
+    interval: 1m
+    input_series:
+      - series: usher_group_term{job="bug", instance="n1", group="0"}
+        values: 1x20
+      - series: usher_group_halted{job="bug", instance="n1", group="2"}
+        values: 1x20
+      - series: usher_group_panic_entry{job="bug", instance="n1", group="2", command="1", type="boxoffice.CheckIn"}
+        values: 12345678x20
+      - series: usher_group_halted{job="diverged", instance="n1", group="2"}
+        values: 1x20
+    promql_expr_test:
+      - expr: count by (alertname, job) (max_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="UsherGroupPanicked", job="bug"}'
+            value: 1
+          - labels: '{alertname="UsherReplicaWrong", job="diverged"}'
+            value: 1
+    alert_rule_test:
+      - alertname: UsherGroupPanicked
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: bug, group: "2", command: "1", type: boxoffice.CheckIn}
+            exp_annotations:
+              summary: Group 2 panicked at entry 12345678, command 1 (boxoffice.CheckIn). Its events are not sold.
+
   - name: backups that are healthy, behind and in conflict
     interval: 1m
     input_series:

@@ -55,7 +55,7 @@ func (g *Group) proposeDue(ctx context.Context) (next time.Duration) {
 		for range stepsInTick {
 			var step command.Command
 			due, at, now := false, int64(math.MaxInt64), g.clock.Now()
-			_ = g.fsm.View(func(m machine.Machine) { // a halted replica has nothing due
+			_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
 				if due, at = timer.due(m.(*machine.Seats), now); due {
 					step = timer.step(m.(*machine.Seats))
 				}

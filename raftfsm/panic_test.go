@@ -173,6 +173,17 @@ func TestPanicInTheDirectoryStopsTheNode(t *testing.T) {
 	}
 }
 
+func TestPanicInATimerHaltsTheGroup(t *testing.T) {
+	t.Parallel()
+	c := newPanicking(t, 1)
+	g := c.leader(1)
+	g.fsm.Change(func(m machine.Machine) { m.(*machine.Seats).Rooms = nil })
+	c.wantRefused(c.awaitHalt(0, 0), "has not panicked in a command")
+	noError(t, c.do(2, holdOf(0, 1)).Err)
+	c.restart(0)
+	c.wantHeld(0)
+}
+
 func TestSecondPanicAfterASkip(t *testing.T) {
 	t.Parallel()
 	c := newPanicking(t, 1)

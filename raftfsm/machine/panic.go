@@ -92,7 +92,20 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	}
 }
 
-// recoverChange is deferred while the state is locked for other changes than entries. After a panic it halts the replica, and
+// ViewOrHalt is View for code that every leader runs by itself, and that would therefore end one node after the other. A
+// panic in do halts the replica.
+func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	defer f.recoverChange(&err)
+	if err := f.HaltedErr(); err != nil {
+		return err
+	}
+	do(f.machine)
+	return nil
+}
+
+// recoverChange is deferred while the state is locked for other work than entries. After a panic it halts the replica, and
 // sets err to the reason.
 func (f *FSM) recoverChange(err *error) {
 	if value := recover(); value != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // Recovery is what a replica needs to outlive a panic of its state machine. The FSM calls all methods on raft's goroutine,
-// except that Panicked may come from the one that archives.
+// except that Panicked may come from a background job.
 type Recovery interface {
 	// NewMachine returns an empty machine.
 	NewMachine() Machine

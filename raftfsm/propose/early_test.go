@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -60,6 +61,19 @@ func TestDoor(t *testing.T) {
 	if !b.refuseEarly(claimOf(1)) || b.refuseEarly(claimOf(2)) {
 		t.Error("with new evidence the taken seat is refused, and no other")
 	}
+}
+
+// TestClaimThatPanicsGoesThroughTheLog: only there can a panic halt the group instead of the process.
+func TestClaimThatPanicsGoesThroughTheLog(t *testing.T) {
+	b := newBench(t)
+	b.commit(b.fly(claimOf(1)))
+	b.fsm.Change(func(m machine.Machine) { m.(*machine.Seats).Office = nil })
+	loser := claimOf(1)
+	loser.Terms = &boxoffice.Terms{Events: make([]boxoffice.EventTerms, 1)} // which the office checks
+	if b.refuseEarly(loser) || b.fly(loser) == nil || answered(loser) {
+		t.Error("the claim is in no entry")
+	}
+	b.fsm.Change(func(machine.Machine) {}) // the state is not locked anymore
 }
 
 // TestEarlyCheckSkipped checks that claims are queued when the early check would have to wait, or must not use the
