@@ -299,7 +299,7 @@ func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
 		return nil, err
 	}
 	all := make(map[string]Cursor)
-	if _, err := txn.EachRunningGroup(ctx, e.replicas, func(group int) error {
+	if _, err := e.replicas.EachRunningGroup(ctx, func(group int) error {
 		return txn.Group(e.replicas, group, func(s *shard.State) {
 			for no := range s.Events() {
 				if ev := s.Facts(uint32(no)); !ev.Deleted {

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 )
@@ -86,7 +85,7 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, after string, lim
 	if err != nil {
 		return nil, "", false, err
 	}
-	if incomplete, err = txn.EachRunningGroup(ctx, o.Replicas, func(group int) error {
+	if incomplete, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		more, err := o.deadLetters(group, hooks)
 		found = append(found, slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 })...)
 		slices.SortFunc(found, func(a, b Failed) int { return a.position.compare(b.position) })

@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -106,7 +105,7 @@ func (r *receiver) expireOldSecret(now time.Time) {
 // OldestPending returns the time of the oldest change that the logs do not record as delivered to a venue's webhook or as
 // dead-lettered, in unix ms; 0 if there is none. Halted groups do not count.
 func (o *Outbox) OldestPending(ctx context.Context, w *directory.Webhook) (at int64, err error) {
-	_, err = txn.EachRunningGroup(ctx, o.Replicas, func(group int) error {
+	_, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		v := view{scope: &access.Identity{Venues: []string{w.Venue}}}
 		return o.Replicas.Reader(group).View(func(s *shard.State) {
 			if next := v.after(s, s.DeliveredUpTo(shard.VenueSubscriber(w.ID)), 1, nil); len(next) > 0 && (at == 0 || next[0].At < at) {

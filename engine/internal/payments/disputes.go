@@ -171,7 +171,7 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		position string // sorts by age, and says nothing about other organizers' disputes
 	}
 	var found []listed
-	page.Incomplete, err = txn.EachRunningGroup(ctx, s.Replicas, func(group int) error {
+	page.Incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
 				id := st.Facts(r.Event).ID

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/checkout"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
@@ -99,7 +98,7 @@ func page[T any](ctx context.Context, s *Service, q Query, list string,
 		}
 		after.group, after.Place = int(b[0]), shard.Place{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
 	}
-	if incomplete, err = txn.EachRunningGroup(ctx, s.Replicas, func(group int) error {
+	if incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		from := after.Place
 		switch {
 		case group < after.group:

@@ -32,6 +32,18 @@ func SkipHalted(err error, incomplete *bool) error {
 	return err
 }
 
+// EachRunningGroup calls fn for each group of events, once this replica has the consistency level of ctx there. It goes on
+// without the groups that have halted; incomplete says that there was one.
+func (s *Set) EachRunningGroup(ctx context.Context, fn func(group int) error) (incomplete bool, err error) {
+	for group := 1; group < s.Groups() && err == nil; group++ {
+		if err = s.AwaitFreshness(ctx, group); err == nil {
+			err = fn(group)
+		}
+		err = SkipHalted(err, &incomplete)
+	}
+	return incomplete, err
+}
+
 // Skip is raftfsm.Node.Skip, but waits out an election.
 func (s *Set) Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error) {
 	for end := time.Now().Add(ElectionWait); ; {

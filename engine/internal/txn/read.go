@@ -115,27 +115,3 @@ func (r Reader) View(ctx context.Context, ref *catalog.Event, fn func(View) erro
 func Group(set *replicas.Set, group int, fn func(*shard.State)) error {
 	return set.Reader(group).View(fn)
 }
-
-// EachGroup calls fn for each group of events, once this replica has the consistency level of ctx there.
-func EachGroup(ctx context.Context, set *replicas.Set, fn func(group int) error) error {
-	for group := 1; group < set.Groups(); group++ {
-		if err := set.AwaitFreshness(ctx, group); err != nil {
-			return err
-		}
-		if err := fn(group); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// EachRunningGroup is EachGroup for lists, which go on without the groups that have halted. incomplete says that there was one.
-func EachRunningGroup(ctx context.Context, set *replicas.Set, fn func(group int) error) (incomplete bool, err error) {
-	for group := 1; group < set.Groups() && err == nil; group++ {
-		if err = set.AwaitFreshness(ctx, group); err == nil {
-			err = fn(group)
-		}
-		err = replicas.SkipHalted(err, &incomplete)
-	}
-	return incomplete, err
-}
