@@ -119,6 +119,9 @@ func (e *Engine) Erasure(ctx context.Context, erasureID string) (Erasure, error)
 	if err := e.checkReady(ctx); err != nil {
 		return Erasure{}, err
 	}
+	if erasureID == "" {
+		return Erasure{}, input.Missing("erasure_id", ErrUnknownErasure)
+	}
 	out, err := erasure(e.erasures.Get(ctx, erasureID))
 	if err == nil && !out.isVisibleTo(identityFrom(ctx)) {
 		return Erasure{}, ErrUnknownErasure
