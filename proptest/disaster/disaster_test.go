@@ -36,7 +36,7 @@ type disaster struct {
 // TestDisksLost: three nodes sell through outages of the store and a failover, and then lose their disks at once.
 func TestDisksLost(t *testing.T) {
 	d := &disaster{t: t, weed: startSeaweed(t, "backups")}
-	identity, keyFile := must(age.GenerateX25519Identity()), filepath.Join(t.TempDir(), "backup.key")
+	identity, keyFile := must(age.GenerateHybridIdentity()), filepath.Join(t.TempDir(), "backup.key")
 	check(t, os.WriteFile(keyFile, []byte(identity.String()), 0o600))
 	location := d.weed.location("backups/sale")
 	d.store, d.restore = d.weed.open(t, "backups/sale"), []string{"restore", "--json", "--from", location, "--identity-file", keyFile}

@@ -32,7 +32,7 @@ func TestVoteIsHeldAfterContact(t *testing.T) {
 			t.Errorf("in a transfer: %v", err)
 		}
 		tr.votes.heard([]byte("deposed"), 1)
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		if err := tr.admit(&raft.RequestVoteRequest{Term: 3}); err != nil {
 			t.Errorf("after the hold: %v", err)
 		}

@@ -21,6 +21,7 @@ func Encrypter(publicKeys ...string) (func(plain []byte) ([]byte, error), error)
 		if strings.Contains(key, "age-secret-key-") {
 			return nil, fmt.Errorf("key %d is a secret key: give its public key, which age-keygen -y prints", i+1)
 		}
+		//lint:ignore SA1019 The age-keygen of current distributions makes only X25519 keys. Post-quantum keys are accepted too.
 		parsed, err := age.ParseRecipients(strings.NewReader(key))
 		if err != nil {
 			return nil, fmt.Errorf("key %d is not a public key of age, age1…, or has a typo", i+1)

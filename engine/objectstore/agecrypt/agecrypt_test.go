@@ -18,7 +18,7 @@ func must[T any](v T, err error) T {
 }
 
 func TestEitherKeyDecrypts(t *testing.T) {
-	first, second, other := must(age.GenerateX25519Identity()), must(age.GenerateX25519Identity()), must(age.GenerateX25519Identity())
+	first, second, other := must(age.GenerateHybridIdentity()), must(age.GenerateHybridIdentity()), must(age.GenerateHybridIdentity())
 	encrypt := must(agecrypt.Encrypter(first.Recipient().String(), " "+strings.ToUpper(second.Recipient().String())+"\n"))
 	plain := bytes.Repeat([]byte("ann@example.com"), 10_000)
 	sealed := must(encrypt(plain))
@@ -39,8 +39,10 @@ func TestEitherKeyDecrypts(t *testing.T) {
 }
 
 func TestWrongKindOfKey(t *testing.T) {
+	//lint:ignore SA1019 It is the kind of key that most users have.
 	id := must(age.GenerateX25519Identity())
 	public := id.Recipient().String()
+	must(agecrypt.Encrypter(public))
 	for _, keys := range [][]string{nil, {""}, {public[:len(public)-1]}, {public, id.String()}} {
 		if _, err := agecrypt.Encrypter(keys...); err == nil || strings.Contains(strings.ToUpper(err.Error()), id.String()) {
 			t.Errorf("%d keys: got %v, want an error without the secret", len(keys), err)

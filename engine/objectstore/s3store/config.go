@@ -77,7 +77,7 @@ func (c *Config) validate() error {
 	case strings.HasSuffix(c.Bucket, "--x-s3"):
 		return errors.New("a directory bucket does not list its objects in order: use a general purpose bucket")
 	case prefix != "" && (prefix == "." || !fs.ValidPath(prefix)):
-		return fmt.Errorf("the prefix %q has an empty part, or . or ..", c.Prefix)
+		return fmt.Errorf("the prefix %q has a part that is empty or only dots", c.Prefix)
 	case c.Endpoint != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil):
 		return errors.New("the endpoint must be a URL without credentials, such as https://s3.example.com")
 	case (c.AccessKeyID == "") != (c.SecretAccessKey == ""):
