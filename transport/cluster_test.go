@@ -46,7 +46,8 @@ func (n *clusterNode) Status() []engine.GroupStatus {
 	return fromJSON[[]engine.GroupStatus](`[{
 		"group": 1, "state": "Follower", "leader": "n1", "term": 2, "commit": 9, "applied": 9, "last": 9, "ready": true,
 		"problem": "it has stopped", "contact_ms": 12, "voters": ["n1", "n2", "n3"], "others": ["n4"], "fsm_applied": 9, "lag": 0,
-		"checksum": {"index": 9, "digest": "0123456789abcdef"}, "settled": true, "replica": 0}]`)
+		"checksum": {"index": 9, "digest": "0123456789abcdef"}, "settled": true, "replica": 0,
+		"panic": {"entry": 9, "command": 1, "commands": 2, "type": "shard.Hold", "cause": "runtime error"}}]`)
 }
 
 func (n *clusterNode) Seen() []engine.SeenNode {

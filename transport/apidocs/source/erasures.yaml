@@ -102,6 +102,7 @@ paths:
                 deadline: '2030-05-03T09:00:00Z'
                 erased: {bookings: 2, holds: 1, waitlist_entries: 0, invitations: 0, audit_entries: 0}
                 pending_nodes: [n1, n2, n3]
+      x-errors: [unknown_event]
   /v1/erasures/{erasure_id}:
     get:
       operationId: erasure
@@ -120,6 +121,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Erasure'}
+      x-errors: [unknown_erasure]
 components:
   schemas:
     EraseRequest:
