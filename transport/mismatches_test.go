@@ -35,7 +35,7 @@ func (p *providerAhead) Payments(_ context.Context, since time.Time, after strin
 
 func TestPaymentMismatches(t *testing.T) {
 	h := newServer(t, provider("sandbox", &providerAhead{Provider: payment.NewSandbox(0)}))
-	booking := h.settled(h.book("s1"))
+	booking := h.settled(h.book("s0"))
 	const path = "/payments/mismatches?since=2020-01-01T00:00:00Z"
 	ops := h.ops()
 	first := ops.get(path).is(200).count("items", 1).fields(fields{
