@@ -7,7 +7,7 @@ PASSED=$WORK/passed # without the race detector, and with full rounds
 RACED=$WORK/raced   # with the race detector
 
 # Packages whose tests start nodes or a browser. They wait in real time, so they run apart from those that need the CPU.
-REAL_TIME="^$MODULE/proptest/(cluster|claims|bank|neighbors|season|browser|guides)( |\$)"
+REAL_TIME="^$MODULE/proptest/(cluster|claims|bank|neighbors|season|browser|guides|erasure|moments)( |\$)"
 
 # Packages without goroutines. They cannot race, and are the slowest with the detector. TestNoGoroutines checks that they have none.
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
