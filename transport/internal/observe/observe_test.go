@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 func TestNewIDs(t *testing.T) {
@@ -29,12 +31,12 @@ func BenchmarkNewID(b *testing.B) {
 
 func TestLinesAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var out strings.Builder
+		var out testkit.Log // a timer writes to it too
 		o := New(slog.New(slog.NewTextHandler(&out, nil)), time.Second, nil)
 		want := func(text string, n int) {
 			t.Helper()
-			if got := strings.Count(out.String(), text); got != n {
-				t.Errorf("%q is there %d times, want %d:\n%s", text, got, n, &out)
+			if got := len(out.Lines(text)); got != n {
+				t.Errorf("%q is there %d times, want %d:\n%s", text, got, n, out.Lines(""))
 			}
 		}
 		for range 1000 {
