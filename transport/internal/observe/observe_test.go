@@ -54,7 +54,7 @@ func TestLinesAreBounded(t *testing.T) {
 		}
 		o.Close()
 		want("request_id=later", linesInWindow)
-		want("left_out=3\n", 1)
+		want("left_out=3", 1)
 		want("left_out", 2)
 	})
 }
