@@ -158,7 +158,11 @@ func (s *shop) runs() []string {
 // nextCheckpoint lets time pass until the store has new snapshots.
 func (s *shop) nextCheckpoint(after time.Duration) {
 	s.t.Helper()
-	s.clock.Advance(after)
+	// The end of a hold's time writes an entry. If its segment were still open, the checkpoint would get that entry's time.
+	const holdsEnd = 10 * time.Minute
+	s.clock.Advance(holdsEnd)
+	flush(s.t, s.Engine)
+	s.clock.Advance(after - holdsEnd)
 	now := s.clock.Now()
 	enginetest.Eventually(s.t, "new snapshots", func() bool { return !s.BackupStatus().LastSnapshot.Before(now) })
 }

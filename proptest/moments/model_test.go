@@ -75,13 +75,14 @@ func TestRestoreToRandomMoments(t *testing.T) {
 				s.addEvent()
 			}
 			for s.settle(); len(s.past) < 40; s.settle() {
+				if len(s.past) == 20 { // checkpoints are made in the background, and some restores must begin with a later one
+					s.clock.Advance(s.cfg.Backup.SnapshotEvery)
+					enginetest.Eventually(t, "a second checkpoint", func() bool { return len(s.store.Names("checkpoints/")) >= 2 })
+				}
 				s.clock.Advance(time.Duration(1+s.d.Roll(2000)) * time.Millisecond)
 				s.step()
 			}
 			noError(t, s.e.Close())
-			if n := len(s.store.Names("checkpoints/")); n < 2 {
-				t.Errorf("the store has %d checkpoints, so no restore began with a later one", n)
-			}
 			for i := range s.past {
 				s.verify(i)
 			}

@@ -63,6 +63,7 @@ func (s *session) stream(ctx context.Context) error {
 func (c *collector) collect(ctx context.Context) error {
 	var done time.Time // when the last sample that was merged was taken
 	for {
+		wanted := c.wantsSegment.Load() // before the sample, so that a checkpoint's time is not before its beginning
 		now := c.sample()
 		c.mu.Lock()
 		todo := c.samples.after(done)
@@ -79,7 +80,7 @@ func (c *collector) collect(ctx context.Context) error {
 			}
 			done = s.taken
 		}
-		if c.isDue() {
+		if c.isDue(wanted) {
 			if len(c.payload) == 0 {
 				c.setTime(todo[len(todo)-1].wall)
 			}
@@ -119,7 +120,7 @@ func (c *collector) setTime(at time.Time) {
 }
 
 // isDue reports whether the segment should end although it is not full. It grows while the one before it is being uploaded.
-func (c *collector) isDue() bool {
+func (c *collector) isDue(wanted bool) bool {
 	c.state.Lock()
 	idle := c.uploaded.name.seq == c.open.name.seq
 	c.state.Unlock()
@@ -127,7 +128,8 @@ func (c *collector) isDue() bool {
 	switch {
 	case !idle:
 		return false
-	case c.wantsSegment.Swap(false):
+	case wanted:
+		c.wantsSegment.Store(false)
 		return true
 	case len(c.payload) == 0:
 		return since >= heartbeatEvery
