@@ -88,11 +88,13 @@ func TestErasureDoesNotStallSales(t *testing.T) {
 	for _, r := range []engine.EraseRequest{{Email: "guest-7@example.org"}, {EventID: event}} {
 		began, done := time.Now(), make(chan engine.Erasure)
 		go func() {
+			defer close(done) // also if the wait fails, which ends only this goroutine
 			erasure := must(e.Erase(ctx, r))
 			t.Logf("by %s: %s after %v", erasure.By, erasure.Status, time.Since(began))
-			for ; erasure.Status != engine.ErasureDone; time.Sleep(10 * time.Millisecond) {
+			enginetest.Eventually(t, "the purge", func() bool {
 				erasure = must(e.Erasure(ctx, erasure.ErasureID))
-			}
+				return erasure.Status == engine.ErasureDone
+			})
 			done <- erasure
 		}()
 		var longest time.Duration
