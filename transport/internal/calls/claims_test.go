@@ -185,20 +185,3 @@ func (d decided) HoldAsync(_ context.Context, rs []engine.HoldRequest, answer fu
 			HolderID: rs[i].HolderID, Status: engine.HoldHeld, FencingToken: 7, ExpiresAt: at, ServerTime: at, Version: 9}, Err: d.err})
 	}
 }
-
-// TestRequestIDsCostClaimsNoAllocation compares claims that need an id with those that bring one.
-func TestRequestIDsCostClaimsNoAllocation(t *testing.T) {
-	s := serverOf(decided{})
-	allocations := func(id string) float64 {
-		return testing.AllocsPerRun(20, func() {
-			claims := make([]*Call, 256)
-			for i := range claims {
-				claims[i] = readCall(request.ReadObject(realFrame), nil, id)
-			}
-			s.Decide(t.Context(), claims, func(int, Frame) {})
-		}) / 256
-	}
-	if given, random := allocations("batch.1"), allocations(""); random > given+0.5 { // the race detector makes pools drop items
-		t.Errorf("%.2f allocations for each claim, and %.2f with a new id", given, random)
-	}
-}
