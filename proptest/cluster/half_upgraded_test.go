@@ -175,6 +175,7 @@ func (c *cluster) newCalls(n *process.Node, booking string) []process.Request {
 		process.Post(booking+"/resale", `{"seat_ids":["0-3"]}`),
 		process.Post(c.soldOut(n)+"/waitlist", `{"holder_id":"ada","quantity":2}`),
 		process.Post(other+"/cancel", `{"reason":"storm"}`),
+		process.Post("/v1/erasures", `{"holder_id":"ada"}`),
 	}
 }
 
