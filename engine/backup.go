@@ -211,7 +211,8 @@ type RestoreOptions struct {
 //
 // Everything that the old cluster granted after the backup is lost: its ids are unknown, and its fencing
 // tokens are lower than all new ones. What it ended after the backup is valid again: revoked API keys, cancelled and
-// used tickets, withdrawn vouchers. Each event gets a new epoch, so that watchers read it again.
+// used tickets, withdrawn vouchers. Each event gets a new epoch, so that watchers read it again. Personal data that was
+// erased after the backup is back, unless you restore it as a [BackupSource.File].
 //
 // The whole backup is verified before anything is written. Errors: ErrBadBackup, ErrFolderInUse,
 // *DirInUseError, *InvalidError.
@@ -423,6 +424,9 @@ type BackupSource struct {
 	Decrypt func(sealed []byte) ([]byte, error)
 	// At is the moment, by the wall clock of the node that shipped; zero means the latest.
 	At time.Time
+	// File, if not nil, is a backup that [Engine.Backup] has written. It is restored instead of a cut, and only the erasures come from
+	// Store, which keeps them beyond the retention time. At must be zero.
+	File io.Reader
 	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At.
 	AllowPartial bool
 	// Progress, if not nil, is called after each object that was read. total changes if the restore has to fall back.
@@ -474,8 +478,12 @@ func (from BackupSource) load(ctx context.Context, use func(*ship.State) error) 
 		return nil, errNoContext
 	case from.Store == nil:
 		return nil, input.Invalid("Store", "is required")
+	case from.File != nil && !from.At.IsZero():
+		return nil, input.Invalid("At", "must be zero with File: a backup file has one moment")
 	}
-	s, err := ship.Load(ctx, ship.Source{Store: from.Store, Decrypt: from.Decrypt, At: from.At, AllowPartial: from.AllowPartial, Progress: from.Progress})
+	s, err := ship.Load(ctx, ship.Source{
+		Store: from.Store, Decrypt: from.Decrypt, At: from.At, File: from.File, AllowPartial: from.AllowPartial, Progress: from.Progress,
+	})
 	if err != nil {
 		return nil, err
 	}

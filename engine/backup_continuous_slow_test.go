@@ -3,6 +3,7 @@
 package engine_test
 
 import (
+	"bytes"
 	"log/slog"
 	"path/filepath"
 	"strings"
@@ -107,4 +108,39 @@ func TestContinuousBackupOutlastsAPurge(t *testing.T) {
 	if gaps := log.Lines("starts again from new snapshots"); len(gaps) > 0 {
 		t.Errorf("the backup has a gap: %q", gaps)
 	}
+}
+
+// A backup file may be older than the cluster version that has erasures.
+func TestBackupFileGetsLaterErasures(t *testing.T) {
+	t.Parallel()
+	ctx, m, store := t.Context(), newMembers(t, "a"), new(storetest.Memory)
+	cfg := m.old(shard.RecoveryVersion - 1)
+	cfg.Backup = shipTo(store)
+	e, event := open(t, cfg)
+	erased, kept := bookFor(t, e, "zebulon", event, "A-1"), bookFor(t, e, "ada", event, "A-2")
+	file := backupOf(t, e)
+	cfg.Cluster.Reads(0)
+	e = reopen(t, e, cfg)
+	later := bookFor(t, e, "ada", event, "A-3")
+	must(e.Erase(ctx, engine.EraseRequest{HolderID: "zebulon"}))(t)
+	noError(t, e.FlushBackup(ctx))
+
+	from := engine.BackupSource{Store: store.Clone(), File: bytes.NewReader(file)}
+	cfg = engine.Config{Dir: filepath.Join(t.TempDir(), "restored")}
+	if r := must(engine.RestoreFrom(ctx, from, cfg.Dir, engine.RestoreOptions{}))(t); r.Erasures != 1 || len(r.Warnings) > 0 {
+		t.Errorf("%+v, want one erasure", r)
+	}
+	restored := reopen(t, start(t, cfg), cfg)
+	if got := must(restored.BookingByID(ctx, erased.BookingID))(t); !strings.HasPrefix(got.HolderID, "erased-") {
+		t.Errorf("the erased booking has the holder %q", got.HolderID)
+	}
+	if got := must(restored.BookingByID(ctx, kept.BookingID))(t); got.HolderID != "ada" {
+		t.Errorf("the other booking has the holder %q", got.HolderID)
+	}
+	wantIs(t, "a booking after the file", errOf(restored.BookingByID(ctx, later.BookingID)), engine.ErrUnknownBooking)
+
+	from.File = bytes.NewReader(file[:len(file)-1])
+	wantIs(t, "a truncated file", errOf(engine.VerifyFrom(ctx, from)), engine.ErrBadBackup)
+	from.At = time.Now()
+	wantInvalid(t, "a file and a moment", errOf(engine.VerifyFrom(ctx, from)), "At")
 }

@@ -40,6 +40,9 @@ func (c *restoreCmd) Validate() error {
 	if c.From == "" && c.File == "" {
 		return errors.New("give --from URL for a continuous backup, or --file FILE")
 	}
+	if c.From != "" && c.ErasuresFrom != "" {
+		return errors.New("--erasures-from needs --file: a continuous backup has its own erasures")
+	}
 	return nil
 }
 
@@ -49,17 +52,22 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	case !c.Verify && c.Data == "":
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
 	case c.File == "":
-		return c.fromStore(ctx, t)
+		return c.fromStore(ctx, t, nil)
 	case c.Verify && c.Data != "":
 		return errors.New("--verify only reads the backup: leave out --data")
-	case !c.At.IsZero() || c.IdentityFile != "" || c.AllowPartial:
+	case !c.At.IsZero() || c.ErasuresFrom == "" && (c.IdentityFile != "" || c.AllowPartial):
 		return errors.New("--at, --identity-file and --allow-partial need --from: a backup file has one moment, and is not encrypted")
+	case c.File == "-" && c.IdentityFile == "-":
+		return errors.New("only one of --file and --identity-file can read standard input")
 	}
 	f, err := c.open(t.In)
 	if err != nil {
 		return fmt.Errorf("--file: %w", err)
 	}
 	defer f.Close()
+	if c.ErasuresFrom != "" {
+		return c.fromStore(ctx, t, f)
+	}
 	var rep *engine.BackupReport
 	if c.Verify {
 		rep, err = engine.VerifyBackup(f)
@@ -81,7 +89,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *term.Term) error {
 	printTotals(t, rep.Groups)
 	if !c.Verify {
 		printUndone(t, rep.Manifest.MadeAt)
-		t.Printf("  - repeat the erasures of personal data that were made since (usher erase)\n")
+		t.Printf("  - repeat the erasures of personal data that were made since (usher erase), or restore with --erasures-from\n")
 	}
 	return nil
 }

@@ -19,16 +19,18 @@ import (
 // momentFlags are the flags of usher restore that only a continuous backup has.
 type momentFlags struct {
 	At           values.Moment `placeholder:"TIME" help:"With --from: restore the latest cut at or before this time, e.g. 2027-05-01T18:30:00Z. Default: the latest of all."`
-	IdentityFile string        `placeholder:"FILE" help:"With --from: the file from age-keygen that decrypts the backup; - reads standard input."`
+	ErasuresFrom string        `placeholder:"URL" help:"With --file: a continuous backup of the same cluster. The personal data that was erased after the file was made is erased again."`
+	IdentityFile string        `placeholder:"FILE" help:"With --from or --erasures-from: the file from age-keygen that decrypts the backup; - reads standard input."`
 	AllowPartial bool          `help:"With --from: if an object is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
 }
 
-// fromStore restores a continuous backup, or rehearses that.
-func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term) error {
+// fromStore restores a continuous backup, or rehearses that. If file is not nil, it restores that with the store's erasures.
+func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term, file io.Reader) error {
 	source, err := c.source(ctx, t.In)
 	if err != nil {
 		return err
 	}
+	source.File = file
 	bar := t.Progress("objects")
 	source.Progress = bar.Set
 	var rep *engine.RestoreReport
@@ -40,7 +42,7 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term) error {
 	bar.End()
 	switch {
 	case err != nil:
-		return fmt.Errorf("%s: %w%s", c.From, settings.InFlags(err), c.remedy(err))
+		return fmt.Errorf("%s: %w%s", c.sourceName(), settings.InFlags(err), c.remedy(err))
 	case c.JSON:
 		return t.JSON(rep)
 	}
@@ -48,9 +50,20 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *term.Term) error {
 	return nil
 }
 
+func (c *restoreCmd) sourceName() string {
+	if c.File != "" {
+		return c.File + " with the erasures of " + c.ErasuresFrom
+	}
+	return c.From
+}
+
 func (c *restoreCmd) source(ctx context.Context, stdin io.Reader) (engine.BackupSource, error) {
 	source := engine.BackupSource{At: c.At.Time, AllowPartial: c.AllowPartial}
-	at, err := storeurl.Parse(c.From)
+	flag, location := "--from", c.From
+	if c.File != "" {
+		flag, location = "--erasures-from", c.ErasuresFrom
+	}
+	at, err := storeurl.Parse(location)
 	if err == nil && at.Dir != "" {
 		err = isDirectory(at.Dir)
 	}
@@ -58,7 +71,7 @@ func (c *restoreCmd) source(ctx context.Context, stdin io.Reader) (engine.Backup
 		source.Store, err = at.Open(ctx)
 	}
 	if err != nil {
-		return source, fmt.Errorf("--from: %w", err)
+		return source, fmt.Errorf("%s: %w", flag, err)
 	}
 	switch c.IdentityFile {
 	case "":
@@ -92,7 +105,7 @@ func (c *restoreCmd) remedy(err error) string {
 		return "; give --identity-file"
 	case errors.Is(err, engine.ErrBackupEncrypted):
 		return "; --identity-file needs the identity of a --backup-public-key of that time"
-	case errors.Is(err, engine.ErrBadBackup) && !c.AllowPartial:
+	case errors.Is(err, engine.ErrBadBackup) && !c.AllowPartial && c.File == "":
 		return "; --allow-partial restores as much as is intact"
 	}
 	return ""
@@ -100,19 +113,19 @@ func (c *restoreCmd) remedy(err error) string {
 
 func (c *restoreCmd) printCut(t *term.Term, rep *engine.RestoreReport) {
 	if c.Verify {
-		t.Printf("%s: verified the cut of %s; every checksum and every invariant holds. Nothing was written.\n", c.From, exact(rep.Cut))
+		t.Printf("%s: verified the cut of %s; every checksum and every invariant holds. Nothing was written.\n", c.sourceName(), exact(rep.Cut))
 	} else {
 		t.Printf("%s: restored the cut of %s.\n", c.Data, exact(rep.Cut))
 	}
 	printTotals(t, rep.Groups)
-	t.Printf("The backup covers %s to %s.\n", exact(rep.Oldest), exact(rep.Newest))
+	t.Printf("The continuous backup covers %s to %s.\n", exact(rep.Oldest), exact(rep.Newest))
 	if rep.Erasures > 0 {
 		t.Printf("Personal data is erased again for %s after the cut.\n", term.Counted(rep.Erasures, "erasure"))
 	}
 	for _, w := range rep.Warnings {
 		t.Line("WARNING: %s", w)
 	}
-	if rep.Partial || !c.At.IsZero() && c.At.Before(rep.Newest) {
+	if rep.Partial || !c.At.IsZero() && c.At.Before(rep.Newest) || c.File != "" && rep.Cut.Before(rep.Newest) {
 		t.Printf("Everything that was sold or changed after the cut is lost, although the backup continues for %v.\n", rep.Newest.Sub(rep.Cut).Round(time.Millisecond))
 	} else {
 		t.Printf("What was acknowledged after the cut may be lost: the last two seconds before the nodes stopped, or more if the backup was behind.\n")

@@ -3,6 +3,7 @@ package backup
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
@@ -283,6 +284,15 @@ type GroupTotals struct {
 // they are. Errors of r are wrapped.
 func Verify(r io.Reader) (*Report, error) {
 	return verify(r, func(machine.Machine) error { return nil })
+}
+
+// Load is like Verify, but returns the states of all groups, by number.
+func Load(ctx context.Context, r io.Reader) (m Manifest, states []machine.Machine, err error) {
+	m, err = readStates(&ctxReader{ctx, r}, func(_ machine.GroupManifest, state machine.Machine) error {
+		states = append(states, state)
+		return nil
+	})
+	return m, states, err
 }
 
 // verify is Verify. It also calls visit with each state, and returns its errors.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -30,6 +31,7 @@ type Source struct {
 	At           time.Time
 	AllowPartial bool
 	Progress     func(done, total int)
+	File         io.Reader
 }
 
 // State is the state of all groups at a cut.
@@ -52,8 +54,8 @@ type restorer struct {
 	done, total int // objects
 }
 
-// Load returns the state at the latest cut that is not after src.At. It verifies every checksum and invariant. Errors: ErrNoBackup,
-// ErrEncrypted, backup.ErrBadBackup, and those of the store.
+// Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum and invariant.
+// Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
 func Load(ctx context.Context, src Source) (*State, error) {
 	r := &restorer{Source: src, place: place{store: src.Store, attempts: restoreAttempts, maxBackoff: restoreBackoff}}
 	var err error
@@ -68,7 +70,11 @@ func Load(ctx context.Context, src Source) (*State, error) {
 		return nil, err
 	}
 	r.total = len(erasures)
-	s, err := r.loadCut(ctx)
+	load := r.loadCut
+	if src.File != nil {
+		load = r.loadFile
+	}
+	s, err := load(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -87,6 +93,19 @@ func Load(ctx context.Context, src Source) (*State, error) {
 func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
 
 func (r *restorer) isLate(t time.Time) bool { return !r.At.IsZero() && t.After(r.At) }
+
+// loadFile reads a backup file, which is a cut too.
+func (r *restorer) loadFile(ctx context.Context) (*State, error) {
+	m, machines, err := backup.Load(ctx, r.File)
+	if err != nil {
+		return nil, err
+	}
+	s := &State{Machines: machines, Cut: m.MadeAt}
+	for _, g := range m.Groups {
+		s.Indexes = append(s.Indexes, g.Index)
+	}
+	return s, nil
+}
 
 // loadCut begins with the latest checkpoint before the moment. If that is corrupt, an earlier one of its run leads to the same cut.
 func (r *restorer) loadCut(ctx context.Context) (*State, error) {

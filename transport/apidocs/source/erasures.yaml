@@ -62,8 +62,9 @@ tags:
     ## Backups
 
     Backups keep the data until you delete them, or until the retention of a continuous backup ends. A restore from a continuous
-    backup applies all later erasures again, to whichever moment it restores. A backup file knows only the erasures before it: after
-    restoring one, repeat the later ones from your own records.
+    backup applies all later erasures again, to whichever moment it restores. A backup file knows only the erasures before it.
+    `usher restore --file FILE --erasures-from URL` takes the later ones from a continuous backup, which keeps them beyond its
+    retention time. If you have none, repeat them from your own records.
 paths:
   /v1/erasures:
     post:
