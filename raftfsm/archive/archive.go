@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"weak"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -52,14 +51,19 @@ type Archive struct {
 	dir    string // if empty, there is no file and the compressed data stays in memory
 	recent recent
 
-	mu      sync.Mutex // guards the three below
+	mu      sync.Mutex // guards the fields below
 	file    *os.File   // nil until something is stored; closed once it is unreachable
 	size    int64
-	extents []extent
+	current *generation
+	wiped   []extent
 }
 
 // In returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
-func In(dir string) *Archive { return &Archive{dir: dir, recent: recent{limit: restoringBytes}} }
+func In(dir string) *Archive {
+	a := &Archive{dir: dir, recent: recent{limit: restoringBytes}}
+	a.current = &generation{Archive: a}
+	return a
+}
 
 // ForgetParsed clears the cache of parsed values.
 func (a *Archive) ForgetParsed() { a.recent.forget() }
@@ -94,9 +98,9 @@ func (a *Archive) Store(data []byte) (frame.Stored, error) {
 	if _, err := a.file.WriteAt(packed, a.size); err != nil {
 		return nil, err
 	}
-	s := &inFile{in: a, at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
+	s := &inFile{at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
+	s.in.Store(a.current)
 	a.size += int64(len(packed))
-	a.extents = append(a.extents, extent{s.at, s.len, weak.Make(s)})
 	return s, nil
 }
 
@@ -114,39 +118,30 @@ func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
 }
 
 type inFile struct {
-	in    *Archive
-	at    int64
-	len   uint32
-	sum   uint32
-	moved atomic.Pointer[[]byte] // the packed data, set before Wipe overwrites it in the file
+	in  atomic.Pointer[generation]
+	at  int64
+	len uint32
+	sum uint32
 }
+
+func (s *inFile) end() int64 { return s.at + int64(s.len) }
 
 // Load reads the data. The error is disk.ErrDamaged if it is not what was stored.
 func (s *inFile) Load() ([]byte, error) {
-	packed, err := s.read()
-	if err != nil {
-		return nil, err
-	}
-	return unpack(packed)
-}
-
-// read returns the packed data.
-func (s *inFile) read() ([]byte, error) {
 	packed := make([]byte, s.len)
-	_, err := s.in.file.ReadAt(packed, s.at)
-	if moved := s.moved.Load(); moved != nil { // after the read, which Wipe may have overtaken
-		return *moved, nil
-	}
-	if err != nil {
+	_, err := s.in.Load().file.ReadAt(packed, s.at)
+	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil { // after the read, which Wipe may have overtaken
+		packed = wiped
+	} else if err != nil {
 		return nil, err
 	}
 	if crc32.Checksum(packed, castagnoli) != s.sum {
 		return nil, fmt.Errorf("%w: %d archived bytes at %d have changed", disk.ErrDamaged, s.len, s.at)
 	}
-	return packed, nil
+	return unpack(packed)
 }
 
 // Parsed implements frame.Stored.
 func (s *inFile) Parsed(parse func([]byte) (any, error)) (any, error) {
-	return s.in.recent.get(s, parse)
+	return s.in.Load().recent.get(s, parse)
 }

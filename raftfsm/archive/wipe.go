@@ -1,59 +1,99 @@
 package archive
 
 import (
-	"weak"
+	"cmp"
+	"slices"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// extent is a part of the archive's file that has not been wiped.
+// generation is shared by everything that was stored or kept since the last Wipe. The next one moves what it keeps to a new
+// generation, and leaves a copy of the rest here. So the copy is freed with the last reference to wiped data, and the archive needs
+// no list of what it has stored, which would add a fifth to the memory of an ended event.
+type generation struct {
+	*Archive
+	copies atomic.Pointer[[]extent] // by position; set before the file is overwritten
+}
+
+// extent is a part of the archive's file.
 type extent struct {
-	at     int64
-	len    uint32
-	stored weak.Pointer[inFile]
+	at, end int64
+	data    []byte // only in generation.copies
+}
+
+// copyOf returns the bytes of the file from at to end if the generation's Wipe has overwritten them, and otherwise nil.
+func (g *generation) copyOf(at, end int64) []byte {
+	copies := g.copies.Load()
+	if copies == nil {
+		return nil
+	}
+	i, _ := slices.BinarySearchFunc(*copies, end, func(x extent, end int64) int { return cmp.Compare(x.end, end) })
+	if i == len(*copies) || (*copies)[i].at > at {
+		return nil
+	}
+	x := &(*copies)[i]
+	return x.data[at-x.at : end-x.at]
 }
 
 // Wipe overwrites everything in the file except for keep. The file is only appended to, so it has the old versions of events that
 // were reloaded and changed. Whatever is still referenced stays readable, from memory: a snapshot in flight may need it.
 // Nothing may be stored between the moment at which keep was listed and the call.
 func (a *Archive) Wipe(keep []frame.Stored) error {
-	kept := make(map[frame.Stored]bool, len(keep))
-	for _, s := range keep {
-		kept[s] = true
-	}
 	a.ForgetParsed()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var left []extent
-	for _, x := range a.extents {
-		s := x.stored.Value()
-		if s != nil && kept[s] {
-			left = append(left, x)
-			continue
+	var kept []*inFile
+	spared := slices.Clone(a.wiped)
+	for _, stored := range keep {
+		if s, ok := stored.(*inFile); ok && s.in.Load() == a.current {
+			kept, spared = append(kept, s), append(spared, extent{at: s.at, end: s.end()})
 		}
-		if s != nil {
-			if err := s.moveToMemory(); err != nil {
-				return err
-			}
-		}
-		if _, err := a.file.WriteAt(make([]byte, x.len), x.at); err != nil {
+	}
+	unused := gaps(spared, a.size)
+	if len(unused) == 0 {
+		return nil
+	}
+	for i := range unused {
+		x := &unused[i]
+		x.data = make([]byte, x.end-x.at)
+		if _, err := a.file.ReadAt(x.data, x.at); err != nil {
 			return err
 		}
 	}
-	if len(left) == len(a.extents) {
-		return nil
+	a.current.copies.Store(&unused)
+	a.current = &generation{Archive: a}
+	for _, s := range kept {
+		s.in.Store(a.current)
+	}
+	return a.overwrite(unused)
+}
+
+// gaps returns the parts of a file of this size that none of the extents has, by position. It sorts the extents.
+func gaps(extents []extent, size int64) (found []extent) {
+	slices.SortFunc(extents, func(a, b extent) int { return cmp.Compare(a.at, b.at) })
+	at := int64(0)
+	for _, x := range append(extents, extent{at: size}) {
+		if x.at > at {
+			found = append(found, extent{at: at, end: x.at})
+		}
+		at = max(at, x.end)
+	}
+	return found
+}
+
+// overwrite fills extents with zeros. After an error, the next Wipe finds them again.
+func (a *Archive) overwrite(extents []extent) error {
+	for _, x := range extents {
+		if _, err := a.file.WriteAt(make([]byte, x.end-x.at), x.at); err != nil {
+			return err
+		}
 	}
 	if err := a.file.Sync(); err != nil {
 		return err
 	}
-	a.extents = left
-	return nil
-}
-
-func (s *inFile) moveToMemory() error {
-	packed, err := s.read()
-	if err == nil {
-		s.moved.Store(&packed)
+	for _, x := range extents {
+		a.wiped = append(a.wiped, extent{at: x.at, end: x.end})
 	}
-	return err
+	return nil
 }

@@ -2,33 +2,72 @@ package archive
 
 import (
 	"bytes"
+	"fmt"
 	"io"
+	"math/rand/v2"
+	"runtime"
 	"testing"
+	"weak"
 
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// storeText stores a text that is too short to be compressed.
+func storeText(t *testing.T, a *Archive, n int) frame.Stored {
+	t.Helper()
+	s, err := a.Store(textOf(n))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func textOf(n int) []byte { return fmt.Appendf(nil, "<text %d>", n) }
+
 // What is wiped leaves the file, and stays readable for a snapshot that still refers to it.
 func TestWipe(t *testing.T) {
-	a, texts := In(t.TempDir()), []string{"wiped", "kept"} // too short to be compressed
-	var stored []frame.Stored
-	for _, text := range texts {
-		s, err := a.Store([]byte(text))
+	a, rng := In(t.TempDir()), rand.New(rand.NewPCG(1, 2))
+	var all []frame.Stored
+	wiped := map[int]bool{}
+	for round := range 20 {
+		for range 1 + rng.IntN(8) {
+			all = append(all, storeText(t, a, len(all)))
+		}
+		keep := []frame.Stored{nil}
+		for _, n := range rng.Perm(len(all)) {
+			if rng.IntN(5) == 0 {
+				wiped[n] = true
+			} else {
+				keep = append(keep, all[n]) // also some that an earlier round has wiped
+			}
+		}
+		if err := a.Wipe(keep); err != nil {
+			t.Fatal(err)
+		}
+		file, err := io.ReadAll(io.NewSectionReader(a.file, 0, a.size))
 		if err != nil {
 			t.Fatal(err)
 		}
-		stored = append(stored, s)
-	}
-	if err := a.Wipe(stored[1:]); err != nil {
-		t.Fatal(err)
-	}
-	file, err := io.ReadAll(io.NewSectionReader(a.file, 0, a.size))
-	if err != nil || bytes.Contains(file, []byte("wiped")) || !bytes.Contains(file, []byte("kept")) {
-		t.Errorf("the file has %q: %v", file, err)
-	}
-	for i, s := range stored {
-		if data, err := s.Load(); err != nil || string(data) != texts[i] {
-			t.Errorf("%q, want %q: %v", data, texts[i], err)
+		for n, s := range all {
+			if bytes.Contains(file, textOf(n)) == wiped[n] {
+				t.Fatalf("round %d: text %d is wiped: %v, but the file has %q", round, n, wiped[n], file)
+			}
+			if data, err := s.Load(); err != nil || !bytes.Equal(data, textOf(n)) {
+				t.Fatalf("round %d: text %d is %q: %v", round, n, data, err)
+			}
 		}
 	}
+}
+
+func TestWipedDataLeavesMemory(t *testing.T) {
+	a := In(t.TempDir())
+	storeText(t, a, 0)
+	kept, first := storeText(t, a, 1), weak.Make(a.current)
+	if err := a.Wipe([]frame.Stored{kept}); err != nil {
+		t.Fatal(err)
+	}
+	if runtime.GC(); first.Value() != nil {
+		t.Error("the copy of the wiped data is still referenced")
+	}
+	runtime.KeepAlive(kept)
 }
