@@ -42,6 +42,8 @@ Commands:
       --peer-cert=FILE            ($USHER_PEER_CERT).
       --peer-key=FILE             ($USHER_PEER_KEY).
       --peer-ca=FILE              ($USHER_PEER_CA).
+      --backup-to=URL             ($USHER_BACKUP_TO).
+      --backup-public-key=KEY,... ($USHER_BACKUP_PUBLIC_KEY).
       --log-format="text"         ($USHER_LOG_FORMAT).
 `,
 	"gateway --help": `      --upstream=URL,...       ($USHER_UPSTREAM).
