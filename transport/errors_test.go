@@ -178,7 +178,7 @@ func TestListenerPanics(t *testing.T) {
 
 // TestPanicsOfPageAndMetrics checks that a panic of the page or of the Gatherer is logged, and becomes a 500.
 func TestPanicsOfPageAndMetrics(t *testing.T) {
-	var log strings.Builder
+	var log lines
 	h := newServer(t, logTo(&log), config(func(c *Config) {
 		c.Page, c.Gatherer = http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("empty page") }), badGatherer{}
 	}))

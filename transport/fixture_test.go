@@ -3,7 +3,6 @@ package transport
 import (
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -92,7 +91,8 @@ func allowOrigins(origins ...string) option {
 	return func(s *setup) { s.config.AllowedOrigins = origins }
 }
 
-func logTo(w io.Writer) option {
+// logTo takes no other writer than lines, which has a lock: a request is logged after its response has been sent.
+func logTo(w *lines) option {
 	return func(s *setup) { s.config.Logger = slog.New(slog.NewTextHandler(w, nil)) }
 }
 

@@ -64,7 +64,7 @@ func TestFrontReadsLikeNetHTTP(t *testing.T) {
 }
 
 func TestFrontOverTLS(t *testing.T) {
-	var log strings.Builder
+	var log lines
 	both := serveSecurely(t, seats(600), logTo(&log))
 	http2, http1 := both[0], both[1]
 	http1.url, http1.carrier.ForceAttemptHTTP2 = http2.url, false

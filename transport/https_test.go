@@ -82,7 +82,7 @@ func TestCertificatePanics(t *testing.T) {
 // TestUntrustedProxyIsNoted checks that operators are warned once of a proxy that they forgot to list.
 func TestUntrustedProxyIsNoted(t *testing.T) {
 	for trusted, want := range map[string]int{"127.0.0.0/8": 0, "10.0.0.0/8": 1} {
-		var log strings.Builder
+		var log lines
 		main := serveSecurely(t, logTo(&log), config(func(c *Config) { c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(trusted)} }))[0]
 		for range 3 {
 			main.get("/v1/events", "X-Forwarded-For: 203.0.113.9")

@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/transport/internal/observe"
 )
 
@@ -29,21 +29,10 @@ func withID(id string) string { return RequestIDHeader + ": " + id }
 func (a reply) requestID() string { return a.header.Get(RequestIDHeader) }
 
 // lines is a log that can be read while it is written.
-type lines struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (l *lines) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
+type lines struct{ testkit.Text }
 
 func (l *lines) with(part string) []string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return slices.DeleteFunc(slices.Collect(strings.Lines(l.text.String())), func(line string) bool { return !strings.Contains(line, part) })
+	return slices.DeleteFunc(slices.Collect(strings.Lines(l.String())), func(line string) bool { return !strings.Contains(line, part) })
 }
 
 // about waits until the node and its gateway, if there is one, have each logged a request, and returns their lines.

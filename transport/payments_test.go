@@ -187,7 +187,7 @@ func TestRejectedProviderWebhooks(t *testing.T) {
 	h.post("/v1/webhooks/nobody", `{}`).fails(404, "not_found").field("retryable", false)
 	h.post("/v1/webhooks/sandbox", `{}`).fails(400, "bad_notice")
 
-	var log strings.Builder
+	var log lines
 	e := &webhookEngine{}
 	h = newServer(t, wrapped(e.wrap), logTo(&log))
 	for _, c := range []struct {

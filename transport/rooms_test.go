@@ -120,12 +120,13 @@ func (brokenRoom) QueuePlace(context.Context, string) (engine.Place, error) {
 // TestTheLogKeepsTicketsSecret checks that tickets are not logged. Anyone who has a ticket gets its admission token,
 // and many people read logs.
 func TestTheLogKeepsTicketsSecret(t *testing.T) {
-	var log strings.Builder // needs no lock: slog writes one line at a time, and all calls have returned when the log is read
+	var log lines
 	h := newServer(t, withRoom, logTo(&log), wrapped(func(e Engine) Engine { return brokenRoom{e} }))
 	ticket := h.queueUp(1)[0]
 	for _, a := range []reply{h.get("/v1/queue/" + ticket), h.delete("/v1/queue/" + ticket), h.get(testRoom)} {
 		a.fails(500, "internal")
 	}
+	h.eventually("the lines about the failures", func() bool { return len(log.with(errDisk.Error())) >= 3 })
 	text := log.String()
 	if strings.Contains(text, ticket) {
 		t.Errorf("a ticket is in the log:\n%s", text)
