@@ -116,7 +116,9 @@ func (s *incidentSale) sell(venue string) {
 		p.state = "released"
 	case p.state == "held":
 		p.booking, p.state = must(s.e.Book(ctx, engine.BookRequest{HoldID: p.hold, PaymentMethod: "sandbox"}))(t).BookingID, "booked"
-		for _, seller := range s.where(venue, func(q *purchase) bool { return q.state == "listed" && slices.Equal(q.request.SeatIDs, p.request.SeatIDs) }) {
+		for _, seller := range s.where(venue, func(q *purchase) bool {
+			return q.state == "listed" && slices.Equal(q.request.SeatIDs, p.request.SeatIDs)
+		}) {
 			seller.state = "resold"
 			s.seen["resold"]++
 		}
