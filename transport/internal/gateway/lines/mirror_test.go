@@ -120,9 +120,11 @@ func TestAChangeWhileThePlaceTravelsIsNotLost(t *testing.T) {
 		tickets := w.queueUp(3)
 		w.follow(tickets[2]) // so that polls pass the change
 		w.delay.Store(int64(time.Second))
-		time.AfterFunc(onePoll, func() { w.set(engine.RoomChange{MaxActive: new(2)}) })
+		time.AfterFunc(onePoll, func() {
+			w.delay.Store(0) // for later fetches: the next one may begin at the instant at which follow returns
+			w.set(engine.RoomChange{MaxActive: new(2)})
+		})
 		subs := w.follow(tickets[1])
-		w.delay.Store(0)
 		pass(2 * onePoll)
 		w.same(subs...)
 	})

@@ -49,6 +49,7 @@ type world struct {
 	n        *node
 	gateways [3]*gateway
 	newest   [3]map[string]uint64 // that each gateway has shown, by epoch
+	loaded   [3]any               // the entry of each gateway's events to which newest belongs
 	history  map[engine.Cursor]*engine.SeatMap
 	holds    []string
 	charts   int
@@ -104,6 +105,9 @@ func (w *world) NewEpoch(t *rapid.T) {
 		w.n.moveTo(fmt.Sprint("chart", w.charts), 301+w.charts)
 	case how == 4 && !w.booked:
 		wantErr(w.n.t, w.n.DeleteEvent(bg, engine.EventDeletion{EventID: show}), nil)
+		if rapid.Bool().Draw(t, "noticed") { // otherwise only a poll that happens to come now sees the deletion
+			pass(maxBackoff)
+		}
 		w.n.create("hall")
 		w.holds = nil
 	}
@@ -143,6 +147,10 @@ func (w *world) Check(t *rapid.T) {
 		if !g.has(show) || errors.Is(err, engine.ErrNoQuorum) || errors.Is(err, engine.ErrUnknownEvent) {
 			clear(w.newest[i]) // it has seen the deletion, and not yet the new event
 			continue
+		}
+		if ev, _ := g.events.Load(show); ev != w.loaded[i] {
+			w.loaded[i] = ev
+			clear(w.newest[i]) // it has dropped the deleted event with its epochs, and the reads above have loaded the new one
 		}
 		got := must(g.SeatMap(asHub, show, 0))
 		want := w.history[engine.Cursor{Epoch: got.Epoch, Version: got.Version}]
