@@ -162,19 +162,25 @@ func (s *incidentSale) claim(venue string) {
 	}
 }
 
-func (s *incidentSale) restart() { s.e = reopen(s.t, s.e, s.cfg) }
+// restart waits for groups that have no snapshot since their skip. They replay the panic, and the engine is ready while they resume.
+func (s *incidentSale) restart() {
+	s.e = reopen(s.t, s.e, s.cfg)
+	eventually(s.t, "all groups have resumed", func() bool {
+		return !slices.ContainsFunc(s.e.Status(), func(g engine.GroupStatus) bool { return g.Panic != nil })
+	})
+}
 
 // panicAndSkip halts the group of one organizer, while the other one sells.
 func (s *incidentSale) panicAndSkip() {
 	halted := s.venue()
 	other := map[string]string{"hall": "opera", "opera": "hall"}[halted]
 	skip := haltGroupOf(s.t, s.e, s.events[halted])
+	wantIs(s.t, "a read of the halted group", errOf(s.e.SeatMap(s.t.Context(), s.events[halted], 0)), engine.ErrHalted)
 	if s.rng.IntN(2) == 0 {
-		s.restart()
+		s.e = reopen(s.t, s.e, s.cfg)
 		s.seen["restart while halted"]++
 	}
 	s.claim(other)
-	wantIs(s.t, "a read of the halted group", errOf(s.e.SeatMap(s.t.Context(), s.events[halted], 0)), engine.ErrHalted)
 	must(s.e.SkipCommand(s.t.Context(), skip))(s.t)
 	s.seen["skip"]++
 }
