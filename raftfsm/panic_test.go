@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
@@ -18,6 +19,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/raftfsm/unapplied"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // panicking is a cluster whose groups 1 and 2 have an event of ten seats each. Seat 0 is held.
@@ -161,12 +164,19 @@ func TestCallersOfAPanicGetUnknown(t *testing.T) {
 	c.wantHeld(0)
 }
 
+// faultyInDirectory panics when the directory applies it, because its Command is nil.
+type faultyInDirectory struct{ directory.Command }
+
+var opFaultyInDirectory = opcode.Define[faultyInDirectory](opcode.Op{Number: 254, Since: 1})
+
+func (*faultyInDirectory) Op() *opcode.Op        { return opFaultyInDirectory }
+func (*faultyInDirectory) Fields(*fields.Fields) {}
+
 func TestPanicInTheDirectoryStopsTheNode(t *testing.T) {
 	t.Parallel()
 	c := newTestCluster(t, 1, 1)
 	g := c.leader(0)
-	g.fsm.Change(func(m machine.Machine) { m.(*machine.Directory).Dir = nil })
-	wantIs(t, "Propose", g.Propose(t.Context(), request(command.Envelope{Cmd: &shard.Tick{}})), outcome.ErrHalted)
+	wantIs(t, "Propose", g.Propose(t.Context(), request(command.Envelope{Cmd: &faultyInDirectory{}})), outcome.ErrHalted)
 	<-g.node.Done()
 	if p, ok := errors.AsType[*machine.Panic](g.node.Err()); !ok || p.Group != 0 || p.Index == 0 {
 		t.Errorf("the node ended with %v", g.node.Err())
