@@ -21,7 +21,7 @@ type momentFlags struct {
 	At           values.Moment `placeholder:"TIME" help:"With --from: restore the latest cut at or before this time, e.g. 2027-05-01T18:30:00Z. Default: the latest of all."`
 	ErasuresFrom string        `placeholder:"URL" help:"With --file: a continuous backup of the same cluster. The personal data that was erased after the file was made is erased again."`
 	IdentityFile string        `placeholder:"FILE" help:"With --from or --erasures-from: the file from age-keygen that decrypts the backup; - reads standard input."`
-	AllowPartial bool          `help:"With --from: if an object is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
+	AllowPartial bool          `help:"With --from or --erasures-from: if an object is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
 }
 
 // fromStore restores a continuous backup, or rehearses that. If file is not nil, it restores that with the store's erasures.
@@ -125,9 +125,12 @@ func (c *restoreCmd) printCut(t *term.Term, rep *engine.RestoreReport) {
 	for _, w := range rep.Warnings {
 		t.Line("WARNING: %s", w)
 	}
-	if rep.Partial || !c.At.IsZero() && c.At.Before(rep.Newest) || c.File != "" && rep.Cut.Before(rep.Newest) {
+	switch {
+	case c.File != "":
+		t.Printf("Everything that was sold or changed after the file was made is lost.\n")
+	case rep.Partial || !c.At.IsZero() && c.At.Before(rep.Newest):
 		t.Printf("Everything that was sold or changed after the cut is lost, although the backup continues for %v.\n", rep.Newest.Sub(rep.Cut).Round(time.Millisecond))
-	} else {
+	default:
 		t.Printf("What was acknowledged after the cut may be lost: the last two seconds before the nodes stopped, or more if the backup was behind.\n")
 	}
 	if c.Verify {

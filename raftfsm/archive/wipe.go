@@ -10,7 +10,7 @@ import (
 
 // generation is shared by everything that was stored or kept since the last Wipe. The next one moves what it keeps to a new
 // generation, and leaves a copy of the rest here. So the copy is freed with the last reference to wiped data, and the archive needs
-// no list of what it has stored, which would add a fifth to the memory of an ended event.
+// no list of what it has stored, which would add a quarter to the memory of an ended event.
 type generation struct {
 	*Archive
 	copies atomic.Pointer[[]extent] // by position; set before the file is overwritten
