@@ -41,6 +41,8 @@ const (
 	TicketsVersion = shard.TicketsVersion
 	// RecoveryVersion has fast failover, skipped commands and erasures.
 	RecoveryVersion = shard.RecoveryVersion
+	// CheckoutVersion has changes to holds, checkout settings and drawings in charts.
+	CheckoutVersion = shard.CheckoutVersion
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

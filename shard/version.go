@@ -16,6 +16,9 @@ const TicketsVersion = 11
 // RecoveryVersion is the cluster version of fast failover, skipped commands and erasures.
 const RecoveryVersion = 12
 
+// CheckoutVersion is the cluster version of changes to holds, checkout settings and drawings in charts.
+const CheckoutVersion = 13
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
