@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import axe from 'axe-core';
-import { chromium } from 'playwright-core';
+import { chromium, firefox } from 'playwright-core';
 import { TIMEOUT, until } from './programs.js';
 
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
@@ -11,10 +11,17 @@ export const PHONE = { viewport: { width: 375, height: 667 }, deviceScaleFactor:
 
 const EVENTS = ['select', 'hold', 'release', 'expire', 'admit', 'book'];
 
+const pathOf = (program) => execFileSync('sh', ['-c', `command -v ${program}`], { encoding: 'utf8' }).trim();
+
 /** Starts the system's Chromium. It can resolve no name, so it reaches only this machine. */
 export function startBrowser() {
-  const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
-  return chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
+  return chromium.launch({ executablePath: pathOf('chromium'), args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
+}
+
+/** Starts the system's Firefox, which can resolve no name either. The channel selects WebDriver BiDi, which needs no patched browser. */
+export function startFirefox() {
+  const firefoxUserPrefs = { 'network.dns.disabled': true, 'network.trr.mode': 5, 'network.proxy.type': 0, 'network.connectivity-service.enabled': false };
+  return firefox.launch({ channel: 'moz-firefox', executablePath: pathOf('firefox-esr'), firefoxUserPrefs });
 }
 
 /** A person with a browser profile of their own. The test fails if their pages throw, complain in the console, or ask another machine. */
