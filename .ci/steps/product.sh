@@ -107,8 +107,9 @@ clients() {
 	.ci/clients/run "$WORK/usher" "$WORK/clients"
 }
 
-# shop installs the npm package as a shop does, and buys seats in the sample shop with Chromium. See .ci/shop/run.
+# shop installs the npm package as a shop does, and buys seats with Chromium and Firefox. See .ci/shop/run.
 shop() {
 	need_usher
+	have firefox-esr || apt_install firefox-esr
 	.ci/shop/run "$WORK/usher" "$WORK/shop"
 }

@@ -18,7 +18,10 @@ export function startBrowser() {
   return chromium.launch({ executablePath: pathOf('chromium'), args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
 }
 
-/** Starts the system's Firefox, which can resolve no name either. The channel selects WebDriver BiDi, which needs no patched browser. */
+/**
+ * Starts the system's Firefox, which can resolve no name either. The channel selects WebDriver BiDi, which needs no patched browser.
+ * Playwright 1.65 and later send it a command that Firefox ESR 153 does not have.
+ */
 export function startFirefox() {
   const firefoxUserPrefs = { 'network.dns.disabled': true, 'network.trr.mode': 5, 'network.proxy.type': 0, 'network.connectivity-service.enabled': false };
   return firefox.launch({ channel: 'moz-firefox', executablePath: pathOf('firefox-esr'), firefoxUserPrefs });
@@ -41,7 +44,7 @@ export class Buyer {
       window.heard = [];
       for (const name of names) addEventListener(`usher-${name}`, ({ detail }) => window.heard.push({ name, detail }));
     }, EVENTS);
-    const buyer = new Buyer(await context.newPage(), Boolean(device.hasTouch));
+    const buyer = new Buyer(await context.newPage(), Boolean(device.hasTouch) && browser.browserType() === chromium); // Playwright cannot tap in Firefox
     t.after(async () => {
       await context.close();
       assert.deepEqual(buyer.complaints.filter((text) => !buyer.expected.some((pattern) => pattern.test(text))), []);
