@@ -11,6 +11,9 @@ export default {
 
   'time.days': { zero: '{count} يوم و{time}', one: 'يوم واحد و{time}', two: 'يومان و{time}', few: '{count} أيام و{time}', many: '{count} يومًا و{time}', other: '{count} يوم و{time}' },
 
+  'control.fewer': '{what}: إنقاص واحد',
+  'control.more': '{what}: زيادة واحد',
+
   'seat.place': 'القسم {section}، الصف {row}، المقعد {number}',
   'seat.short': 'القسم {section} · الصف {row} · المقعد {number}',
   'seat.in_row': 'القسم {section}، الصف {row}: {numbers}',

@@ -11,6 +11,9 @@ export default {
 
   'time.days': { one: '{count} Tag {time}', other: '{count} Tage {time}' },
 
+  'control.fewer': '{what}: eins weniger',
+  'control.more': '{what}: eins mehr',
+
   'seat.place': 'Block {section}, Reihe {row}, Platz {number}',
   'seat.short': '{section} · Reihe {row} · Platz {number}',
   'seat.in_row': '{section}, Reihe {row}: {numbers}',

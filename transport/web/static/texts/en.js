@@ -17,6 +17,9 @@ export default {
 
   'time.days': { one: 'one day {time}', other: '{count} days {time}' },
 
+  'control.fewer': '{what}: one fewer',
+  'control.more': '{what}: one more',
+
   // seats and standing areas
   'seat.place': 'Section {section}, row {row}, seat {number}',
   'seat.short': '{section} · row {row} · seat {number}',

@@ -11,6 +11,9 @@ export default {
 
   'time.days': { one: '{count} día {time}', other: '{count} días {time}' },
 
+  'control.fewer': '{what}: uno menos',
+  'control.more': '{what}: uno más',
+
   'seat.place': 'Sector {section}, fila {row}, asiento {number}',
   'seat.short': '{section} · fila {row} · asiento {number}',
   'seat.in_row': '{section}, fila {row}: {numbers}',

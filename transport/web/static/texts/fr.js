@@ -11,6 +11,9 @@ export default {
 
   'time.days': { one: '{count} jour {time}', other: '{count} jours {time}' },
 
+  'control.fewer': '{what} : un de moins',
+  'control.more': '{what} : un de plus',
+
   'seat.place': 'Bloc {section}, rang {row}, place {number}',
   'seat.short': '{section} · rang {row} · place {number}',
   'seat.in_row': '{section}, rang {row}\u00a0: {numbers}',
