@@ -15,13 +15,46 @@ import { queuePanel } from './queue/panel.js';
 /** @typedef {import('./elements/visit.js').Visit} Visit */
 
 export class UsherSeatMap extends UsherElement {
+  static observedAttributes = [...UsherElement.observedAttributes, 'heat', 'counters'];
+
+  /** @type {MapPanel|undefined} */
+  #panel;
+
   constructor() {
     super('map', mapStyle);
   }
 
+  get heat() {
+    return this.getAttribute('heat') ?? '';
+  }
+
+  set heat(value) {
+    this.reflect('heat', value);
+  }
+
+  get counters() {
+    return this.getAttribute('counters') ?? '';
+  }
+
+  set counters(value) {
+    this.reflect('counters', value);
+  }
+
+  connectedCallback() {
+    this.upgrade('heat', 'counters');
+    super.connectedCallback();
+  }
+
+  /** @param {string} name */
+  attributeChangedCallback(name) {
+    super.attributeChangedCallback(name);
+    if (name === 'heat' || name === 'counters') this.#panel?.readSwitches();
+  }
+
   /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
   build(frame, visit, signal) {
-    new MapPanel(this, frame, visit, signal);
+    this.#panel = new MapPanel(this, frame, visit, signal);
+    signal.addEventListener('abort', () => (this.#panel = undefined));
   }
 }
 

@@ -18,12 +18,6 @@ test('each floor has its own sections, areas and box', () => {
   assert.ok(floors[1].box.bottom > 100, 'the bar is on the balcony');
 });
 
-test('a floor shows the nearest stage, and near enough to leave room for the seats', () => {
-  const json = house();
-  json.focal_points = [{ x: 5, y: 9000 }, { x: 5, y: -2000 }];
-  assert.deepEqual(readChart(json).floors[0].focalPoints, [{ x: 5, y: -90 }]);
-});
-
 test('the words for a seat name its floor, once', () => {
   const json = house();
   const place = () => new Words().place(readChart(json), 3);
@@ -31,7 +25,7 @@ test('the words for a seat name its floor, once', () => {
   json.sections[1].name = 'balcony left';
   assert.equal(place(), 'Section balcony left, row C, seat 1');
   for (const part of [...json.sections, ...json.areas]) part.floor = 'Ground';
-  assert.equal(readChart(json).sections[0].name, 'Stalls');
+  assert.equal(readChart(json).sections[0].label, 'Stalls');
 });
 
 test('the view of a seat counts before that of its row, and that before the section’s', () => {

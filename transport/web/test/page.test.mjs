@@ -34,7 +34,7 @@ test('a chart as arrays in chart order', () => {
   assert.deepEqual([c.ids[0], c.ids[23], c.indexOf('B-1-1'), c.indexOf('no')], ['A-1-1', 'B-3-4', 12, -1]);
   assert.equal(c.flags[1], ACCESSIBLE);
   assert.equal(c.categories[1].name, 'Late'); // a category that is missing in the chart's list
-  assert.ok(c.floors[0].box.top <= -80);
+  assert.equal(c.floors[0].box.top, c.y[0]); // a focal point is not drawn, and takes no room
 });
 
 test('a chart without places gets some, no two the same', () => {

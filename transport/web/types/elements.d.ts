@@ -65,7 +65,12 @@ export interface UsherElement extends HTMLElement {
   book(payment: Payment): Promise<Booking | null>;
 }
 
-export interface UsherSeatMap extends UsherElement {}
+export interface UsherSeatMap extends UsherElement {
+  /** `off` removes the heat map. The map then does not report which seats the buyer looks at either. */
+  heat: 'on' | 'off' | '';
+  /** `off` hides how many seats and places are free, held and sold. */
+  counters: 'on' | 'off' | '';
+}
 
 export interface UsherQueue extends UsherElement {}
 

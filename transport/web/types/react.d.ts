@@ -12,7 +12,7 @@ export interface UsherProps extends Omit<HTMLAttributes<HTMLElement>, keyof Hand
   event: string;
 }
 
-export interface SeatMapProps extends UsherProps {
+export interface SeatMapProps extends UsherProps, Partial<Pick<UsherSeatMap, 'heat' | 'counters'>> {
   /** The wheel and one finger always move the map, and never the page. */
   greedy?: boolean;
 }

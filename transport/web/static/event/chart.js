@@ -1,3 +1,5 @@
+import { union } from './box.js';
+import { readDrawings } from './drawings.js';
 import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
 
 /**
@@ -16,29 +18,39 @@ import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
  * @property {string[]} ids
  * @property {string[]} numbers
  * @property {Section[]} sections
- * @property {{name: string, section: number, first: number, count: number, whole: boolean, view?: string}[]} rows  a row's seats are first … first+count−1; `whole`: sold only together
- * @property {{name: string, color: string}[]} categories
- * @property {{id: string, name: string, capacity: number, category: number, floor: number, box: Box}[]} areas
- * @property {{x: number, y: number}[]} focalPoints
- * @property {{name: string, box: Box, focalPoints: {x: number, y: number}[]}[]} floors  at least one; `box` has all that is drawn on it
+ * @property {Row[]} rows
+ * @property {{name: string, label: string, color: string}[]} categories  `label` is for buyers, `name` for the API
+ * @property {Area[]} areas
+ * @property {import('./drawings.js').Drawing[]} drawings  in the order of painting
+ * @property {{name: string, box: Box}[]} floors  at least one; `box` has all that is drawn on it
  * @property {(seat: number) => string} viewOf  the URL of an image of the view from the seat, or ''
  * @property {(seatId: string) => number} indexOf  −1 if there is no such seat
  * @property {(seatIds: string[]) => number[]} seatsOf  unknown seats are left out
  *
  * @typedef {object} Section
- * @property {string} label  its name in the chart and in the API
- * @property {string} name   its name for buyers, which tells the floor too: `Left (Balcony)`
+ * @property {string} name   its name in the chart and in the API
+ * @property {string} title  its name for buyers; '' if an importer made it up
+ * @property {string} label  the same, but it tells the floor too: `Left (Balcony)`
  * @property {number} floor  index in floors
  * @property {string} [view]
  * @property {number[]} rows
  * @property {number} seats
  * @property {number} category  of most of its seats
- * @property {number} x  where its label stands
+ * @property {number} x  a point among its seats, near the middle
  * @property {number} y
  * @property {Box} box
- * @property {{w: number, h: number}} room  for its label
  *
- * @typedef {{left: number, top: number, right: number, bottom: number}} Box
+ * @typedef {object} Row  its seats are first … first+count−1
+ * @property {string} name
+ * @property {number} section
+ * @property {number} first
+ * @property {number} count
+ * @property {boolean} whole  its seats are sold only together
+ * @property {boolean} [table]  the chart draws a table for it
+ * @property {string} [view]
+ *
+ * @typedef {{id: string, name: string, title: string, label: string, capacity: number, category: number, floor: number, box: Box}} Area  named like a section
+ * @typedef {import('./box.js').Box} Box
  */
 
 export const ACCESSIBLE = 1;
@@ -49,6 +61,9 @@ export { ROW_PITCH, SEAT_PITCH };
 
 /** Colours for categories that have none. They differ in lightness as well as hue. None is near the amber of held or the grey of booked. */
 const PALETTE = ['#2f6fdb', '#0c8f7e', '#a8479f', '#15508f', '#5fa83a', '#6d5bd0', '#c2476b', '#1d9cc4'];
+
+/** What the importers call the section of seats that are in none, also with the floor before or after it. */
+const MADE_UP = 'Main';
 
 /** @param {any} json a chart in Usher's format @returns {Chart} */
 export function readChart(json) {
@@ -83,6 +98,7 @@ export function readChart(json) {
   rescale(chart, unit);
   if (!placed) placeInBlocks(chart);
   measure(chart, json, seen, placed, unit);
+  nameSections(chart);
   return chart;
 }
 
@@ -111,10 +127,10 @@ function allocate(json, views) {
     numbers: new Array(n),
     sections: [],
     rows: [],
-    categories: (json.categories ?? []).map((c, i) => ({ name: c.name, color: c.color || PALETTE[i % PALETTE.length] })),
+    categories: (json.categories ?? []).map((c, i) => ({ name: c.name, label: text(c.display_name || c.name), color: c.color || PALETTE[i % PALETTE.length] })),
     areas: [],
-    focalPoints: (json.focal_points ?? []).filter((p) => Number.isFinite(p.x) && Number.isFinite(p.y)).map((p) => ({ ...p })),
-    floors: (floors.size ? [...floors] : ['']).map((name) => ({ name, box: null, focalPoints: [] })),
+    drawings: [],
+    floors: (floors.size ? [...floors] : ['']).map((name) => ({ name, box: null })),
     viewOf: (i) => views.get(i) || chart.rows[chart.row[i]].view || chart.sections[chart.section[i]].view || '',
     indexOf: (id) => {
       byId ??= new Map(chart.ids.map((seatId, i) => [seatId, i]));
@@ -127,11 +143,21 @@ function allocate(json, views) {
 
 /** Adds a section. Sections with the same name become one. */
 function addSection(chart, section) {
-  const label = text(section.name);
-  const known = chart.sections.findIndex((s) => s.label === label);
+  const name = text(section.name);
+  const known = chart.sections.findIndex((s) => s.name === name);
   if (known >= 0) return known;
-  const floor = floorOf(chart, section);
-  return chart.sections.push({ label, name: withFloor(chart, label, floor), floor, view: section.view, rows: [], seats: 0, category: 0, x: Number(section.x ?? NaN), y: Number(section.y ?? NaN), box: null }) - 1;
+  const [x, y] = [Number(section.x ?? NaN), Number(section.y ?? NaN)];
+  return chart.sections.push({ name, title: text(section.display_name), label: '', floor: floorOf(chart, section), view: section.view, rows: [], seats: 0, category: 0, x, y, box: null }) - 1;
+}
+
+/** Sets the names for buyers. Beside other sections even a name that was made up is needed to tell them apart. @param {Chart} chart */
+function nameSections(chart) {
+  for (const section of chart.sections) {
+    const floor = chart.floors[section.floor].name;
+    const madeUp = [MADE_UP, `${MADE_UP} (${floor})`, `${floor} ${MADE_UP}`].includes(section.name) && chart.sections.every((s) => s === section || s.floor !== section.floor);
+    if (!madeUp) section.title ||= section.name;
+    section.label = withFloor(chart, section.title, section.floor);
+  }
 }
 
 function floorOf(chart, part) {
@@ -141,13 +167,14 @@ function floorOf(chart, part) {
 /** Adds the floor to the name of a section or area, unless the chart has only one or the name has it already, as those from spreadsheets do. */
 function withFloor({ floors }, name, floor) {
   const inWords = (s) => ` ${s.replace(/[()]/g, '').toLowerCase()} `;
-  return floors.length < 2 || inWords(name).includes(inWords(floors[floor].name)) ? name : `${name} (${floors[floor].name})`;
+  if (floors.length < 2 || inWords(name).includes(inWords(floors[floor].name))) return name;
+  return name ? `${name} (${floors[floor].name})` : floors[floor].name;
 }
 
 function categoryOf(chart, seen, name) {
   let c = seen.get(name);
   if (c === undefined) {
-    c = chart.categories.push({ name: text(name), color: PALETTE[chart.categories.length % PALETTE.length] }) - 1;
+    c = chart.categories.push({ name: text(name), label: text(name), color: PALETTE[chart.categories.length % PALETTE.length] }) - 1;
     seen.set(name, c);
   }
   return c;
@@ -190,30 +217,20 @@ function measure(chart, json, seen, placed, unit) {
     grow(chart.floors[section.floor], section.box);
     section.category = commonCategory(chart, section);
     anchor(chart, section, placed);
-    section.room = room(chart, section);
   }
   chart.areas = areas(json.areas ?? [], unit, chart, seen, all);
-  for (const area of chart.areas) grow(chart.floors[area.floor], area.box);
-  if (!placed) chart.focalPoints = [];
-  for (const floor of chart.floors) {
-    floor.box ??= { left: 0, top: 0, right: 100, bottom: 100 };
-    floor.focalPoints = chart.floors.length > 1 ? focusOf(floor.box, chart.focalPoints) : chart.focalPoints;
-    for (const p of floor.focalPoints) grow(floor, { left: p.x - 40, top: p.y - 25, right: p.x + 40, bottom: p.y + 25 });
+  if (placed) chart.drawings = readDrawings(json.drawings ?? [], chart, unit);
+  for (const { role, row, area, floor, box } of chart.drawings) {
+    if (role === 'table' && row >= 0) chart.rows[row].table = true;
+    if (role === 'area' && area >= 0) chart.areas[area].box = box;
+    for (const on of floor < 0 ? chart.floors : [chart.floors[floor]]) grow(on, box);
   }
+  for (const area of chart.areas) grow(chart.floors[area.floor], area.box);
+  for (const floor of chart.floors) floor.box ??= { left: 0, top: 0, right: 100, bottom: 100 };
 }
 
 function grow(floor, box) {
   floor.box = union(floor.box, box);
-}
-
-/** The stage is drawn at most this far from a floor, chart units. It then shows the direction, and leaves the room to the seats. */
-const STAGE_AT_MOST = 90;
-
-/** Returns the focal point that is nearest to a floor, as a list. @param {Box} box @param {{x: number, y: number}[]} points */
-function focusOf({ left, top, right, bottom }, points) {
-  const near = ({ x, y }, rim) => ({ x: Math.min(right + rim, Math.max(left - rim, x)), y: Math.min(bottom + rim, Math.max(top - rim, y)) });
-  const away = (p) => Math.hypot(p.x - near(p, 0).x, p.y - near(p, 0).y);
-  return [...points].sort((p, q) => away(p) - away(q)).slice(0, 1).map((p) => near(p, STAGE_AT_MOST));
 }
 
 /** @returns {Box|null} null without seats */
@@ -231,21 +248,6 @@ function sectionBox({ rows, x, y }, section) {
   return left > right ? null : { left, top, right, bottom };
 }
 
-/** @returns {Box} */
-export function union(a, b) {
-  if (!a) return { ...b };
-  a.left = Math.min(a.left, b.left);
-  a.top = Math.min(a.top, b.top);
-  a.right = Math.max(a.right, b.right);
-  a.bottom = Math.max(a.bottom, b.bottom);
-  return a;
-}
-
-/** @param {Box} a @param {Box} b */
-export function overlaps(a, b) {
-  return a.left <= b.right && a.right >= b.left && a.top <= b.bottom && a.bottom >= b.top;
-}
-
 /** Returns the category of most of a section's seats. It gives the section its colour from afar. */
 function commonCategory(chart, section) {
   const count = new Int32Array(chart.categories.length);
@@ -257,7 +259,7 @@ function commonCategory(chart, section) {
 }
 
 /**
- * Sets the position of a section's label: the given point if it lies within the section's box, else the seat nearest to the middle.
+ * Sets a section's position: the given point if it lies within the section's box, else the seat nearest to the middle.
  * The middle itself may lie outside a curved section.
  */
 function anchor(chart, section, placed) {
@@ -283,26 +285,6 @@ function anchor(chart, section, placed) {
   });
 }
 
-/** Returns the width and height that a label can have within the section. A turned or curved section has less room than its box. */
-function room(chart, { rows, x, y }) {
-  const reach = { left: 0, right: 0, up: 0, down: 0 };
-  for (const r of rows) {
-    for (let i = chart.rows[r].first, end = i + chart.rows[r].count; i < end; i++) {
-      const dx = chart.x[i] - x;
-      const dy = chart.y[i] - y;
-      if (Math.abs(dy) <= ROW_PITCH) {
-        reach.left = Math.max(reach.left, -dx);
-        reach.right = Math.max(reach.right, dx);
-      }
-      if (Math.abs(dx) <= SEAT_PITCH) {
-        reach.up = Math.max(reach.up, -dy);
-        reach.down = Math.max(reach.down, dy);
-      }
-    }
-  }
-  return { w: 2 * Math.min(reach.left, reach.right) + SEAT_PITCH, h: 2 * Math.min(reach.up, reach.down) + ROW_PITCH };
-}
-
 /** The height of an area's block, divided by its width. */
 const AREA_SHAPE = 0.6;
 
@@ -319,9 +301,13 @@ function areas(list, unit, chart, seen, all) {
     const nearest = Math.min(...placed.map((p, j) => (j === k || p.area.floor !== area.floor ? Infinity : Math.max(Math.abs(p.cx - cx), Math.abs(p.cy - cy) / AREA_SHAPE))));
     const width = Math.min(Math.max(60, Math.sqrt(area.capacity ?? 0) * 11), nearest * 0.9);
     const height = width * AREA_SHAPE;
+    const name = text(area.name || area.area_id);
+    const title = text(area.display_name) || name;
     return {
       id: area.area_id,
-      name: withFloor(chart, text(area.name || area.area_id), floorOf(chart, area)),
+      name,
+      title,
+      label: withFloor(chart, title, floorOf(chart, area)),
       floor: floorOf(chart, area),
       capacity: area.capacity ?? 0,
       category: categoryOf(chart, seen, area.category),

@@ -31,11 +31,11 @@ export function unitOf({ n, x, y, row }) {
   return factor < NEAR_ENOUGH && factor > 1 / NEAR_ENOUGH ? 1 : factor;
 }
 
-/** Multiplies the positions of seats, sections and focal points by `unit`. @param {import('./chart.js').Chart} chart @param {number} unit */
+/** Multiplies the positions of seats and sections by `unit`. @param {import('./chart.js').Chart} chart @param {number} unit */
 export function rescale(chart, unit) {
   if (unit === 1) return;
   for (const all of [chart.x, chart.y]) for (let i = 0; i < all.length; i++) all[i] *= unit;
-  for (const place of [...chart.sections, ...chart.focalPoints]) {
+  for (const place of chart.sections) {
     place.x *= unit;
     place.y *= unit;
   }

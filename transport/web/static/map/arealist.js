@@ -25,11 +25,11 @@ export class AreaList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[area.category]?.color ?? '';
     const left = h('small');
-    const wanted = h('output', { 'aria-label': this.words.text('area.chosen', { area: area.name }), 'aria-live': 'polite', tabIndex: -1 });
-    const button = (sign, by, key) => h('button.step', { type: 'button', 'aria-label': this.words.text(key, { area: area.name }), onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
+    const wanted = h('output', { 'aria-label': this.words.text('area.chosen', { area: area.label }), 'aria-live': 'polite', tabIndex: -1 });
+    const button = (sign, by, key) => h('button.step', { type: 'button', 'aria-label': this.words.text(key, { area: area.label }), onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
     const [fewer, more] = [button('−', -1, 'area.fewer'), button('+', 1, 'area.more')];
     const price = h('span.price');
-    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.name), left), price, h('span.steps', {}, fewer, wanted, more));
+    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.label), left), price, h('span.steps', {}, fewer, wanted, more));
     return { item, left, price, wanted, fewer, more };
   }
 

@@ -60,7 +60,7 @@ export class Focus {
     const { target, chart, chosen } = this;
     if (this.gone) return null;
     if (target?.seat >= 0) return { seat_ids: [chart.ids[target.seat]] };
-    if (target?.section >= 0) return { section: chart.sections[target.section].label };
+    if (target?.section >= 0) return { section: chart.sections[target.section].name };
     return chosen.length ? { seat_ids: chosen.map((i) => chart.ids[i]) } : null;
   }
 

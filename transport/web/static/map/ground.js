@@ -1,4 +1,4 @@
-import { overlaps, ROW_PITCH, union } from '../event/chart.js';
+import { overlaps } from '../event/box.js';
 import { css, mix } from './colour.js';
 import { outline, toPath } from './shapes.js';
 
@@ -18,11 +18,8 @@ export class Ground {
     /** The floor's sections that have seats, each with its outline. @type {Map<number, Path2D>} */
     this.paths = new Map(chart.sections.flatMap((section, s) => (section.box && section.floor === floor ? [[s, toPath(outline(chart, section))]] : [])));
     this.areas = chart.areas.flatMap((area, k) => (area.floor === floor ? [{ ...area, k, box: shrunk(area.box, chart, grid) }] : []));
-    const all = [...this.paths.keys()].map((s) => chart.sections[s].box).reduce(union, null);
-    const boxOf = ({ x, y, w, h }) => ({ left: x - w, top: y - h, right: x + w, bottom: y + h });
-    this.stages = all ? chart.floors[floor].focalPoints.map((p) => stage(p, chart, all, grid)).filter((s) => s && !this.areas.some((a) => overlaps(a.box, boxOf(s)))) : [];
-    /** @type {import('../event/chart.js').Box} all that is drawn, the stages included */
-    this.box = this.stages.reduce((box, s) => union(box, boxOf(s)), { ...chart.floors[floor].box });
+    /** @type {import('../event/chart.js').Box} all that is drawn */
+    this.box = chart.floors[floor].box;
   }
 
   /**
@@ -38,7 +35,6 @@ export class Ground {
     g.setTransform(view.scale * dpr, 0, 0, view.scale * dpr, view.tx * dpr, view.ty * dpr);
     g.lineJoin = 'round';
     g.lineCap = 'round';
-    for (const { x, y, w, h } of this.stages) block(g, [x - w, y - h, 2 * w, 2 * h], Math.min(w, h) * 0.18, mix(theme.ground, theme.muted, 0.14), theme.line);
     for (const { box, category, k } of this.areas) {
       const [colour, tint] = range.hasArea(k) ? [categories[category] ?? theme.muted, 0.22] : [theme.muted, 0];
       block(g, [box.left, box.top, box.right - box.left, box.bottom - box.top], 10, mix(theme.ground, colour, tint), mix(theme.ground, colour, 0.6));
@@ -82,32 +78,6 @@ function block(g, rectangle, radius, fill, line) {
   g.stroke();
 }
 
-/** A field between the seats takes at least this share of their width and height. A smaller gap is an aisle, or the middle of a hall. */
-const FIELD = 0.2;
-
-/** The part of the free room that the stage takes. */
-const STAGE_FILL = 0.86;
-
-/**
- * Returns the stage or playing field: as large as the seats around the focal point allow, so that it fits both halls and stadiums.
- * In front of the seats it is a wide and shallow stage, with seats all around it a field. Null if there is no room for it.
- *
- * @returns {{x: number, y: number, w: number, h: number, labelled: boolean}|null} half sizes
- */
-function stage({ x, y }, chart, seats, grid) {
-  const around = x > seats.left && x < seats.right && y > seats.top && y < seats.bottom;
-  const limit = Math.max(60, (seats.right - seats.left) * (around ? 0.45 : 0.38));
-  const shape = around ? 0.6 : 0.3; // height to width
-  const clear = (w, h) => isClear({ left: x - w, top: y - h, right: x + w, bottom: y + h }, chart, grid);
-  const side = largest(limit, (w) => clear(w, w * shape));
-  if (side < 12) return null;
-  if (!around) return { x, y, w: side * STAGE_FILL, h: side * shape * STAGE_FILL, labelled: true };
-  const h = Math.max(side * shape, largest(limit, (v) => clear(side, v)));
-  const w = Math.max(side, largest(limit, (v) => clear(v, h)));
-  if (h < 2 * ROW_PITCH || 2 * w < FIELD * (seats.right - seats.left) || 2 * h < FIELD * (seats.bottom - seats.top)) return null;
-  return { x, y, w: w * STAGE_FILL, h: h * STAGE_FILL, labelled: false };
-}
-
 /** Shrinks an area that covers seats until it covers none. */
 function shrunk(box, chart, grid) {
   const [cx, cy] = [(box.left + box.right) / 2, (box.top + box.bottom) / 2];
@@ -127,11 +97,4 @@ function isClear(box, chart, grid) {
     }
   });
   return free;
-}
-
-/** Returns the largest size up to `limit` that fits, by bisection. */
-function largest(limit, fits) {
-  let size = 0;
-  for (let step = limit; step > 1; step /= 2) if (size + step <= limit && fits(size + step)) size += step;
-  return size;
 }

@@ -1,4 +1,5 @@
-import { ACCESSIBLE, overlaps, RESTRICTED, SEAT_PITCH } from '../event/chart.js';
+import { overlaps } from '../event/box.js';
+import { ACCESSIBLE, RESTRICTED, SEAT_PITCH } from '../event/chart.js';
 import { css, inkOn, mix } from './colour.js';
 import { SEAT_RADIUS } from './seatlayer.js';
 
@@ -41,7 +42,7 @@ export class Labels {
     g.direction = this.words.dir;
     g.textAlign = 'center';
     g.textBaseline = 'middle';
-    for (const s of this.ground.stages) this.#stage(s, view, look.theme);
+    for (const s of this.chart.drawings) if (s.role === 'stage') this.#stage(s, view, look.theme);
     for (const area of this.ground.areas) this.#area(area, view, look.theme);
     if (view.pitch >= ROWS_FROM) this.#rows(view, look.theme);
     if (view.pitch >= NUMBERS_FROM) this.#numbers(view, look);
@@ -50,8 +51,8 @@ export class Labels {
 
   #stage(s, view, theme) {
     const p = view.toScreen(s.x, s.y);
-    const size = fontSize(Math.min(22, s.w * view.scale * 0.3));
-    if (size < 9 || !s.labelled) return;
+    const size = fontSize(Math.min(22, s.width * view.scale * 0.15));
+    if (size < 9) return;
     this.g.font = `600 ${size}px ${FONT}`;
     this.g.fillStyle = css(theme.muted);
     this.g.fillText(this.words.text('map.stage'), p.x, p.y);
@@ -65,7 +66,7 @@ export class Labels {
     if (size < 7 || !view.touches(box, 400 / view.scale)) return;
     this.g.fillStyle = css(theme.ink);
     this.g.font = `600 ${size}px ${FONT}`;
-    this.g.fillText(area.name, p.x, p.y - size * 0.6);
+    this.g.fillText(area.title, p.x, p.y - size * 0.6);
     this.g.font = `${fontSize(size * 0.8)}px ${FONT}`;
     const left = free === null ? this.words.number(area.capacity) : this.words.left(free);
     this.g.fillText(this.words.text('area.standing', { what: this.sale.range.hasArea(k) ? left : this.words.text('filter.outside') }), p.x, p.y + size * 0.6);
@@ -76,7 +77,7 @@ export class Labels {
     if (this.#plan.scale !== view.scale) {
       // Either all full names or all short ones: a mixture would look like two kinds of sections.
       const sample = all.filter((_, k) => k % Math.ceil(all.length / SAMPLE) === 0);
-      const full = sample.filter((s) => this.#size(sections[s].label, s, view.scale)).length * 5 >= sample.length * 4;
+      const full = sample.filter((s) => this.#size(sections[s].title, s, view.scale)).length * 5 >= sample.length * 4;
       this.#plan = { scale: view.scale, full, labels: new Map() };
       this.taken = [];
     }
@@ -94,13 +95,13 @@ export class Labels {
       const left = this.sale.range.left(s);
       const count = left ? this.words.number(left) : this.words.text(this.sale.range.excludes(s) ? 'filter.outside' : 'map.sold_out');
       g.font = `450 ${Math.max(9, fontSize(size * 0.82))}px ${FONT}`;
-      if (g.measureText(count).width <= sections[s].room.w * view.scale) this.#write(count, p.x, p.y + size * 0.6, under, look.theme);
+      if (g.measureText(count).width <= room(sections[s]).w * view.scale) this.#write(count, p.x, p.y + size * 0.6, under, look.theme);
     }
   }
 
   /** @returns {number} the size of the font for a section's label; 0 if the name does not fit */
   #size(name, s, scale) {
-    const { w, h } = this.chart.sections[s].room;
+    const { w, h } = room(this.chart.sections[s]);
     const size = fontSize(Math.max(9, Math.min(LARGEST_NAME, h * scale * 0.34, w * scale * 0.3)));
     return h * scale >= size * 0.9 && this.#width(name, size) <= w * scale * 1.02 ? size : 0;
   }
@@ -116,11 +117,11 @@ export class Labels {
 
   /** Finds room for a section's label. Where two would overlap, the second is left out. */
   #place(s, scale) {
-    const { label, x, y, room } = this.chart.sections[s];
+    const { title: label, x, y } = this.chart.sections[s];
     const name = this.#plan.full ? label : shortName(label);
     const size = this.#size(name, s, scale);
     if (!size) return null;
-    const two = room.h * scale > size * 2.4;
+    const two = room(this.chart.sections[s]).h * scale > size * 2.4;
     const [w, h] = [this.#width(name, size) / 2 / scale, (size * (two ? 1.1 : 0.6)) / scale];
     const box = { left: x - w, right: x + w, top: y - h, bottom: y + h };
     if (this.taken.some((t) => overlaps(t, box))) return null;
@@ -207,6 +208,10 @@ export class Labels {
     g.strokeRect(x - r, y - r, r * 2, r * 2);
     g.setLineDash([]);
   }
+}
+
+function room({ box }) {
+  return { w: (box.right - box.left) * 0.8, h: (box.bottom - box.top) * 0.8 };
 }
 
 /** Returns the fills of the heat's looks, for free and for held seats. */

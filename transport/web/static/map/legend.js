@@ -19,8 +19,8 @@ export function legend(host, chart, event, words) {
   );
 }
 
-function category({ name, color }, price) {
+function category({ label, color }, price) {
   const swatch = h('span.mark', { 'aria-hidden': 'true' });
   swatch.style.backgroundColor = color;
-  return h('li', {}, swatch, h('span', {}, name), price && h('b', {}, price));
+  return h('li', {}, swatch, h('span', {}, label), price && h('b', {}, price));
 }

@@ -57,7 +57,7 @@ export class SeatList {
     const wanted = searchable(text);
     let any = false;
     this.sections.forEach(({ details }, s) => {
-      details.hidden = wanted !== '' && !searchable(this.chart.sections[s].name).includes(wanted);
+      details.hidden = wanted !== '' && !searchable(this.chart.sections[s].label).includes(wanted);
       any ||= !details.hidden;
     });
     for (const floor of this.floors) floor.hidden = !floor.querySelector('.section:not([hidden])');
@@ -73,7 +73,7 @@ export class SeatList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[section.category]?.color ?? '';
     const body = h('div.rows');
-    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, h('bdi', {}, section.label)), left, bar), body);
+    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, h('bdi', {}, section.title || this.words.text('list.seats'))), left, bar), body);
     details.addEventListener('toggle', () => this.#openSection(s, details.open, body));
     const entry = { details, left, fill: bar.firstChild };
     this.#count(s, entry);
@@ -92,7 +92,7 @@ export class SeatList {
     if (!open) return this.#empty(body);
     if (body.hasChildNodes()) return;
     const section = this.chart.sections[s];
-    body.append(h('button.link', { type: 'button', onclick: () => this.on.show(s) }, this.words.text('list.show_section', { section: section.name })));
+    if (section.title) body.append(h('button.link', { type: 'button', onclick: () => this.on.show(s) }, this.words.text('list.show_section', { section: section.label })));
     for (const r of section.rows) body.append(this.#row(r));
     if (section.rows.length === 1) body.querySelector('details').open = true;
   }
@@ -100,7 +100,7 @@ export class SeatList {
   // ---- rows
 
   #row(r) {
-    const name = this.words.text('seat.row', { row: this.chart.rows[r].name });
+    const name = this.words.rowName(this.chart.rows[r]);
     const left = h('span.left');
     const body = h('div.seats', { role: 'group', 'aria-label': name, onkeydown: (e) => this.#keys(e, body) });
     const details = h('details.row', {}, h('summary', {}, name, left), body, h('button.link', { type: 'button', 'data-key': 'row-view', hidden: true }));
@@ -166,7 +166,7 @@ export class SeatList {
     const { words } = this;
     const said = words.text(mark ? `seat.mark.${mark}` : `seat.state.${state}`);
     const price = words.money(this.on.price(i));
-    const category = this.chart.categories[this.chart.category[i]].name;
+    const category = this.chart.categories[this.chart.category[i]].label;
     return words.list([words.text('seat.number', { number: this.chart.numbers[i] }), said, category, price, this.range.outside[i] === 1 && words.text('filter.outside'), ...words.flags(this.chart.flags[i])]);
   }
 

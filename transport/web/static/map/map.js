@@ -1,3 +1,4 @@
+import { middleOf, union } from '../event/box.js';
 import { SEAT_PITCH } from '../event/chart.js';
 import { parse } from './colour.js';
 import { Flashes } from './flashes.js';
@@ -182,14 +183,21 @@ export class SeatMap {
     this.#moveTo(whole.scale * SEAT_PITCH >= SECTION_PITCH ? whole : this.view.around(middle.x, middle.y, SECTION_PITCH / SEAT_PITCH));
   }
 
-  /** Goes to a seat's floor, and zooms in until single seats can be told apart. Does nothing if the seat can be seen that well already. */
+  /** @param {number} i */
   showSeat(i) {
-    this.showFloor(this.chart.sections[this.chart.section[i]].floor);
-    const p = this.view.toScreen(this.chart.x[i], this.chart.y[i]);
-    const { width, height, margins: { top, side, bottom } } = this.view;
-    const inside = p.x > side && p.y > top && p.x < width - side && p.y < height - bottom;
-    if (inside && this.view.pitch >= TOUCHABLE) return;
-    this.#moveTo(this.view.around(this.chart.x[i], this.chart.y[i], Math.max(this.view.scale, COMFORTABLE / SEAT_PITCH)));
+    this.showSeats([i]);
+  }
+
+  /** Goes to the first seat's floor, and zooms in on the seats there until they can be told apart. Does nothing if they can be seen that well already. @param {number[]} seats */
+  showSeats(seats) {
+    const { view, chart } = this;
+    this.showFloor(chart.sections[chart.section[seats[0]]].floor);
+    const box = seats.filter((i) => this.floor.has(i)).map((i) => this.floor.boxOf(i)).reduce(union, null);
+    const [from, to] = [view.toScreen(box.left, box.top), view.toScreen(box.right, box.bottom)];
+    const { width, height, margins: { top, side, bottom } } = view;
+    if (from.x > side && from.y > top && to.x < width - side && to.y < height - bottom && view.pitch >= TOUCHABLE) return;
+    const { x, y } = middleOf(box);
+    this.#moveTo(view.around(x, y, Math.min(view.fitScale(box), Math.max(view.scale, COMFORTABLE / SEAT_PITCH))));
   }
 
   zoom(factor) {

@@ -102,11 +102,12 @@ export class MapPanel {
     visit.on('seats', (indexes, first) => this.#seatsChanged(indexes, first), signal);
     visit.on('areas', () => this.#areasChanged(), signal);
     visit.on('event', () => this.#eventChanged(), signal);
-    visit.on('show', (i) => this.#showSeat(i), signal);
+    visit.on('show', (seats) => this.#showSeats([seats].flat()), signal);
     this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
     this.#followWidth();
     this.#foldWhenLeft();
     this.#connectHeat();
+    this.readSwitches();
     this.#showChoice();
     this.#showLink();
   }
@@ -151,28 +152,38 @@ export class MapPanel {
       this.tooltip.refresh();
       if (focus.sent.seat >= 0) this.list?.describe(focus.sent.seat, words.look(news.focus));
     };
-    const toggle = new HeatSwitch(this.heatBox, {
-      words,
-      store: visit.store,
-      onSwitch: (on) => {
-        map.showHeat(on);
-        watch?.close();
-        watch = on ? visit.live.watchEvent(visit.event.event_id, { heat: true, onHeat }) : null;
-        if (!on) focus.told(null);
-      },
-    });
-    // A buyer who has turned to another tab does not count as a viewer.
-    document.addEventListener('visibilitychange', () => focus.away(document.visibilityState === 'hidden'), { signal });
+    const follow = () => {
+      const offered = this.#shows('heat') && visit.live.state !== 'idle'; // the crowd in a waiting room has no connection to get the heat from
+      const on = offered && toggle.on;
+      this.heatBox.hidden = !offered;
+      focus.away(document.visibilityState === 'hidden' || !this.#shows('heat')); // a buyer who has turned to another tab does not count as a viewer
+      if (on === Boolean(watch)) return;
+      map.showHeat(on);
+      watch?.close();
+      watch = on ? visit.live.watchEvent(visit.event.event_id, { heat: true, onHeat }) : null;
+      if (!on) focus.told(null);
+    };
+    const toggle = new HeatSwitch(this.heatBox, { words, store: visit.store, onSwitch: follow });
+    this.followHeat = follow;
+    document.addEventListener('visibilitychange', follow, { signal });
     signal.addEventListener('abort', () => {
       watch?.close();
       focus.away(true);
     });
     toggle.restore();
-    const stop = visit.live.onState((state) => {
-      this.heatBox.hidden = state === 'idle'; // the crowd in a waiting room has no connection to get the heat from
-      if (toggle.on) map.showHeat(state !== 'idle');
-    });
-    signal.addEventListener('abort', stop);
+    signal.addEventListener('abort', visit.live.onState(follow));
+  }
+
+  /** Reports whether the page has left a feature on. @param {'heat'|'counters'} name  of its attribute */
+  #shows(name) {
+    return this.element.getAttribute(name)?.trim().toLowerCase() !== 'off';
+  }
+
+  /** Follows the attributes `heat` and `counters`. */
+  readSwitches() {
+    if (!this.map) return;
+    this.followHeat();
+    this.statusBox.classList.toggle('no-counts', !this.#shows('counters'));
   }
 
   // ---- what the buyer does
@@ -217,10 +228,12 @@ export class MapPanel {
     this.map.showSection(s);
   }
 
-  #showSeat(i) {
+  /** @param {number[]} seats */
+  #showSeats(seats) {
+    if (seats.length === 0) return;
     if (!this.wide) this.#showList(false);
-    this.map.showSeat(i);
-    this.#offerView(i);
+    this.map.showSeats(seats);
+    this.#offerView(seats[0]);
     this.stage.scrollIntoView({ block: 'nearest' });
   }
 

@@ -1,5 +1,5 @@
 import { h } from '../elements/dom.js';
-import { union } from '../event/chart.js';
+import { union } from '../event/box.js';
 import { css } from './colour.js';
 import { RIM } from './ground.js';
 import { markRadius, ring } from './marks.js';

@@ -1,5 +1,6 @@
 import { h } from '../elements/dom.js';
-import { overlaps, SEAT_PITCH } from '../event/chart.js';
+import { overlaps } from '../event/box.js';
+import { SEAT_PITCH } from '../event/chart.js';
 import { Viewport } from './viewport.js';
 
 /** The side of a tile, device pixels. The fullest one takes about 2 ms to paint. */

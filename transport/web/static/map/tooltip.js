@@ -42,9 +42,9 @@ export class Tooltip {
     const extra = [...words.flags(chart.flags[i]), chart.rows[chart.row[i]].whole && words.text('seat.whole')];
     const contested = words.look(this.focus.at(i));
     return [
-      h('strong', {}, words.text('seat.section', { section: chart.sections[chart.section[i]].name })),
+      h('strong', {}, words.text('seat.section', { section: chart.sections[chart.section[i]].label })),
       h('span', {}, words.facts([words.text('seat.row', { row: chart.rows[chart.row[i]].name }), words.text('seat.number', { number: chart.numbers[i] })])),
-      h('span', {}, words.facts([category.name, words.money(checkout.priceOf(i))])),
+      h('span', {}, words.facts([category.label, words.money(checkout.priceOf(i))])),
       h('em', {}, words.facts([state, ...extra])),
       contested && h('span.contested', {}, contested),
     ];
@@ -54,6 +54,6 @@ export class Tooltip {
     const { chart, range, checkout: { words } } = this;
     const section = chart.sections[s];
     const left = words.text(range.excludes(s) ? 'filter.outside' : 'map.left_of', { count: range.left(s), total: section.seats });
-    return [h('strong', {}, words.text('seat.section', { section: section.name })), h('span', {}, left), h('em', {}, chart.categories[section.category]?.name ?? '')];
+    return [h('strong', {}, words.text('seat.section', { section: section.label })), h('span', {}, left), h('em', {}, chart.categories[section.category]?.label ?? '')];
   }
 }

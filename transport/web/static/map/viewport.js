@@ -1,4 +1,5 @@
-import { overlaps, SEAT_PITCH } from '../event/chart.js';
+import { overlaps } from '../event/box.js';
+import { SEAT_PITCH } from '../event/chart.js';
 
 /** The distance of two seats on the screen at the closest zoom, CSS pixels. */
 const CLOSEST_PITCH = 46;

@@ -21,6 +21,9 @@ export default {
   'seat.section': 'القسم {section}',
   'seat.row': 'الصف {row}',
   'seat.number': 'المقعد {number}',
+  'seat.table': 'الطاولة {row}',
+  'seat.numbers': '{place}: {numbers}',
+  'seat.all_of': '{place}، جميع المقاعد',
   'seat.accessible': 'مهيأ للكراسي المتحركة',
   'seat.companion': 'مقعد مرافق',
   'seat.restricted': 'رؤية محدودة',
@@ -91,6 +94,7 @@ export default {
 
   'list.button': 'القائمة',
   'list.title': 'الأقسام والصفوف',
+  'list.seats': 'المقاعد',
   'list.find': 'ابحث عن قسم',
   'list.find_label': 'ابحث عن قسم بالاسم',
   'list.none_found': 'لا يوجد قسم بهذا الاسم.',

@@ -21,6 +21,9 @@ export default {
   'seat.section': 'Block {section}',
   'seat.row': 'Reihe {row}',
   'seat.number': 'Platz {number}',
+  'seat.table': 'Tisch {row}',
+  'seat.numbers': '{place}: {numbers}',
+  'seat.all_of': '{place}, alle Plätze',
   'seat.accessible': 'Rollstuhlplatz',
   'seat.companion': 'Platz für Begleitperson',
   'seat.restricted': 'eingeschränkte Sicht',
@@ -91,6 +94,7 @@ export default {
 
   'list.button': 'Liste',
   'list.title': 'Blöcke und Reihen',
+  'list.seats': 'Sitzplätze',
   'list.find': 'Block suchen',
   'list.find_label': 'Block nach Namen suchen',
   'list.none_found': 'Es gibt keinen Block mit diesem Namen.',

@@ -28,6 +28,9 @@ export default {
   'seat.section': 'Section {section}',
   'seat.row': 'Row {row}',
   'seat.number': 'Seat {number}',
+  'seat.table': 'Table {row}',
+  'seat.numbers': '{place}: {numbers}',
+  'seat.all_of': '{place}, all seats',
   'seat.accessible': 'wheelchair accessible',
   'seat.companion': 'companion seat',
   'seat.restricted': 'restricted view',
@@ -99,6 +102,7 @@ export default {
 
   'list.button': 'List',
   'list.title': 'Sections and rows',
+  'list.seats': 'Seats',
   'list.find': 'Find a section',
   'list.find_label': 'Find a section by name',
   'list.none_found': 'No section with that name.',

@@ -21,6 +21,9 @@ export default {
   'seat.section': 'Sector {section}',
   'seat.row': 'Fila {row}',
   'seat.number': 'Asiento {number}',
+  'seat.table': 'Mesa {row}',
+  'seat.numbers': '{place}: {numbers}',
+  'seat.all_of': '{place}, todos los asientos',
   'seat.accessible': 'accesible en silla de ruedas',
   'seat.companion': 'asiento de acompañante',
   'seat.restricted': 'visibilidad reducida',
@@ -91,6 +94,7 @@ export default {
 
   'list.button': 'Lista',
   'list.title': 'Sectores y filas',
+  'list.seats': 'Asientos',
   'list.find': 'Buscar un sector',
   'list.find_label': 'Buscar un sector por su nombre',
   'list.none_found': 'No hay ningún sector con ese nombre.',

@@ -21,6 +21,9 @@ export default {
   'seat.section': 'Bloc {section}',
   'seat.row': 'Rang {row}',
   'seat.number': 'Place {number}',
+  'seat.table': 'Table {row}',
+  'seat.numbers': '{place} : {numbers}',
+  'seat.all_of': '{place}, toutes les places',
   'seat.accessible': 'accessible en fauteuil roulant',
   'seat.companion': 'place accompagnateur',
   'seat.restricted': 'visibilité réduite',
@@ -91,6 +94,7 @@ export default {
 
   'list.button': 'Liste',
   'list.title': 'Blocs et rangs',
+  'list.seats': 'Places assises',
   'list.find': 'Rechercher un bloc',
   'list.find_label': 'Rechercher un bloc par son nom',
   'list.none_found': 'Aucun bloc ne porte ce nom.',

@@ -9,6 +9,7 @@ import { explain } from './errorwords.js';
  * @typedef {Record<string, string|number|undefined>} Values  `count` chooses the plural form
  * @typedef {string|false|null|undefined} Part  of a list; one that is empty or not a string is left out
  * @typedef {import('../event/chart.js').Chart} Chart
+ * @typedef {{section: string, row: string, number: string, table?: boolean}} SeatNames  `section` is '' if it has no name for buyers
  */
 
 /** The catalogues besides English. The paths are literal, so that bundlers find them. @type {Record<string, () => Promise<{default: Texts}>>} */
@@ -200,19 +201,44 @@ export class Words {
 
   /** @param {Chart} chart @param {number} i @returns {string} e.g. `Section 127, row 12, seat 14` */
   place(chart, i) {
-    return this.text('seat.place', namesOf(chart, i));
+    return this.seat(namesOf(chart, i));
+  }
+
+  /** The same without a chart. @param {SeatNames} names */
+  seat({ section, row, number, table }) {
+    if (section && !table) return this.text('seat.place', { section, row, number });
+    return this.list([section, this.rowName({ name: row, table }), this.text('seat.number', { number })]);
   }
 
   /** @param {Chart} chart @param {number} i @returns {string} e.g. `127 · row 12 · seat 14` */
   shortPlace(chart, i) {
-    return this.text('seat.short', namesOf(chart, i));
+    const { section, row, number, table } = namesOf(chart, i);
+    if (section && !table) return this.text('seat.short', { section, row, number });
+    return this.facts([section, this.rowName({ name: row, table }), this.text('seat.number', { number })]);
   }
 
   /** Names several seats, row by row: `west-1, row 3: 4, 5, 6`. @param {Chart} chart @param {number[]} seats */
   together(chart, seats) {
     const rows = new Map();
     for (const i of seats) rows.set(chart.row[i], [...(rows.get(chart.row[i]) ?? []), i]);
-    return this.groups([...rows.values()].map((row) => this.text('seat.in_row', { ...namesOf(chart, row[0]), numbers: this.list(row.map((i) => chart.numbers[i])) })));
+    return this.groups([...rows.values()].map((some) => {
+      const { section, row, table } = namesOf(chart, some[0]);
+      const numbers = this.list(some.map((i) => chart.numbers[i]));
+      if (section && !table) return this.text('seat.in_row', { section, row, numbers });
+      return this.text('seat.numbers', { place: this.list([section, this.rowName({ name: row, table })]), numbers });
+    }));
+  }
+
+  /** Names a row or table that is sold as a whole. @param {Chart} chart @param {number} r */
+  wholeRow(chart, r) {
+    const { section, row, table } = namesOf(chart, chart.rows[r].first);
+    if (section && !table) return this.text('seat.whole_row', { section, row });
+    return this.text('seat.all_of', { place: this.list([section, this.rowName({ name: row, table })]) });
+  }
+
+  /** @param {{name: string, table?: boolean}} row @returns {string} e.g. `Row 3`, `Table T2`. A table named `Table 2` or `Tisch 2` needs no word. */
+  rowName({ name, table }) {
+    return table && /^\p{L}{4,}\s*\d/u.test(name) ? name : this.text(table ? 'seat.table' : 'seat.row', { row: name });
   }
 
   /** Returns e.g. `2 seats and 3 places`. Places in standing areas have no numbers. @param {number} seats @param {number} [places] */
@@ -241,9 +267,10 @@ export class Words {
   }
 }
 
-/** @param {Chart} chart @param {number} i */
+/** @param {Chart} chart @param {number} i @returns {SeatNames} */
 function namesOf(chart, i) {
-  return { section: chart.sections[chart.section[i]].name, row: chart.rows[chart.row[i]].name, number: chart.numbers[i] };
+  const { name: row, table } = chart.rows[chart.row[i]];
+  return { section: chart.sections[chart.section[i]].label, row, number: chart.numbers[i], table };
 }
 
 /**
