@@ -18,6 +18,7 @@ const ICONS = {
   ticket: 'M3 6h18v4a2 2 0 0 0 0 4v4H3v-4a2 2 0 0 0 0-4zm12 3v1m0 4v1',
   tag: 'M3 4h8l10 10-7 7L3 11zm4.5 4v.1',
   star: 'm12 3 2.4 6.6L21 12l-6.6 2.4L12 21l-2.4-6.6L3 12l6.6-2.4z',
+  calendar: 'M4 5h16v15H4zm0 5h16M8 3v4m8-4v4',
   list: 'M9 6h11M9 12h11M9 18h11M4 6h.1M4 12h.1M4 18h.1',
   filter: 'M4 7h16M7 12h10m-7 5h4',
   fit: 'M4 9V4h5m6 0h5v5m0 6v5h-5m-6 0H4v-5',

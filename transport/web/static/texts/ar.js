@@ -131,6 +131,8 @@ export default {
   'page.no_event': 'لا توجد فعالية معروضة للبيع بعد. تتحدّث هذه الصفحة تلقائيًا.',
   'page.other_event': 'فعالية أخرى',
   'page.over': 'انتهت هذه الفعالية',
+  'page.events': 'الفعاليات',
+  'page.tickets': 'تذاكري',
   'event.cancelled': 'ملغاة',
   'event.moved_from': 'الموعد السابق: {date}',
   'event.moved': 'تم تغيير موعد هذه الفعالية إلى {date}. تبقى التذاكر صالحة.',

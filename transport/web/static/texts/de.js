@@ -131,6 +131,8 @@ export default {
   'page.no_event': 'Noch ist keine Veranstaltung im Verkauf. Diese Seite sieht von selbst wieder nach.',
   'page.other_event': 'Andere Veranstaltung',
   'page.over': 'diese Veranstaltung ist vorbei',
+  'page.events': 'Veranstaltungen',
+  'page.tickets': 'Meine Tickets',
   'event.cancelled': 'abgesagt',
   'event.moved_from': 'verlegt, ursprünglich {date}',
   'event.moved': 'Diese Veranstaltung wurde auf {date} verlegt. Die Tickets bleiben gültig.',

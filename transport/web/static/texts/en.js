@@ -141,6 +141,8 @@ export default {
   'page.no_event': 'No event is on sale yet. This page refreshes automatically.',
   'page.other_event': 'Another event',
   'page.over': 'this event is over',
+  'page.events': 'Events',
+  'page.tickets': 'My tickets',
 
   // the event and its sale
   'event.cancelled': 'cancelled',

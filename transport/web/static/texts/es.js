@@ -131,6 +131,8 @@ export default {
   'page.no_event': 'Todavía no hay ningún evento a la venta. Esta página se actualiza sola.',
   'page.other_event': 'Otro evento',
   'page.over': 'este evento ya ha terminado',
+  'page.events': 'Eventos',
+  'page.tickets': 'Mis entradas',
   'event.cancelled': 'cancelado',
   'event.moved_from': 'fecha anterior: {date}',
   'event.moved': 'Este evento se ha trasladado al {date}. Las entradas siguen siendo válidas.',

@@ -131,6 +131,8 @@ export default {
   'page.no_event': 'Aucun événement n’est encore en vente. Cette page se met à jour toute seule.',
   'page.other_event': 'Autre événement',
   'page.over': 'cet événement est terminé',
+  'page.events': 'Événements',
+  'page.tickets': 'Mes billets',
   'event.cancelled': 'annulé',
   'event.moved_from': 'initialement prévu le {date}',
   'event.moved': 'Cet événement a été déplacé au {date}. Les billets restent valables.',
