@@ -49,6 +49,11 @@ func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (
 			return info, false, err
 		}
 	}
+	if c.HasPresentation() {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.CheckoutVersion, "charts with drawings or display names"); err != nil {
+			return info, false, err
+		}
+	}
 	by, err := e.events.Scope(ctx)
 	if err != nil {
 		return info, false, err

@@ -21,21 +21,25 @@ type Chart struct {
 	Areas       []Area
 	FocalPoints []Point  // what the audience faces, such as the pitch or stage; the best seats are near the first one
 	Views       []string // image URLs: see View
+	Drawings    []Drawing
 }
 
 // Category is a price level: the seats that share a price.
 type Category struct {
-	Name  string // unique in the chart
-	Color string // "#rgb", "#rrggbb" or empty
+	Name        string // unique in the chart
+	Color       string // "#rgb", "#rrggbb" or empty
+	DisplayName string // what buyers see; empty: Name
 }
 
 // Section is a block of seats. X and Y are the position of its label; Layout sets them to the middle of the seats if they are nil.
 type Section struct {
-	Name  string // unique in the chart
-	X, Y  *float64
-	Rows  []Row
-	Floor string // all sections and areas of a chart name a floor, or none does
-	View  View
+	Name        string // unique in the chart
+	X, Y        *float64
+	Rows        []Row
+	Floor       string // all sections and areas of a chart name a floor, or none does
+	View        View
+	DisplayName string // what buyers see; empty: Name
+	Unnamed     bool   // the venue has no name for the section, so buyers do not see Name
 }
 
 // Row is one row of a section. Its seats are in order from one end to the other.
@@ -44,7 +48,17 @@ type Row struct {
 	Whole bool   // all its seats are sold together: a table or a box
 	View  View
 	Seats []Seat
+	Kind  RowKind // empty for an ordinary row
 }
+
+// RowKind says what buyers call a row that is not an ordinary one: "Table 4" instead of "row 4".
+type RowKind string
+
+const (
+	RowTable RowKind = "table"
+	RowBooth RowKind = "booth"
+	RowBox   RowKind = "box"
+)
 
 // Seat is one place, sold at most once per event. X and Y are absolute: no offset of a section or row is added.
 type Seat struct {

@@ -16,13 +16,17 @@ var (
 		jsonread.May("sections", func(r *jsonread.Reader, c *Chart) { c.Sections = jsonread.List(r, readSection) }),
 		jsonread.May("areas", func(r *jsonread.Reader, c *Chart) { c.Areas = jsonread.List(r, readArea) }),
 		jsonread.May("focal_points", func(r *jsonread.Reader, c *Chart) { c.FocalPoints = jsonread.List(r, readPoint) }),
+		jsonread.May("drawings", func(r *jsonread.Reader, c *Chart) { c.Drawings = jsonread.List(r, readDrawing) }),
 	}
 	categoryFields = []jsonread.Field[Category]{
 		jsonread.Need("name", func(r *jsonread.Reader, c *Category) { c.Name = r.Text() }),
+		jsonread.May("display_name", func(r *jsonread.Reader, c *Category) { c.DisplayName = r.Text() }),
 		jsonread.May("color", func(r *jsonread.Reader, c *Category) { c.Color = hexColor(r.Text()) }),
 	}
 	sectionFields = []jsonread.Field[Section]{
 		jsonread.Need("name", func(r *jsonread.Reader, s *Section) { s.Name = r.Name() }),
+		jsonread.May("display_name", func(r *jsonread.Reader, s *Section) { s.DisplayName = r.Name() }),
+		jsonread.May("unnamed", func(r *jsonread.Reader, s *Section) { s.Unnamed = r.Bool() }),
 		jsonread.May("floor", func(r *jsonread.Reader, s *Section) { s.Floor = r.Name() }),
 		jsonread.May("view", func(r *jsonread.Reader, s *Section) { s.View = View(r.Numbered()) }),
 		jsonread.May("x", func(r *jsonread.Reader, s *Section) { s.X = r.Number() }),
@@ -31,6 +35,7 @@ var (
 	}
 	rowFields = []jsonread.Field[Row]{
 		jsonread.Need("name", func(r *jsonread.Reader, w *Row) { w.Name = r.Name() }),
+		jsonread.May("kind", func(r *jsonread.Reader, w *Row) { w.Kind = RowKind(r.Text()) }),
 		jsonread.May("whole", func(r *jsonread.Reader, w *Row) { w.Whole = r.Bool() }),
 		jsonread.May("view", func(r *jsonread.Reader, w *Row) { w.View = View(r.Numbered()) }),
 		jsonread.Need("seats", func(r *jsonread.Reader, w *Row) { w.Seats = jsonread.List(r, readSeat) }),

@@ -18,7 +18,7 @@ func TestDecodeReadsEveryField(t *testing.T) {
 	v := func(f float64) *float64 { return &f }
 	want := &Chart{
 		Name:       `Small "hall"`,
-		Categories: []Category{{"c", "#fff"}},
+		Categories: []Category{{Name: "c", Color: "#fff"}},
 		Sections: []Section{{Name: "S", X: v(1.5), Y: v(-2), Rows: []Row{{Name: "1", Seats: []Seat{
 			{SeatID: "a", Number: "1", Category: "c", X: v(0.13), Y: v(2), Accessible: true},
 			{SeatID: "b", Number: "2", Category: "c", X: v(10), Y: v(2), Companion: true, RestrictedView: true},

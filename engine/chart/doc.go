@@ -13,6 +13,10 @@
 //
 // Package transport/charts reads other formats (CSV, pretix, seats.io). Its charts, too, are written by Encode.
 //
+// # Drawings
+//
+// A chart may also have drawings, such as a stage or the outline of a section, and display names (drawing.go). They change only how it is shown.
+//
 // # Coordinates
 //
 // A coordinate is a number without a unit. x grows to the right and y grows down, as on a screen. Imported charts keep their coordinates. Layout puts

@@ -8,8 +8,8 @@ import (
 )
 
 // Encode returns the chart in its canonical form: Usher's JSON without white space, with fields in a fixed order and
-// coordinates rounded to two decimals. Absent coordinates, floors and views, false flags and an empty list of focal
-// points are omitted. Equal charts give equal bytes on every machine, and Decode(Encode(c)) encodes to the same bytes
+// coordinates rounded to two decimals. Absent optional fields, false flags, and empty lists of focal points and
+// drawings are omitted. Equal charts give equal bytes on every machine, and Decode(Encode(c)) encodes to the same bytes
 // again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is not finite is
 // omitted, and invalid UTF-8 becomes U+FFFD.
 func (c *Chart) Encode() []byte {
@@ -19,11 +19,9 @@ func (c *Chart) Encode() []byte {
 	e.list("categories", len(c.Categories), func(i int) { e.category(&c.Categories[i]) })
 	e.list("sections", len(c.Sections), func(i int) { e.section(c, &c.Sections[i]) })
 	e.list("areas", len(c.Areas), func(i int) { e.area(&c.Areas[i]) })
-	if len(c.FocalPoints) > 0 {
-		e.list("focal_points", len(c.FocalPoints), func(i int) {
-			e.coordinate("x", &c.FocalPoints[i].X)
-			e.coordinate("y", &c.FocalPoints[i].Y)
-		})
+	e.points("focal_points", c.FocalPoints)
+	if len(c.Drawings) > 0 {
+		e.list("drawings", len(c.Drawings), func(i int) { e.drawing(&c.Drawings[i]) })
 	}
 	e.close('}')
 	return e
@@ -41,11 +39,14 @@ type encoder []byte
 
 func (e *encoder) category(c *Category) {
 	e.text("name", c.Name)
+	e.optional("display_name", c.DisplayName)
 	e.text("color", c.Color)
 }
 
 func (e *encoder) section(c *Chart, s *Section) {
 	e.text("name", s.Name)
+	e.optional("display_name", s.DisplayName)
+	e.mark("unnamed", s.Unnamed)
 	e.optional("floor", s.Floor)
 	e.optional("view", c.Address(s.View))
 	e.coordinate("x", s.X)
@@ -53,6 +54,7 @@ func (e *encoder) section(c *Chart, s *Section) {
 	e.list("rows", len(s.Rows), func(i int) {
 		row := &s.Rows[i]
 		e.text("name", row.Name)
+		e.optional("kind", string(row.Kind))
 		e.mark("whole", row.Whole)
 		e.optional("view", c.Address(row.View))
 		e.list("seats", len(row.Seats), func(k int) { e.seat(c, &row.Seats[k]) })
@@ -80,6 +82,15 @@ func (e *encoder) area(a *Area) {
 	e.optional("floor", a.Floor)
 	e.coordinate("x", a.X)
 	e.coordinate("y", a.Y)
+}
+
+func (e *encoder) points(key string, points []Point) {
+	if len(points) > 0 {
+		e.list(key, len(points), func(i int) {
+			e.coordinate("x", &points[i].X)
+			e.coordinate("y", &points[i].Y)
+		})
+	}
 }
 
 // list writes n objects. Each call of object writes the fields of one.

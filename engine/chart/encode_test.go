@@ -67,6 +67,7 @@ func TestTextComesBack(t *testing.T) {
 // another round, with a layout too.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(small))
+	f.Add([]byte(drawn))
 	f.Add(makeChart(90, numbered).Encode())
 	f.Add([]byte(`{"sections":[{"name":"S","rows":[{"name":"\u00e9\\","seats":[{"seat_id":"a","number":"1","category":"\\","x":1e3,"y":-0.0}]}]}],"x":[{"y":null}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -83,6 +84,9 @@ func FuzzDecode(f *testing.F) {
 		keepsBytes(t, c)
 		if err := c.Validate(); valid && err != nil {
 			t.Fatalf("the layout spoilt a valid chart: %v", err)
+		}
+		if stored, _ := Decode(c.Encode()); valid && stored.Validate() != nil {
+			t.Fatalf("the canonical form of a valid chart is invalid: %v", stored.Validate())
 		}
 		NewIndex(c)
 	})

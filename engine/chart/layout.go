@@ -21,6 +21,7 @@ const (
 //     ranks the seats.
 //   - A section's own x and y become the middle of its seats. A chart without a focal point gets one: the middle of the pitch, the stage, or, if the
 //     seats already had coordinates, the middle of everything.
+//   - Drawings stay where they are. That of a section, table or area gets its floor.
 //
 // Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout places there share a position.
 // All new coordinates have two decimals.
@@ -48,6 +49,7 @@ func (c *Chart) Layout() {
 	}
 	c.placeAreas()
 	c.placeLabels()
+	c.placeDrawings()
 }
 
 // layoutAfresh draws a chart whose seats and areas have no coordinates. If the chart has a focal point, the drawing is moved so that its own focus lies there.

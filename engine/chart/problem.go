@@ -51,6 +51,7 @@ const (
 	ASeat                   // I: section, J: row, K: seat
 	AnArea                  // I
 	AFocalPoint             // I
+	ADrawing                // I
 )
 
 // Place points at a part of a chart by its indexes I, J and K, counted from 0. Field is the name of a field in Usher's
@@ -90,6 +91,8 @@ func (p Place) part() string {
 		return at("areas", p.I)
 	case AFocalPoint:
 		return at("focal_points", p.I)
+	case ADrawing:
+		return at("drawings", p.I)
 	}
 	return ""
 }

@@ -9,7 +9,7 @@ import (
 
 // makeChart returns a chart of n seats without coordinates, in sections of 50 rows of 30.
 func makeChart(n int, name func(section int) string) *Chart {
-	c := &Chart{Name: "made", Categories: []Category{{"front", "#0072b2"}, {"back", "#fa0"}}}
+	c := &Chart{Name: "made", Categories: []Category{{Name: "front", Color: "#0072b2"}, {Name: "back", Color: "#fa0"}}}
 	for i := 0; i < n; i++ {
 		if i%1500 == 0 {
 			c.Sections = append(c.Sections, Section{Name: name(i / 1500)})

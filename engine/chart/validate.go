@@ -10,8 +10,8 @@ import (
 )
 
 // Validate checks what parsing alone cannot ensure: ids and names are well formed and unique, every category exists,
-// sizes are within the limits, a seat has both coordinates or none, floors are named everywhere or nowhere, and views
-// are URLs.
+// sizes are within the limits, a seat has both coordinates or none, floors are named everywhere or nowhere, views
+// are URLs, and drawings have the fields of their kind and refer to what exists.
 //
 // The error is a *BadChart with one problem for each invalid seat or field, in chart order. It lists the first 100,000
 // and counts the rest. Locations are paths in Usher's JSON format.
@@ -47,6 +47,7 @@ func (c *Chart) check(name func(Place) string, known bool) []Problem {
 		v.position(Place{Kind: AFocalPoint, I: i}, &c.FocalPoints[i].X, &c.FocalPoints[i].Y)
 	}
 	v.floors(c)
+	v.drawings(c)
 	v.whole(c)
 	if v.unlisted > 0 {
 		more := fmt.Sprintf("has %d more problems, not listed", v.unlisted)
@@ -79,6 +80,7 @@ func (v *checker) whole(c *Chart) {
 func (v *checker) category(p Place, c *Category) {
 	v.text(p.of("name"), c.Name)
 	v.unique(p.of("name"), "category", c.Name, v.categories)
+	v.text(p.of("display_name"), c.DisplayName)
 	if !isColor(c.Color) {
 		v.note(p.of("color"), "%s is not a colour of the form #rgb or #rrggbb", quoteShort(c.Color))
 	}
@@ -87,6 +89,10 @@ func (v *checker) category(p Place, c *Category) {
 func (v *checker) section(p Place, s *Section) {
 	v.text(p.of("name"), s.Name)
 	v.unique(p.of("name"), "section", s.Name, v.sections)
+	v.text(p.of("display_name"), s.DisplayName)
+	if s.Unnamed && s.DisplayName != "" {
+		v.note(p.of("unnamed"), "a section with a display_name is not unnamed")
+	}
 	v.view(p, s.View)
 	v.position(p, s.X, s.Y)
 	rows, drawn := make(map[string]Place, len(s.Rows)), s.hasPositions()
@@ -103,6 +109,9 @@ func (v *checker) section(p Place, s *Section) {
 func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	v.text(p.of("name"), r.Name)
 	v.view(p, r.View)
+	if !slices.Contains([]RowKind{"", RowTable, RowBooth, RowBox}, r.Kind) {
+		v.note(p.of("kind"), "%s is not a kind of row: use table, booth or box, or omit it", quoteShort(string(r.Kind)))
+	}
 	if r.Whole && len(r.Seats) > MaxWhole {
 		v.note(p.of("whole"), "has %d seats; at most %d can be sold together", len(r.Seats), MaxWhole)
 	}

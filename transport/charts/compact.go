@@ -19,11 +19,13 @@ type compactChart struct {
 	Sections    []compactSection  `json:"sections"`
 	Areas       []compactArea     `json:"areas"`
 	FocalPoints []compactPoint    `json:"focal_points,omitempty"`
+	Drawings    []chart.Drawing   `json:"drawings,omitempty"` // as in Usher's own format
 }
 
 type compactCategory struct {
-	Name  string `json:"name"`
-	Color string `json:"color"`
+	Name        string `json:"name"`
+	DisplayName string `json:"display_name,omitempty"`
+	Color       string `json:"color"`
 }
 
 type compactPoint struct {
@@ -41,18 +43,21 @@ type compactArea struct {
 }
 
 type compactSection struct {
-	Name  string `json:"name"`
-	Floor string `json:"floor,omitempty"`
-	View  string `json:"view,omitempty"`
+	Name        string `json:"name"`
+	DisplayName string `json:"display_name,omitempty"`
+	Unnamed     bool   `json:"unnamed,omitempty"`
+	Floor       string `json:"floor,omitempty"`
+	View        string `json:"view,omitempty"`
 	compactPoint
 	Rows []compactRow `json:"rows"`
 }
 
 type compactRow struct {
-	Name  string `json:"name"`
-	Whole bool   `json:"whole,omitempty"` // its seats are sold together
-	View  string `json:"view,omitempty"`
-	Count int    `json:"n"`
+	Name  string        `json:"name"`
+	Kind  chart.RowKind `json:"kind,omitempty"`
+	Whole bool          `json:"whole,omitempty"` // its seats are sold together
+	View  string        `json:"view,omitempty"`
+	Count int           `json:"n"`
 	// Numbers is the first seat's number if the numbers go up by one, otherwise a list of all.
 	Numbers any `json:"numbers"`
 	// IDs is the text before the number in each seat_id if that is the same for all seats, otherwise a list of all
@@ -77,14 +82,17 @@ func Compact(canonical []byte) []byte {
 	if err != nil {
 		panic(err) // the chart was checked before it was stored, and its sha256 since: this is a bug, which becomes a 500
 	}
-	out := compactChart{Name: c.Name, Categories: []compactCategory{}, Sections: []compactSection{}, Areas: []compactArea{}}
+	out := compactChart{Name: c.Name, Categories: []compactCategory{}, Sections: []compactSection{}, Areas: []compactArea{}, Drawings: c.Drawings}
 	places := map[string]int{}
 	for i, cat := range c.Categories {
 		places[cat.Name] = i
-		out.Categories = append(out.Categories, compactCategory(cat))
+		out.Categories = append(out.Categories, compactCategory{cat.Name, cat.DisplayName, cat.Color})
 	}
 	for _, s := range c.Sections {
-		section := compactSection{Name: s.Name, Floor: s.Floor, View: c.Address(s.View), compactPoint: compactPoint{s.X, s.Y}, Rows: []compactRow{}}
+		section := compactSection{
+			Name: s.Name, DisplayName: s.DisplayName, Unnamed: s.Unnamed, Floor: s.Floor, View: c.Address(s.View),
+			compactPoint: compactPoint{s.X, s.Y}, Rows: []compactRow{},
+		}
 		for i := range s.Rows {
 			section.Rows = append(section.Rows, compactRowOf(c, &s.Rows[i], places))
 		}
@@ -104,7 +112,7 @@ func Compact(canonical []byte) []byte {
 }
 
 func compactRowOf(c *chart.Chart, r *chart.Row, places map[string]int) compactRow {
-	row := compactRow{Name: r.Name, Whole: r.Whole, View: c.Address(r.View), Count: len(r.Seats)}
+	row := compactRow{Name: r.Name, Kind: r.Kind, Whole: r.Whole, View: c.Address(r.View), Count: len(r.Seats)}
 	var numbers, ids []string
 	var categories []int
 	for i, s := range r.Seats {

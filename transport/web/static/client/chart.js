@@ -5,6 +5,7 @@
  *
  * @typedef {object} CompactRow
  * @property {string} name
+ * @property {'table'|'booth'|'box'} [kind]  what buyers call it instead of a row
  * @property {boolean} [whole]              its seats are sold only together
  * @property {string} [view]                the URL of an image of the view from its seats
  * @property {number} n                     seats
@@ -21,7 +22,10 @@ const MARKS = ['accessible', 'companion', 'restricted_view'];
 
 /** Returns a compact chart in Usher's full format. A chart that is already in the full format is returned unchanged. @param {any} chart @returns {any} */
 export function expandChart(chart) {
-  const rowOf = (/** @type {any} */ row) => (row.seats ? row : { name: row.name, ...(row.whole && { whole: true }), ...(row.view && { view: row.view }), seats: seatsOf(row, chart.categories) });
+  const rowOf = (/** @type {any} */ row) => {
+    const { name, kind, whole, view } = row;
+    return row.seats ? row : { name, ...(kind && { kind }), ...(whole && { whole }), ...(view && { view }), seats: seatsOf(row, chart.categories) };
+  };
   const sections = chart?.sections?.map((/** @type {any} */ section) => ({ ...section, rows: section.rows?.map(rowOf) }));
   return sections ? { ...chart, sections } : chart;
 }

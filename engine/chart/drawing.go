@@ -1,0 +1,159 @@
+package chart
+
+import (
+	"slices"
+	"strings"
+)
+
+// Limits of a chart's drawings. Every buyer downloads and paints all of them.
+const (
+	MaxDrawings   = 20_000  // in one chart
+	MaxPoints     = 200_000 // of all polygons and lines together
+	MaxImages     = 32      // drawings of the kind image
+	MaxImageBytes = 1 << 20 // of all data: URLs together
+)
+
+// A Drawing is something on the seat map that is not sold: a stage, a wall, the top of a table, a sign. It is data, never markup.
+// Drawings are painted in the order of Chart.Drawings, under the seats. Lengths are in the units of the chart's coordinates.
+//
+// Kind determines which fields a drawing needs and may have; see kindFields. Where a colour, StrokeWidth or TextSize is absent, the
+// seat map's theme decides.
+type Drawing struct {
+	Kind  DrawingKind
+	Role  Role
+	Floor string // empty: every floor
+
+	Section, Row string // the names of what RoleSection and RoleTable refer to
+	AreaID       string // what RoleArea refers to
+
+	X, Y          *float64 // the centre
+	Width, Height float64
+	Rotation      float64 // degrees clockwise about the centre, −360…360
+	CornerRadius  float64
+	Points        []Point
+
+	Fill, Stroke string // "#rrggbb"
+	StrokeWidth  float64
+	Opacity      *float64 // 0.01…1; nil is 1
+
+	Text      string // one line; in a shape it is centred
+	TextSize  float64
+	TextColor string
+
+	Icon string // one of Icons
+	URL  string // of an image: see CheckImage
+}
+
+// DrawingKind is the form of a drawing.
+type DrawingKind string
+
+const (
+	DrawRect    DrawingKind = "rect"
+	DrawEllipse DrawingKind = "ellipse"
+	DrawPolygon DrawingKind = "polygon"
+	DrawLine    DrawingKind = "line"
+	DrawText    DrawingKind = "text"
+	DrawIcon    DrawingKind = "icon"
+	DrawImage   DrawingKind = "image"
+)
+
+// Role says what a rect, an ellipse or a polygon stands for. It may be empty.
+type Role string
+
+const (
+	RoleStage   Role = "stage"
+	RolePitch   Role = "pitch"   // a football pitch, whose markings the seat map draws
+	RoleTable   Role = "table"   // the top of the table or booth that Section and Row name
+	RoleSection Role = "section" // the outline of Section
+	RoleArea    Role = "area"    // the shape of the standing area AreaID
+)
+
+// Icons lists the names of the icons that the seat map can draw. A new one needs a new cluster version.
+var Icons = []string{
+	"stage", "entrance", "exit", "stairs", "elevator", "restrooms", "restrooms-men", "restrooms-women", "wheelchair",
+	"food", "bar", "cafe", "cloakroom", "first-aid", "info", "warning",
+}
+
+// HasPresentation reports whether the chart has anything that Plain removes. Such a chart needs cluster version 13.
+func (c *Chart) HasPresentation() bool {
+	return len(c.Drawings) > 0 ||
+		slices.ContainsFunc(c.Categories, func(k Category) bool { return k.DisplayName != "" }) ||
+		slices.ContainsFunc(c.Sections, func(s Section) bool {
+			return s.DisplayName != "" || s.Unnamed || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Kind != "" })
+		})
+}
+
+// Plain returns the chart without what only changes how it is shown: drawings, display names, the kinds of rows and
+// Section.Unnamed. It sells the same seats in the same order. The two charts share their seats and areas.
+func (c *Chart) Plain() *Chart {
+	p := *c
+	p.Drawings, p.Categories, p.Sections = nil, slices.Clone(c.Categories), slices.Clone(c.Sections)
+	for i := range p.Categories {
+		p.Categories[i].DisplayName = ""
+	}
+	for i := range p.Sections {
+		s := &p.Sections[i]
+		s.DisplayName, s.Unnamed, s.Rows = "", false, slices.Clone(s.Rows)
+		for j := range s.Rows {
+			s.Rows[j].Kind = ""
+		}
+	}
+	return &p
+}
+
+// LongColor converts a CSS colour name, "#rgb" or "#RRGGBB" to "#rrggbb", as drawings need it. ok is false for anything
+// else, which is returned unchanged.
+func LongColor(color string) (long string, ok bool) {
+	hex := color
+	if !strings.HasPrefix(hex, "#") {
+		hex = hexColor(color)
+	}
+	if hex == "" || !isColor(hex) {
+		return color, false
+	}
+	if len(hex) == 4 {
+		hex = string([]byte{'#', hex[1], hex[1], hex[2], hex[2], hex[3], hex[3]})
+	}
+	return strings.ToLower(hex), true
+}
+
+// owners finds the sections, rows and areas that drawings refer to.
+type owners struct {
+	sections map[string]*Section
+	areas    map[string]*Area
+}
+
+func (c *Chart) owners() owners {
+	o := owners{make(map[string]*Section, len(c.Sections)), make(map[string]*Area, len(c.Areas))}
+	for i := range c.Sections {
+		o.sections[c.Sections[i].Name] = &c.Sections[i]
+	}
+	for i := range c.Areas {
+		o.areas[c.Areas[i].AreaID] = &c.Areas[i]
+	}
+	return o
+}
+
+// floor returns the floor of the section or area that a drawing refers to, or false if there is none.
+func (o owners) floor(d *Drawing) (string, bool) {
+	if s := o.sections[d.Section]; s != nil && (d.Role == RoleSection || d.Role == RoleTable) {
+		return s.Floor, true
+	}
+	if a := o.areas[d.AreaID]; a != nil && d.Role == RoleArea {
+		return a.Floor, true
+	}
+	return "", false
+}
+
+// placeDrawings puts each drawing of a section, table or area on the floor of that section or area.
+func (c *Chart) placeDrawings() {
+	if len(c.Drawings) == 0 {
+		return
+	}
+	o := c.owners()
+	for i := range c.Drawings {
+		if d := &c.Drawings[i]; d.Floor == "" {
+			d.Floor, _ = o.floor(d)
+		}
+	}
+}

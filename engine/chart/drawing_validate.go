@@ -1,0 +1,253 @@
+package chart
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+)
+
+// kindFields has, for each kind of drawing, the fields that it needs and the others that it may have, besides kind, floor and opacity.
+var kindFields = map[DrawingKind]struct{ needs, may []string }{
+	DrawRect:    {boxFields, slices.Concat(shapeFields, []string{"rotation", "corner_radius"})},
+	DrawEllipse: {boxFields, slices.Concat(shapeFields, []string{"rotation"})},
+	DrawPolygon: {[]string{"points"}, shapeFields},
+	DrawLine:    {[]string{"points"}, []string{"stroke", "stroke_width"}},
+	DrawText:    {[]string{"x", "y", "text"}, []string{"rotation", "text_size", "text_color"}},
+	DrawIcon:    {slices.Concat(boxFields, []string{"icon"}), []string{"rotation", "fill"}},
+	DrawImage:   {slices.Concat(boxFields, []string{"url"}), []string{"rotation"}},
+}
+
+var (
+	boxFields   = []string{"x", "y", "width", "height"}
+	shapeFields = []string{"role", "section", "row", "area_id", "fill", "stroke", "stroke_width", "text", "text_size", "text_color"}
+)
+
+// Check returns an error if the drawing is invalid in any chart. It does not check the floor, or what a role refers to.
+func (d *Drawing) Check() error {
+	v := &checker{name: func(p Place) string { return p.Field }}
+	if v.drawing(Place{}, d); len(v.problems) > 0 {
+		return errors.New(v.problems[0].Problem)
+	}
+	return nil
+}
+
+func (v *checker) drawings(c *Chart) {
+	if len(c.Drawings) == 0 {
+		return
+	}
+	refs := references{owners: c.owners(), floors: map[string]bool{"": true}, rows: map[*Section]map[string]bool{}}
+	for _, floor := range c.Floors() {
+		refs.floors[floor] = true
+	}
+	var size DrawingsSize
+	for i := range c.Drawings {
+		p, d := Place{Kind: ADrawing, I: i}, &c.Drawings[i]
+		if err := size.Add(d); err != nil {
+			v.note(p, "%v", err)
+			return
+		}
+		v.drawing(p, d)
+		v.references(p, d, refs)
+	}
+}
+
+// DrawingsSize counts a chart's drawings against the limits. The zero value has counted none.
+type DrawingsSize struct{ drawings, points, images, bytes int }
+
+// Add counts a drawing. If that would exceed a limit, it counts nothing and returns an error that names the limit.
+func (s *DrawingsSize) Add(d *Drawing) error {
+	next := DrawingsSize{s.drawings + 1, s.points + len(d.Points), s.images, s.bytes}
+	if d.Kind == DrawImage {
+		next.images++
+	}
+	if strings.HasPrefix(d.URL, "data:") {
+		next.bytes += len(d.URL)
+	}
+	switch {
+	case next.drawings > MaxDrawings:
+		return fmt.Errorf("is one too many: a chart may have %d drawings", MaxDrawings)
+	case next.points > MaxPoints:
+		return fmt.Errorf("has too many points: a chart may have %d in all its drawings", MaxPoints)
+	case next.images > MaxImages:
+		return fmt.Errorf("is one too many: a chart may have %d images", MaxImages)
+	case next.bytes > MaxImageBytes:
+		return fmt.Errorf("is too large: a chart's data: URLs may have %d bytes in all, so put the picture on a web server", MaxImageBytes)
+	}
+	*s = next
+	return nil
+}
+
+func (v *checker) drawing(p Place, d *Drawing) {
+	if !v.drawingFields(p, d) {
+		return
+	}
+	if d.X != nil && d.Y != nil {
+		v.position(p, d.X, d.Y)
+	}
+	for _, f := range [...]struct {
+		name         string
+		is, from, to float64
+	}{
+		{"width", d.Width, 0, MaxCoordinate}, {"height", d.Height, 0, MaxCoordinate}, {"rotation", d.Rotation, -360, 360},
+		{"corner_radius", d.CornerRadius, 0, MaxCoordinate}, {"stroke_width", d.StrokeWidth, 0, MaxCoordinate}, {"text_size", d.TextSize, 0, MaxCoordinate},
+	} {
+		v.between(p.of(f.name), f.is, f.from, f.to)
+	}
+	if d.Opacity != nil {
+		v.between(p.of("opacity"), *d.Opacity, 0.01, 1)
+	}
+	for _, f := range [...][2]string{{"fill", d.Fill}, {"stroke", d.Stroke}, {"text_color", d.TextColor}} {
+		if long, ok := LongColor(f[1]); f[1] != "" && (!ok || long != f[1]) {
+			v.note(p.of(f[0]), "%s is not a colour of the form #rrggbb", quoteShort(f[1]))
+		}
+	}
+	v.points(p.of("points"), d)
+	v.text(p.of("text"), d.Text)
+	if d.Icon != "" && !slices.Contains(Icons, d.Icon) {
+		v.note(p.of("icon"), "%s is not an icon: use one of %s", quoteShort(d.Icon), strings.Join(Icons, ", "))
+	}
+	if d.URL != "" {
+		if err := CheckImage(d.URL); err != nil {
+			v.note(p.of("url"), "url %v", err)
+		}
+	}
+}
+
+// drawingFields checks that a drawing has the fields of its kind, and no others. It returns false if the kind is unknown. A
+// number counts as absent if the canonical form omits it.
+func (v *checker) drawingFields(p Place, d *Drawing) bool {
+	kind, known := kindFields[d.Kind]
+	if !known {
+		v.note(p.of("kind"), "%s is not a kind of drawing: use rect, ellipse, polygon, line, text, icon or image", quoteShort(string(d.Kind)))
+		return false
+	}
+	for _, f := range [...]struct {
+		name  string
+		given bool
+	}{
+		{"role", d.Role != ""}, {"section", d.Section != ""}, {"row", d.Row != ""}, {"area_id", d.AreaID != ""},
+		{"x", d.X != nil}, {"y", d.Y != nil}, {"width", Round(d.Width) != 0}, {"height", Round(d.Height) != 0},
+		{"rotation", Round(d.Rotation) != 0}, {"corner_radius", Round(d.CornerRadius) != 0}, {"points", len(d.Points) > 0},
+		{"fill", d.Fill != ""}, {"stroke", d.Stroke != ""}, {"stroke_width", Round(d.StrokeWidth) != 0},
+		{"text", d.Text != ""}, {"text_size", Round(d.TextSize) != 0}, {"text_color", d.TextColor != ""}, {"icon", d.Icon != ""}, {"url", d.URL != ""},
+	} {
+		switch needed := slices.Contains(kind.needs, f.name); {
+		case needed && !f.given:
+			v.note(p.of(f.name), "%s is missing or empty: a drawing of the kind %s needs it", f.name, d.Kind)
+		case !needed && f.given && !slices.Contains(kind.may, f.name):
+			v.note(p.of(f.name), "a drawing of the kind %s has no %s", d.Kind, f.name)
+		}
+	}
+	return true
+}
+
+func (v *checker) between(p Place, is, from, to float64) {
+	if math.IsNaN(is) || is < from || is > to {
+		v.note(p, "%s %v is not between %v and %.0f", p.Field, is, from, to)
+	}
+}
+
+func (v *checker) points(p Place, d *Drawing) {
+	least := 2
+	if d.Kind == DrawPolygon {
+		least = 3
+	}
+	if n := len(d.Points); n > 0 && n < least {
+		v.note(p, "a %s needs at least %d points", d.Kind, least)
+	}
+	if i := slices.IndexFunc(d.Points, func(at Point) bool { return !isCoordinate(at.X) || !isCoordinate(at.Y) }); i >= 0 {
+		v.note(p, "point %v, %v is not a pair of finite numbers of at most ±%.0f", d.Points[i].X, d.Points[i].Y, MaxCoordinate)
+	}
+}
+
+// references has the names by which drawings refer to the rest of the chart.
+type references struct {
+	owners
+	floors map[string]bool
+	rows   map[*Section]map[string]bool // filled when first needed
+}
+
+func (r references) hasRow(s *Section, name string) bool {
+	if r.rows[s] == nil {
+		r.rows[s] = make(map[string]bool, len(s.Rows))
+		for j := range s.Rows {
+			r.rows[s][s.Rows[j].Name] = true
+		}
+	}
+	return r.rows[s][name]
+}
+
+func (v *checker) references(p Place, d *Drawing, r references) {
+	if !slices.Contains([]Role{"", RoleStage, RolePitch, RoleTable, RoleSection, RoleArea}, d.Role) {
+		v.note(p.of("role"), "%s is not a role: use stage, pitch, table, section or area", quoteShort(string(d.Role)))
+		return
+	}
+	section, ofSection := r.sections[d.Section], d.Role == RoleSection || d.Role == RoleTable
+	switch {
+	case ofSection && section == nil:
+		v.note(p.of("section"), "%s is not the name of a section of this chart", quoteShort(d.Section))
+	case !ofSection && d.Section != "":
+		v.note(p.of("section"), "section needs the role section or table")
+	}
+	switch {
+	case d.Role == RoleTable && section != nil && !r.hasRow(section, d.Row):
+		v.note(p.of("row"), "%s is not a row of section %s", quoteShort(d.Row), quoteShort(d.Section))
+	case d.Role != RoleTable && d.Row != "":
+		v.note(p.of("row"), "row needs the role table")
+	}
+	switch {
+	case d.Role == RoleArea && r.areas[d.AreaID] == nil:
+		v.note(p.of("area_id"), "%s is not an area of this chart", quoteShort(d.AreaID))
+	case d.Role != RoleArea && d.AreaID != "":
+		v.note(p.of("area_id"), "area_id needs the role area")
+	}
+	if !r.floors[d.Floor] {
+		v.note(p.of("floor"), "%s is not the floor of any section or area", quoteShort(d.Floor))
+	} else if floor, owned := r.floor(d); owned && d.Floor != "" && d.Floor != floor {
+		v.note(p.of("floor"), "the %s is on floor %s", d.Role, quoteShort(floor))
+	}
+}
+
+// CheckImage returns an error if a string is not a valid URL of an image drawing. A valid one begins with https://, is a path on
+// the origin of the page that shows the chart, or is a base64 data: URL of a PNG, JPEG or WebP file. An SVG file is markup, and
+// cannot be part of a chart. Only browsers fetch the URL.
+func CheckImage(address string) error {
+	rest, inline := strings.CutPrefix(address, "data:")
+	if !inline {
+		if err := CheckView(address); err != nil {
+			return err
+		}
+		if !strings.HasPrefix(address, "/") && !strings.HasPrefix(address, "https://") {
+			return errors.New("must begin with https://, because browsers block other images on a secure page")
+		}
+		return nil
+	}
+	mediaType, encoded, _ := strings.Cut(rest, ";base64,")
+	if !slices.Contains([]string{"image/png", "image/jpeg", "image/webp"}, mediaType) {
+		return errors.New("must begin with data:image/png;base64, or the same with jpeg or webp: convert other pictures, such as SVG, to one of these")
+	}
+	file, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil || strings.ContainsAny(encoded, "\r\n") {
+		return errors.New("is not valid base64 on one line")
+	}
+	if imageType(string(file[:min(len(file), 12)])) != mediaType {
+		return fmt.Errorf("does not contain a file of the type %s", mediaType)
+	}
+	return nil
+}
+
+// imageType returns the media type of a file that begins with these bytes, by the WHATWG MIME Sniffing standard, section 6.1.
+func imageType(head string) string {
+	switch {
+	case strings.HasPrefix(head, "\x89PNG\r\n\x1a\n"):
+		return "image/png"
+	case strings.HasPrefix(head, "\xff\xd8\xff"):
+		return "image/jpeg"
+	case len(head) == 12 && head[:4] == "RIFF" && head[8:] == "WEBP":
+		return "image/webp"
+	}
+	return ""
+}
