@@ -46,19 +46,31 @@ type Section struct {
 type Row struct {
 	Name  string // unique in its section
 	Whole bool   // all its seats are sold together: a table or a box
+	Kind  RowKind
 	View  View
 	Seats []Seat
-	Kind  RowKind // empty for an ordinary row
 }
 
-// RowKind says what buyers call a row that is not an ordinary one: "Table 4" instead of "row 4".
-type RowKind string
+// RowKind says what buyers call a row that is not an ordinary one: "Table 4" instead of "row 4". Like View, it is a number
+// because that fits into the padding of Row.
+type RowKind uint8
 
 const (
-	RowTable RowKind = "table"
-	RowBooth RowKind = "booth"
-	RowBox   RowKind = "box"
+	RowOrdinary RowKind = iota
+	RowTable
+	RowBooth
+	RowBox
 )
+
+var rowKinds = []string{RowOrdinary: "", RowTable: "table", RowBooth: "booth", RowBox: "box"}
+
+// String returns the kind's name in Usher's JSON format, which is "" for an ordinary row.
+func (k RowKind) String() string {
+	if int(k) >= len(rowKinds) {
+		return ""
+	}
+	return rowKinds[k]
+}
 
 // Seat is one place, sold at most once per event. X and Y are absolute: no offset of a section or row is added.
 type Seat struct {

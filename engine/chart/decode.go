@@ -35,7 +35,7 @@ var (
 	}
 	rowFields = []jsonread.Field[Row]{
 		jsonread.Need("name", func(r *jsonread.Reader, w *Row) { w.Name = r.Name() }),
-		jsonread.May("kind", func(r *jsonread.Reader, w *Row) { w.Kind = RowKind(r.Text()) }),
+		jsonread.May("kind", func(r *jsonread.Reader, w *Row) { w.Kind = readRowKind(r) }),
 		jsonread.May("whole", func(r *jsonread.Reader, w *Row) { w.Whole = r.Bool() }),
 		jsonread.May("view", func(r *jsonread.Reader, w *Row) { w.View = View(r.Numbered()) }),
 		jsonread.Need("seats", func(r *jsonread.Reader, w *Row) { w.Seats = jsonread.List(r, readSeat) }),
@@ -72,6 +72,15 @@ func readRow(r *jsonread.Reader, w *Row)           { jsonread.Object(r, rowField
 func readSeat(r *jsonread.Reader, s *Seat)         { jsonread.Object(r, seatFields, s) }
 func readArea(r *jsonread.Reader, a *Area)         { jsonread.Object(r, areaFields, a) }
 func readPoint(r *jsonread.Reader, p *Point)       { jsonread.Object(r, pointFields, p) }
+
+func readRowKind(r *jsonread.Reader) RowKind {
+	name := r.Shared()
+	i := slices.Index(rowKinds, name)
+	if i < 0 {
+		r.Note(quoteShort(name) + " is not a kind of row: use table, booth or box, or omit it")
+	}
+	return RowKind(max(i, 0))
+}
 
 // orZero returns 0 for a coordinate that could not be read. The reader has already recorded the problem.
 func orZero(v *float64) float64 {

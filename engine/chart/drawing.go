@@ -79,7 +79,7 @@ func (c *Chart) HasPresentation() bool {
 	return len(c.Drawings) > 0 ||
 		slices.ContainsFunc(c.Categories, func(k Category) bool { return k.DisplayName != "" }) ||
 		slices.ContainsFunc(c.Sections, func(s Section) bool {
-			return s.DisplayName != "" || s.Unnamed || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Kind != "" })
+			return s.DisplayName != "" || s.Unnamed || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Kind != RowOrdinary })
 		})
 }
 
@@ -95,7 +95,7 @@ func (c *Chart) Plain() *Chart {
 		s := &p.Sections[i]
 		s.DisplayName, s.Unnamed, s.Rows = "", false, slices.Clone(s.Rows)
 		for j := range s.Rows {
-			s.Rows[j].Kind = ""
+			s.Rows[j].Kind = RowOrdinary
 		}
 	}
 	return &p

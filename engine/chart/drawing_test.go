@@ -78,12 +78,13 @@ func TestBadDrawings(t *testing.T) {
 		{png, "javascript:alert(1)", "drawings[0].url: not an image URL"},
 		{png, "//example.com/a.png", "drawings[0].url: not an image URL"},
 		{png, "http://example.com/a.png", "drawings[0].url: https://"},
-		{`"kind":"table"`, `"kind":"sofa"`, "sections[0].rows[0].kind: table, booth or box"},
 		{`"unnamed":true`, `"unnamed":true,"display_name":"A"`, "sections[0].unnamed: display_name"},
 		{`"Front"`, `"` + strings.Repeat("a", 129) + `"`, "categories[0].display_name: at most 128"},
 	} {
 		t.Run(c[2], func(t *testing.T) { checkProblems(t, decodeDrawn(t, c[0], c[1]).Validate(), c[2]) })
 	}
+	_, err := Decode([]byte(strings.Replace(drawn, `"kind":"table"`, `"kind":"sofa"`, 1)))
+	checkProblems(t, err, "sections[0].rows[0].kind: table, booth or box")
 	c := decodeDrawn(t)
 	c.Drawings[2].Height, c.Drawings[6].Points[1].Y = math.NaN(), math.Inf(1)
 	checkProblems(t, c.Validate(), "drawings[2].height: NaN", "drawings[6].points: finite")

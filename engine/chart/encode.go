@@ -54,7 +54,7 @@ func (e *encoder) section(c *Chart, s *Section) {
 	e.list("rows", len(s.Rows), func(i int) {
 		row := &s.Rows[i]
 		e.text("name", row.Name)
-		e.optional("kind", string(row.Kind))
+		e.optional("kind", row.Kind.String())
 		e.mark("whole", row.Whole)
 		e.optional("view", c.Address(row.View))
 		e.list("seats", len(row.Seats), func(k int) { e.seat(c, &row.Seats[k]) })

@@ -109,8 +109,8 @@ func (v *checker) section(p Place, s *Section) {
 func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	v.text(p.of("name"), r.Name)
 	v.view(p, r.View)
-	if !slices.Contains([]RowKind{"", RowTable, RowBooth, RowBox}, r.Kind) {
-		v.note(p.of("kind"), "%s is not a kind of row: use table, booth or box, or omit it", quoteShort(string(r.Kind)))
+	if int(r.Kind) >= len(rowKinds) {
+		v.note(p.of("kind"), "%d is not a kind of row", r.Kind)
 	}
 	if r.Whole && len(r.Seats) > MaxWhole {
 		v.note(p.of("whole"), "has %d seats; at most %d can be sold together", len(r.Seats), MaxWhole)

@@ -53,11 +53,11 @@ type compactSection struct {
 }
 
 type compactRow struct {
-	Name  string        `json:"name"`
-	Kind  chart.RowKind `json:"kind,omitempty"`
-	Whole bool          `json:"whole,omitempty"` // its seats are sold together
-	View  string        `json:"view,omitempty"`
-	Count int           `json:"n"`
+	Name  string `json:"name"`
+	Kind  string `json:"kind,omitempty"`
+	Whole bool   `json:"whole,omitempty"` // its seats are sold together
+	View  string `json:"view,omitempty"`
+	Count int    `json:"n"`
 	// Numbers is the first seat's number if the numbers go up by one, otherwise a list of all.
 	Numbers any `json:"numbers"`
 	// IDs is the text before the number in each seat_id if that is the same for all seats, otherwise a list of all
@@ -112,7 +112,7 @@ func Compact(canonical []byte) []byte {
 }
 
 func compactRowOf(c *chart.Chart, r *chart.Row, places map[string]int) compactRow {
-	row := compactRow{Name: r.Name, Kind: r.Kind, Whole: r.Whole, View: c.Address(r.View), Count: len(r.Seats)}
+	row := compactRow{Name: r.Name, Kind: r.Kind.String(), Whole: r.Whole, View: c.Address(r.View), Count: len(r.Seats)}
 	var numbers, ids []string
 	var categories []int
 	for i, s := range r.Seats {
