@@ -11,6 +11,7 @@ import mapStyle from './map/map.css';
 import { MapPanel } from './map/panel.js';
 import queueStyle from './queue/queue.css';
 import { queuePanel } from './queue/panel.js';
+import sheetStyle from './sheet/sheet.css';
 
 /** @typedef {import('./elements/visit.js').Visit} Visit */
 
@@ -60,7 +61,7 @@ export class UsherSeatMap extends UsherElement {
 
 export class UsherQueue extends UsherElement {
   constructor() {
-    super('queue', queueStyle);
+    super('queue', sheetStyle + queueStyle);
   }
 
   /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
@@ -78,7 +79,7 @@ export class UsherCheckout extends UsherElement {
   #panel;
 
   constructor() {
-    super('checkout', checkoutStyle);
+    super('checkout', sheetStyle + checkoutStyle);
   }
 
   get payment() {

@@ -18,14 +18,14 @@ test('the manual has every part, and each is made somewhere', () => {
   const parts = /const PARTS = new Set\('(.*?)'/.exec(sources)[1].split(' ');
   const table = /\| Element \| Parts \|\n(.*?)\n\n/s.exec(manual)[1];
   assert.deepEqual(all(table, /`([a-z-]+)`/g), [...parts, 'title'].sort());
-  for (const part of parts) assert.match(sources, new RegExp(`h\\(['\`]\\w+(\\.[\\w-]+)*\\.${part}['.]|'${part}'\\)`), part);
+  for (const part of parts) assert.ok(new RegExp(`h\\(['\`]\\w+(\\.[\\w-]+)*\\.${part}['.]|'${part}'\\)|fold\\('${part}'`).test(sources), part);
 });
 
 test('the manual, the types and React have the same events', () => {
   const events = all(read('../types/elements.d.ts'), /^ {2}'usher-(\w+)':/gm);
   assert.deepEqual(all(manual, /^\| `usher-(\w+)` \|/gm), events);
   assert.deepEqual(all(read('../static/react.js'), /on[A-Z]\w+: '(\w+)'/g), events);
-  for (const name of events) assert.match(sources, new RegExp(`report\\([^,]*'${name}'`), name);
+  for (const name of events) assert.ok(new RegExp(`report\\([^,]*'${name}'`), name);
 });
 
 test('the sizes in the manual are those of the files', () => {

@@ -1,41 +1,60 @@
+import { button, fold, icon } from '../elements/controls.js';
+import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, focusAgain, focusedKey, h } from '../elements/dom.js';
+import { Leave, turnCountdown } from '../queue/turn.js';
+import { actions } from './actions.js';
 import { CancelForm } from './cancelform.js';
+import { confirmation } from './confirmation.js';
 import { Finder } from './finder.js';
 import { Lines } from './lines.js';
 import { countPlaces, placesOf } from './standing.js';
 
-/** A countdown with less time left than this is highlighted, milliseconds. */
-const HURRY = 60_000;
+/** A chart with more seats than this opens with seats that are too small to pick. */
+const LARGE = 400;
+/** How much of the payment form a sheet shows when it opens, in CSS pixels. */
+const GLIMPSE = 120;
 
 /**
  * The basket panel: shows the state of a Checkout and passes on what is pressed. It is rebuilt at every change, which is
- * rare. Only the countdown is updated in place.
+ * rare. Only the countdown is updated in place. Its head and its foot are what a closed sheet shows.
  */
 export class Basket {
+  /** @type {Countdown|null} */
+  #countdown = null;
+  /** The phase and the notice at the last render, and whether a request was running. */
+  #before = { phase: '', notice: null, busy: false };
+
   /**
    * @param {HTMLElement} host
-   * @param {import('./checkout.js').Checkout} checkout
+   * @param {import('../elements/visit.js').Visit} visit
    * @param {object} o
    * @param {HTMLElement} o.payment  the form of the payment. It is never rebuilt: a frame in it would lose the buyer's card
+   * @param {import('../sheet/sheet.js').Sheet} o.sheet
    * @param {() => void} o.book
-   * @param {(seat: number) => void} o.show  shows a seat on the map
    * @param {AbortSignal} o.signal
    */
-  constructor(host, checkout, { payment, book, show, signal }) {
+  constructor(host, visit, { payment, sheet, book, signal }) {
+    const { checkout } = visit;
     this.host = host;
+    this.visit = visit;
     this.checkout = checkout;
     this.words = checkout.words;
+    this.sheet = sheet;
+    this.payment = payment;
     this.book = book;
-    this.lines = new Lines(checkout, show);
-    this.finder = new Finder(checkout);
+    this.lines = new Lines(checkout, (seat) => this.#show(seat));
+    this.finder = new Finder(checkout, (seats) => this.#show(seats));
     this.cancelling = new CancelForm(checkout, () => this.render());
+    this.endTurn = visit.room && new Leave(this.words, visit.room.queue, visit.announce, 'turn-');
     /** @type {HTMLElement|undefined} */
     this.voucherField = undefined;
+    this.head = h('div.head');
     this.above = h('div.piece');
     this.below = h('div.piece');
-    host.replaceChildren(this.above, payment, this.below);
+    this.foot = h('div.foot');
+    this.details = h('div.details', {}, this.above, payment, this.below);
+    host.replaceChildren(this.head, this.details, this.foot);
     this.due = false; // something changed while a button was pressed
-    this.askedToHold = false; // a hold that is found again after a reload must not scroll the page
     every(() => {
       if (this.due) this.render();
       this.#tick();
@@ -44,28 +63,75 @@ export class Basket {
 
   render() {
     const { checkout: c } = this;
-    this.askedToHold ||= c.phase === 'holding';
     // A button that is replaced while it is pressed gets no click.
-    this.due = this.host.querySelector(':is(button, input, summary):active') !== null;
+    this.due = this.host.querySelector(':is(button, input, summary, label):active') !== null;
     if (this.due) return;
     const focused = focusedKey(this.host);
     const fill = (piece, ...parts) => piece.replaceChildren(...parts.filter(Boolean));
     const nextStep = this.host.dataset.phase !== c.phase && c.phase !== 'paying';
     this.host.dataset.phase = c.phase;
     this.host.setAttribute('aria-busy', String(c.busy));
-    fill(this.above, this.#title(), this.#counts() && this.#countdown(), this.#opening(), this.#notice(), this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.total(), this.#voucher());
-    fill(this.below, this.#actions(), this.#finder(), this.#tickets());
-    focusAgain(this.host, focused, !nextStep);
-    // On a phone, the result of pressing a button at the bottom would be out of sight.
-    if (focused && c.notice !== this.noticeShown) this.host.querySelector('.notice.warn')?.scrollIntoView({ block: 'nearest' });
-    this.noticeShown = c.notice;
-    if (this.askedToHold && c.phase === 'held') this.below.querySelector('.actions')?.scrollIntoView({ block: 'nearest' });
-    if (c.phase !== 'holding') this.askedToHold = false;
+    this.saleState = c.sale.state;
+    this.saleShown = this.#saleKey();
+    this.#countdown = this.#newCountdown();
+    fill(this.head, this.#title(), this.#countdown?.element, this.#notice());
+    fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.parts(), this.#voucher());
+    fill(this.below, this.#tickets(), this.finder.offered && this.finder.form(), this.#hasTurn() && this.endTurn.render());
+    fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
+    this.sheet.update();
+    focusAgain(this.host, focused, !nextStep || this.sheet.docked);
+    this.#reveal(Boolean(focused));
     this.#tick();
   }
 
+  /** Brings the result of the buyer's last step into sight. @param {boolean} hasFocus */
+  #reveal(hasFocus) {
+    const { checkout: c, sheet } = this;
+    const { phase, notice, busy } = this.#before;
+    this.#before = { phase: c.phase, notice: c.notice, busy: c.busy };
+    const justHeld = phase === 'holding' && c.phase === 'held'; // a hold that is found again after a reload must not move anything
+    const warns = c.notice !== notice && c.notice?.kind === 'warn';
+    if (!sheet.docked) {
+      if (hasFocus && warns) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
+      if (justHeld) this.foot.scrollIntoView({ block: 'nearest' });
+    } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || phase === 'holding'))) {
+      if (c.phase !== 'held' || justHeld) this.details.scrollTop = 0;
+      sheet.open().then(() => justHeld && this.#showPayment());
+    } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && c.choice.again.length === 0) sheet.open(false);
+  }
+
+  /** Book is always in sight in a sheet, so the beginning of its form must be, too. */
+  #showPayment() {
+    const form = this.payment.getBoundingClientRect();
+    const hidden = form.top + Math.min(form.height, GLIMPSE) - this.details.getBoundingClientRect().bottom;
+    if (hidden > 0) this.details.scrollTop += hidden;
+  }
+
+  /** Shows seats on the map, which an open sheet would cover. @param {number|number[]} seats */
+  #show(seats) {
+    if (!this.visit.has('map')) return;
+    if (this.checkout.phase === 'choosing' || typeof seats === 'number') this.sheet.open(false);
+    this.visit.tell('show', seats);
+  }
+
+  /** Reports whether the basket shows the buyer's turn, because its sheet hides the queue. */
+  #hasTurn() {
+    return this.sheet.docked && this.checkout.phase === 'choosing' && this.visit.room?.queue.state === 'admitted';
+  }
+
+  /** @returns {string} for the tab's title; '' if nothing runs out */
+  status() {
+    const { checkout: c, words } = this;
+    if (this.#counts()) return this.#countdown?.status ?? '';
+    const turn = c.phase !== 'booked' && this.visit.room?.queue.state === 'admitted';
+    return turn ? words.facts([words.text('queue.title.admitted'), turnCountdown(words, this.visit.room.queue, c.clock)?.time]) : '';
+  }
+
   #title() {
-    return h('h2', { id: 'basket-title' }, this.#titleText());
+    const { checkout: c, words } = this;
+    const turn = this.#hasTurn() && c.choice.total === 0 && c.sale.state === 'open';
+    const good = turn || c.phase === 'booked';
+    return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.#titleText());
   }
 
   #titleText() {
@@ -86,20 +152,14 @@ export class Basket {
   saleChanged() {
     const { checkout: c } = this;
     const now = c.sale.state;
-    if (this.saleShown === now + c.sale.hint()) return;
+    if (this.saleShown === this.#saleKey()) return;
     if (c.phase === 'choosing' && c.choice.total === 0 && this.saleState !== now && this.saleState) c.announce(now === 'open' ? this.words.text('sale.opened') : this.words.sentences(c.sale.title()));
     this.render();
   }
 
-  /** Returns the countdown until sales open. Null if it is not needed, or if the waiting room shows one. */
-  #opening() {
-    const { checkout: c } = this;
-    this.saleState = c.sale.state;
-    this.saleShown = this.saleState + c.sale.hint();
-    this.opens = null;
-    if (c.phase !== 'choosing' || !c.isOpen() || this.saleState !== 'before') return null;
-    this.opens = h('span.timer', { role: 'timer', 'aria-label': this.words.text('sale.timer_label') });
-    return h('p.countdown.opening', {}, this.opens, h('span', {}, this.words.text('sale.timer')));
+  #saleKey() {
+    const { checkout: { sale }, finder: { best } } = this;
+    return [sale.state, sale.hint(), best.seatsLeft, best.areas(), this.checkout.seats.known].join();
   }
 
   /** Reports whether a countdown runs: the time left to book, or for the payment. */
@@ -108,26 +168,26 @@ export class Basket {
     return phase === 'held' || (phase === 'paying' && !busy && Boolean(hold?.expires_at));
   }
 
-  #countdown() {
-    const paying = this.checkout.phase === 'paying';
-    this.timer = h('span.timer', { role: 'timer', 'aria-label': this.words.text(paying ? 'payment.timer_label' : 'hold.timer_label') });
-    this.fill = h('span');
-    const extend = !paying && this.checkout.visitor.mayBuy && this.checkout.held.extendable && this.#button('extend', this.words.text('hold.extend'), () => this.checkout.extend(), 'quiet');
-    return h('div.countdown', {}, this.timer, h('span', {}, this.words.text(paying ? 'payment.timer' : 'hold.timer')), extend, h('span.meter', { 'aria-hidden': 'true' }, this.fill));
+  /** Returns the countdown of the hold, of the payment, of the opening of sales, or of the turn; null if none runs. */
+  #newCountdown() {
+    const { checkout: c, words } = this;
+    if (c.phase === 'choosing' && c.isOpen() && c.sale.state === 'before') return untilSalesOpen(words, () => c.sale.opensIn);
+    if (!this.#counts()) return this.#hasTurn() ? turnCountdown(words, this.visit.room.queue, c.clock, true) : null;
+    const paying = c.phase === 'paying';
+    const { expires_at } = c.held.hold;
+    return new Countdown(words, {
+      text: words.text(paying ? 'payment.timer' : 'hold.timer'), label: words.text(paying ? 'payment.timer_label' : 'hold.timer_label'),
+      left: () => c.clock.left(expires_at), deadline: true, whole: (c.event.hold_seconds ?? 480) * 1000,
+      button: !paying && c.visitor.mayBuy && c.held.extendable && this.#button('extend', words.text('hold.extend'), () => c.extend(), 'link'),
+    });
   }
 
   #tick() {
     const { checkout: c } = this;
-    if (c.sale.over && this.saleState && this.saleState !== c.sale.state) return this.saleChanged();
-    if (this.opens) {
-      if (c.sale.opensIn === 0) return this.saleChanged();
-      this.opens.textContent = this.words.countdown(c.sale.opensIn);
-    }
-    if (!this.#counts() || !this.timer) return;
+    this.#countdown?.tick();
+    if (this.saleState && this.saleState !== c.sale.state && (c.sale.over || this.saleState === 'before')) return this.saleChanged();
+    if (!this.#counts()) return;
     const left = c.clock.left(c.held.hold.expires_at);
-    this.timer.textContent = this.words.minutes(left);
-    this.timer.classList.toggle('hurry', left < HURRY);
-    this.fill.style.width = `${Math.min(100, (100 * left) / ((c.event.hold_seconds ?? 480) * 1000))}%`;
     if (c.phase === 'held' && left < HURRY && this.warned !== c.held.hold.expires_at) {
       this.warned = c.held.hold.expires_at;
       if (left > 0) c.announce(this.words.text('hold.last_minute'), true);
@@ -140,8 +200,16 @@ export class Basket {
   }
 
   #notice() {
-    const { notice } = this.checkout;
-    return notice && h(`p.notice.${notice.kind}`, {}, notice.text);
+    const { checkout: c, words, finder } = this;
+    if (c.notice) return h(`p.notice.${c.notice.kind}`, {}, c.notice.text);
+    if (c.choice.lost.size > 0 && this.sheet.docked) return h('p.notice.warn.when-closed', {}, words.text('choice.taken', { seats: words.together(c.chart, [...c.choice.lost.keys()]) }));
+    return finder.offered && c.chart.n > 0 && !finder.best.seatsLeft && h('p.notice.info', {}, words.text('best.only_standing'));
+  }
+
+  /** Returns the lowest price, which a closed sheet shows where the total will be. */
+  #cheapest() {
+    const price = this.sheet.docked && this.finder.offered && this.finder.best.cheapest();
+    return price && h('p.cheapest.when-closed', {}, h('span', {}, ...this.words.marked('filter.from', { low: this.words.money(price) }, (low) => h('strong', {}, low))));
   }
 
   /** Lists the seats that replaced wanted ones. */
@@ -150,25 +218,23 @@ export class Basket {
     return lines.length > 0 && h('div.notice.info.instead', {}, ...lines.map((text) => h('p', {}, text)));
   }
 
-  #finder() {
-    const { checkout: c } = this;
-    return c.phase === 'choosing' && c.isOpen() && c.choice.total === 0 && c.sale.state === 'open' && this.finder.categories.length > 0 && this.finder.form();
-  }
-
   #seats() {
     const { checkout: c } = this;
-    if (c.phase === 'booked') return this.#confirmation();
+    if (c.phase === 'booked') return confirmation(c, this.lines, this.#cancelBooked());
     const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : [c.held.seats, c.held.places];
     if (seats.length === 0 && standing.size === 0) {
-      return c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && h('p.hint', {}, c.sale.hint() || this.#howToChoose());
+      const hint = c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && (c.sale.hint() || this.#howToChoose());
+      return hint && h('p.hint', {}, hint);
     }
     return this.lines.list(seats, standing, c.choice.total > 0);
   }
 
   #howToChoose() {
-    const { words, checkout: { least, most } } = this;
-    const key = least === most ? 'basket.hint.exactly' : least > 1 ? 'basket.hint.between' : 'basket.hint.up_to';
-    return words.sentences(words.text(key, { least, count: most }), words.text('basket.hint.list'));
+    const { words, checkout: { least, most, chart } } = this;
+    if (!this.visit.has('map') || !this.finder.best.seatsLeft) return '';
+    const range = least === most ? 'exactly' : least > 1 ? 'between' : 'up_to';
+    const zooms = chart.n > LARGE && chart.sections.length > 1;
+    return words.sentences(words.text(zooms ? `basket.hint.${range}` : `basket.pick.${range}`, { least, count: most }), words.text('basket.hint.list'));
   }
 
   #lost() {
@@ -184,8 +250,12 @@ export class Basket {
     const offers = c.choice.alternatives.filter((a) => a.length > 0);
     if (offers.length === 0 && c.choice.suggested.length === 0) return null;
     const name = (ids) => words.together(c.chart, c.chart.seatsOf(ids));
-    const instead = c.choice.suggested.length > 0 && this.#button('suggested', words.text('basket.take_instead', { seats: name(c.choice.suggested.map((s) => s.got)), wanted: name(c.choice.suggested.map((s) => s.wanted)) }), () => c.choosing.takeSuggested(), 'quiet');
-    return h('div.offers', {}, h('h3', {}, words.text('basket.offers')), instead, ...offers.map((ids, k) => this.#button(`offer-${k}`, words.text('basket.take', { seats: name(ids) }), () => c.choosing.takeAlternative(ids), 'quiet')));
+    const take = (choose) => () => {
+      choose();
+      this.#show([...c.choice.selection]);
+    };
+    const instead = c.choice.suggested.length > 0 && this.#button('suggested', words.text('basket.take_instead', { seats: name(c.choice.suggested.map((s) => s.got)), wanted: name(c.choice.suggested.map((s) => s.wanted)) }), take(() => c.choosing.takeSuggested()), 'quiet');
+    return h('div.offers', {}, h('h3', {}, words.text('basket.offers')), instead, ...offers.map((ids, k) => this.#button(`offer-${k}`, words.text('basket.take', { seats: name(ids) }), take(() => c.choosing.takeAlternative(ids)), 'quiet')));
   }
 
   #again() {
@@ -197,47 +267,18 @@ export class Basket {
   /** The field for a voucher is built once, and so keeps what is being typed. */
   #voucher() {
     const { checkout: c, words } = this;
-    if (c.phase !== 'choosing' || !c.isOpen() || !c.event.prices || (c.choice.total === 0 && c.sale.state !== 'open')) return null;
-    this.voucherField ??= h('details.voucher', { open: c.choice.voucher !== '' },
-      h('summary', { 'data-key': 'voucher-open' }, words.text('basket.have_voucher')),
+    if (c.phase !== 'choosing' || !c.isOpen() || !c.event.prices || c.choice.total === 0) return null;
+    this.voucherField ??= fold('voucher', 'voucher-open', words.text('basket.have_voucher'), { open: c.choice.voucher !== '' },
       h('input', { type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), autocomplete: 'off', spellcheck: false, maxLength: 128, oninput: (e) => (c.choice.voucher = e.target.value) }),
       h('small', {}, words.text('basket.voucher_hint')));
     this.voucherField.querySelector('input').value = c.choice.voucher;
     return this.voucherField;
   }
 
-  #actions() {
-    const { checkout: c, words } = this;
-    if (!c.visitor.mayBuy) return null;
-    const box = (...buttons) => h('div.actions', {}, ...buttons);
-    // In a long basket the total is out of sight, and with fees it is not the sum of the prices.
-    if (c.phase === 'held') return box(this.#button('book', c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(c.held.hold.amount) }) : words.text('basket.book'), () => this.book(), 'primary'), this.#button('release', words.text('basket.release'), () => c.release(), 'quiet'));
-    if (c.phase === 'choosing' && c.choice.total) return box(this.#button('hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats(), 'primary'), this.#button('clear', words.text('basket.clear'), () => c.choosing.clear(), 'quiet'));
-    if (c.phase === 'paying' && !c.busy) return box(h('button.primary', { type: 'button', disabled: true }, words.text('basket.paying')), this.#button('release', words.text('basket.stop'), () => c.release(), 'quiet'));
-    if (c.phase === 'late') return c.held.stage === 'returning' && box(this.#button('leave', words.text('basket.choose_other'), () => c.leave(), 'primary'));
-    if (c.phase === 'holding' || c.phase === 'paying') return box(h('button.primary', { type: 'button', disabled: true }, words.text(c.phase === 'paying' ? 'basket.paying' : 'basket.holding')));
-    if (c.phase === 'booked' && c.isOpen() && !this.cancelling.id) return box(this.#button('more', words.text('basket.choose_more'), () => c.chooseMore(), 'quiet'));
-    return null;
-  }
-
-  #confirmation() {
-    const { booking, chart, tickets, words } = this.checkout;
-    const seats = chart.seatsOf(booking.seat_ids);
+  #cancelBooked() {
+    const { booking, tickets } = this.checkout;
     const ticket = tickets.find((t) => t.booking_id && t.booking_id === booking.booking_id);
-    return h('div.confirmation', {},
-      this.lines.list(seats, placesOf(chart, booking.areas), false),
-      booking.amount && h('p.total', {}, h('span', {}, words.text('booking.paid')), h('strong', {}, words.money(booking.amount))),
-      booking.refunded && h('p.total.back', {}, h('span', {}, words.text('booking.refunded')), h('strong', {}, words.money(booking.refunded))),
-      booking.booking_id && h('p.reference', {}, ...words.marked('booking.reference', { id: booking.booking_id }, (id) => h('code', {}, id))),
-      this.#numbers(booking.tickets ?? []),
-      ticket && this.cancelling.of(ticket),
-    );
-  }
-
-  /** Lists the numbers that are printed on the tickets. */
-  #numbers(tickets) {
-    const where = (t) => (t.seat_id ? this.#seatNames([t.seat_id]) : this.#areaName(t.area_id));
-    return tickets.length > 0 && h('details.numbers', { open: this.numbersOpen, ontoggle: (e) => (this.numbersOpen = e.target.open) }, h('summary', {}, this.words.text('booking.tickets', { count: tickets.length })), h('ul', {}, ...tickets.map((t) => h('li', {}, h('span', {}, where(t)), ' ', h('code', {}, t.ticket_id)))));
+    return ticket && this.cancelling.of(ticket);
   }
 
   /** Names seats by their ids. Only a seat that the chart no longer has is shown as its id. @param {string[]} ids */
@@ -247,7 +288,7 @@ export class Basket {
   }
 
   #areaName(id) {
-    return this.checkout.chart.areas.find((a) => a.id === id)?.name ?? id;
+    return this.checkout.chart.areas.find((a) => a.id === id)?.label ?? id;
   }
 
   #tickets() {
@@ -258,10 +299,10 @@ export class Basket {
     const standing = (t) => (t.areas ?? []).map((a) => words.text('area.places', { area: this.#areaName(a.area_id), what: words.count(0, a.quantity) }));
     const line = (t) => h('li', {}, h('span', {}, words.groups([this.#seatNames(t.seats), ...standing(t)])), t.booking_id && this.cancelling.of(t));
     const count = others.reduce((n, t) => n + t.seats.length + countPlaces(placesOf(c.chart, t.areas)), 0);
-    return h('details.tickets', { open: this.ticketsOpen, ontoggle: (e) => (this.ticketsOpen = e.target.open) }, h('summary', {}, words.text(shown ? 'booking.other_tickets' : 'booking.all_tickets', { count })), h('ul', {}, ...others.map(line)));
+    return fold('tickets', 'tickets', words.text(shown ? 'booking.other_tickets' : 'booking.all_tickets', { count }), { open: this.ticketsOpen, ontoggle: (e) => (this.ticketsOpen = e.target.open) }, h('ul', {}, ...others.map(line)));
   }
 
   #button(key, text, onclick, kind) {
-    return h(`button.${kind}`, { type: 'button', 'data-key': key, disabled: this.checkout.busy, onclick }, text);
+    return button(kind, key, text, onclick, { disabled: this.checkout.busy });
   }
 }

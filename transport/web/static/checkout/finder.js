@@ -1,74 +1,86 @@
+import { button, checkbox, field, select, stepper } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
-import { countTypes } from './standing.js';
+import { Best } from './best.js';
 
-/** The form "Best available": how many seats, at which price, of which ticket types, together or not. Keeps its input when the basket is rebuilt. */
+/** The form "Best available", and the standing places that are offered when there are no seats. */
 export class Finder {
-  /** @param {import('./checkout.js').Checkout} checkout */
-  constructor(checkout) {
+  /** @param {import('./checkout.js').Checkout} checkout @param {(seats: number[]) => void} show  shows seats on the map */
+  constructor(checkout, show) {
     this.checkout = checkout;
-    this.quantity = Math.min(2, checkout.most);
-    this.category = '';
-    this.together = true;
-    /** @type {Map<string, number>} how many of the seats are of each ticket type */
-    this.types = new Map();
-    const used = new Set(checkout.chart.category);
-    this.categories = checkout.chart.categories.filter((_, k) => used.has(k));
+    this.words = checkout.words;
+    this.best = new Best(checkout);
+    this.show = show;
   }
 
-  /** @returns {import('../usher.js').HoldRequest['best']} */
-  wish() {
-    const types = this.checkout.prices.types.flatMap((type) => Array(this.types.get(type) ?? 0).fill(type));
-    return { quantity: this.quantity, ...countTypes(types), ...(this.category ? { category: this.category } : {}), ...(this.together ? {} : { adjacent: false }) };
+  /** Whether the form is shown. */
+  get offered() {
+    const { checkout: c } = this;
+    return c.phase === 'choosing' && c.isOpen() && c.choice.total === 0 && c.sale.state === 'open' && !this.best.overtaken;
   }
 
   /** @returns {HTMLElement} */
   form() {
-    const { checkout: c } = this;
-    const { words } = c;
-    this.quantity = Math.min(Math.max(this.quantity, c.least), c.most);
-    const numbers = Array.from({ length: c.most - c.least + 1 }, (_, k) => k + c.least);
-    const quantity = this.#select('best-quantity', numbers.map((n) => [String(n), words.text('best.seats', { count: n })]), String(this.quantity), (v) => this.#count(() => (this.quantity = Number(v))));
-    const priced = (name) => words.facts([name, words.money(c.event.prices?.[name])]);
-    const category = this.categories.length > 1 && this.#select('best-category', [['', words.text('best.any_category')], ...this.categories.map(({ name }) => [name, priced(name)])], this.category, (v) => (this.category = v));
-    const together = h('input', { type: 'checkbox', id: 'best-together', 'data-key': 'best-together', checked: this.together, onchange: () => (this.together = together.checked) });
-    return h('form.finder', { 'aria-label': words.text('best.title'), onsubmit: (e) => this.#submit(e) },
-      h('h3', {}, words.text('best.title')),
-      h('div.wish', {}, this.#labelled('best-quantity', words.text('best.quantity'), quantity), category && this.#labelled('best-category', words.text('best.category'), category), h('label', { for: 'best-together' }, together, ' ', words.text('best.together'))),
-      c.prices.types.length > 0 && h('div.wish', {}, ...this.#typeCounts()),
-      h('button.quiet', { type: 'submit', 'data-key': 'best', disabled: c.busy }, words.text('best.find')),
-    );
+    const { checkout: c, best, words } = this;
+    best.set();
+    const typed = [...best.types.values()].reduce((a, b) => a + b, 0);
+    const ofType = ([type, value], k) => this.#count(`best-type-${k}`, words.text('best.of_type', { type: words.name('type', type) }), { value, max: value + best.quantity - typed }, (n) => ({ types: new Map(best.types).set(type, n) }));
+    const text = best.seatsLeft ? words.text('best.seats', { count: best.quantity }) : words.count(0, best.quantity);
+    return h('div.finder', { role: 'group', 'aria-labelledby': 'best-title' },
+      h('h3', { id: 'best-title' }, words.text(best.seatsLeft ? 'best.title' : 'area.title')),
+      this.#count('best-quantity', words.text('best.quantity'), { value: best.quantity, min: c.least, max: c.most, text }, (quantity) => ({ quantity })),
+      ...[...best.types].map(ofType),
+      ...(best.seatsLeft ? this.#criteria() : []),
+      this.#standing());
   }
 
-  /** Returns a list of numbers for each ticket type. Together they offer no more than the seats that are wanted. */
-  #typeCounts() {
-    const { words, prices } = this.checkout;
-    let left = this.quantity;
-    return prices.types.map((type, k) => {
-      const options = Array.from({ length: left + 1 }, (_, n) => [String(n), words.number(n)]);
-      this.types.set(type, Math.min(this.types.get(type) ?? 0, left));
-      left -= this.types.get(type);
-      const select = this.#select(`best-type-${k}`, options, String(this.types.get(type)), (v) => this.#count(() => this.types.set(type, Number(v))));
-      return h('label', {}, words.text('best.of_type', { type: words.name('type', type) }), ' ', select);
-    });
+  /** Returns the button that searches; null if there are no seats. @param {string} kind */
+  button(kind) {
+    return this.best.seatsLeft ? button(kind, 'best', this.words.text('best.find'), () => this.#go(this.best.find()), { disabled: this.checkout.busy }) : null;
   }
 
-  /** Changes a number, on which the other lists depend. @param {() => void} change */
-  #count(change) {
-    change();
+  /** Returns the button for a buyer whose seats somebody else got first; else null. */
+  nextBest() {
+    return this.best.overtaken ? button('primary', 'next-best', this.words.text('best.hold_next'), () => this.#go(this.best.hold()), { disabled: this.checkout.busy }) : null;
+  }
+
+  /** @param {Promise<number[]>} search */
+  async #go(search) {
+    const seats = await search;
+    if (seats.length > 0) this.show(seats);
+  }
+
+  #criteria() {
+    const { checkout: c, best, words } = this;
+    const priced = ({ name, label }) => /** @type {[string, string]} */ ([name, words.facts([label, words.money(c.event.prices?.[name])])]);
+    return [
+      best.categories.length > 1 && field(words.text('best.category'), select('best-category', [['', words.text('best.any_category')], ...best.categories.map(priced)], best.category, (category) => this.#set({ category }), { id: 'best-category' })),
+      h('div.wish', {},
+        best.quantity > 1 && checkbox('best-together', words.text('best.together'), best.together, (together) => this.#set({ together }), { id: 'best-together' }),
+        best.hasAccessible && checkbox('best-wheelchair', words.text('best.wheelchair'), best.accessible > 0, (on) => this.#set({ accessible: Number(on), companion: 1 }))),
+      best.accessible > 0 && this.#count('best-accessible', words.text('best.accessible'), { value: best.accessible, min: 1, max: best.quantity }, (accessible) => ({ accessible })),
+      best.accessible > 0 && best.hasCompanion && this.#count('best-companion', words.text('best.companion'), { value: best.companion, max: best.quantity - best.accessible }, (companion) => ({ companion })),
+    ];
+  }
+
+  #standing() {
+    const { checkout: c, best, words } = this;
+    const offer = (k) => {
+      const each = c.prices.area(k);
+      const text = words.text('area.places', { area: c.chart.areas[k].label, what: words.count(0, best.quantity) });
+      return button('quiet', `best-area-${k}`, words.facts([text, each && words.text('best.each', { price: words.money(each) })]), () => best.stand(k), { disabled: c.busy });
+    };
+    const areas = best.areas();
+    if (areas.length === 0) return !best.seatsLeft && h('p.hint', {}, words.text('best.no_room'));
+    return h('div.offers', {}, best.seatsLeft && h('p', {}, words.text('best.also_standing')), ...areas.map(offer));
+  }
+
+  /** Returns a line with a number. @param {string} key @param {string} label @param {{value: number, min?: number, max: number, text?: string}} range @param {(value: number) => object} change */
+  #count(key, label, range, change) {
+    return h('div.spread', {}, h('span', {}, label), stepper({ key, label, ...range, words: this.words, set: (value) => this.#set(change(value)) }));
+  }
+
+  #set(change) {
+    this.best.set(change);
     this.checkout.onChange();
-  }
-
-  #submit(event) {
-    event.preventDefault();
-    this.checkout.holdBest(this.wish());
-  }
-
-  #labelled(id, text, control) {
-    return h('span', {}, h('label.visually-hidden', { for: id }, text), control);
-  }
-
-  #select(id, options, value, set) {
-    const select = h('select', { id, 'data-key': id, onchange: () => set(select.value) }, ...options.map(([v, text]) => h('option', { value: v, selected: v === value }, text)));
-    return select;
   }
 }

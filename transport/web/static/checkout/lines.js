@@ -1,3 +1,4 @@
+import { iconButton } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 import { sum } from '../event/money.js';
 
@@ -21,19 +22,19 @@ export class Lines {
     const category = chart.categories[chart.category[i]];
     const where = words.shortPlace(chart, i);
     const type = !chosen && c.ownPlaces().find((p) => p.seat_id === chart.ids[i])?.ticket_type;
-    const details = words.list([category.name, type && words.name('type', type), ...words.flags(chart.flags[i])]);
+    const details = words.list([category.label, type && words.name('type', type), ...words.flags(chart.flags[i])]);
     return h('li', {},
       swatch(category),
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
       h('span.price', {}, words.money(c.priceOf(i))),
-      chosen && this.#remove(`remove-${i}`, words.text('basket.remove', { seat: where }), '×', () => c.choosing.toggle(i)),
+      chosen && this.#remove(`remove-${i}`, words.text('basket.remove', { seat: where }), 'close', () => c.choosing.toggle(i)),
       chosen && c.prices.types.length > 0 && h('div.types', {}, this.#type(`type-${i}`, where, c.choice.types.get(i), (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
     );
   }
 
   #area(k, n, chosen) {
     const { checkout: c, words } = this;
-    const { id, name, category } = c.chart.areas[k];
+    const { id, label: name, category } = c.chart.areas[k];
     const own = chosen ? [] : c.ownPlaces().filter((p) => p.area_id === id);
     const types = chosen ? c.choice.standing.typesIn(k) : own.length ? own.map((p) => p.ticket_type ?? '') : Array(n).fill('');
     const prices = types.map((type, place) => own[place]?.price ?? c.prices.area(k, type));
@@ -43,13 +44,13 @@ export class Lines {
       swatch(c.chart.categories[category]),
       h('span.where', {}, h('strong', {}, name), h('small', {}, details)),
       h('span.price', {}, words.money(sum(prices)?.[0])),
-      chosen && this.#remove(`fewer-${k}`, words.text('area.fewer', { area: name }), '−', () => c.choosing.addPlaces(k, -1)),
+      chosen && this.#remove(`fewer-${k}`, words.text('area.fewer', { area: name }), 'minus', () => c.choosing.addPlaces(k, -1)),
       chosen && c.prices.types.length > 0 && h('div.types', {}, ...types.map(select)),
     );
   }
 
   #remove(key, label, sign, onclick) {
-    return h('button.remove', { type: 'button', 'data-key': key, 'aria-label': label, disabled: this.checkout.busy, onclick }, sign);
+    return iconButton(sign, key, label, onclick, { disabled: this.checkout.busy });
   }
 
   /** Returns the list of ticket types for one seat or place. @param {(type: string) => import('../event/money.js').Money|undefined} priceOf @param {(type: string) => void} set */
@@ -59,7 +60,7 @@ export class Lines {
     return h('select', { 'data-key': key, 'aria-label': words.text('basket.type_of', { seat: where }), disabled: c.busy, onchange: (e) => set(e.target.value) }, ...['', ...c.prices.types].map(option));
   }
 
-  /** Returns the amount of the hold with its parts, or the sum of the choice; null if there is neither. */
+  /** Returns the amount of the hold, or the sum of the choice; null if there is neither. */
   total() {
     const { checkout: c, words } = this;
     const total = (key, text) => h('p.total', {}, h('span', {}, words.text(key)), h('strong', {}, text));
@@ -68,12 +69,18 @@ export class Lines {
       const sums = sum([...[...selection].map((i) => c.prices.seat(i, types.get(i))), ...[...standing.chosen.keys()].flatMap((k) => standing.typesIn(k).map((type) => c.prices.area(k, type)))]);
       return sums && total(c.event.fees ? 'basket.total_before_fees' : 'basket.total', sums.map((money) => words.money(money)).join(' + '));
     }
-    const { amount, price } = c.held.hold ?? {};
+    const { amount } = c.held.hold ?? {};
+    return amount && total('basket.total', words.money(amount));
+  }
+
+  /** Returns what the total has besides the seats: fees and discounts. */
+  parts() {
+    const { checkout: c, words } = this;
+    const { fees = [], discounts = [] } = c.held.hold?.price ?? {};
     const part = (name, money) => h('p.part', {}, h('span', {}, name), h('span', {}, words.money(money)));
-    return amount && h('div', {},
-      ...(price?.fees ?? []).map((fee) => part(words.name('fee', fee.name), fee.amount)),
-      ...(price?.discounts ?? []).map((off) => part(words.text('basket.voucher', { code: off.voucher }), { ...off.amount, amount: -off.amount.amount })),
-      total('basket.total', words.money(amount)),
+    return fees.length + discounts.length > 0 && h('div.parts', {},
+      ...fees.map((fee) => part(words.name('fee', fee.name), fee.amount)),
+      ...discounts.map((off) => part(words.text('basket.voucher', { code: off.voucher }), { ...off.amount, amount: -off.amount.amount })),
     );
   }
 }

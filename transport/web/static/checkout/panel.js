@@ -1,5 +1,6 @@
 import { h } from '../elements/dom.js';
 import { payForm, payFormName, questionForm } from '../pay/forms.js';
+import { Sheet } from '../sheet/sheet.js';
 import { Basket } from './basket.js';
 
 /** The inside of <usher-checkout>: the basket, and in it the form of the payment. */
@@ -7,8 +8,9 @@ export class CheckoutPanel {
   /** @param {import('../elements.js').UsherCheckout} element @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal */
   constructor(element, frame, visit, signal) {
     this.element = element;
+    this.frame = frame;
     this.visit = visit;
-    this.box = frame.appendChild(h('section.basket', { id: 'basket', 'aria-labelledby': 'basket-title' }));
+    this.box = frame.appendChild(h('section.panel.basket', { id: 'basket', 'aria-labelledby': 'basket-title' }));
     this.payment = h('div.payment');
     /** @type {import('../pay/forms.js').PayForm|undefined} */
     this.form = undefined;
@@ -31,7 +33,8 @@ export class CheckoutPanel {
 
   #open(signal) {
     const { visit } = this;
-    this.basket = new Basket(this.box, visit.checkout, { payment: this.payment, signal, book: () => visit.checkout.paying.collect(this.form), show: (i) => visit.tell('show', i) });
+    const sheet = new Sheet(this.element, this.frame, visit, { rank: () => (this.#waitsForTurn() ? 0 : 2), status: () => this.basket.status(), onDock: () => signal.aborted || this.#render() }, signal);
+    this.basket = new Basket(this.box, visit, { payment: this.payment, sheet, signal, book: () => visit.checkout.paying.collect(this.form) });
     visit.on('change', () => this.#render(), signal);
     for (const topic of ['seats', 'areas']) visit.on(topic, () => this.basket.saleChanged(), signal);
     this.choosePayForm();
@@ -49,11 +52,17 @@ export class CheckoutPanel {
     this.#render();
   }
 
+  /** Reports whether the queue matters more than the basket. */
+  #waitsForTurn() {
+    const { checkout: c } = this.visit;
+    return !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing';
+  }
+
   #render() {
     const { checkout: c } = this.visit;
     const payable = (c.phase === 'held' || c.phase === 'paying') && c.visitor.mayBuy;
     this.element.dataset.phase = c.phase;
-    this.element.toggleAttribute('data-empty', !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing' && c.tickets.length === 0); // still in the queue
+    this.element.toggleAttribute('data-empty', this.#waitsForTurn() && c.tickets.length === 0);
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
     this.basket.render();

@@ -64,14 +64,15 @@ export function iconButton(name, key, label, onclick, props) {
  * @param {string} o.key
  * @param {string} o.label  what is counted
  * @param {number} o.value
+ * @param {string} [o.text]  shown in place of the value
  * @param {number} [o.min]
  * @param {number} o.max
  * @param {(value: number) => void} o.set
  * @param {import('../texts/words.js').Words} o.words
  */
-export function stepper({ key, label, value, min = 0, max, set, words }) {
+export function stepper({ key, label, value, min = 0, max, set, words, text = words.number(value) }) {
   const step = (way, name, to) => button('step', `${key}-${way}`, '', () => set(to), { icon: name, 'aria-label': words.text(`control.${way}`, { what: label }), disabled: to < min || to > max });
-  return h('span.stepper', { role: 'group', 'aria-label': label }, step('fewer', 'minus', value - 1), h('output', { 'data-key': key }, words.number(value)), step('more', 'plus', value + 1));
+  return h('span.stepper', { role: 'group', 'aria-label': label }, step('fewer', 'minus', value - 1), h('output', { 'data-key': key }, text), step('more', 'plus', value + 1));
 }
 
 /** @param {string} key @param {[value: string, text: string][]} options @param {string} value @param {(value: string) => void} set @param {Record<string, unknown>} [props] */

@@ -10,7 +10,7 @@
  */
 
 /** The classes that are also parts, which a page can style with ::part(). docs/reference/components.md lists them. */
-const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box banner status floors filter view view-button tip queue position basket chosen total voucher finder payment confirmation'.split(' '));
+const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box banner status floors filter view view-button tip head details foot toggle queue position basket chosen total voucher finder payment confirmation'.split(' '));
 
 /**
  * Makes an element. Strings are added as text, never as HTML, because names of sections and events are untrusted input.
@@ -25,8 +25,7 @@ export function h(tag, props = {}, ...children) {
   const [name, ...classes] = tag.split('.');
   const element = document.createElement(name);
   if (classes.length) element.className = classes.join(' ');
-  const part = name === 'h2' ? 'title' : classes.find((c) => PARTS.has(c));
-  if (part) element.part.add(part);
+  for (const part of name === 'h2' ? ['title'] : classes.filter((c) => PARTS.has(c))) element.part.add(part);
   for (const [key, value] of Object.entries(props)) {
     if (value === undefined || value === null) continue;
     if (key.startsWith('on')) element.addEventListener(key.slice(2), /** @type {EventListener} */ (value));

@@ -39,6 +39,7 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * | event   | the event's settings have changed                                 |
  * | link    | `link`, `delayed` or `trouble` has changed                        |
  * | show    | the buyer wants to see this seat on the map                       |
+ * | covered | the bottom sheet covers another height of the window              |
  * | waiting | the buyer has tried something that has to wait for their turn     |
  */
 export class Visit {
@@ -78,6 +79,8 @@ export class Visit {
     this.link = 'connecting';
     /** Whether the server has no contact with the cluster's leader. */
     this.delayed = false;
+    /** How much of the window's bottom the closed sheet covers, in CSS pixels. */
+    this.covered = 0;
     /** Why nothing can be shown; `final` if it is not retried. @type {{title: string, text: string, final: boolean}|null} */
     this.trouble = null;
     // Requests run in parallel where possible, because on a phone each round trip takes half a second.

@@ -1,4 +1,5 @@
 import { h } from '../elements/dom.js';
+import { Sheet } from '../sheet/sheet.js';
 import { QueueJoin, invitationIn } from './queuejoin.js';
 import { QueueView } from './queueview.js';
 
@@ -10,7 +11,7 @@ import { QueueView } from './queueview.js';
  */
 export async function queuePanel(element, frame, visit, signal) {
   const { words } = visit;
-  const box = frame.appendChild(h('section.queue', { 'aria-labelledby': 'queue-title', id: 'queue' }));
+  const box = frame.appendChild(h('section.panel.queue', { 'aria-labelledby': 'queue-title', id: 'queue' }));
   const say = (message) => {
     box.replaceChildren(...(message ? [h('h2', { id: 'queue-title' }, message.title), h('p.hint', {}, message.text)] : []));
     if (message) element.dataset.queue = 'none';
@@ -27,14 +28,17 @@ export async function queuePanel(element, frame, visit, signal) {
   const { tiers = {}, invited_only } = event.waiting_room;
   const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
   const view = new QueueView(box, {
-    words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, over: () => room.isOver(),
+    words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, open: () => sheet.open(), over: () => room.isOver(),
     wish: new QueueJoin({ words, nights, tiers: Object.keys(tiers).sort(), eventId: event.event_id, invited: Boolean(invited_only), code: invitationIn(location.hash) }),
     entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,
   });
+  const sheet = new Sheet(element, frame, visit, { rank: () => 1, status: () => view.status(), yields: true }, signal);
   const render = () => {
+    if (element.dataset.queue !== room.queue.state) sheet.open(false);
     element.dataset.queue = room.queue.state;
     view.draw = room.draw;
     view.render();
+    sheet.update();
   };
   visit.on('change', render, signal);
   visit.on('waiting', () => view.highlight(), signal);

@@ -1,3 +1,4 @@
+import { icon } from '../elements/controls.js';
 import { focusAgain, h } from '../elements/dom.js';
 
 /**
@@ -25,6 +26,8 @@ export class QueueJoin {
     this.list = h('ol.nights');
     this.#order();
     this.element = h('div.wish-list', {}, this.code && this.#invitation(), this.tiers.length > 0 && this.#tierSelect(), this.nights.length > 1 && this.#nightList());
+    /** Whether the form has any field. */
+    this.asks = this.element.hasChildNodes();
   }
 
   /** @returns {{tier?: string, nights?: string[], invitation?: string}} for Queue.join() */
@@ -34,13 +37,13 @@ export class QueueJoin {
   }
 
   #invitation() {
-    return h('p.pay', {}, h('label', { for: this.code.id }, this.words.text('queue.invitation')), this.code);
+    return h('p.field', {}, h('label', { for: this.code.id }, this.words.text('queue.invitation')), this.code);
   }
 
   #tierSelect() {
     const option = (value, text) => h('option', { value }, text);
     const select = h('select', { id: 'queue-tier', onchange: () => (this.tier = select.value) }, option('', this.words.text('queue.general_tier')), ...this.tiers.map((t) => option(t, t)));
-    return h('p.pay', {}, h('label', { for: 'queue-tier' }, this.words.text('queue.tier')), select);
+    return h('p.field', {}, h('label', { for: 'queue-tier' }, this.words.text('queue.tier')), select);
   }
 
   #nightList() {
@@ -54,7 +57,7 @@ export class QueueJoin {
   #night(night, k) {
     const id = `night-${k}`;
     const box = h('input', { type: 'checkbox', id, checked: night.wanted, onchange: () => this.#want(night, box) });
-    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': this.words.text('queue.night_up', { night: night.label }), disabled: k === 0, onclick: () => this.#move(k) }, '↑');
+    const up = h('button.step', { type: 'button', 'data-key': `up-${night.event_id}`, 'aria-label': this.words.text('queue.night_up', { night: night.label }), disabled: k === 0, onclick: () => this.#move(k) }, icon('up'));
     return h('li', {}, box, h('label', { for: id }, night.label), up);
   }
 

@@ -1,10 +1,11 @@
+import { button, fold } from '../elements/controls.js';
+import { HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, focusAgain, focusedKey, h } from '../elements/dom.js';
-import { endWords, milestoneWords, spoken, titleWords } from './queuewords.js';
+import { endWords, milestoneWords, spoken, statusWords, titleWords } from './queuewords.js';
+import { Leave, turnCountdown } from './turn.js';
 
 /** A new position is announced at most this often, milliseconds. */
 const SPEAK_EVERY = 15_000;
-/** A session's countdown with less time left than this is highlighted, milliseconds. */
-const HURRY = 60_000;
 
 /**
  * The waiting room's panel: shows the state of a Queue and passes on what is pressed. A part is rebuilt only when its content has
@@ -23,6 +24,7 @@ export class QueueView {
    * @param {string|undefined} o.opensAt
    * @param {() => boolean} o.over  whether the sale of all events of the queue has ended
    * @param {(text: string, urgent?: boolean) => void} o.announce
+   * @param {() => void} o.open  opens the sheet
    */
   constructor(host, o) {
     this.host = host;
@@ -36,17 +38,21 @@ export class QueueView {
     this.opensAt = o.opensAt;
     this.over = o.over;
     this.announce = o.announce;
+    this.open = o.open;
     this.title = h('h2', { id: 'queue-title' });
-    this.facts = h('div.queue-facts');
+    this.facts = h('div.piece.queue-facts');
+    this.notes = h('div.piece');
     this.form = h('div', {}, this.wish.element);
-    this.proof = h('div');
-    this.actions = h('div.actions');
-    this.leaving = false;
+    this.proof = h('div.piece');
+    this.leave = new Leave(o.words, o.queue, o.announce);
+    this.foot = h('div.foot');
+    /** @type {import('../elements/countdown.js').Countdown|null} */
+    this.countdown = null;
     this.ended = this.over();
     this.shown = {};
     this.spokenAt = -Infinity;
     this.spokenState = '';
-    host.replaceChildren(this.title, this.facts, this.form, this.actions, this.proof);
+    host.replaceChildren(h('div.head', {}, this.title, this.facts), h('div.details', {}, this.notes, this.form, this.proof, this.leave.element), this.foot);
     every(() => this.#tick(), 500, o.signal);
   }
 
@@ -55,15 +61,21 @@ export class QueueView {
     this.host.dataset.state = queue.state;
     this.host.dataset.phase = queue.place?.phase ?? '';
     this.host.setAttribute('aria-busy', String(queue.busy));
-    if (this.#canJoin()) this.leaving = false;
     this.title.textContent = queue.state === 'none' && this.over() ? this.words.text('sale.title.over') : titleWords(this.words, queue);
-    this.form.hidden = !this.#canJoin() || this.over();
+    this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks;
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
+    this.#part('notes', this.notes, this.#factsKey(), () => this.#notes());
     this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, this.draw?.commitment, this.draw?.seed], () => [this.#proof()]);
-    this.#part('actions', this.actions, [queue.state, queue.place?.reason, queue.busy, this.leaving, this.over()], () => this.#actions());
+    this.#part('foot', this.foot, [queue.state, queue.busy, this.over()], () => [this.#actions()]);
+    this.leave.render();
     this.#speak();
     this.#tick();
+  }
+
+  /** @returns {string} for the tab's title */
+  status() {
+    return statusWords(this.words, this.queue, this.countdown);
   }
 
   /** Draws attention to the panel, when the buyer tries to do something that has to wait. */
@@ -79,7 +91,7 @@ export class QueueView {
     const key = JSON.stringify(says);
     if (this.shown[name] === key) return;
     this.shown[name] = key;
-    const focused = focusedKey(host === this.actions ? this.host : host); // the heading may stand in for a button
+    const focused = focusedKey(host === this.foot ? this.host : host); // the heading may stand in for a button
     host.replaceChildren(...build().filter(Boolean));
     focusAgain(host, focused);
   }
@@ -93,66 +105,55 @@ export class QueueView {
     return [rest, this.over(), this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
   }
 
+  /** Returns what a closed sheet shows, too. */
   #facts() {
-    const { queue } = this;
-    this.timer = this.bar = null;
-    const error = queue.error && h('p.notice.warn', {}, this.words.explain(queue.error));
-    switch (queue.state) {
-      case 'lobby': return [...this.#lobby(), error];
-      case 'waiting': return [...this.#line(), error];
-      case 'admitted': return [...this.#session(), error];
-      case 'none': return [...this.#outside(), error];
-      default: return [h('p.notice.info', {}, endWords(this.words, queue.place)), error];
+    const { queue, words } = this;
+    const opens = queue.state === 'lobby' ? queue.place.phase !== 'drawing' : queue.state === 'none' && this.#early() && !this.over();
+    const opensAt = queue.place?.opens_at ?? this.opensAt;
+    this.countdown = opens && opensAt ? untilSalesOpen(words, () => this.clock.left(opensAt)) : turnCountdown(words, queue, this.clock);
+    return [this.countdown?.element, ...this.#state(), queue.error && h('p.notice.warn', {}, words.explain(queue.error))];
+  }
+
+  #state() {
+    const { queue: { state, place }, words } = this;
+    const notice = (text) => [h('p.notice.info', {}, text)];
+    switch (state) {
+      case 'lobby': return [place.in_lobby > 0 && h('p.outlook', {}, ...words.marked(place.in_lobby === 1 ? 'queue.alone' : 'queue.in_lobby', { count: place.in_lobby }, (n) => h('strong', {}, n)))];
+      case 'waiting': return place.sale_over ? notice(words.text('queue.sale_over')) : this.#line();
+      case 'admitted': return [];
+      case 'none': return this.over() ? notice(words.text('queue.sale_over')) : [];
+      default: return notice(endWords(words, place));
     }
-  }
-
-  #outside() {
-    if (this.over()) return [h('p.notice.info', {}, this.words.text('queue.sale_over'))];
-    const opens = this.opensAt && this.clock.left(this.opensAt) > 0;
-    return [opens && this.#opening(), this.#hint(opens ? 'queue.hint.before' : 'queue.hint.open'), this.#hint('queue.hint.kept')];
-  }
-
-  #hint(key) {
-    return h('p.hint', {}, this.words.text(key));
-  }
-
-  /** Returns a countdown, which #tick updates. */
-  #opening() {
-    this.timer = h('span.timer', { role: 'timer', 'aria-label': this.words.text('sale.timer_label') });
-    this.until = this.queue.place?.opens_at ?? this.opensAt;
-    return h('p.countdown', {}, this.timer, h('span', {}, this.words.text('sale.timer')));
-  }
-
-  #lobby() {
-    const { place } = this.queue;
-    const waiting = place.in_lobby > 0 && h('p', {}, ...this.words.marked(place.in_lobby === 1 ? 'queue.alone' : 'queue.in_lobby', { count: place.in_lobby }, (n) => h('strong', {}, n)));
-    if (place.phase === 'drawing') return [this.#hint('queue.hint.drawing'), waiting];
-    return [this.#opening(), waiting, this.#hint('queue.hint.lobby')];
   }
 
   #line() {
     const { queue, words } = this;
     const { place } = queue;
-    if (place.sale_over) return [h('p.notice.info', {}, words.text('queue.sale_over'))];
-    this.bar = h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') });
-    const rate = !place.paused && place.rate_per_minute > 0 && words.text('queue.rate', { count: place.rate_per_minute });
     const milestone = milestoneWords(words, queue.milestone);
     return [
-      place.position && h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
-      this.bar,
-      h('p', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), words.wait(place.eta_seconds))),
-      milestone && h('p.notice.info.milestone', {}, milestone),
-      place.paused && h('p.notice.warn', {}, words.sentences(words.text('queue.title.paused'), place.paused_reason, words.text('queue.place_kept'))),
+      h('div.standing', {},
+        place.position && h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
+        h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, words.wait(place.eta_seconds)))),
+      h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') }),
+      place.paused && h('p.notice.warn', {}, words.sentences(place.paused_reason, words.text('queue.place_kept'))),
       place.nothing_left && h('p.notice.warn', {}, words.text('queue.nothing_left')),
-      rate && h('p.hint', {}, rate),
     ];
   }
 
-  #session() {
-    const { place } = this.queue;
-    this.timer = h('span.timer', { role: 'timer', 'aria-label': this.words.text(place.session_started ? 'queue.shop_timer_label' : 'queue.begin_timer_label') });
-    this.until = place.expires_at;
-    return [place.expires_at && h('p.countdown', {}, this.timer, h('span', {}, this.words.text(place.session_started ? 'queue.shop_timer' : 'queue.begin_timer')))];
+  /** Returns the explanations. */
+  #notes() {
+    const { queue: { state, place }, words } = this;
+    const hint = (...keys) => h('p.hint', {}, words.sentences(...keys.map((key) => words.text(key))));
+    if (state === 'none' && !this.over()) return [hint(this.#early() ? 'queue.hint.before' : 'queue.hint.open', 'queue.hint.kept')];
+    if (state === 'lobby') return [hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
+    if (state !== 'waiting' || place.sale_over) return [];
+    const rate = !place.paused && place.rate_per_minute > 0 && words.text('queue.rate', { count: place.rate_per_minute });
+    return [h('p.hint', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), rate)), hint('choice.wait_for_turn', 'queue.hint.kept')];
+  }
+
+  /** Reports whether sales have yet to open. */
+  #early() {
+    return Boolean(this.opensAt) && this.clock.left(this.opensAt) > 0;
   }
 
   /** Returns what anyone needs to check the draw; null if there was none. */
@@ -160,7 +161,7 @@ export class QueueView {
     const { draw, words, queue: { place } } = this;
     if (!draw?.commitment || (draw.done && !draw.entrants)) return null;
     const line = (key, value) => value && h('p', {}, ...words.marked(key, { value: String(value) }, (text) => h('code', {}, text)));
-    return h('details.proof', {}, h('summary', {}, words.text('draw.title')),
+    return fold('proof', 'proof', words.text('draw.title'), {},
       h('p', {}, words.text(draw.seed ? 'draw.after' : 'draw.before')),
       line('draw.commitment', draw.commitment),
       line('draw.seed', draw.seed),
@@ -171,30 +172,12 @@ export class QueueView {
   }
 
   #actions() {
-    const { queue } = this;
-    if (this.#canJoin() && this.over()) return [];
-    if (this.#canJoin()) {
-      const textKey = queue.state === 'none' ? (this.opensAt && this.clock.left(this.opensAt) > 0 ? 'queue.enter_lobby' : 'queue.join') : 'queue.join_again';
-      return [this.#button('join', textKey, () => queue.join(this.wish.wish()), 'primary')];
-    }
-    if (!this.leaving) return [this.#button('leave', queue.state === 'admitted' ? 'queue.end_turn' : 'queue.leave', () => this.#ask(true), 'quiet')];
-    return [this.#button('stay', 'queue.stay', () => this.#ask(false), 'primary'), this.#button('leave-now', 'queue.leave_now', () => this.#leave(), 'quiet')];
-  }
-
-  /** Shows or hides the confirmation before leaving: one wrong click must not lose a place that took an hour to reach. */
-  #ask(leaving) {
-    this.leaving = leaving;
-    this.render();
-  }
-
-  async #leave() {
-    this.leaving = false;
-    await this.queue.leave();
-    if (!this.queue.error) this.announce(this.words.text('queue.end.left'));
-  }
-
-  #button(key, textKey, onclick, kind) {
-    return h(`button.${kind}`, { type: 'button', 'data-key': key, disabled: this.queue.busy, onclick }, this.words.text(textKey));
+    const { queue, words } = this;
+    if (!this.#canJoin() || this.over()) return null;
+    const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
+    const join = (kind) => button(kind, 'join', text, () => queue.join(this.wish.wish()), { disabled: queue.busy });
+    // Nobody joins without having seen the form.
+    return this.wish.asks ? h('div.actions', {}, button('primary.when-closed', 'queue-open', text, this.open), join('primary.when-open')) : h('div.actions', {}, join('primary'));
   }
 
   #tick() {
@@ -202,13 +185,10 @@ export class QueueView {
       this.ended = this.over();
       this.render();
     }
-    if (!this.timer || !this.until) return;
-    const left = this.clock.left(this.until);
-    const inShop = this.queue.state === 'admitted';
-    this.timer.textContent = inShop ? this.words.minutes(left) : this.words.countdown(left);
-    this.timer.classList.toggle('hurry', inShop && left < HURRY);
-    if (!inShop || left > HURRY || left === 0 || this.warned === this.until) return;
-    this.warned = this.until;
+    const left = this.countdown?.tick();
+    const { state, place } = this.queue;
+    if (state !== 'admitted' || !left || left > HURRY || this.warned === place.expires_at) return;
+    this.warned = place.expires_at;
     this.announce(this.words.text('queue.last_minute'), true);
   }
 

@@ -40,3 +40,12 @@ export function spoken(words, queue) {
   if (state === 'admitted') return words.text('queue.admitted');
   return words.sentences(title, (state === 'expired' || (state === 'left' && place.reason !== 'left')) && endWords(words, place));
 }
+
+/** Returns what the tab's title says about a place; '' without one. @param {Words} words @param {Queue} queue @param {{time: string, status: string}|null} countdown  of the lobby or the turn */
+export function statusWords(words, queue, countdown) {
+  const { state, place } = queue;
+  if (state === 'admitted') return words.facts([titleWords(words, queue), countdown?.time]);
+  if (state === 'waiting' && place.position && !place.sale_over) return words.text('queue.tab', { position: place.position });
+  if (state === 'lobby' && countdown) return countdown.status;
+  return state === 'none' || state === 'left' ? '' : titleWords(words, queue);
+}

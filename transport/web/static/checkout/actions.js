@@ -1,0 +1,36 @@
+import { button } from '../elements/controls.js';
+import { h } from '../elements/dom.js';
+
+/**
+ * Returns the basket's buttons; null if it has none. A closed sheet shows one primary button and no other. Where that button would act on
+ * something that is out of sight, such as ticket types or the payment form, it opens the sheet instead.
+ *
+ * @param {import('./basket.js').Basket} basket
+ */
+export function actions({ checkout: c, words, sheet, finder, book, cancelling }) {
+  if (!c.visitor.mayBuy) return null;
+  const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy });
+  const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
+  const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => sheet.open());
+  const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
+  switch (c.phase) {
+    case 'holding': return row(waiting('basket.holding'));
+    case 'held': {
+      const { amount, price } = c.held.hold;
+      const text = price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
+      return row(opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book()), make('quiet', 'release', words.text('basket.release'), () => c.release()));
+    }
+    case 'paying': return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
+    case 'late': return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));
+    // Once the turn has ended, this leads back to the queue, which a sheet hides.
+    case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && !cancelling.id && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
+    default: {
+      const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
+      if (finder.best.overtaken) return row(finder.nextBest(), clear);
+      if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : null;
+      const hasTypes = c.prices.types.length > 0;
+      const unseen = hasTypes || c.choice.lost.size > 0;
+      return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats()), clear);
+    }
+  }
+}

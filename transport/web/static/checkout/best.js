@@ -1,0 +1,136 @@
+import { AVAILABLE } from '../client/packed.js';
+import { ACCESSIBLE, COMPANION } from '../event/chart.js';
+import { countTypes } from './standing.js';
+
+/**
+ * A search for the best available seats. Draws nothing.
+ *
+ * The seats that it finds are selected and not held, so that the buyer sees them and their price first. In a rush many buyers are shown
+ * the same seats. Whoever loses them can hold the next best at once, which nobody can overtake.
+ */
+export class Best {
+  quantity = 2;
+  /** The name of a category; '' for any. */
+  category = '';
+  together = true;
+  /** How many of the seats must be wheelchair places, and how many must be companion seats. */
+  accessible = 0;
+  companion = 0;
+  /** @type {Map<string, number>} how many of the seats are of each ticket type */
+  types = new Map();
+  /** Whether the last search found no seats. */
+  failed = false;
+  /** @type {number[]} the seats that it found */
+  #found = [];
+
+  /** @param {import('./checkout.js').Checkout} checkout */
+  constructor(checkout) {
+    this.checkout = checkout;
+    const { chart } = checkout;
+    const used = new Set(chart.category);
+    this.categories = chart.categories.filter((_, k) => used.has(k));
+    const flags = chart.flags.reduce((all, f) => all | f, 0);
+    this.hasAccessible = (flags & ACCESSIBLE) > 0;
+    this.hasCompanion = (flags & COMPANION) > 0;
+  }
+
+  /** Changes the criteria. Each count is cut to what the counts before it leave. @param {Partial<Pick<Best, 'quantity'|'category'|'together'|'accessible'|'companion'|'types'>>} [change] */
+  set(change) {
+    const { least, most, prices } = this.checkout;
+    Object.assign(this, change);
+    this.quantity = Math.min(Math.max(this.quantity, least), most);
+    this.accessible = Math.min(this.accessible, this.quantity);
+    this.companion = this.hasCompanion && this.accessible ? Math.min(this.companion, this.quantity - this.accessible) : 0;
+    let left = this.quantity;
+    this.types = new Map(prices.types.map((type) => {
+      const count = Math.min(this.types.get(type) ?? 0, left);
+      left -= count;
+      return [type, count];
+    }));
+    if (change) this.failed = false;
+  }
+
+  /** Returns the ticket type of each seat; '' for those without one, which come first. @returns {string[]} */
+  #seatTypes() {
+    const named = [...this.types].flatMap(([type, count]) => Array(count).fill(type));
+    return [...Array(this.quantity - named.length).fill(''), ...named];
+  }
+
+  /** @returns {import('../usher.js').HoldRequest['best']} without ticket types */
+  #criteria() {
+    const { quantity, category, together, accessible, companion } = this;
+    return { quantity, ...(category && { category }), ...(!together && { adjacent: false }), ...(accessible > 0 && { accessible }), ...(companion > 0 && { companion }) };
+  }
+
+  /** Selects the best seats. @returns {Promise<number[]>} the seats; none if the search failed, and then the checkout's notice says why */
+  async find() {
+    const { checkout: c } = this;
+    if (c.phase !== 'choosing' || c.busy) return [];
+    this.set();
+    /** @type {string[]|undefined} */
+    let ids;
+    let unsupported = false;
+    await c.act(null, async () => {
+      try {
+        ids = (await /** @type {any} */ (c.usher).quote?.({ event_id: c.event.event_id, best: this.#criteria() }, { admissionToken: c.admission?.token() }))?.seat_ids;
+        unsupported = !ids;
+      } catch (error) {
+        this.failed = error.code === 'seats_unavailable';
+        unsupported = error.code === 'not_found'; // a server of an earlier release
+        if (!unsupported) throw error;
+      }
+    });
+    if (unsupported) return this.hold();
+    if (!ids || c.phase !== 'choosing') return [];
+    this.#found = c.chart.seatsOf(ids);
+    c.choice.forget();
+    this.#seatTypes().forEach((type, k) => c.choice.types.set(this.#found[k], type));
+    c.choosing.choose(this.#found);
+    if (c.choice.selection.size === ids.length) c.announce(c.words.text('best.found', { seats: c.words.together(c.chart, this.#found) }));
+    else for (const i of this.#found) if (!c.choice.selection.has(i)) c.choice.lost.set(i, c.seats.state[i]);
+    c.onChange();
+    return this.#found;
+  }
+
+  /** Whether others have taken some of the seats that were found, and the buyer has chosen nothing else since. */
+  get overtaken() {
+    const { selection, lost, standing } = this.checkout.choice;
+    return lost.size > 0 && standing.total === 0 && selection.size + lost.size === this.#found.length && this.#found.every((i) => selection.has(i) || lost.has(i));
+  }
+
+  /** Holds the best seats that are free at this moment. @returns {Promise<number[]>} the seats; none if that failed */
+  async hold() {
+    const { checkout: c } = this;
+    const types = this.overtaken ? this.#found.map((i) => c.choice.types.get(i)) : this.#seatTypes();
+    await c.holdBest({ ...this.#criteria(), ...countTypes(types) });
+    return c.held.seats;
+  }
+
+  /** Whether any seat is free, as far as the page knows. */
+  get seatsLeft() {
+    return this.checkout.seats.total[AVAILABLE] > 0;
+  }
+
+  /** Returns the lowest full price of all that is free. @returns {import('../event/money.js').Money|undefined} */
+  cheapest() {
+    const { chart, seats, prices, choice, event } = this.checkout;
+    /** One free seat for each price. @type {Map<string|number, number>} */
+    const samples = new Map();
+    seats.state.forEach((state, i) => state === AVAILABLE && samples.set(event.seat_prices?.[chart.ids[i]] ? chart.ids[i] : chart.category[i], i));
+    const all = [...[...samples.values()].map((i) => prices.seat(i)), ...chart.areas.map((_, k) => (choice.standing.left(k) > 0 ? prices.area(k) : undefined))];
+    return all.filter(Boolean).sort((a, b) => a.amount - b.amount)[0];
+  }
+
+  /** Returns the standing areas to offer in place of seats: those with room for the whole party, if there are no seats for it. @returns {number[]} */
+  areas() {
+    const { chart, choice } = this.checkout;
+    return this.seatsLeft && !this.failed ? [] : [...chart.areas.keys()].filter((k) => choice.standing.left(k) >= this.quantity);
+  }
+
+  /** Selects places for the party in an area. @param {number} k */
+  stand(k) {
+    const { choosing } = this.checkout;
+    for (let place = 0; place < this.quantity; place++) choosing.addPlaces(k, 1);
+    this.#seatTypes().forEach((type, place) => type && choosing.setPlaceType(k, place, type));
+  }
+}
