@@ -13,7 +13,7 @@
  * }} ErrorFields  what an UsherError is made of
  */
 
-/** An Error with the fields that only some responses have. @type {new (message?: string, options?: ErrorOptions) => Error & Partial<Omit<Problem, 'outcome'>>} */
+/** An Error with the fields that only some responses have. @type {new (message?: string, options?: {cause?: unknown}) => Error & Partial<Omit<Problem, 'outcome'>>} */
 const ApiError = /** @type {any} */ (Error);
 
 /**
