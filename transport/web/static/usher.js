@@ -49,6 +49,9 @@ export { newKey } from './client/backoff.js';
  * @typedef {Api['HoldRequest']} HoldRequest
  * @typedef {Api['ItemRequest']} Wanted  seats and places of one of several events
  * @typedef {Api['Hold']} Hold
+ * @typedef {Api['HoldChange']} HoldChange
+ * @typedef {Api['QuoteRequest']} QuoteRequest
+ * @typedef {Api['Quote']} Quote
  * @typedef {Api['HoldItem']} HoldItem
  * @typedef {Api['HoldPayment']} HoldPayment
  * @typedef {NonNullable<Operations['holds']['parameters']['query']>} HoldsQuery
@@ -411,10 +414,39 @@ export class Usher {
    */
   async reserve(reservation, o = {}) {
     check('reserve(reservation, o)', [reservation, OBJECT], [o, OPTIONS]);
-    const { admissionToken, ...rest } = o;
-    /** @type {Record<string, string>} */
-    const headers = admissionToken ? { 'Admission-Token': admissionToken } : {};
-    return this.#http.json('POST', '/v1/reservations', { ...rest, headers, body: reservation });
+    return this.#http.json('POST', '/v1/reservations', { ...withAdmission(o), body: reservation });
+  }
+
+  /**
+   * Returns what a hold would cost, to the cent, and checks its ticket types and voucher. It holds nothing.
+   *
+   *     await usher.quote({ event_id, seat_ids, voucher: 'SUMMER' }); // `amount` and `price`, as in a hold
+   *     await usher.quote({ event_id, best: { quantity: 2 } });       // also the best `seat_ids`
+   *     await usher.quote({ event_id, voucher: 'SUMMER' });           // only checks the code
+   *
+   * @param {QuoteRequest} selection
+   * @param {WriteOptions} [o]  behind a waiting room, `voucher`, `channel_key` and `best` need the `admissionToken`
+   * @returns {Promise<Quote>}
+   */
+  async quote(selection, o = {}) {
+    check('quote(selection, o)', [selection, OBJECT], [o, OPTIONS]);
+    return this.#http.json('POST', '/v1/quotes', { ...withAdmission(o), body: selection });
+  }
+
+  /**
+   * Changes a hold's seats, places, ticket types or voucher, all or nothing. What `change` leaves out stays. If the change is
+   * rejected, the hold is as it was.
+   *
+   *     hold = await usher.changeHold(hold, { seat_ids: [...hold.seat_ids, 'west-1-1-3'], voucher: 'SUMMER' });
+   *
+   * @param {HeldBy} hold  as `reserve` returned it
+   * @param {HoldChange} change
+   * @param {WriteOptions} [o]  behind a waiting room, more seats need the `admissionToken`
+   * @returns {Promise<Hold>} a new hold in place of the old one, with its own `hold_id` and `fencing_token`, and the same `expires_at`
+   */
+  async changeHold(hold, change, o = {}) {
+    check('changeHold(hold, change, o)', [hold, HOLD], [change, OBJECT], [o, OPTIONS]);
+    return this.#http.json('PATCH', `/v1/reservations/${segment(hold.hold_id)}`, { ...withAdmission(o), body: { fencing_token: hold.fencing_token, ...change } });
   }
 
   /**
@@ -918,4 +950,11 @@ function partOf(seatIds, areas) {
 /** Returns the fields that prove the hold is the caller's: one token for each event if the hold covers several, else a single one. @param {HeldBy} hold */
 function tokens(hold) {
   return hold.fencing_tokens ? { fencing_tokens: hold.fencing_tokens } : { fencing_token: hold.fencing_token };
+}
+
+/** Turns the option `admissionToken` into its header. @param {WriteOptions} o */
+function withAdmission({ admissionToken, ...rest }) {
+  /** @type {Record<string, string>} */
+  const headers = admissionToken ? { 'Admission-Token': admissionToken } : {};
+  return { ...rest, headers };
 }

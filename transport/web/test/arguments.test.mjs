@@ -26,6 +26,8 @@ const WRONG = {
   reserve: [['e', /reservation is the string/], [{}, { attempts: 'many' }, /o is an object with attempts/]],
   reservation: [[{ hold_id: 'hold_1' }, /holdId is an object/]],
   fence: [['hold_1', 'x', /token is the string "x"/]],
+  quote: [['e', /selection is the string/]],
+  changeHold: [['hold_1', {}, /hold is the string/], [{ hold_id: 'hold_1' }, /change is missing/]],
   extend: [['hold_1', 60, /hold is the string "hold_1"/], [{ hold_id: 'hold_1' }, '60', /ttlSeconds is the string/]],
   release: [['hold_1', /hold is the string "hold_1"; it must be the hold, as reserve\(\) returned it/], [{ id: 'hold_1' }, /an object with id/]],
   book: [['hold_1', /order/], [{ hold_id: 'hold_1' }, /payment/]],

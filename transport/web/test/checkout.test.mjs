@@ -15,7 +15,6 @@ test('choose, hold, extend, book', async () => {
   await c.holdSeats();
   assert.equal(c.phase, 'held');
   assert.deepEqual([...c.marks()], [[0, 'mine'], [1, 'mine']]);
-  assert.equal(c.choosing.toggle(2), false); // not while seats are held
   await c.extend();
   await c.book({ method: 'sandbox' });
   assert.equal(c.phase, 'booked');

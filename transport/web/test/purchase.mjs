@@ -33,7 +33,7 @@ const made = [];
 // Otherwise a payment that is followed would be polled forever.
 afterEach(() => {
   for (const c of made.splice(0)) {
-    c.paying.stop();
+    for (const part of [c.paying, c.quoting, c.changing]) part.stop();
     c.held.watch?.close();
     c.memory.holds.close();
   }

@@ -70,10 +70,13 @@ function usedKeys() {
   return { whole: [...whole], begun: [...begun] };
 }
 
+/** Keys that a released page may set, and that no view shows any more. */
+const RETIRED = ['basket.total_before_fees'];
+
 test('every key is used', () => {
   const { whole, begun } = usedKeys();
   const isUsed = (key) => whole.includes(key) || begun.some((start) => key.startsWith(start) && (start !== 'error.' || CODES.includes(key.slice(start.length))));
-  assert.deepEqual(KEYS.filter((key) => !isUsed(key)), []);
+  assert.deepEqual(KEYS.filter((key) => !isUsed(key) && !RETIRED.includes(key)), []);
 });
 
 test('every key that is used exists', () => {

@@ -7,6 +7,8 @@ import { CancelForm } from './cancelform.js';
 import { confirmation } from './confirmation.js';
 import { Finder } from './finder.js';
 import { Lines } from './lines.js';
+import { problemView } from './problem.js';
+import { VoucherField } from './voucherfield.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /** A chart with more seats than this opens with seats that are too small to pick. */
@@ -46,8 +48,7 @@ export class Basket {
     this.finder = new Finder(checkout, (seats) => this.#show(seats));
     this.cancelling = new CancelForm(checkout, () => this.render());
     this.endTurn = visit.room && new Leave(this.words, visit.room.queue, visit.announce, 'turn-');
-    /** @type {HTMLElement|undefined} */
-    this.voucherField = undefined;
+    this.voucher = new VoucherField(checkout);
     this.head = h('div.head');
     this.above = h('div.piece');
     this.below = h('div.piece');
@@ -74,8 +75,8 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element, this.#notice());
-    fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.parts(), this.#voucher());
+    fill(this.head, this.#title(), this.#countdown?.element, this.#notice(), problemView(c));
+    fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.#tickets(), this.finder.offered && this.finder.form(), this.#hasTurn() && this.endTurn.render());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
@@ -221,12 +222,12 @@ export class Basket {
   #seats() {
     const { checkout: c } = this;
     if (c.phase === 'booked') return confirmation(c, this.lines, this.#cancelBooked());
-    const [seats, standing] = c.choice.total ? [[...c.choice.selection], c.choice.standing.chosen] : [c.held.seats, c.held.places];
+    const { seats, places: standing, editable } = c.shown;
     if (seats.length === 0 && standing.size === 0) {
       const hint = c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && (c.sale.hint() || this.#howToChoose());
       return hint && h('p.hint', {}, hint);
     }
-    return this.lines.list(seats, standing, c.choice.total > 0);
+    return this.lines.list(seats, standing, editable);
   }
 
   #howToChoose() {
@@ -262,17 +263,6 @@ export class Basket {
     const { checkout: c } = this;
     if (c.phase !== 'choosing' || c.choice.again.length === 0 || c.choice.total > 0 || c.sale.over) return null;
     return this.#button('again', this.words.text('basket.again'), () => c.choosing.choose(c.choice.again), 'quiet');
-  }
-
-  /** The field for a voucher is built once, and so keeps what is being typed. */
-  #voucher() {
-    const { checkout: c, words } = this;
-    if (c.phase !== 'choosing' || !c.isOpen() || !c.event.prices || c.choice.total === 0) return null;
-    this.voucherField ??= fold('voucher', 'voucher-open', words.text('basket.have_voucher'), { open: c.choice.voucher !== '' },
-      h('input', { type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), autocomplete: 'off', spellcheck: false, maxLength: 128, oninput: (e) => (c.choice.voucher = e.target.value) }),
-      h('small', {}, words.text('basket.voucher_hint')));
-    this.voucherField.querySelector('input').value = c.choice.voucher;
-    return this.voucherField;
   }
 
   #cancelBooked() {

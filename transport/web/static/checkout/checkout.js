@@ -1,14 +1,19 @@
 import { UsherError } from '../client/errors.js';
+import { currentHold } from '../client/kept.js';
 import { Bookings } from './bookings.js';
 import { Cancelling } from './cancelling.js';
+import { Changing } from './changing.js';
 import { Choice } from './choice.js';
 import { Choosing } from './choosing.js';
 import { Held } from './held.js';
+import { KeptChoice } from './keptchoice.js';
 import { Memory } from './memory.js';
 import { Paying } from './paying.js';
 import { Prices } from '../event/prices.js';
+import { Quoting } from './quoting.js';
 import { Recovery } from './recovery.js';
 import { Sale } from '../event/sale.js';
+import { Voucher } from './voucher.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
 import { wholeOf } from './refund.js';
@@ -34,7 +39,7 @@ const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'li
  * lost, the retry sends the same key; after a reload, the page retries the request automatically. So nothing is done twice, and no hold
  * is lost. All tabs show the same hold.
  *
- * `choice` has what the buyer wants (`choosing` changes it), `held` has the hold, `paying` pays for it, and `cancelling`
+ * `choice` has what the buyer wants (`choosing` changes it), `quoting` prices it, `held` has the hold, `changing` changes that, `paying` pays for it, and `cancelling`
  * cancels what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
  */
 export class Checkout {
@@ -70,7 +75,10 @@ export class Checkout {
     this.clock = o.clock;
     this.words = o.words;
     this.holderId = o.holderId;
-    this.onChange = o.onChange;
+    this.onChange = () => {
+      for (const part of [this.changing, this.quoting, this.keptChoice]) part.sync();
+      o.onChange();
+    };
     this.onDoubt = o.onDoubt ?? (() => {});
     this.report = o.report ?? (() => {});
     this.signal = o.signal;
@@ -83,7 +91,7 @@ export class Checkout {
     this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, signal: o.signal, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
     this.choice = new Choice(o.chart, o.seats, this.most);
     this.choosing = new Choosing(this);
-    this.held = new Held({ chart: o.chart, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
+    this.held = new Held({ chart: o.chart, event: o.event, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
     this.notice = null;
     this.paying = new Paying(this);
     this.bookings = new Bookings(this.memory);
@@ -92,6 +100,11 @@ export class Checkout {
     this.visitor = o.visitor ?? new Visitor();
     this.visitor.onEnd = () => this.#tokenEnded();
     this.sale = new Sale({ ...o, visitor: this.visitor });
+    this.quoting = new Quoting(this);
+    this.changing = new Changing(this);
+    this.voucher = new Voucher(this);
+    this.keptChoice = new KeptChoice(this, o.session);
+    this.keptChoice.restore();
   }
 
   /** The fewest seats and places in one order. */
@@ -105,15 +118,64 @@ export class Checkout {
     return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(MOST, this.least)));
   }
 
-  /** Returns what a seat costs this buyer: as in their hold or booking, or with the ticket type that they chose. @param {number} i @returns {import('../event/money.js').Money|undefined} */
-  priceOf(i) {
-    const own = this.ownPlaces().find((p) => p.seat_id === this.chart.ids[i]);
-    return own?.price ?? this.prices.seat(i, this.choice.selection.has(i) ? this.choice.types.get(i) : undefined);
+  /** What the selection, the hold or the booking costs; null if nothing does. */
+  get bill() {
+    return this.quoting.bill;
   }
 
-  /** Returns the seats and places of the hold or the booking that is shown. @returns {{seat_id?: string, area_id?: string, ticket_type?: string, price?: import('../event/money.js').Money}[]} */
+  /** Why the selection cannot be held as it is, as a sentence; '' if it can. */
+  get problem() {
+    return this.phase === 'choosing' ? this.quoting.problem : this.changing.problem;
+  }
+
+  /** The choice that the basket lists; null if it lists the hold or the booking. */
+  get #listed() {
+    return this.changing.draft ?? (this.held.hold || this.phase === 'booked' ? null : this.choice);
+  }
+
+  /** The seats and places that the basket lists before the booking, and whether the buyer can change them. */
+  get shown() {
+    const choice = this.#listed;
+    const editable = this.phase === 'choosing' || this.changing.possible;
+    if (!choice) return { seats: this.held.seats, places: this.held.places, editable };
+    return { seats: [...choice.selection].sort((a, b) => a - b), places: choice.standing.chosen, editable };
+  }
+
+  /** @param {number} i a seat in the basket @returns {string} its ticket type; '' for none */
+  typeOf(i) {
+    if (this.phase === 'booked') return this.ownPlaces().find((p) => p.seat_id === this.chart.ids[i])?.ticket_type ?? '';
+    return (this.#listed ? this.#listed.types.get(i) : this.held.typeOf(i)) ?? '';
+  }
+
+  /** @param {number} k an area @returns {string[]} the ticket type of each of its places in the basket */
+  typesIn(k) {
+    if (this.phase === 'booked') return this.ownPlaces().filter((p) => p.area_id === this.chart.areas[k].id).map((p) => p.ticket_type ?? '');
+    return (this.#listed?.standing ?? this.held).typesIn(k);
+  }
+
+  /** Returns what a seat costs this buyer, with its fees: as in the basket, if it is there. @param {number} i @returns {import('../event/money.js').Money|undefined} */
+  priceOf(i) {
+    const own = this.phase === 'booked' || (this.#listed?.selection.has(i) ?? this.held.seats.includes(i));
+    return (own && this.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || this.prices.seat(i);
+  }
+
+  /** The same for each of an area's places in the basket, in the order of typesIn. @param {number} k */
+  pricesIn(k) {
+    const left = this.bill?.places.filter((p) => p.area_id === this.chart.areas[k].id) ?? [];
+    return this.typesIn(k).map((type) => {
+      const at = left.findIndex((p) => (p.ticket_type ?? '') === type);
+      return at < 0 ? this.prices.area(k, type) : left.splice(at, 1)[0].price;
+    });
+  }
+
+  /** Returns the seats and places of the hold or the booking that is shown. @returns {import('./bill.js').Bill['places']} */
   ownPlaces() {
-    return (this.phase === 'booked' ? this.booking?.tickets : this.held.hold?.price?.places) ?? [];
+    return (this.phase === 'booked' ? this.booking?.tickets ?? this.bill?.places : this.held.hold?.price?.places) ?? [];
+  }
+
+  /** Reports whether the server has priced a place otherwise than the page's settings do. @param {Pick<import('../usher.js').Hold, "price">} priced */
+  differsFromPrices({ price }) {
+    return Boolean(price?.places.some((p) => p.price.amount !== (this.prices.listed(p)?.amount ?? 0)));
   }
 
   /** Tells the buyer what has changed about the event. @param {import('../usher.js').EventInfo} before */
@@ -159,7 +221,7 @@ export class Checkout {
 
   /** @param {number} i @returns {boolean} whether changes of this seat come from this buyer */
   isOwn(i) {
-    return this.held.seats.includes(i) || (this.phase === 'holding' && this.choice.selection.has(i)) || this.tickets.some((t) => t.seats.includes(this.chart.ids[i]));
+    return this.held.seats.includes(i) || ((this.phase === 'holding' || this.changing.pending) && this.choosing.choice.selection.has(i)) || this.tickets.some((t) => t.seats.includes(this.chart.ids[i]));
   }
 
   /** @returns {Map<number, "selected"|"mine"|"booked"|"lost">} */
@@ -168,7 +230,7 @@ export class Checkout {
     for (const t of this.tickets) for (const id of t.seats) marks.set(this.chart.indexOf(id), 'booked');
     for (const i of this.choice.lost.keys()) marks.set(i, 'lost');
     for (const i of this.choice.selection) marks.set(i, 'selected');
-    if (this.phase === 'held' || this.phase === 'paying') for (const i of this.held.seats) marks.set(i, 'mine');
+    if (this.phase === 'held' || this.phase === 'paying') for (const i of this.shown.seats) marks.set(i, this.held.seats.includes(i) ? 'mine' : 'selected');
     marks.delete(-1);
     return marks;
   }
@@ -188,6 +250,7 @@ export class Checkout {
 
   async #claim(wanted) {
     this.choice.forget();
+    if (this.voucher.untried) this.voucher.use(this.voucher.text.trim());
     await this.#reserve(this.memory.record('reserve', { event_id: this.event.event_id, holder_id: this.holderId, ...this.choice.withVoucher(wanted) }));
   }
 
@@ -223,12 +286,18 @@ export class Checkout {
 
   #take(hold) {
     this.choice.empty();
+    this.choice.voucher = '';
     this.notice = null;
     this.phase = 'held';
     this.held.follow(hold);
     this.#reportHold();
-    const listed = (p) => (p.seat_id ? this.prices.seat(this.chart.indexOf(p.seat_id), p.ticket_type) : this.prices.area(this.chart.areas.findIndex((a) => a.id === p.area_id), p.ticket_type));
-    if (hold.price?.places.some((p) => p.price.amount !== (listed(p)?.amount ?? 0))) this.onDoubt();
+    if (this.differsFromPrices(hold)) this.onDoubt();
+  }
+
+  /** Shows the hold that a change has put in place of the shown one. @param {import('../usher.js').Hold} hold */
+  replaceHold(hold) {
+    this.dropHold();
+    this.#take(hold);
   }
 
   #reportHold() {
@@ -244,6 +313,7 @@ export class Checkout {
     if (hold.hold_id !== this.held.hold?.hold_id) return;
     this.#holdInDoubt = this.busy;
     if (this.busy) return;
+    if (hold.replaced_by) return void this.ask();
     this.held.renew(hold);
     this.#reportHold();
     this.paying.handleHold(hold);
@@ -261,11 +331,22 @@ export class Checkout {
     const id = this.held.hold?.hold_id;
     if (!id) return;
     try {
-      const hold = await this.usher.reservation(id);
-      if (this.held.hold?.hold_id === id) this.#applyHold(hold);
+      const hold = await currentHold(this.usher, id);
+      if (this.held.hold?.hold_id !== id) return;
+      if (hold.hold_id !== id && this.busy) return this.recheck();
+      if (hold.hold_id !== id) { // another tab or device has changed it, or this one before a reload
+        this.changing.draft = null;
+        this.replaceHold(hold);
+      }
+      this.#applyHold(hold);
     } catch (error) {
       if (error.status === 404 && this.held.hold?.hold_id === id) this.ended(this.words.text('error.hold_expired'));
     }
+  }
+
+  /** Has the hold fetched again when the current request has ended. */
+  recheck() {
+    this.#holdInDoubt = true;
   }
 
   /** Ends a hold without a booking. Its seats can be chosen again if they are still free. @param {string} text @param {boolean} [released]  whether it ended before its time */
@@ -281,6 +362,8 @@ export class Checkout {
     const { hold, seats } = this.held;
     this.report(released ? 'release' : 'expire', { ...hold, status: released ? 'released' : 'expired' }, hold.hold_id);
     this.choice.again = seats;
+    this.choice.voucher = this.held.voucher;
+    for (const i of seats) if (hold.price) this.choice.types.set(i, this.held.typeOf(i));
     this.dropHold();
   }
 
@@ -325,7 +408,8 @@ export class Checkout {
 
   /** @param {import('../usher.js').BookRequest['payment']} payment */
   async book(payment) {
-    if (this.phase !== 'held' || this.busy) return;
+    if (this.changing.pending) await this.changing.settle();
+    if (this.phase !== 'held' || this.busy || this.changing.pending) return;
     const { hold_id, fencing_token } = this.held.hold;
     await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment }));
   }
@@ -412,6 +496,7 @@ export class Checkout {
     if (error.code.startsWith('admission_')) this.admission?.refused();
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
+    if (this.phase === 'holding' && this.voucher.rejected(error)) return this.onChange();
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
     if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
     this.say(text, 'warn', true);

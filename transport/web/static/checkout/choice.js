@@ -15,7 +15,9 @@ export class Choice {
     this.selection = new Set();
     /** @type {Map<number, string>} ticket types by seat. They stay when a hold ends, for choosing the same seats again */
     this.types = new Map();
-    /** The code that the buyer has typed. */
+    /** @type {Set<number>} seats that are not free, but the buyer's: those of the hold that this choice is to change */
+    this.held = new Set();
+    /** The code of the voucher that is applied. */
     this.voucher = '';
     this.standing = new Standing(chart, seats);
     /** @type {Map<number, number>} chosen seats that others took, with their state at that time */
@@ -26,6 +28,39 @@ export class Choice {
     this.suggested = [];
     /** @type {number[]} the seats of a hold that ended */
     this.again = [];
+  }
+
+  /** Returns what a hold has, as a choice. @param {import('../event/chart.js').Chart} chart @param {import('../event/seats.js').Seats} seats @param {number} most @param {import('./held.js').Held} held */
+  static ofHold(chart, seats, most, held) {
+    const choice = new Choice(chart, seats, most);
+    choice.selection = new Set(held.seats);
+    choice.types = new Map(held.seats.map((i) => [i, held.typeOf(i)]));
+    choice.standing.chosen = new Map(held.places);
+    choice.standing.types = new Map([...held.places.keys()].map((k) => [k, held.typesIn(k)]));
+    choice.voucher = held.voucher;
+    choice.own(held);
+    return choice;
+  }
+
+  /** Lets the choice have the seats and places of a hold, although they are not free. @param {import('./held.js').Held} held */
+  own(held) {
+    this.held = new Set(held.seats);
+    this.standing.held = held.places;
+  }
+
+  /** Reports whether a seat can be chosen. @param {number} i */
+  isFree(i) {
+    return this.seats.state[i] === AVAILABLE || this.held.has(i);
+  }
+
+  /** Returns each seat and place with its ticket type, in the order of the server's prices. @returns {import('./bill.js').Place[]} */
+  places() {
+    const typed = (place, type) => (type ? { ...place, ticket_type: type } : place);
+    const ascending = (numbers) => [...numbers].sort((a, b) => a - b);
+    return [
+      ...ascending(this.selection).map((i) => typed({ seat_id: this.chart.ids[i] }, this.types.get(i))),
+      ...ascending(this.standing.chosen.keys()).flatMap((k) => this.standing.typesIn(k).map((type) => typed({ area_id: this.chart.areas[k].id }, type))),
+    ];
   }
 
   /** The number of chosen seats and places. */
@@ -104,9 +139,9 @@ export class Choice {
     return offered.length === whole || kept.length + offered.length > whole ? offered : [...kept, ...offered];
   }
 
-  /** Removes the changed seats that others have now from the choice. @param {number[]} changed @returns {number[]} the removed seats */
-  loseTaken(changed) {
-    const gone = changed.filter((i) => this.selection.has(i) && this.seats.state[i] !== AVAILABLE);
+  /** Removes the seats that others have now from the choice. @returns {number[]} the removed seats */
+  loseTaken() {
+    const gone = [...this.selection].filter((i) => !this.isFree(i));
     for (const i of gone) this.#lose(i);
     return gone;
   }

@@ -1,13 +1,14 @@
-import { AVAILABLE } from '../client/packed.js';
-
-/** Changes a buyer's choice, by the buyer's clicks or because others took seats, and announces each change. */
+/** Changes a buyer's choice, by the buyer's clicks or because others took seats, and announces each change. While seats are held, it changes the draft: see Changing. */
 export class Choosing {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
     this.chart = checkout.chart;
-    this.choice = checkout.choice;
     this.words = checkout.words;
+  }
+
+  get choice() {
+    return this.checkout.changing.draft ?? this.checkout.choice;
   }
 
   /** @returns {string} what is chosen, e.g. `2 seats and one place` */
@@ -17,7 +18,7 @@ export class Choosing {
 
   /** Chooses a seat or removes it, with the rest of its table if that is sold whole. @param {number} i @returns {boolean} whether it is selected now */
   toggle(i) {
-    if (!this.#may()) return false;
+    if (!this.#may(!this.checkout.held.seats.includes(i) && !this.choice.selection.has(i))) return false;
     const { checkout: c, chart, words } = this;
     const { selection, lost } = this.choice;
     const row = chart.rows[chart.row[i]];
@@ -29,7 +30,7 @@ export class Choosing {
       c.changed(words.text('choice.removed', { seat: name }));
       return false;
     }
-    if (seats.some((seat) => c.seats.state[seat] !== AVAILABLE)) {
+    if (seats.some((seat) => !this.choice.isFree(seat))) {
       c.say(words.text('choice.unavailable', { seat: name }), 'info');
       return false;
     }
@@ -43,8 +44,10 @@ export class Choosing {
     return true;
   }
 
-  #may() {
+  /** @param {boolean} more  whether the buyer asks for a seat or place that they do not have, which needs an admission */
+  #may(more) {
     const { checkout: c, words } = this;
+    if (c.changing.possible) return this.#mayChange(more);
     if (c.phase === 'booked') c.phase = 'choosing';
     if (c.phase === 'choosing' && c.sale.over) {
       c.say(words.text(c.sale.state === 'cancelled' ? 'error.event_cancelled' : 'error.not_on_sale.over'), 'info');
@@ -62,6 +65,13 @@ export class Choosing {
     return false;
   }
 
+  #mayChange(more) {
+    const { checkout: c, words } = this;
+    const why = c.offer ? 'change.offer' : more && !c.isOpen() ? 'change.turn_over' : !c.changing.edit() && 'choice.busy';
+    if (why) c.say(words.text(why), 'info');
+    return !why;
+  }
+
   #hasRoom(more = 1) {
     if (this.choice.total + more <= this.choice.most) return true;
     this.checkout.say(this.words.text('choice.most', { count: this.choice.most }), 'info');
@@ -70,7 +80,7 @@ export class Choosing {
 
   /** @param {number} k an area @param {1|-1} by */
   addPlaces(k, by) {
-    if (!this.#may() || (by > 0 && !this.#hasRoom())) return;
+    if (!this.#may(by > 0) || (by > 0 && !this.#hasRoom())) return;
     const { checkout: c, words } = this;
     const { standing } = this.choice;
     const had = standing.chosen.get(k) ?? 0;
@@ -83,15 +93,20 @@ export class Choosing {
 
   /** Gives a chosen seat a ticket type. @param {number} i @param {string} type  '' for none */
   setType(i, type) {
-    this.choice.types.set(i, type);
+    this.#toRetype()?.types.set(i, type);
     this.checkout.onChange();
   }
 
   /** The same for a place in an area. @param {number} k @param {number} place  from 0 @param {string} type */
   setPlaceType(k, place, type) {
-    const { standing } = this.choice;
-    standing.types.set(k, standing.typesIn(k).with(place, type));
+    const standing = this.#toRetype()?.standing;
+    standing?.types.set(k, standing.typesIn(k).with(place, type));
     this.checkout.onChange();
+  }
+
+  #toRetype() {
+    const { checkout: c } = this;
+    return c.held.hold ? c.changing.edit() : c.choice;
   }
 
   /** Chooses these seats and no others. @param {number[]} wanted */
@@ -116,10 +131,10 @@ export class Choosing {
     this.choose(this.choice.withAlternative(seatIds));
   }
 
-  /** Removes the changed seats that others have taken from the choice. @param {number[]} changed */
-  seatsChanged(changed) {
+  /** Removes the seats that others have taken from the choice. It checks all of them, since a restored choice is older than the map. */
+  seatsChanged() {
     if (!this.#goesOn()) return;
-    const gone = this.choice.loseTaken(changed);
+    const gone = this.choice.loseTaken();
     if (gone.length === 0) return;
     const { words } = this;
     this.checkout.changed(words.text('choice.taken', { seats: words.groups(gone.map((i) => words.place(this.chart, i))) }), true);

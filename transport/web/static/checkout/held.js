@@ -1,4 +1,5 @@
 import { stageOf } from '../client/stage.js';
+import { billOf } from './bill.js';
 import { countPlaces, placesOf } from './standing.js';
 
 /**
@@ -9,6 +10,7 @@ export class Held {
   /**
    * @param {object} o
    * @param {import('../event/chart.js').Chart} o.chart
+   * @param {import('../usher.js').EventInfo} o.event
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('../client/live.js').Live} o.live
    * @param {import('./memory.js').Memory} o.memory
@@ -17,6 +19,9 @@ export class Held {
    */
   constructor(o) {
     this.chart = o.chart;
+    this.event = o.event;
+    /** @type {import('./bill.js').Bill|null} of the last hold. It outlasts the hold, for the confirmation */
+    this.bill = null;
     this.clock = o.clock;
     this.live = o.live;
     this.memory = o.memory;
@@ -49,6 +54,23 @@ export class Held {
     this.renew(hold);
     this.seats = this.chart.seatsOf(hold.seat_ids ?? []);
     this.places = placesOf(this.chart, hold.areas);
+    this.bill = billOf(this.hold, this.event);
+  }
+
+  /** The code of the hold's voucher; '' if it has none. */
+  get voucher() {
+    return this.hold?.price?.discounts?.[0]?.voucher ?? '';
+  }
+
+  /** @param {number} i a seat @returns {string} its ticket type; '' for none */
+  typeOf(i) {
+    return this.hold?.price?.places.find((p) => p.seat_id === this.chart.ids[i])?.ticket_type ?? '';
+  }
+
+  /** @param {number} k an area @returns {string[]} the ticket type of each place there */
+  typesIn(k) {
+    const own = this.hold?.price?.places.filter((p) => p.area_id === this.chart.areas[k].id) ?? [];
+    return Array.from({ length: this.places.get(k) ?? 0 }, (_, place) => own[place]?.ticket_type ?? '');
   }
 
   /** Updates the fields of the same hold. @param {Partial<import('../usher.js').Hold>} hold */

@@ -22,7 +22,8 @@ export class Paying {
   /** Asks the form how the buyer pays, and books that way. @param {import('../pay/forms.js').PayForm} form */
   async collect(form) {
     const { checkout: c } = this;
-    if (c.phase !== 'held' || c.busy) return undefined;
+    if (c.phase !== 'held' || c.busy || c.changing.pending) return undefined;
+    if (c.voucher.untried) return c.voucher.apply(); // the buyer pays once the total shows it
     let payment;
     let mistake = '';
     await c.act(null, async () => {

@@ -10,6 +10,8 @@ export class Standing {
     this.chosen = new Map();
     /** @type {Map<number, string[]>} area → the ticket types of its first places; '' is none */
     this.types = new Map();
+    /** @type {Map<number, number>} area → places that are not free, but the buyer's */
+    this.held = new Map();
   }
 
   get total() {
@@ -18,7 +20,7 @@ export class Standing {
 
   /** @param {number} k @returns {number} */
   left(k) {
-    return this.seats.free[k] ?? this.chart.areas[k].capacity;
+    return (this.seats.free[k] ?? this.chart.areas[k].capacity) + (this.held.get(k) ?? 0);
   }
 
   /** @param {number} k @param {number} n @returns {number} the new number */
@@ -60,7 +62,7 @@ export class Standing {
 
 /** Returns the field `ticket_types` of a request; nothing if no ticket has a type. @param {string[]} types */
 export function countTypes(types) {
-  const named = types.filter(Boolean);
+  const named = types.filter(Boolean).sort();
   return named.length > 0 ? { ticket_types: Object.fromEntries(named.map((type) => [type, named.filter((t) => t === type).length])) } : {};
 }
 

@@ -83,7 +83,11 @@ export class KeptHolds {
   async find() {
     for (const kept of this.list()) {
       try {
-        const hold = await this.usher.reservation(kept.hold_id);
+        const hold = await currentHold(this.usher, kept.hold_id);
+        if (OPEN.has(stageOf(hold)) && hold.hold_id !== kept.hold_id) {
+          this.add(hold);
+          this.remove(kept.hold_id);
+        }
         if (OPEN.has(stageOf(hold))) return { ...kept, ...hold };
       } catch (error) {
         if (!(error instanceof UsherError) || error.status !== 404) throw error;
@@ -102,6 +106,16 @@ export class KeptHolds {
   #dropOld() {
     for (const [key, kept] of entries(this.store, PREFIX)) if (!(kept.until > Date.now())) this.store.removeItem(key);
   }
+}
+
+/**
+ * Returns a hold or, if it was changed, the one that has its place now.
+ *
+ * @param {Pick<import('../usher.js').Usher, "reservation">} usher @param {string} holdId @returns {Promise<import('../usher.js').Hold>}
+ */
+export async function currentHold(usher, holdId) {
+  const hold = await usher.reservation(holdId);
+  return hold.replaced_by ? currentHold(usher, hold.replaced_by) : hold;
 }
 
 /**

@@ -199,7 +199,7 @@ export class Visit {
   #followSeats(first) {
     const { usher, live, event, signal, chart, seats, checkout: { choosing } } = this;
     const changed = (indexes, isFirst) => {
-      choosing.seatsChanged(indexes);
+      choosing.seatsChanged();
       this.tell('seats', indexes, isFirst);
     };
     feed({

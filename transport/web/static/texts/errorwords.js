@@ -15,7 +15,7 @@ const FAULTS = new Set([
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */
-const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'not_extendable', 'claim_size', 'sold_whole', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'invitation_required', 'invitation_invalid', 'invitation_used']);
+const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'not_extendable', 'prices_changed', 'tickets_missing', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'invitation_required', 'invitation_invalid', 'invitation_used']);
 
 /** @type {WeakSet<UsherError>} */
 const logged = new WeakSet();
@@ -33,6 +33,8 @@ function textOfCode(words, error) {
   if (code === 'claim_size' && quantity < least) return words.text('error.claim_size.least', { count: least });
   if (code === 'claim_size' && most) return words.text('error.claim_size.most', { count: most });
   if (code === 'voucher_too_small') return limit ? words.text('error.voucher_too_small', { count: limit }) : words.text('error.voucher_used_up');
+  if (code === 'tickets_missing' && error.ticket_type) return ruleText(words, error);
+  if (code === 'prices_changed') return words.sentences(words.text('error.prices_changed'), error.amount && words.text('change.would_cost', { amount: words.money(error.amount) }));
   if (code === 'not_on_sale' && error.sale_over) return words.text('error.not_on_sale.over');
   if (code === 'payment_declined') return declineText(words, error);
   if (code === 'bad_request' && error.field === 'return_url') return words.text('error.bad_request.return_url');
@@ -41,6 +43,13 @@ function textOfCode(words, error) {
   if (code === 'halted') return words.text('error.internal');
   if (FAULTS.has(code)) return words.text('failure.page');
   return words.has(`error.${code}`) ? words.text(`error.${code}`) : null;
+}
+
+/** Names the ticket type that cannot be bought alone, and what it needs. @param {Words} words @param {Partial<UsherError>} error */
+function ruleText(words, { ticket_type, needs = [], per_needed }) {
+  const names = needs.length > 0 ? needs.map((type) => words.name('type', type)) : [words.text('basket.no_type')];
+  const rule = words.text('error.tickets_missing.needs', { type: words.name('type', ticket_type), needs: names.join(' / ') });
+  return words.sentences(rule, per_needed && words.text('error.tickets_missing.each', { most: per_needed }));
 }
 
 /** Returns why a card was declined, if the buyer can act on that, and what has become of the seats. @param {Words} words @param {Partial<UsherError>} error */

@@ -1,0 +1,86 @@
+import { entry, feeOn, share } from '../event/prices.js';
+
+/**
+ * A price as buyers read it: each place costs what its ticket will say, so nothing changes between choosing, holding and booking.
+ * Invariant: the places and `fees` add up to `amount`.
+ *
+ * @typedef {import('../event/money.js').Money} Money
+ * @typedef {{seat_id?: string, area_id?: string, ticket_type?: string}} Place
+ *
+ * @typedef {object} Bill
+ * @property {Money} amount  the total to pay
+ * @property {boolean} settled  false: the page's own estimate, until the server has responded
+ * @property {(Place & {price?: Money})[]} places  with the fees per ticket, and less the discount
+ * @property {{name: string, amount: Money}[]} fees  those that are not in the places
+ * @property {Money} [included]  the sum of the fees that are
+ * @property {{voucher: string, amount: Money}[]} discounts  already deducted
+ */
+
+const add = (/** @type {number[]} */ numbers) => numbers.reduce((a, b) => a + b, 0);
+
+/** Returns the bill of a quote or a hold; null if it costs nothing. @param {Pick<import('../usher.js').Hold, "amount"|"price">} priced @param {import('../usher.js').EventInfo} event @returns {Bill|null} */
+export function billOf({ amount, price }, event) {
+  if (!amount?.currency) return null;
+  const { places = [], fees = [], discounts = [] } = price ?? {};
+  const money = (n) => ({ amount: n, currency: amount.currency });
+  const net = discounted(places.map((p) => p.price.amount), add(discounts.map((d) => d.amount.amount)));
+  // A hold keeps the fees that it was made with. One that has changed since cannot be split among the places.
+  const perTicket = fees.filter(({ name, amount: charged }) => {
+    const fee = entry(event.fees, name);
+    return fee?.per === 'ticket' && add(net.map((n) => feeOn(fee, n))) === charged.amount;
+  });
+  const included = add(perTicket.map((fee) => fee.amount.amount));
+  return {
+    amount,
+    settled: true,
+    places: places.map((p, k) => ({ ...p, price: money(net[k] + add(perTicket.map(({ name }) => feeOn(event.fees[name], net[k])))) })),
+    fees: fees.filter((fee) => !perTicket.includes(fee) && fee.amount.amount > 0),
+    included: included ? money(included) : undefined,
+    discounts,
+  };
+}
+
+/**
+ * Returns what places cost by the event's settings.
+ *
+ * @param {Place[]} places  in the server's order, on which the rounding of a discount depends
+ * @param {import('../event/prices.js').Prices} prices
+ * @param {Bill['discounts']} [discounts]  of the last bill, because the page does not know a voucher's terms
+ * @returns {Bill|null}
+ */
+export function estimate(places, prices, discounts = []) {
+  const { event } = prices;
+  const listed = places.map((p) => prices.listed(p));
+  const rules = Object.entries(event.fees ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+  const currency = [...listed, ...rules.map(([, fee]) => fee.amount)].find(Boolean)?.currency;
+  if (!currency || places.length === 0) return null;
+  const money = (n) => ({ amount: n, currency });
+  const gross = listed.map((price) => price?.amount ?? 0);
+  const off = Math.min(discounts[0]?.amount.amount ?? 0, add(gross));
+  const net = discounted(gross, off);
+  const fees = rules.map(([name, fee]) => ({ name, amount: money(fee.per === 'ticket' ? add(net.map((n) => feeOn(fee, n))) : feeOn(fee, add(net))) }));
+  const price = { places: places.map((p, k) => ({ ...p, price: money(gross[k]) })), fees, discounts: discounts.map((d) => ({ ...d, amount: money(off) })) };
+  return { ...billOf({ amount: money(add(net) + add(fees.map((fee) => fee.amount.amount))), price }, event), settled: false };
+}
+
+/** Returns the bill of a booking. @param {import('../usher.js').Booking} booking @param {Bill|null} paid  the bill of the last hold, which names the fees and the voucher @returns {Bill|null} */
+export function billOfBooking({ amount, tickets, refunded }, paid) {
+  if (!amount) return null;
+  const same = paid?.amount.amount === amount.amount && !refunded;
+  const places = tickets ?? (same ? paid.places : []);
+  const addsUp = same && add([...places.map((p) => p.price?.amount ?? 0), ...paid.fees.map((fee) => fee.amount.amount)]) === amount.amount;
+  return { fees: [], discounts: [], ...(addsUp && paid), amount, settled: true, places };
+}
+
+/** Spreads a discount over prices in proportion, as `spread` in engine/pricing/price.go does. @param {number[]} prices @param {number} off */
+function discounted(prices, off) {
+  const sum = add(prices);
+  let before = 0;
+  let taken = 0;
+  return prices.map((price) => {
+    const from = taken;
+    before += price;
+    taken = off && share(before, off, sum);
+    return price - (taken - from);
+  });
+}

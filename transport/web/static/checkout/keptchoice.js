@@ -1,0 +1,45 @@
+/** A selection older than this is not restored, milliseconds. */
+const OLD = 3_600_000;
+
+/** Stores what a buyer has chosen and does not hold yet, for this tab: it survives a reload, and the removal of the elements. */
+export class KeptChoice {
+  #written = '';
+
+  /** @param {import('./checkout.js').Checkout} checkout @param {Storage} session */
+  constructor(checkout, session) {
+    const { event, holderId } = checkout;
+    this.checkout = checkout;
+    this.session = session;
+    this.name = `usher.choice.${event.event_id}.${event.created_at}/${holderId}`;
+  }
+
+  /** Restores the selection. Seats that others have taken meanwhile are lost as soon as the map says so. */
+  restore() {
+    const { choice, prices, sale } = this.checkout;
+    try {
+      const { at, request } = JSON.parse(this.session.getItem(this.name));
+      if (!(Date.now() - at < OLD) || sale.over) return;
+      choice.restore(request);
+      choice.keepTypes(prices.types);
+      choice.loseTaken();
+      this.#written = '?';
+    } catch {
+      // Nothing is stored, it is not ours, or storage is forbidden.
+    }
+  }
+
+  /** Must be called after each change. A request for a hold is stored by Memory instead. */
+  sync() {
+    const { choice, phase } = this.checkout;
+    const request = phase === 'choosing' && (choice.total > 0 || choice.voucher) ? choice.withVoucher(choice.request()) : null;
+    const text = request ? JSON.stringify(request) : '';
+    if (text === this.#written) return;
+    this.#written = text;
+    try {
+      if (request) this.session.setItem(this.name, JSON.stringify({ at: Date.now(), request }));
+      else this.session.removeItem(this.name);
+    } catch {
+      // Storage is full or forbidden: the selection lasts as long as the page.
+    }
+  }
+}

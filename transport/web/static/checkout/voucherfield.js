@@ -1,0 +1,48 @@
+import { button, fold, icon } from '../elements/controls.js';
+import { h } from '../elements/dom.js';
+
+/** The basket's field for a voucher. It is built once, and so keeps what is being typed, and the caret. */
+export class VoucherField {
+  /** @param {import('./checkout.js').Checkout} checkout */
+  constructor(checkout) {
+    const { voucher, words } = checkout;
+    this.checkout = checkout;
+    this.input = h('input', {
+      type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), 'aria-describedby': 'voucher-error', dir: 'auto',
+      autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, enterKeyHint: 'done', maxLength: 128,
+      oninput: () => {
+        voucher.type(this.input.value);
+        this.#update();
+      },
+    });
+    this.error = h('span.error', { id: 'voucher-error' });
+    this.apply = button('quiet', 'voucher-apply', words.text('voucher.apply'), undefined, { type: 'submit' });
+    const onsubmit = (e) => {
+      e.preventDefault();
+      voucher.apply();
+    };
+    this.box = fold('voucher', 'voucher-open', words.text('basket.have_voucher'), {}, h('form', { onsubmit }, this.input, this.apply, this.error));
+  }
+
+  /** @returns {HTMLElement|null} */
+  view() {
+    const { voucher, words, busy } = this.checkout;
+    if (!voucher.offered) return null;
+    if (!voucher.code || voucher.checking) return this.#update();
+    // It has the field's key, so that the focus moves to it, and back.
+    const remove = button('link', 'voucher', words.text('voucher.remove'), () => voucher.use(''), { disabled: busy });
+    const name = words.text('basket.voucher', { code: this.checkout.bill?.discounts[0]?.voucher ?? voucher.code });
+    return h('div.voucher.applied', {}, icon('tag'), h('span', {}, h('strong', {}, name), h(voucher.error ? 'span.error' : 'small', {}, voucher.error || voucher.saving())), remove);
+  }
+
+  #update() {
+    const { text, code, error, checking } = this.checkout.voucher;
+    if (this.input.value !== (text || code)) this.input.value = text || code;
+    this.input.setAttribute('aria-invalid', String(error !== ''));
+    this.apply.setAttribute('aria-disabled', String(checking)); // a disabled button would lose the focus
+    this.box.open ||= text !== '' && error !== this.error.textContent;
+    this.error.textContent = error;
+    this.error.hidden = !error;
+    return this.box;
+  }
+}
