@@ -342,6 +342,23 @@ func (e *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEnt
 	return read(ctx, e, partyID(entryID), partyOf)
 }
 
+// EntryQuery selects a holder's entry of an event's waiting list.
+type EntryQuery struct{ EventID, HolderID string }
+
+// WaitlistEntries returns a holder's newest entry in any state, or none: earlier ones have ended.
+// Errors: ErrUnknownEvent, *InvalidError, read errors.
+func (e *Engine) WaitlistEntries(ctx context.Context, q EntryQuery) ([]WaitlistEntry, error) {
+	holder, err := input.Holder(q.HolderID)
+	return read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) ([]WaitlistEntry, error) {
+		n := v.Office.PartyOf(v.No, holder)
+		if n == 0 {
+			return []WaitlistEntry{}, nil
+		}
+		w, err := partyOf(v, n)
+		return []WaitlistEntry{w}, err
+	}, err)
+}
+
 // LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again
 // is not an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, consensus
 // errors.

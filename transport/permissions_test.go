@@ -156,6 +156,7 @@ var rights = []right{
 
 	{call: "POST /v1/events/{event_id}/waitlist", ask: (*rightsWorld).wait, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "GET /v1/events/{event_id}/waitlist", ask: event("/waitlist"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "GET /v1/waitlist", ask: (*rightsWorld).ownEntries, want: "401 401   200 403 404   200 200 200 200   404 404 404"},
 	{call: "GET /v1/waitlist/{entry_id}", ask: (*rightsWorld).waiting, want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "PUT /v1/waitlist/{entry_id}/tickets", ask: (*rightsWorld).entryTickets, idle: true, want: "401 401   200 404 404   403 200 200 200   403 404 404"},
 	{call: "DELETE /v1/waitlist/{entry_id}", ask: (*rightsWorld).waiting, want: "401 401   204 404 404   403 204 204 204   403 404 404"},

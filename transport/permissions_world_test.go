@@ -478,6 +478,11 @@ func (w *rightsWorld) waiting() asked {
 	return asked{path: "/v1/waitlist/" + entry.EntryID}
 }
 
+func (w *rightsWorld) ownEntries() asked {
+	id := strings.TrimPrefix(w.waiting().path, "/v1/waitlist/")
+	return asked{path: "/v1/waitlist?event_id=" + w.full + "&holder_id=" + w.holder, shows: id}
+}
+
 func (w *rightsWorld) entryTickets() asked {
 	return asked{path: w.waiting().path + "/tickets", body: `{}`}
 }

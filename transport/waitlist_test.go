@@ -21,6 +21,24 @@ func TestAnOfferIsTold(t *testing.T) {
 	c.unsubscribe(2, "entry_id", entry)
 }
 
+func TestAHolderFindsTheirEntry(t *testing.T) {
+	h := newServer(t)
+	h.claim(testEventID, "sue", `"best":{"quantity":20,"adjacent":false}`).is(201)
+	join := func() string {
+		return h.post(testEvent+"/waitlist", `{"holder_id":"ann","quantity":1,"category":"gold"}`).is(201).str("entry_id")
+	}
+	const list = "/v1/waitlist?event_id=" + testEventID
+	h.get(list+"&holder_id=ann").is(200).count("items", 0)
+	h.delete("/v1/waitlist/" + join()).is(204)
+	h.get(list+"&holder_id=ann").is(200).field("items.0.status", "left")
+	again := join()
+	h.get(list, "Usher-Holder: ann").is(200).count("items", 1).field("items.0.entry_id", again)
+	h.get(list+"&holder_id=sue").is(200).count("items", 0)
+	h.get(list).fails(400, "bad_request")
+	h.get("/v1/waitlist?holder_id=ann").fails(400, "bad_request")
+	h.get("/v1/waitlist?holder_id=ann&event_id=hall:2031-01-01").fails(404, "unknown_event")
+}
+
 func TestPartyWithAWheelchairWaits(t *testing.T) {
 	h := newClub(t)
 	held := h.claim(clubID, "ada", `"seat_ids":["W1","W2"]`).is(201)

@@ -401,6 +401,11 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	return p, true
 }
 
+// PartyOf returns the number of a holder's newest party; 0: there is none, or it was forgotten. Read-only.
+func (o *Office) PartyOf(event uint32, holder string) uint32 {
+	return o.read(event).waitlist.byHolder[holder]
+}
+
 // Parties returns up to most parties of an event with numbers above after, in the order in which they joined.
 // Read-only.
 func (o *Office) Parties(event, after uint32, most int) (parties []Party) {

@@ -4231,6 +4231,17 @@ type DeadLettersParams struct {
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
+// WaitlistEntriesParams defines parameters for WaitlistEntries.
+type WaitlistEntriesParams struct {
+	EventID EventID `form:"event_id" json:"event_id"`
+
+	// HolderID Required unless the `Usher-Holder` header or a token identifies the holder.
+	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // LeaveWaitlistParams defines parameters for LeaveWaitlist.
 type LeaveWaitlistParams struct {
 	// HolderID Restricts the request to this holder's bookings. See booking ownership.
@@ -4968,6 +4979,14 @@ func (c *Client) RetryDeadLetters(ctx context.Context, venueID string, webhookID
 func (c *Client) RotateVenueWebhookSecret(ctx context.Context, venueID string, webhookID string, body RotateVenueWebhookSecretRequest, options ...Option) (*VenueWebhook, error) {
 	return answer[VenueWebhook](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/rotate-secret", ids: []string{venueID, webhookID}, keyed: true, body: body}, options)
 }
+
+// WaitlistEntries calls GET /v1/waitlist: find a holder's entry.
+// It takes [WaitlistEntriesParams] as an option.
+func (c *Client) WaitlistEntries(ctx context.Context, options ...Option) (*WaitlistPage, error) {
+	return answer[WaitlistPage](ctx, c, call{method: "GET", path: "/v1/waitlist"}, options)
+}
+
+func (p WaitlistEntriesParams) apply(c *call) error { return c.addQuery(p) }
 
 // LeaveWaitlist calls DELETE /v1/waitlist/{entry_id}: leave the waiting list.
 // It takes [LeaveWaitlistParams] as an option.

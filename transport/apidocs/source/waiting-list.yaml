@@ -116,6 +116,32 @@ paths:
               schema: {$ref: '#/components/schemas/WaitlistPage'}
               example: {items: [{entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, category: premium, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 0}]}
       x-errors: [unknown_event]
+  /v1/waitlist:
+    get:
+      operationId: waitlistEntries
+      tags: [Waiting list]
+      x-right: read-own
+      summary: Find a holder's entry
+      description: |
+        Returns a holder's newest entry for an event, in any status, so that a buyer finds it again on another device. `items` is
+        empty if the holder has none.
+      parameters:
+      - {name: event_id, in: query, required: true, schema: {$ref: '#/components/schemas/EventID'}, example: 'metalist:2030-05-01:19:30'}
+      - name: holder_id
+        in: query
+        description: 'Required unless the `Usher-Holder` header or a token identifies the holder.'
+        schema: {type: string, minLength: 1, maxLength: 128}
+        example: ada
+      - {$ref: '#/components/parameters/Holder'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The entry, if there is one
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WaitlistPage'}
+              example: {items: [{entry_id: wait_3m8k, event_id: 'metalist:2030-05-01:19:30', holder_id: ada, quantity: 2, status: waiting, joined_at: '2030-04-01T10:00:00Z', ahead: 0}]}
+      x-errors: [unknown_event]
   /v1/waitlist/{entry_id}:
     get:
       operationId: waitlistEntry

@@ -20,11 +20,13 @@ func (a *API) waitlistRoutes() []Route {
 	}
 	join := backend.Method(e, "JoinWaitlist", e.Core.JoinWaitlist)
 	list := backend.Method(e, "Waitlist", e.Core.Waitlist)
+	own := backend.Method(e, "WaitlistEntries", e.Core.WaitlistEntries)
 	leave := backend.Method(e, "LeaveWaitlist", e.Core.LeaveWaitlist)
 	change := backend.Method(e, "ChangeWaitlistEntry", e.Core.ChangeWaitlistEntry)
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.guardWait(join), waitReply),
 		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, ok).Costly(),
+		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, own, items).If(own != nil),
 		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, ok),
 		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), ok).If(change != nil),
 		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, withoutResult(leave), noContent),
@@ -130,6 +132,23 @@ func readWaitlistQuery(c *Request) engine.WaitlistQuery {
 	r.After, r.Limit = q.Page()
 	c.Consistency()
 	return r
+}
+
+func readEntryQuery(c *Request) engine.EntryQuery {
+	q := c.Query()
+	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {
+		q.Refuse("holder_id", "is missing")
+	}
+	r := engine.EntryQuery{EventID: q.Text("event_id"), HolderID: c.Caller.Holder}
+	if r.EventID == "" {
+		q.Refuse("event_id", "is missing")
+	}
+	c.Consistency()
+	return r
+}
+
+func entriesInScope(c *Request, q engine.EntryQuery) error {
+	return cmp.Or(scope.CheckHolder(c.Caller.Identity, q.HolderID), scope.CheckEvents(c.Caller.Identity, q.EventID))
 }
 
 func readEntryID(c *Request) string {

@@ -50,6 +50,7 @@ export class Backend extends Connection {
   async undoCheckin(checkin_id, o) { return this.call('DELETE', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
   async joinWaitlist(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/waitlist`, o, { body, keyed: true }); }
   async waitlist(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/waitlist`, o); }
+  async waitlistEntries(o) { return this.call('GET', '/v1/waitlist', o); }
   async waitlistEntry(entry_id, o) { return this.call('GET', `/v1/waitlist/${segment('entry_id', entry_id)}`, o); }
   async leaveWaitlist(entry_id, o) { return this.call('DELETE', `/v1/waitlist/${segment('entry_id', entry_id)}`, o, { keyed: true }); }
   async changeWaitlistEntry(entry_id, body, o) { return this.call('PUT', `/v1/waitlist/${segment('entry_id', entry_id)}/tickets`, o, { body, keyed: true }); }

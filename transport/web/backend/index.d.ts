@@ -187,6 +187,8 @@ export class Backend extends Connection {
     joinWaitlist(event_id: string, body: WaitRequest, o?: WriteOptions): Promise<WaitlistEntry>;
     /** List waiting list entries: `GET /v1/events/{event_id}/waitlist` */
     waitlist(event_id: string, o?: CallOptions & Query<"waitlist">): Promise<WaitlistPage>;
+    /** Find a holder's entry: `GET /v1/waitlist` */
+    waitlistEntries(o: CallOptions & Query<"waitlistEntries">): Promise<WaitlistPage>;
     /** Read an entry: `GET /v1/waitlist/{entry_id}` */
     waitlistEntry(entry_id: string, o?: CallOptions & Query<"waitlistEntry">): Promise<WaitlistEntry>;
     /** Leave the waiting list: `DELETE /v1/waitlist/{entry_id}` */

@@ -665,6 +665,18 @@ export class Usher {
   }
 
   /**
+   * Returns a holder's newest entry of an event's waiting list, so that a buyer can find it again on another device.
+   *
+   * @param {{event_id: string, holder_id?: string}} query  with `holder_id`, unless the client's token or `holderId` names the holder
+   * @param {ReadOptions} [o]
+   * @returns {Promise<{items: WaitlistEntry[]}>} one entry, or none
+   */
+  async waitlistEntries(query, o = {}) {
+    check('waitlistEntries(query, o)', [query, OBJECT], [o, OPTIONS]);
+    return this.#http.json('GET', '/v1/waitlist', { ...o, query });
+  }
+
+  /**
    * Replaces the ticket types and the voucher of a party. If it has an offer, pay for the `hold_id` of the result, which is new.
    *
    * @param {string} entryId

@@ -42,6 +42,7 @@ const WRONG = {
   move: [['book_1', ['A-1', 'C-7'], /to is an array of 2/]],
   joinWaitlist: [['e', 2, /party is 2.*quantity/]],
   waitlistEntry: [[{ entry_id: 'wait_1' }, /entryId is an object/]],
+  waitlistEntries: [[undefined, /query is missing/]],
   changeWaitlistEntry: [[undefined, /entryId is missing/]],
   leaveWaitlist: [[undefined, /entryId is missing/]],
   giveBack: [['book_1', ['A-1'], /o is an array/]],

@@ -561,6 +561,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/waitlist": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["waitlistEntries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/waitlist/{entry_id}": {
         parameters: {
             query?: never;
@@ -5039,6 +5055,25 @@ export interface operations {
             path: {
                 event_id: components["parameters"]["EventID"];
             };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    waitlistEntries: {
+        parameters: {
+            query: {
+                event_id: components["schemas"]["EventID"];
+                /** Required unless the `Usher-Holder` header or a token identifies the holder. */
+                holder_id?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
+            };
+            path?: never;
             cookie?: never;
         };
         requestBody?: never;

@@ -4,6 +4,7 @@ import { browserStorage } from '../client/kept.js';
 import { readChart } from '../event/chart.js';
 import { ServerClock } from '../event/clock.js';
 import { feed } from '../event/feed.js';
+import { Mine } from '../event/mine.js';
 import { Seats } from '../event/seats.js';
 import { Settings } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
@@ -37,6 +38,7 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * | seats   | seats have another state: their indexes, and whether first seen   |
  * | areas   | standing areas have more or fewer places                          |
  * | event   | the event's settings have changed                                 |
+ * | mine    | the buyer's holds, bookings or waiting list entry have changed    |
  * | link    | `link`, `delayed` or `trouble` has changed                        |
  * | show    | the buyer wants to see this seat on the map                       |
  * | covered | the bottom sheet covers another height of the window              |
@@ -48,6 +50,8 @@ export class Visit {
   #listeners = new Map();
   /** @type {Promise<boolean>|undefined} */
   #sale;
+  /** @type {Promise<boolean>|undefined} */
+  #own;
 
   /**
    * @param {object} o
@@ -112,6 +116,11 @@ export class Visit {
     return (this.#sale ??= this.#loadStep(() => this.#openSale()));
   }
 
+  /** Follows the buyer's holds, bookings and waiting list entry, without loading the chart. @returns {Promise<boolean>} whether `mine` is there */
+  openMine() {
+    return (this.#own ??= this.#loadStep(() => this.#openMine()));
+  }
+
   /** Returns what the browser does not store, for the visit that replaces this one. @returns {Progress|undefined} */
   progress() {
     const { checkout: c } = this;
@@ -144,6 +153,13 @@ export class Visit {
       ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
     this.roomStarted = this.room?.start();
+    return true;
+  }
+
+  async #openMine() {
+    if (!(await this.whenOpen)) return false;
+    this.mine = new Mine({ ...this.#shared(), onChange: () => this.tell('mine') });
+    if (this.visitor.mayBuy) this.mine.refresh();
     return true;
   }
 
