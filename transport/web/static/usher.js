@@ -9,7 +9,7 @@
  *
  * docs/reference/javascript-client.md describes all of it.
  */
-import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TOKEN, check, maybe } from './client/check.js';
+import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, OBJECT, OPTIONS, ORDER, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';
 import { Http, noAddress, segment } from './client/http.js';
 import { Live } from './client/live.js';
@@ -558,17 +558,17 @@ export class Usher {
    * Cancels all or part of a booking. The refund is automatic.
    *
    * @param {string} bookingId
-   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  `seatIds`, `areas`: only these;
-   *   `holderId`: only if the booking is theirs
+   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], holderId?: string}} [o]  `seatIds`, `areas`,
+   *   `ticketIds`: only these; `holderId`: only if the booking is theirs
    * @returns {Promise<Booking>} with its remaining seats
    */
   async cancel(bookingId, o = {}) {
     check('cancel(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
-    const { seatIds, areas, holderId, ...rest } = o;
+    const { seatIds, areas, ticketIds, holderId, ...rest } = o;
     const path = `/v1/bookings/${segment(bookingId)}`;
     const query = { holder_id: holderId };
-    if (!seatIds?.length && !areas?.length) return this.#http.json('DELETE', path, { ...rest, query });
-    return this.#http.json('POST', `${path}/cancel`, { ...rest, query, body: partOf(seatIds, areas) });
+    if (!seatIds?.length && !areas?.length && !ticketIds?.length) return this.#http.json('DELETE', path, { ...rest, query });
+    return this.#http.json('POST', `${path}/cancel`, { ...rest, query, body: partOf(seatIds, areas, ticketIds) });
   }
 
   /**
@@ -706,13 +706,13 @@ export class Usher {
    * Lists a booking's tickets for resale. Each seat is refunded when someone else buys it.
    *
    * @param {string} bookingId
-   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  as for `cancel`
+   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], holderId?: string}} [o]  as for `cancel`
    * @returns {Promise<Resale>}
    */
   async giveBack(bookingId, o = {}) {
     check('giveBack(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
-    const { seatIds, areas, holderId, ...rest } = o;
-    return this.#http.json('POST', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { holder_id: holderId }, body: partOf(seatIds, areas) });
+    const { seatIds, areas, ticketIds, holderId, ...rest } = o;
+    return this.#http.json('POST', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { holder_id: holderId }, body: partOf(seatIds, areas, ticketIds) });
   }
 
   /**
@@ -732,19 +732,19 @@ export class Usher {
    * Withdraws tickets from resale, provided that nobody is holding their seats.
    *
    * @param {string} bookingId
-   * @param {WriteOptions & {seatId?: string, areaId?: string, holderId?: string}} [o]  `seatId`, `areaId`: only this seat, or one place there
+   * @param {WriteOptions & {seatId?: string, areaId?: string, ticketId?: string, holderId?: string}} [o]  only this seat, one place in this area, or this ticket
    * @returns {Promise<Resale>}
    */
   async takeBack(bookingId, o = {}) {
     check('takeBack(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
-    const { seatId, areaId, holderId, ...rest } = o;
-    return this.#http.json('DELETE', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { seat_id: seatId, area_id: areaId, holder_id: holderId } });
+    const { seatId, areaId, ticketId, holderId, ...rest } = o;
+    return this.#http.json('DELETE', `/v1/bookings/${segment(bookingId)}/resale`, { ...rest, query: { seat_id: seatId, area_id: areaId, ticket_id: ticketId, holder_id: holderId } });
   }
 
   // ---- the door
 
   /**
-   * Returns the tickets of a booking. `ticket` is the signed text for the QR code, and `/v1/tickets/{ticket}/code` returns its image.
+   * Returns the tickets of a booking. `ticket` is the signed text for the QR code, and `ticketCode` returns its image.
    *
    * @param {string} bookingId
    * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -754,6 +754,18 @@ export class Usher {
     check('tickets(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
     const { holderId, ...rest } = o;
     return this.#http.json('GET', `/v1/bookings/${segment(bookingId)}/tickets`, { ...rest, query: { holder_id: holderId } });
+  }
+
+  /**
+   * Returns a ticket's QR code as the text of an SVG image, with its quiet zone.
+   *
+   * @param {string} ticket  its `ticket_id`, or its signed text
+   * @param {ReadOptions} [o]
+   * @returns {Promise<string>}
+   */
+  async ticketCode(ticket, o = {}) {
+    check('ticketCode(ticket, o)', [ticket, TICKET_ID], [o, OPTIONS]);
+    return (await this.#http.send('GET', `/v1/tickets/${segment(ticket)}/code`, { ...o, overHttp: true, headers: { Accept: 'image/svg+xml' } })).text();
   }
 
   /**
@@ -954,9 +966,9 @@ function bookingIn(response) {
   });
 }
 
-/** Returns the body that names a part of a booking; an empty one names all of it. @param {string[]} [seatIds] @param {{area_id: string, quantity: number}[]} [areas] */
-function partOf(seatIds, areas) {
-  return { ...(seatIds?.length ? { seat_ids: seatIds } : {}), ...(areas?.length ? { areas } : {}) };
+/** Returns the body that names a part of a booking; an empty one names all of it. @param {string[]} [seatIds] @param {{area_id: string, quantity: number}[]} [areas] @param {string[]} [ticketIds] */
+function partOf(seatIds, areas, ticketIds) {
+  return { ...(seatIds?.length ? { seat_ids: seatIds } : {}), ...(areas?.length ? { areas } : {}), ...(ticketIds?.length ? { ticket_ids: ticketIds } : {}) };
 }
 
 /** Returns the fields that prove the hold is the caller's: one token for each event if the hold covers several, else a single one. @param {HeldBy} hold */

@@ -49,6 +49,7 @@ const WRONG = {
   resale: [[undefined, /bookingId is missing/]],
   takeBack: [['book_1', 'A-1', /o is the string/]],
   tickets: [[{}, /bookingId/]],
+  ticketCode: [[{ ticket_id: 'tkt_1' }, /ticket is an object/]],
   ticketKeys: [[undefined, /eventId/]],
   checkIn: [['eyJh', /scan is the string.*with ticket/]],
   undoCheckIn: [[7, /checkinId is 7/]],

@@ -24,6 +24,7 @@ export const BOOKING_ID = text('a booking_id: a string such as "book_…"');
 export const ENTRY_ID = text('an entry_id: a string such as "wait_…"');
 export const CHECKIN_ID = text('a checkin_id: a string such as "chk_…"');
 export const TICKET = text('the ticket of a place in a queue: a string such as "tick_…"');
+export const TICKET_ID = text('a ticket_id such as "tkt_…", or the signed text of a ticket');
 export const TEXT = { wants: 'a string', is: (/** @type {unknown} */ v) => typeof v === 'string' };
 export const FUNCTION = { wants: 'a function', is: isFunction };
 export const OBJECT = { wants: 'an object', is: isObject };
