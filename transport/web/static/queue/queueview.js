@@ -67,7 +67,7 @@ export class QueueView {
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
     this.#part('notes', this.notes, this.#factsKey(), () => this.#notes());
     this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, this.draw?.commitment, this.draw?.seed], () => [this.#proof()]);
-    this.#part('foot', this.foot, [queue.state, queue.busy, this.over()], () => [this.#actions()]);
+    this.#part('foot', this.foot, [queue.state, queue.place?.reason, queue.busy, this.over(), this.#early()], () => [this.#actions()]);
     this.leave.render();
     this.#speak();
     this.#tick();
@@ -175,9 +175,10 @@ export class QueueView {
     const { queue, words } = this;
     if (!this.#canJoin() || this.over()) return null;
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
-    const join = (kind) => button(kind, 'join', text, () => queue.join(this.wish.wish()), { disabled: queue.busy });
+    const kind = queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
+    const join = (when = '') => button(kind + when, 'join', text, () => queue.join(this.wish.wish()), { disabled: queue.busy });
     // Nobody joins without having seen the form.
-    return this.wish.asks ? h('div.actions', {}, button('primary.when-closed', 'queue-open', text, this.open), join('primary.when-open')) : h('div.actions', {}, join('primary'));
+    return this.wish.asks ? h('div.actions', {}, button('primary.when-closed', 'queue-open', text, this.open), join('.when-open')) : h('div.actions', {}, join());
   }
 
   #tick() {
