@@ -27,8 +27,9 @@ export function actions({ checkout: c, words, sheet, finder, book, cancelling })
     default: {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
       if (finder.best.overtaken) return row(finder.nextBest(), clear);
+      if (c.choice.total === 0 && c.choice.again.length > 0 && !c.sale.over) return row(make('primary', 'again', words.text('basket.again'), () => c.choosing.choose(c.choice.again)), finder.offered && finder.button('quiet'));
       if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : null;
-      const hasTypes = c.prices.types.length > 0;
+      const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).length) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).length);
       const unseen = hasTypes || c.choice.lost.size > 0;
       return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats()), clear);
     }

@@ -1,6 +1,6 @@
 import { button, fold, icon } from '../elements/controls.js';
 import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
-import { every, focusAgain, focusedKey, h } from '../elements/dom.js';
+import { every, fill, focusAgain, focusedKey, h } from '../elements/dom.js';
 import { Leave, turnCountdown } from '../queue/turn.js';
 import { actions } from './actions.js';
 import { CancelForm } from './cancelform.js';
@@ -23,8 +23,8 @@ const GLIMPSE = 120;
 export class Basket {
   /** @type {Countdown|null} */
   #countdown = null;
-  /** The phase and the notice at the last render, and whether a request was running. */
-  #before = { phase: '', notice: null, busy: false };
+  /** The phase and the notice at the last render, and whether a request or a claim has run since the one before. */
+  #before = { phase: '', notice: null, busy: false, holding: false };
 
   /**
    * @param {HTMLElement} host
@@ -64,11 +64,12 @@ export class Basket {
 
   render() {
     const { checkout: c } = this;
-    // A button that is replaced while it is pressed gets no click.
-    this.due = this.host.querySelector(':is(button, input, summary, label):active') !== null;
+    this.#before.busy ||= c.busy;
+    this.#before.holding ||= c.phase === 'holding';
+    // A button that is replaced while it is pressed gets no click, and an open list would close.
+    this.due = this.host.querySelector(':is(:is(button, input, summary, label):active, select:open)') !== null;
     if (this.due) return;
     const focused = focusedKey(this.host);
-    const fill = (piece, ...parts) => piece.replaceChildren(...parts.filter(Boolean));
     const nextStep = this.host.dataset.phase !== c.phase && c.phase !== 'paying';
     this.host.dataset.phase = c.phase;
     this.host.setAttribute('aria-busy', String(c.busy));
@@ -76,7 +77,7 @@ export class Basket {
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
     fill(this.head, this.#title(), this.#countdown?.element, this.#notice(), problemView(c));
-    fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.#again(), this.lines.parts(), this.voucher.view());
+    fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.#tickets(), this.finder.offered && this.finder.form(), this.#hasTurn() && this.endTurn.render());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
@@ -88,14 +89,14 @@ export class Basket {
   /** Brings the result of the buyer's last step into sight. @param {boolean} hasFocus */
   #reveal(hasFocus) {
     const { checkout: c, sheet } = this;
-    const { phase, notice, busy } = this.#before;
-    this.#before = { phase: c.phase, notice: c.notice, busy: c.busy };
-    const justHeld = phase === 'holding' && c.phase === 'held'; // a hold that is found again after a reload must not move anything
+    const { phase, notice, busy, holding } = this.#before;
+    this.#before = { phase: c.phase, notice: c.notice, busy: c.busy, holding: c.phase === 'holding' };
+    const justHeld = holding && c.phase === 'held'; // a hold that is found again after a reload must not move anything
     const warns = c.notice !== notice && c.notice?.kind === 'warn';
     if (!sheet.docked) {
       if (hasFocus && warns) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
       if (justHeld) this.foot.scrollIntoView({ block: 'nearest' });
-    } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || phase === 'holding'))) {
+    } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || holding))) {
       if (c.phase !== 'held' || justHeld) this.details.scrollTop = 0;
       sheet.open().then(() => justHeld && this.#showPayment());
     } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && c.choice.again.length === 0) sheet.open(false);
@@ -130,7 +131,7 @@ export class Basket {
 
   #title() {
     const { checkout: c, words } = this;
-    const turn = this.#hasTurn() && c.choice.total === 0 && c.sale.state === 'open';
+    const turn = this.#hasTurn() && c.choice.total === 0 && c.sale.state === 'open' && !this.finder.onlyStanding;
     const good = turn || c.phase === 'booked';
     return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.#titleText());
   }
@@ -145,6 +146,7 @@ export class Basket {
       case 'booked': return words.text('basket.title.booked');
       default:
         if (!c.isOpen() && c.sale.state !== 'cancelled') return words.text('basket.title.tickets');
+        if (this.finder.onlyStanding) return words.text('best.only_standing');
         return c.choice.total ? words.text('basket.title.choice', { what: c.choosing.word() }) : c.sale.title();
     }
   }
@@ -201,15 +203,14 @@ export class Basket {
   }
 
   #notice() {
-    const { checkout: c, words, finder } = this;
+    const { checkout: c, words } = this;
     if (c.notice) return h(`p.notice.${c.notice.kind}`, {}, c.notice.text);
-    if (c.choice.lost.size > 0 && this.sheet.docked) return h('p.notice.warn.when-closed', {}, words.text('choice.taken', { seats: words.together(c.chart, [...c.choice.lost.keys()]) }));
-    return finder.offered && c.chart.n > 0 && !finder.best.seatsLeft && h('p.notice.info', {}, words.text('best.only_standing'));
+    return c.choice.lost.size > 0 && this.sheet.docked && h('p.notice.warn.when-closed', {}, words.text('choice.taken', { seats: words.together(c.chart, [...c.choice.lost.keys()]) }));
   }
 
   /** Returns the lowest price, which a closed sheet shows where the total will be. */
   #cheapest() {
-    const price = this.sheet.docked && this.finder.offered && this.finder.best.cheapest();
+    const price = this.sheet.docked && this.finder.offered && !this.checkout.choice.again.length && this.finder.best.cheapest();
     return price && h('p.cheapest.when-closed', {}, h('span', {}, ...this.words.marked('filter.from', { low: this.words.money(price) }, (low) => h('strong', {}, low))));
   }
 
@@ -257,12 +258,6 @@ export class Basket {
     };
     const instead = c.choice.suggested.length > 0 && this.#button('suggested', words.text('basket.take_instead', { seats: name(c.choice.suggested.map((s) => s.got)), wanted: name(c.choice.suggested.map((s) => s.wanted)) }), take(() => c.choosing.takeSuggested()), 'quiet');
     return h('div.offers', {}, h('h3', {}, words.text('basket.offers')), instead, ...offers.map((ids, k) => this.#button(`offer-${k}`, words.text('basket.take', { seats: name(ids) }), take(() => c.choosing.takeAlternative(ids)), 'quiet')));
-  }
-
-  #again() {
-    const { checkout: c } = this;
-    if (c.phase !== 'choosing' || c.choice.again.length === 0 || c.choice.total > 0 || c.sale.over) return null;
-    return this.#button('again', this.words.text('basket.again'), () => c.choosing.choose(c.choice.again), 'quiet');
   }
 
   #cancelBooked() {

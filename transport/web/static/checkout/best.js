@@ -42,7 +42,7 @@ export class Best {
     this.accessible = Math.min(this.accessible, this.quantity);
     this.companion = this.hasCompanion && this.accessible ? Math.min(this.companion, this.quantity - this.accessible) : 0;
     let left = this.quantity;
-    this.types = new Map(prices.types.map((type) => {
+    this.types = new Map((this.category ? prices.typesOfCategory(this.category) : prices.types).map((type) => {
       const count = Math.min(this.types.get(type) ?? 0, left);
       left -= count;
       return [type, count];
@@ -72,8 +72,7 @@ export class Best {
     let unsupported = false;
     await c.act(null, async () => {
       try {
-        ids = (await /** @type {any} */ (c.usher).quote?.({ event_id: c.event.event_id, best: this.#criteria() }, { admissionToken: c.admission?.token() }))?.seat_ids;
-        unsupported = !ids;
+        ids = (await c.usher.quote({ event_id: c.event.event_id, holder_id: c.holderId, best: this.#criteria() }, { admissionToken: c.admission?.token() })).seat_ids;
       } catch (error) {
         this.failed = error.code === 'seats_unavailable';
         unsupported = error.code === 'not_found'; // a server of an earlier release

@@ -18,6 +18,11 @@ export class Finder {
     return c.phase === 'choosing' && c.isOpen() && c.choice.total === 0 && c.sale.state === 'open' && !this.best.overtaken;
   }
 
+  /** Whether all seats of the chart are gone, and the form offers standing places. */
+  get onlyStanding() {
+    return this.offered && this.checkout.chart.n > 0 && !this.best.seatsLeft;
+  }
+
   /** @returns {HTMLElement} */
   form() {
     const { checkout: c, best, words } = this;
@@ -51,7 +56,7 @@ export class Finder {
 
   #criteria() {
     const { checkout: c, best, words } = this;
-    const priced = ({ name, label }) => /** @type {[string, string]} */ ([name, words.facts([label, words.money(c.event.prices?.[name])])]);
+    const priced = ({ name, label }) => /** @type {[string, string]} */ ([name, words.facts([label, words.money(c.prices.category(name))])]);
     return [
       best.categories.length > 1 && field(words.text('best.category'), select('best-category', [['', words.text('best.any_category')], ...best.categories.map(priced)], best.category, (category) => this.#set({ category }), { id: 'best-category' })),
       h('div.wish', {},
@@ -64,12 +69,12 @@ export class Finder {
 
   #standing() {
     const { checkout: c, best, words } = this;
+    const areas = best.areas();
     const offer = (k) => {
       const each = c.prices.area(k);
       const text = words.text('area.places', { area: c.chart.areas[k].label, what: words.count(0, best.quantity) });
-      return button('quiet', `best-area-${k}`, words.facts([text, each && words.text('best.each', { price: words.money(each) })]), () => best.stand(k), { disabled: c.busy });
+      return button(best.seatsLeft || areas.length > 1 ? 'quiet' : 'primary', `best-area-${k}`, words.facts([text, each && words.text('best.each', { price: words.money(each) })]), () => best.stand(k), { disabled: c.busy });
     };
-    const areas = best.areas();
     if (areas.length === 0) return !best.seatsLeft && h('p.hint', {}, words.text('best.no_room'));
     return h('div.offers', {}, best.seatsLeft && h('p', {}, words.text('best.also_standing')), ...areas.map(offer));
   }

@@ -72,7 +72,7 @@ export function iconButton(name, key, label, onclick, props) {
  */
 export function stepper({ key, label, value, min = 0, max, set, words, text = words.number(value) }) {
   const step = (way, name, to) => button('step', `${key}-${way}`, '', () => set(to), { icon: name, 'aria-label': words.text(`control.${way}`, { what: label }), disabled: to < min || to > max });
-  return h('span.stepper', { role: 'group', 'aria-label': label }, step('fewer', 'minus', value - 1), h('output', { 'data-key': key }, text), step('more', 'plus', value + 1));
+  return h('span.stepper', { role: 'group', 'aria-label': label }, step('fewer', 'minus', value - 1), h('output', { id: key }, text), step('more', 'plus', value + 1));
 }
 
 /** @param {string} key @param {[value: string, text: string][]} options @param {string} value @param {(value: string) => void} set @param {Record<string, unknown>} [props] */

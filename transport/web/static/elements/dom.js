@@ -36,6 +36,18 @@ export function h(tag, props = {}, ...children) {
   return /** @type {any} */ (element);
 }
 
+/**
+ * Replaces the children of `host`, but does not touch those that stay: a field that is taken out and put back closes the on-screen
+ * keyboard. Children that stay must keep their order.
+ *
+ * @param {HTMLElement} host @param {...(Node|''|null|undefined|false)} children
+ */
+export function fill(host, ...children) {
+  const wanted = /** @type {Node[]} */ (children.filter(Boolean));
+  for (const child of [...host.childNodes]) if (!wanted.includes(child)) child.remove();
+  wanted.forEach((child, k) => host.childNodes[k] === child || host.insertBefore(child, host.childNodes[k] ?? null));
+}
+
 /** Returns the element that has the keyboard's focus, in the same shadow root as `node`. @param {Node} node */
 export function focusedBeside(node) {
   return /** @type {ShadowRoot} */ (node.getRootNode()).activeElement;

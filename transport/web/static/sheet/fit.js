@@ -8,10 +8,12 @@ const STACKED = 0.7;
 /** Properties with which an ancestor takes the window's place for `position: fixed`. */
 const CAPTURING = ['transform', 'translate', 'rotate', 'scale', 'perspective', 'filter', 'backdrop-filter'];
 
-/** Reports whether an element that is in its place in the page should become a sheet. @param {HTMLElement} element */
-export function suitsSheet(element) {
-  const { clientWidth } = document.documentElement;
-  return innerHeight >= LOWEST && matchMedia(`(max-width: ${WIDEST}px)`).matches && element.offsetWidth >= STACKED * clientWidth && !isCaptured(element);
+/** Reports whether an element that is in its place in the page should become a sheet. @param {HTMLElement} element @param {boolean} hasMap */
+export function suitsSheet(element, hasMap) {
+  if (innerHeight < LOWEST || !matchMedia(`(max-width: ${WIDEST}px)`).matches) return false;
+  const { top, width } = element.getBoundingClientRect();
+  const isMainContent = !hasMap && top + scrollY < innerHeight / 2; // as a sheet it would leave an empty page behind
+  return width >= STACKED * document.documentElement.clientWidth && !isMainContent && !isCaptured(element);
 }
 
 /** @param {Element|undefined} element */

@@ -12,7 +12,7 @@ import { arrange, join } from './page.js';
  * @property {() => void} [onDock]  is called when `docked` has changed
  */
 
-/** With less room than this, in CSS pixels, the whole sheet scrolls and not only its details: the phone is on its side, or its keyboard is up. */
+/** With less room than this, in CSS pixels, the whole sheet scrolls and not only its details. That is the case above a keyboard. */
 const CRAMPED = 460;
 
 /**
@@ -27,8 +27,8 @@ export class Sheet {
   #place = 'page';
   #open = false;
   #closedHeight = 0;
-  /** The width of the window in which the element was found to suit a sheet. */
-  #fitsAt = 0;
+  /** The layout in which the element was found to suit a sheet. */
+  #fitsIn = '';
   /** @type {Animation|undefined} */
   #slide;
   #draggedAt = -Infinity;
@@ -75,14 +75,15 @@ export class Sheet {
 
   // ---- for page.js
 
-  /** Reports whether the element can be a sheet. A sheet has no width in the page to go by, so the result is kept until the window's changes. */
+  /** Reports whether the element can be a sheet. A yes is kept until the window's width changes: a sheet has no box in the page to go by, and a keyboard must not end it. */
   fits() {
-    const { clientWidth } = document.documentElement;
-    if (this.#fitsAt === clientWidth) return true;
+    const hasMap = this.visit.has('map');
+    const layout = `${document.documentElement.clientWidth} ${hasMap}`;
+    if (this.#fitsIn === layout) return true;
     delete this.element.dataset.sheet;
-    this.#fitsAt = suitsSheet(this.element) ? clientWidth : 0;
+    this.#fitsIn = suitsSheet(this.element, hasMap) ? layout : '';
     this.#show();
-    return this.#fitsAt > 0;
+    return this.#fitsIn !== '';
   }
 
   /** @param {"page"|"bottom"|"behind"} place */
@@ -121,7 +122,7 @@ export class Sheet {
     const follows = this.docked && this.#open && scale < 1.01; // a pinch makes the visual viewport smaller, too
     this.frame.style.setProperty('--_keyboard', follows ? `${Math.max(0, innerHeight - height - offsetTop)}px` : '');
     this.frame.style.setProperty('--_room', follows ? `${height}px` : '');
-    this.frame.classList.toggle('cramped', follows && height < CRAMPED);
+    this.frame.classList.toggle('cramped', follows && height < CRAMPED && (height < innerHeight - 1 || innerWidth < 560)); // else sheet.css has two columns
   }
 
   /** @param {AbortSignal} signal */

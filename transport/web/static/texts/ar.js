@@ -199,7 +199,7 @@ export default {
   'best.companion': 'لمرافقيهم',
   'best.found': 'أفضل المقاعد في سلتك: {seats}. لم تُحجز بعد.',
   'best.hold_next': 'احجز أفضل المقاعد التالية',
-  'best.only_standing': 'لم يبقَ سوى أماكن للوقوف.',
+  'best.only_standing': 'لم يبقَ سوى أماكن للوقوف',
   'best.also_standing': 'ما زالت هناك أماكن للوقوف:',
   'best.no_room': 'لا تتسع أي منطقة وقوف لهذا العدد.',
   'best.each': '{price} للمكان',

@@ -199,7 +199,7 @@ export default {
   'best.companion': 'Für ihre Begleitpersonen',
   'best.found': 'Die besten Plätze liegen in Ihrem Warenkorb: {seats}. Sie sind noch nicht reserviert.',
   'best.hold_next': 'Nächstbeste Plätze reservieren',
-  'best.only_standing': 'Es gibt nur noch Stehplätze.',
+  'best.only_standing': 'Es gibt nur noch Stehplätze',
   'best.also_standing': 'Es gibt noch Stehplätze:',
   'best.no_room': 'In keinem Stehbereich ist Platz für so viele.',
   'best.each': 'je {price}',

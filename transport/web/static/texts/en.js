@@ -212,7 +212,7 @@ export default {
   'best.companion': 'For their companions',
   'best.found': 'The best seats are in your basket: {seats}. They are not held yet.',
   'best.hold_next': 'Hold the next best seats',
-  'best.only_standing': 'Only standing room is left.',
+  'best.only_standing': 'Only standing room is left',
   'best.also_standing': 'There is still standing room:',
   'best.no_room': 'No standing area has room for that many.',
   'best.each': '{price} each',

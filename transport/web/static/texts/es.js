@@ -199,7 +199,7 @@ export default {
   'best.companion': 'Para sus acompañantes',
   'best.found': 'Los mejores asientos están en su cesta: {seats}. Aún no están reservados.',
   'best.hold_next': 'Reservar los siguientes mejores',
-  'best.only_standing': 'Solo quedan plazas de pie.',
+  'best.only_standing': 'Solo quedan plazas de pie',
   'best.also_standing': 'Aún quedan plazas de pie:',
   'best.no_room': 'Ninguna zona de pie tiene sitio para tantos.',
   'best.each': '{price} cada una',

@@ -199,7 +199,7 @@ export default {
   'best.companion': 'Pour leurs accompagnateurs',
   'best.found': 'Les meilleures places sont dans votre panier\u00a0: {seats}. Elles ne sont pas encore réservées.',
   'best.hold_next': 'Réserver les meilleures places restantes',
-  'best.only_standing': 'Il ne reste que des places debout.',
+  'best.only_standing': 'Il ne reste que des places debout',
   'best.also_standing': 'Il reste des places debout\u00a0:',
   'best.no_room': 'Aucune zone debout n’a assez de places.',
   'best.each': '{price} par place',
