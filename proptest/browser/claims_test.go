@@ -40,7 +40,8 @@ func TestBrowserClaims(t *testing.T) {
 	p := openPage(t, path, openField(t))
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 
-	p.until(`$('.areas small').textContent === '5 left'`)
+	p.until(`$('.areas small').textContent === '5 left' && $('#curtain').hidden`)
+	p.clickOn("[data-key=list]")
 	p.s.must("POST", "/v1/reservations", "application/json", fmt.Appendf(nil, `{"event_id":%q,"holder_id":"rival","areas":[{"area_id":"pit","quantity":2}]}`, p.s.event), 201)
 	p.until(`$('.areas small').textContent === '3 left'`)
 	for range 3 {

@@ -51,6 +51,20 @@ func (v *pictures) want(t *testing.T, asked ...string) {
 	}
 }
 
+func (v *pictures) forget() {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.asked = nil
+}
+
+func (v *pictures) wantInAnyOrder(t *testing.T, sorted ...string) {
+	t.Helper()
+	v.mu.Lock()
+	slices.Sort(v.asked)
+	v.mu.Unlock()
+	v.want(t, sorted...)
+}
+
 // openTheatre puts a theatre on sale. The stalls cost €80 in rows 1 and 2, and €50 behind them; the circle costs €20, and one seat of it €50.
 // Row 1 has a view, row 2 one that does not load.
 func openTheatre(s *stadium, views string) {
@@ -88,6 +102,7 @@ func TestBrowserInATheatre(t *testing.T) {
 		{"one floor is shown at a time", showsOneFloor},
 		{"the map goes to the floor of a seat", followsSeatsToTheirFloors},
 		{"a view is loaded when it is wanted", func(t *testing.T, p *browserPage) { showsViews(t, p, views) }},
+		{"the venue is drawn as in its chart", func(t *testing.T, p *browserPage) { drawsTheVenue(t, p, views, venue.URL) }},
 		{"seats of other prices recede", filtersByPrice},
 		{"the list runs from right to left", runsFromRightToLeft},
 		{"the page around the map scrolls", letsThePageScroll},
@@ -102,6 +117,8 @@ func TestBrowserInATheatre(t *testing.T) {
 		{"no button covers the house on a small screen", keepsButtonsOffTheHouse},
 		{"sections are found as people type them", findsSectionsAsTyped},
 		{"places are counted by keyboard", countsPlacesByKeyboard},
+		{"fingers work as in a map app", followsFingers},
+		{"heat and counters can be off, and are when the event is cancelled", turnsHeatAndCountersOff},
 		{"a map that began hidden is whole when it is shown", beginsHidden},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { p.t, s.t = t, t; step.do(t, p) }) {

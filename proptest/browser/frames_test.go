@@ -38,7 +38,7 @@ var (
 	phoneScreen   = screen{"phone", 390, 844, 3, true}
 )
 
-// pitches are the distances of seats, in CSS pixels, at which the map is dragged: sections from afar, sections that fade into seats,
+// pitches are the distances of seats, in CSS pixels, at which the map is dragged: sections from afar, the closest sections,
 // small seats, names of rows, the most numbers of seats, and the closest zoom.
 var pitches = []float64{0.1, 3.4, 6, 15, 22, 46}
 

@@ -154,6 +154,7 @@ func openClub(s *stadium, name string) (eventID string) {
 
 func findsSectionsAsTyped(t *testing.T, p *browserPage) {
 	p.enterEvent(openClub(p.s, "club"))
+	p.clickOn("[data-key=list]")
 	for typed, want := range map[string]string{"balcon 1": "Balcón-1", "GROSSE  loge": "Große Loge", "Balco\u0301n": "Balcón-1", "pit": ""} {
 		got := evaluate[string](p, fmt.Sprintf(`($('#find').value = %q, $('#find').dispatchEvent(new Event('input')), $$('.section:not([hidden]) .name').map((e) => e.textContent).join())`, typed))
 		if got != want {
@@ -164,6 +165,7 @@ func findsSectionsAsTyped(t *testing.T, p *browserPage) {
 
 func countsPlacesByKeyboard(t *testing.T, p *browserPage) {
 	p.enterEvent(openClub(p.s, "cellar"))
+	p.clickOn("[data-key=list]")
 	evaluate[bool](p, `(window.counted = $('.areas output').firstChild, true)`)
 	p.clickSeat(0)
 	if !evaluate[bool](p, `counted.isConnected`) {
@@ -180,6 +182,6 @@ func beginsHidden(t *testing.T, p *browserPage) {
 	evaluate[bool](p, `(window.before = seatMap, Object.assign($('usher-seat-map'), { hidden: true, lang: 'de' }), true)`)
 	p.until(`seatMap !== before && seatMap.seats.known && !seatMap.frame`)
 	evaluate[bool](p, `$('usher-seat-map').hidden = false`)
-	p.until(`!$('#pane').hidden && $('#legend').open`)
+	p.until(`$('#legend').checkVisibility() && seatMap.view.whole && seatMap.view.width > 600`)
 	p.wantSeatDrawn(0, true)
 }

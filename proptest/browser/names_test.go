@@ -16,7 +16,7 @@ const labelsOverSeats = `(() => {
 		const half = g.measureText(text).width / 2;
 		if (/^Box/.test(text) && seats.some((s) => Math.abs(s.y - y) < 2 && Math.abs(s.x - x) < half)) over.push(text);
 	};
-	labels.draw(g, view, 1, 0, look);
+	labels.draw(g, view, 1, look);
 	return over.join('; ');
 })()`
 

@@ -19,11 +19,18 @@ test('a name that an importer made up is left out, unless it tells sections apar
   const labels = (...sections) => readChart({ sections }).sections.map((s) => s.label);
   assert.deepEqual(labels(section('Main', 'A'), section('Side', 'A')), ['Main', 'Side']);
   assert.deepEqual(labels(section('Main', 'A', { display_name: 'Main' })), ['Main']);
+  assert.deepEqual(labels(section('Main', 'A', { unnamed: true }), section('Side', 'A')), ['', 'Side']);
   assert.deepEqual(labels(section('Main (Ground)', 'A', { floor: 'Ground' }), section('Main (Top)', 'A', { floor: 'Top' })), ['Ground', 'Top']);
+});
+
+test('a section that calls itself one is not called so twice', () => {
+  assert.equal(words.place(readChart({ sections: [section('Block A', '1')] }), 0), 'Block A, Row 1, Seat 1');
+  assert.deepEqual(['Section 4', 'Blockhouse'].map((name) => words.sectionName(name)), ['Section 4', 'Section Blockhouse']);
 });
 
 test('a table is called a table, once', () => {
   const table = (name, row) => readChart({ sections: [section(name, row)], drawings: [{ kind: 'ellipse', role: 'table', section: name, row, x: 15, y: 10, width: 12, height: 12 }] });
   assert.deepEqual(names(table('Main', 'T2')), ['Table T2, Seat 1', 'Table T2 · Seat 1', 'Table T2: 1, 2', 'Table T2, all seats']);
   assert.equal(words.place(table('Terrace', 'Table 2'), 0), 'Terrace, Table 2, Seat 1');
+  assert.deepEqual(['booth', 'box'].map((kind) => words.seat({ section: '', row: 'B1', number: '1', kind })), ['Booth B1', 'Box B1, Seat 1']);
 });

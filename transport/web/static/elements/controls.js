@@ -4,7 +4,7 @@ import { h } from './dom.js';
 const RING = 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18';
 
 /** Paths on a grid of 24 × 24, which are stroked and not filled. */
-const ICONS = {
+export const ICONS = {
   plus: 'M12 5v14M5 12h14',
   minus: 'M5 12h14',
   close: 'M6 6l12 12M18 6 6 18',
@@ -22,6 +22,7 @@ const ICONS = {
   list: 'M9 6h11M9 12h11M9 18h11M4 6h.1M4 12h.1M4 18h.1',
   filter: 'M4 7h16M7 12h10m-7 5h4',
   fit: 'M4 9V4h5m6 0h5v5m0 6v5h-5m-6 0H4v-5',
+  flame: 'M12 3c1 4 6 6 6 12a6 6 0 0 1-12 0c0-2 1-4 2.5-5 0 2 1 3 2 3-1-4 0-7 1.5-10',
   print: 'M7 8V3h10v5M7 17H4V8h16v9h-3M7 13h10v8H7z',
   wheelchair: 'M10 3a1 1 0 1 0 0 2 1 1 0 0 0 0-2m0 5v6h6l3 6 2-1M10 10h5m-8.5 1a5.2 5.2 0 1 0 7.5 6.5',
 };

@@ -46,10 +46,10 @@ import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
  * @property {number} first
  * @property {number} count
  * @property {boolean} whole  its seats are sold only together
- * @property {boolean} [table]  the chart draws a table for it
+ * @property {'table'|'booth'|'box'} [kind]  what it is, if not a row
  * @property {string} [view]
  *
- * @typedef {{id: string, name: string, title: string, label: string, capacity: number, category: number, floor: number, box: Box}} Area  named like a section
+ * @typedef {{id: string, name: string, label: string, capacity: number, category: number, floor: number, box: Box}} Area  `label` tells the floor too
  * @typedef {import('./box.js').Box} Box
  */
 
@@ -62,7 +62,7 @@ export { ROW_PITCH, SEAT_PITCH };
 /** Colours for categories that have none. They differ in lightness as well as hue. None is near the amber of held or the grey of booked. */
 const PALETTE = ['#2f6fdb', '#0c8f7e', '#a8479f', '#15508f', '#5fa83a', '#6d5bd0', '#c2476b', '#1d9cc4'];
 
-/** What the importers call the section of seats that are in none, also with the floor before or after it. */
+/** What the importers call the section of seats that are in none, also with its floor. Only newer charts mark it as `unnamed`. */
 const MADE_UP = 'Main';
 
 /** @param {any} json a chart in Usher's format @returns {Chart} */
@@ -76,7 +76,7 @@ export function readChart(json) {
   for (const section of json.sections ?? []) {
     const s = addSection(chart, section);
     for (const row of section.rows ?? []) {
-      const r = chart.rows.push({ name: text(row.name), section: s, first: i, count: row.seats.length, whole: row.whole === true, view: row.view }) - 1;
+      const r = chart.rows.push({ name: text(row.name), section: s, first: i, count: row.seats.length, whole: row.whole === true, kind: row.kind, view: row.view }) - 1;
       chart.sections[s].rows.push(r);
       chart.sections[s].seats += row.seats.length;
       for (const seat of row.seats) {
@@ -98,7 +98,7 @@ export function readChart(json) {
   rescale(chart, unit);
   if (!placed) placeInBlocks(chart);
   measure(chart, json, seen, placed, unit);
-  nameSections(chart);
+  nameSections(chart, new Set(json.sections?.filter((s) => s.unnamed).map((s) => s.name)));
   return chart;
 }
 
@@ -150,12 +150,12 @@ function addSection(chart, section) {
   return chart.sections.push({ name, title: text(section.display_name), label: '', floor: floorOf(chart, section), view: section.view, rows: [], seats: 0, category: 0, x, y, box: null }) - 1;
 }
 
-/** Sets the names for buyers. Beside other sections even a name that was made up is needed to tell them apart. @param {Chart} chart */
-function nameSections(chart) {
+/** Sets the names for buyers. Beside other sections, a “Main” that is not marked may be a real name. @param {Chart} chart @param {Set<string>} unnamed */
+function nameSections(chart, unnamed) {
   for (const section of chart.sections) {
     const floor = chart.floors[section.floor].name;
     const madeUp = [MADE_UP, `${MADE_UP} (${floor})`, `${floor} ${MADE_UP}`].includes(section.name) && chart.sections.every((s) => s === section || s.floor !== section.floor);
-    if (!madeUp) section.title ||= section.name;
+    if (!madeUp && !unnamed.has(section.name)) section.title ||= section.name;
     section.label = withFloor(chart, section.title, section.floor);
   }
 }
@@ -221,8 +221,8 @@ function measure(chart, json, seen, placed, unit) {
   chart.areas = areas(json.areas ?? [], unit, chart, seen, all);
   if (placed) chart.drawings = readDrawings(json.drawings ?? [], chart, unit);
   for (const { role, row, area, floor, box } of chart.drawings) {
-    if (role === 'table' && row >= 0) chart.rows[row].table = true;
-    if (role === 'area' && area >= 0) chart.areas[area].box = box;
+    if (role === 'table' && row >= 0) chart.rows[row].kind ??= 'table';
+    if (role === 'area' && area >= 0) chart.areas[area].box = box; // in place of the block, which only stands in for a shape
     for (const on of floor < 0 ? chart.floors : [chart.floors[floor]]) grow(on, box);
   }
   for (const area of chart.areas) grow(chart.floors[area.floor], area.box);
@@ -302,12 +302,10 @@ function areas(list, unit, chart, seen, all) {
     const width = Math.min(Math.max(60, Math.sqrt(area.capacity ?? 0) * 11), nearest * 0.9);
     const height = width * AREA_SHAPE;
     const name = text(area.name || area.area_id);
-    const title = text(area.display_name) || name;
     return {
       id: area.area_id,
       name,
-      title,
-      label: withFloor(chart, title, floorOf(chart, area)),
+      label: withFloor(chart, name, floorOf(chart, area)),
       floor: floorOf(chart, area),
       capacity: area.capacity ?? 0,
       category: categoryOf(chart, seen, area.category),

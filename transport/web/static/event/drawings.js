@@ -31,9 +31,8 @@ import { boxAround } from './box.js';
 
 /** The size of a text or an icon that has none, map units: a little more than a seat. */
 const DEFAULT_SIZE = 14;
-/** The width of an average letter, and the height of a line, as parts of the font's size. */
+/** The width of an average letter, as a part of the font's size. */
 const LETTER = 0.58;
-export const LINE = 1.2;
 const ELLIPSE_POINTS = 24;
 
 /** @param {any[]} list @param {import('./chart.js').Chart} chart  with its sections, rows and areas @param {number} unit  see units.js @returns {Drawing[]} */
@@ -73,10 +72,9 @@ function geometry(json, unit) {
     const [width, height] = [box?.right - box?.left, box?.bottom - box?.top];
     return { ...rest, angle: 0, x: box?.left + width / 2, y: box?.top + height / 2, width, height, points, box };
   }
-  const lines = text.split('\n');
   const [x, y] = [length(json.x), length(json.y)];
-  const width = json.kind === 'text' ? Math.max(...lines.map((line) => line.length)) * textSize * LETTER : length(json.width ?? json.height) || DEFAULT_SIZE;
-  const height = json.kind === 'text' ? lines.length * textSize * LINE : length(json.height) || width;
+  const width = json.kind === 'text' ? text.length * textSize * LETTER : length(json.width ?? json.height) || DEFAULT_SIZE;
+  const height = json.kind === 'text' ? textSize : length(json.height) || width;
   const corners = json.kind === 'ellipse'
     ? Array.from({ length: ELLIPSE_POINTS }, (_, k) => [Math.cos((2 * Math.PI * k) / ELLIPSE_POINTS), Math.sin((2 * Math.PI * k) / ELLIPSE_POINTS)])
     : [[-1, -1], [1, -1], [1, 1], [-1, 1]];

@@ -6,6 +6,8 @@
 /** The distances of seats and of rows in chart units, as the server's layout sets them. */
 export const SEAT_PITCH = 10;
 export const ROW_PITCH = 12;
+/** A seat's radius in chart units; neighbours at SEAT_PITCH keep a visible gap. */
+export const SEAT_RADIUS = SEAT_PITCH * 0.42;
 
 /** A chart keeps its scale if its seat distance differs from SEAT_PITCH by less than this factor. */
 const NEAR_ENOUGH = 1.3;

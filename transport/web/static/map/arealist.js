@@ -1,14 +1,16 @@
+import { icon } from '../elements/controls.js';
 import { focusedBeside, h } from '../elements/dom.js';
 
 /** The standing areas as a list: how many places are left, and buttons to choose some. Hidden if the event has none. */
 export class AreaList {
   /**
    * @param {HTMLElement} host
-   * @param {import('../event/chart.js').Chart} chart
+   * @param {import('./floor.js').Sale} sale
    * @param {import('../checkout/checkout.js').Checkout} checkout
-   * @param {import('./pricerange.js').PriceRange} range
    */
-  constructor(host, chart, checkout, range) {
+  constructor(host, sale, checkout) {
+    const { chart, range } = sale;
+    this.sale = sale;
     this.range = range;
     this.host = host;
     this.chart = chart;
@@ -26,10 +28,10 @@ export class AreaList {
     swatch.style.backgroundColor = this.chart.categories[area.category]?.color ?? '';
     const left = h('small');
     const wanted = h('output', { 'aria-label': this.words.text('area.chosen', { area: area.label }), 'aria-live': 'polite', tabIndex: -1 });
-    const button = (sign, by, key) => h('button.step', { type: 'button', 'aria-label': this.words.text(key, { area: area.label }), onclick: () => this.checkout.choosing.addPlaces(k, by) }, sign);
-    const [fewer, more] = [button('−', -1, 'area.fewer'), button('+', 1, 'area.more')];
+    const button = (sign, by, key) => h('button.step', { type: 'button', 'aria-label': this.words.text(key, { area: area.label }), onclick: () => this.checkout.choosing.addPlaces(k, by) }, icon(sign));
+    const [fewer, more] = [button('minus', -1, 'area.fewer'), button('plus', 1, 'area.more')];
     const price = h('span.price');
-    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.label), left), price, h('span.steps', {}, fewer, wanted, more));
+    const item = h('li.area', {}, swatch, h('span.where', {}, h('strong', {}, area.label), h('span.facts', {}, price, left)), h('span.stepper', {}, fewer, wanted, more));
     return { item, left, price, wanted, fewer, more };
   }
 
@@ -38,7 +40,7 @@ export class AreaList {
     this.lines.forEach((line, k) => {
       const left = standing.left(k);
       const n = standing.chosen.get(k) ?? 0;
-      line.left.textContent = this.words.facts([this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
+      line.left.textContent = this.words.facts([(this.sale.counts || left === 0) && this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
       line.price.textContent = this.words.money(this.checkout.prices.area(k));
       const count = this.words.number(n);
       if (line.wanted.textContent !== count) line.wanted.textContent = count; // screen readers announce whatever is written there

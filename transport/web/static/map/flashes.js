@@ -1,12 +1,11 @@
 import { AVAILABLE, HELD } from '../client/packed.js';
 import { h } from '../elements/dom.js';
+import { grown } from '../event/box.js';
+import { SEAT_RADIUS } from '../event/units.js';
 import { css } from './colour.js';
-import { SEAT_RADIUS } from './seatlayer.js';
 
 /** The most rings at once. More are a blur, and each is a layer for the browser. */
 const MOST = 60;
-/** The seat distance below which the map counts as zoomed out, CSS pixels. Rings then keep off the labels. */
-const FAR_PITCH = 4;
 
 /**
  * Rings that grow and fade around seats that others just took or gave back. They are elements that the browser animates (map.css): a canvas
@@ -23,11 +22,11 @@ export class Flashes {
   /** @param {number[]} changed @param {import('./viewport.js').Viewport} view @param {import('./floor.js').Look} look @param {import('./floor.js').Floor} floor */
   add(changed, view, { theme, categories }, floor) {
     const { chart, element } = this;
-    const far = view.pitch < FAR_PITCH;
+    const far = view.pitch < floor.layout.seatsFrom;
     const seat = SEAT_RADIUS * view.scale;
     const radius = seat + 1 + (far ? 4 : Math.max(8, seat * 0.9)); // at its end
     const seen = view.visible();
-    const shown = changed.filter((i) => floor.hasSeatIn(i, seen) && !(far && floor.labels.taken.some((label) => floor.hasSeatIn(i, label, 3 / view.scale))));
+    const shown = changed.filter((i) => floor.hasSeatIn(i, seen) && !(far && floor.labels.covers(grown(floor.boxOf(i), 3 / view.scale))));
     for (const i of shown.slice(0, MOST - element.childElementCount)) {
       const { x, y } = view.toScreen(chart.x[i], chart.y[i]);
       const colour = { [AVAILABLE]: categories[chart.category[i]], [HELD]: theme.held }[this.seats.state[i]] ?? theme.ink;

@@ -1,12 +1,14 @@
+import { boxAt, grown } from '../event/box.js';
+import { SEAT_PITCH } from '../event/units.js';
 import { css } from './colour.js';
-import { Grid } from './grid.js';
 import { Ground } from './ground.js';
-import { Labels, NUMBERS_FROM } from './labels.js';
+import { Labels } from './labels.js';
+import { SYMBOLS_FROM } from './layout/labelplan.js';
+import { Layout } from './layout/layout.js';
 import { SeatLayer } from './seatlayer.js';
 
-/** Seat distance (CSS pixels) below which sections are drawn, and above which seats are. They cross-fade in between. */
-const SECTIONS_BELOW = 2.6;
-export const SEATS_ABOVE = 4.2;
+/** How far a wheelchair badge may stand beside its section, CSS pixels. */
+const BADGE_REACH = 24;
 
 /**
  * What is on sale, as all parts of the picture need it.
@@ -17,6 +19,8 @@ export const SEATS_ABOVE = 4.2;
  * @property {import('./heatlayer.js').HeatLayer} heat
  * @property {import('./pricerange.js').PriceRange} range
  * @property {import('../texts/words.js').Words} words
+ * @property {boolean} counts  whether buyers are told how many seats are left
+ * @property {boolean} cancelled  the event is, so that nothing has a price or a colour
  *
  * @typedef {import('../event/chart.js').Box} Box
  * @typedef {{theme: import('./theme.js').Theme, categories: number[]}} Look  the colours
@@ -24,15 +28,14 @@ export const SEATS_ABOVE = 4.2;
 
 /** The picture of one floor: the ground, the seats on it, and the labels on top. A chart without floors has one. */
 export class Floor {
-  /** @param {Sale} sale @param {number} index  in the chart's floors */
-  constructor(sale, index) {
-    const { chart } = sale;
+  /** @param {Sale} sale @param {number} index  in the chart's floors @param {import('./drawings/pictures.js').Pictures} pictures */
+  constructor(sale, index, pictures) {
     this.sale = sale;
     this.index = index;
-    this.grid = new Grid(chart.x, chart.y, chart.floors[index].box, seatsOn(chart, index));
-    this.ground = new Ground(sale, index, this.grid);
-    this.seats = new SeatLayer(sale, this.grid);
-    this.labels = new Labels(sale, this.grid, this.ground);
+    this.layout = new Layout(sale.chart, index);
+    this.ground = new Ground(sale, this.layout, pictures);
+    this.seats = new SeatLayer(sale, this.layout.grid);
+    this.labels = new Labels(sale, this.ground);
   }
 
   /**
@@ -45,18 +48,18 @@ export class Floor {
    * @param {Labels} [labels]
    */
   paint(g, view, dpr, look, labels = this.labels) {
-    const seen = Math.min(1, Math.max(0, (view.pitch - SECTIONS_BELOW) / (SEATS_ABOVE - SECTIONS_BELOW)));
+    const overview = view.pitch < this.layout.seatsFrom;
     g.resetTransform();
     g.fillStyle = css(look.theme.ground);
     g.fillRect(0, 0, g.canvas.width, g.canvas.height);
-    this.ground.draw(g, view, dpr, 1 - seen, look);
-    if (seen > 0) this.seats.draw(g, view, dpr, seen, look);
-    labels.draw(g, view, dpr, 1 - seen, look);
+    this.ground.draw(g, view, dpr, overview, look);
+    if (!overview) this.seats.draw(g, view, dpr, look);
+    labels.draw(g, view, dpr, look);
   }
 
   /** Paints offscreen. It has labels of its own, so that those on the screen keep their places. */
   rehearse(g, view, dpr, look) {
-    this.paint(g, view, dpr, look, new Labels(this.sale, this.grid, this.ground));
+    this.paint(g, view, dpr, look, new Labels(this.sale, this.ground));
   }
 
   /** @param {number} i a seat */
@@ -65,29 +68,22 @@ export class Floor {
     return chart.sections[chart.section[i]].floor === this.index;
   }
 
-  /** Reports whether a seat is on this floor, and in a box or within `rim` of it. @param {number} i @param {Box} box */
-  hasSeatIn(i, { left, top, right, bottom }, rim = 0) {
+  /** Reports whether a seat is on this floor, and in a box. @param {number} i @param {Box} box */
+  hasSeatIn(i, { left, top, right, bottom }) {
     const { x, y } = this.sale.chart;
-    return x[i] > left - rim && x[i] < right + rim && y[i] > top - rim && y[i] < bottom + rim && this.has(i);
+    return x[i] > left && x[i] < right && y[i] > top && y[i] < bottom && this.has(i);
   }
 
   /** @param {number} i a seat @returns {Box} its middle */
   boxOf(i) {
     const { x, y } = this.sale.chart;
-    return { left: x[i], top: y[i], right: x[i], bottom: y[i] };
+    return boxAt(x[i], y[i]);
   }
 
-  /** Returns what changes with the state of seats: they themselves, or their sections while these show how many are left. @param {number[]} seats @param {number} pitch */
+  /** Returns what changes with the state of seats: they themselves, or from afar their sections, which have fills, counts and badges. @param {number[]} seats @param {number} pitch */
   changedBy(seats, pitch) {
-    const { section, sections } = this.sale.chart;
+    const { section } = this.sale.chart;
     const here = seats.filter((i) => this.has(i));
-    return pitch >= NUMBERS_FROM ? here.map((i) => this.boxOf(i)) : [...new Set(here.map((i) => section[i]))].map((s) => sections[s].box);
+    return pitch >= SYMBOLS_FROM ? here.map((i) => this.boxOf(i)) : [...new Set(here.map((i) => section[i]))].map((s) => grown(this.layout.outlines.get(s).box, (BADGE_REACH * SEAT_PITCH) / pitch));
   }
-}
-
-/** @param {import('../event/chart.js').Chart} chart @param {number} floor */
-function seatsOn(chart, floor) {
-  const seats = [];
-  for (let i = 0; i < chart.n; i++) if (chart.sections[chart.section[i]].floor === floor) seats.push(i);
-  return seats;
 }

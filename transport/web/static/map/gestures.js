@@ -1,5 +1,10 @@
-/** How far a pointer may move during a tap, CSS pixels. */
+/** How far a mouse, and a finger, may move during a tap, CSS pixels. */
 const SLOP = 6;
+const FINGER_SLOP = 10;
+/** The second tap of a double tap follows within so many milliseconds and CSS pixels. */
+const DOUBLE = { ms: 300, apart: 28 };
+/** The speed of a pointer that is let go is that of its last so many milliseconds. */
+const FLING_MS = 90;
 const PAN_STEP = 80;
 
 /**
@@ -10,8 +15,9 @@ const PAN_STEP = 80;
  * @param {object} on
  * @param {(dx: number, dy: number) => void} on.pan
  * @param {(x: number, y: number, factor: number, smooth: boolean) => void} on.zoom
- * @param {(x: number, y: number, touch: boolean) => void} on.tap
- * @param {(x: number, y: number) => void} on.twice  double click
+ * @param {() => boolean} on.grab  a pointer is put down; returns whether that has stopped the map, and so is no tap
+ * @param {(vx: number, vy: number) => void} on.fling  a drag ends at this speed, CSS pixels a millisecond
+ * @param {(x: number, y: number, touch: boolean, second: boolean) => void} on.tap  `second`: of a double tap or click
  * @param {(x: number, y: number) => void} on.hover
  * @param {() => void} on.leave
  * @param {() => void} on.all
@@ -34,15 +40,17 @@ function local(element, event) {
 function pointers(element, on) {
   /** @type {Map<number, {x: number, y: number}>} */
   const down = new Map();
-  let moved = 0;
-  let many = false;
+  /** The gesture: where its first pointer began, and its last positions. `tap` ends with a drag or a second finger. */
+  let now = { start: { x: 0, y: 0 }, tap: false, dragging: false, trail: [] };
+  let lastTap = { x: 0, y: 0, at: -Infinity };
 
   element.addEventListener('pointerdown', (event) => {
     if (event.pointerType === 'mouse' && event.button !== 0) return;
     element.setPointerCapture(event.pointerId);
-    if (down.size === 0) [moved, many] = [0, false];
-    else many = true;
-    down.set(event.pointerId, local(element, event));
+    const here = local(element, event);
+    const stopped = on.grab();
+    now = { start: here, tap: down.size === 0 && !stopped, dragging: down.size > 0, trail: [] };
+    down.set(event.pointerId, here);
   });
 
   element.addEventListener('pointermove', (event) => {
@@ -52,14 +60,14 @@ function pointers(element, on) {
       if (event.pointerType !== 'touch') on.hover(here.x, here.y);
       return;
     }
-    const before = down.size === 2 ? spread(down) : null;
+    const before = down.size > 1 ? spread(down) : null;
     down.set(event.pointerId, here);
     if (before) return pinch(before, spread(down));
-    moved += Math.hypot(here.x - was.x, here.y - was.y);
-    if (moved > SLOP) {
-      element.classList.add('dragging');
-      on.pan(here.x - was.x, here.y - was.y);
-    }
+    if (!now.dragging && Math.hypot(here.x - now.start.x, here.y - now.start.y) <= (event.pointerType === 'touch' ? FINGER_SLOP : SLOP)) return;
+    const from = now.dragging ? was : now.start; // the chart stays under the pointer
+    now = { ...now, tap: false, dragging: true, trail: [...now.trail.filter(({ at }) => event.timeStamp - at < FLING_MS), { ...here, at: event.timeStamp }] };
+    element.classList.add('dragging');
+    on.pan(here.x - from.x, here.y - from.y);
   });
 
   const pinch = (before, after) => {
@@ -67,23 +75,28 @@ function pointers(element, on) {
     if (before.d > 0) on.zoom(after.x, after.y, after.d / before.d, false);
   };
 
+  const tap = ({ pointerType, timeStamp }, { x, y }) => {
+    const second = timeStamp - lastTap.at < DOUBLE.ms && Math.hypot(x - lastTap.x, y - lastTap.y) < DOUBLE.apart;
+    lastTap = { x, y, at: second ? -Infinity : timeStamp };
+    on.tap(x, y, pointerType === 'touch', second);
+  };
+
   const up = (event) => {
     const here = down.get(event.pointerId);
     if (!here) return;
     down.delete(event.pointerId);
     element.classList.remove('dragging');
-    if (event.type === 'pointerup' && moved <= SLOP && !many) on.tap(here.x, here.y, event.pointerType === 'touch');
+    const first = now.trail.find(({ at }) => event.timeStamp - at < FLING_MS);
+    const ms = event.timeStamp - first?.at;
+    if (event.type === 'pointerup' && now.tap) tap(event, here);
+    else if (event.type === 'pointerup' && down.size === 0 && ms > 0) on.fling((here.x - first.x) / ms, (here.y - first.y) / ms);
     if (event.type === 'pointercancel' && event.pointerType === 'touch' && !on.greedy()) on.scrolled('finger');
   };
   // Otherwise two fingers that move up or down together would scroll the page too.
   element.addEventListener('touchmove', (event) => event.targetTouches.length > 1 && event.cancelable && event.preventDefault(), { passive: false });
   element.addEventListener('pointerup', up);
   element.addEventListener('pointercancel', up);
-  element.addEventListener('pointerleave', () => on.leave());
-  element.addEventListener('dblclick', (event) => {
-    const { x, y } = local(element, event);
-    on.twice(x, y);
-  });
+  element.addEventListener('pointerleave', (event) => event.pointerType === 'touch' || on.leave()); // a finger leaves after every tap
 }
 
 function spread(down) {

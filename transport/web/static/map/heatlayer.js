@@ -1,13 +1,13 @@
 import { mix } from './colour.js';
 
-/** The part of a category's colour that is left under the heat: enough to see the sections, too little to be mistaken for heat. */
-const FADED = 0.22;
+/** Seats that nobody looks at have this part of a cool colour, whatever their category. map.css has the same for the key. */
+const CALM = { colour: 0x5b8bc9, part: 0.5 };
 /** The part of the heat's colour in the fill of a seat that is not free. */
 const TAKEN = 0.6;
 
 /**
  * How contested seats and sections are, and how that is drawn. A free seat has the colour of its class. Other seats have a shade of it
- * under their usual mark. Zoomed out, sections are filled with the colour of their class. Quiet ones fade.
+ * under their usual mark. Zoomed out, sections are filled with the colour of their class. The others have one calm colour.
  */
 export class HeatLayer {
   /** @param {import('../event/chart.js').Chart} chart */
@@ -35,9 +35,9 @@ export class HeatLayer {
     return this.on ? this.sections[s] : 0;
   }
 
-  /** Returns the categories' colours, faded while the heat is shown. @param {import('./theme.js').Theme} theme @param {number[]} categories */
+  /** Returns the categories' colours, or one for all while the heat is shown. @param {import('./theme.js').Theme} theme @param {number[]} categories */
   categories(theme, categories) {
-    return this.on ? categories.map((c) => mix(theme.ground, c, FADED)) : categories;
+    return this.on ? categories.map(() => mix(theme.ground, CALM.colour, CALM.part)) : categories;
   }
 
   /** Returns the sprites' looks: for each state one a class. None while the heat is hidden. @param {import('./theme.js').Theme} theme */

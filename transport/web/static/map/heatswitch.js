@@ -1,3 +1,4 @@
+import { button } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 
 const KEPT = 'usher.heat';
@@ -15,11 +16,14 @@ export class HeatSwitch {
     this.onSwitch = onSwitch;
     this.store = store;
     this.words = words;
-    this.button = h('button', { type: 'button', id: 'heat', 'aria-pressed': 'false', title: words.text('heat.help'), onclick: () => this.set(!this.on) }, words.text('heat.button'));
+    this.button = button('chip', 'heat', words.text('heat.button'), () => this.set(!this.on), { icon: 'flame', id: 'heat', 'aria-pressed': 'false', title: words.text('heat.help') });
     this.viewers = h('span.viewers');
     const steps = Array.from({ length: 7 }, (_, k) => h(`i.heat-${k + 1}`));
-    this.scale = h('div.heat-scale', { hidden: true }, h('span.heat-steps', { 'aria-hidden': 'true' }, ...steps), h('span', {}, words.text('heat.quiet')), h('span', {}, words.text('heat.contested')), this.viewers);
-    host.replaceChildren(this.button, this.scale);
+    const other = (kind, key) => h('span.heat-other', {}, h(`span.mark.${kind}`, { 'aria-hidden': 'true' }), words.text(key));
+    this.scale = h('div.heat-scale', { hidden: true },
+      h('span.heat-steps', { 'aria-hidden': 'true' }, ...steps), h('span', {}, words.text('heat.quiet')), h('span', {}, words.text('heat.contested')),
+      other('calm', 'heat.nobody'), other('booked', 'legend.booked'), this.viewers);
+    host.replaceChildren(this.scale, this.button);
     this.on = false;
   }
 

@@ -1,236 +1,162 @@
-import { overlaps } from '../event/box.js';
-import { ACCESSIBLE, RESTRICTED, SEAT_PITCH } from '../event/chart.js';
-import { css, inkOn, mix } from './colour.js';
-import { SEAT_RADIUS } from './seatlayer.js';
+import { AVAILABLE } from '../client/packed.js';
+import { middleOf } from '../event/box.js';
+import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
+import { SEAT_RADIUS } from '../event/units.js';
+import { contrast, css, inkOn, mix } from './colour.js';
+import { drawIcon } from './drawings/icons.js';
+import { FONT } from './drawings/painter.js';
+import { LabelPlan, SMALL, SYMBOLS_FROM } from './layout/labelplan.js';
 
-const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", sans-serif';
+/** The seat distance from which there is room for seat numbers, CSS pixels. */
+const NUMBERS_FROM = 21;
+/** The font size in which texts are measured. */
+const MEASURED = 16;
+/** The blue of the International Symbol of Access. */
+const ACCESS = 0x155fb4;
 
-/** Seat distances, in CSS pixels, from which there is room for seat numbers and for row names. */
-export const NUMBERS_FROM = 21;
-const ROWS_FROM = 14;
-
-/** How far a row's name reaches from its seat, CSS pixels. */
-const ROW_NAME_ROOM = 150;
-/** The largest font for a section's name, CSS pixels. */
-const LARGEST_NAME = 15;
-/** The number of sections, sampled across the floor, that decide between full and short names. */
-const SAMPLE = 40;
-
-/** The texts on the map: when zoomed out, the sections and their availability; when zoomed in, row names and seat numbers. */
+/** Draws the texts and symbols on the map: the labels where a LabelPlan has put them, and what is written on seats. */
 export class Labels {
-  /** Where the sections' labels stand at one scale. Each is decided once, so that all tiles agree on it. */
-  #plan = { scale: 0, full: true, /** @type {Map<number, {name: string, size: number, two: boolean}|null>} */ labels: new Map() };
-  /** Of the sections' names in the largest font, CSS pixels. @type {Map<string, number>} */
+  /** @type {LabelPlan|undefined} */
+  #plan;
+  /** Each text is measured only once, because a zoom would do that for all names at each scale. @type {Map<string, number>} */
   #widths = new Map();
-  /** The boxes of the sections' labels, chart units. @type {import('../event/chart.js').Box[]} */
-  taken = [];
 
-  /** @param {import('./floor.js').Sale} sale @param {import('./grid.js').Grid} grid @param {import('./ground.js').Ground} ground */
-  constructor(sale, grid, ground) {
+  /** @param {import('./floor.js').Sale} sale @param {import('./ground.js').Ground} ground */
+  constructor(sale, ground) {
     this.sale = sale;
-    this.chart = sale.chart;
-    this.words = sale.words;
-    this.grid = grid;
     this.ground = ground;
-    this.largestFirst = [...ground.paths.keys()].sort((a, b) => sale.chart.sections[b].seats - sale.chart.sections[a].seats || a - b);
+    this.layout = ground.layout;
   }
 
-  /** @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {number} solid @param {import('./floor.js').Look} look */
-  draw(g, view, dpr, solid, look) {
+  /** Reports whether a label lies on a box of the chart. @param {import('../event/box.js').Box} box */
+  covers(box) {
+    return this.#plan?.taken.some(box) ?? false;
+  }
+
+  /** @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {import('./floor.js').Look} look */
+  draw(g, view, dpr, look) {
+    const { sale } = this;
     this.g = g;
     g.setTransform(dpr, 0, 0, dpr, 0, 0);
-    g.direction = this.words.dir;
+    g.direction = sale.words.dir;
     g.textAlign = 'center';
     g.textBaseline = 'middle';
-    for (const s of this.chart.drawings) if (s.role === 'stage') this.#stage(s, view, look.theme);
-    for (const area of this.ground.areas) this.#area(area, view, look.theme);
-    if (view.pitch >= ROWS_FROM) this.#rows(view, look.theme);
+    if (this.#plan?.scale !== view.scale || this.counted !== sale.counts) {
+      this.counted = sale.counts;
+      this.#plan = new LabelPlan(this.layout, view.scale, (text) => this.#width(text), (count, area) => this.#left(count, area));
+    }
     if (view.pitch >= NUMBERS_FROM) this.#numbers(view, look);
-    else this.#sections(view, solid, look);
-  }
-
-  #stage(s, view, theme) {
-    const p = view.toScreen(s.x, s.y);
-    const size = fontSize(Math.min(22, s.width * view.scale * 0.15));
-    if (size < 9) return;
-    this.g.font = `600 ${size}px ${FONT}`;
-    this.g.fillStyle = css(theme.muted);
-    this.g.fillText(this.words.text('map.stage'), p.x, p.y);
-  }
-
-  #area(area, view, theme) {
-    const { box, k } = area;
-    const free = this.sale.seats.free[k];
-    const p = view.toScreen((box.left + box.right) / 2, (box.top + box.bottom) / 2);
-    const size = fontSize(Math.min(16, ((box.bottom - box.top) * view.scale) / 4));
-    if (size < 7 || !view.touches(box, 400 / view.scale)) return;
-    this.g.fillStyle = css(theme.ink);
-    this.g.font = `600 ${size}px ${FONT}`;
-    this.g.fillText(area.title, p.x, p.y - size * 0.6);
-    this.g.font = `${fontSize(size * 0.8)}px ${FONT}`;
-    const left = free === null ? this.words.number(area.capacity) : this.words.left(free);
-    this.g.fillText(this.words.text('area.standing', { what: this.sale.range.hasArea(k) ? left : this.words.text('filter.outside') }), p.x, p.y + size * 0.6);
-  }
-
-  #sections(view, solid, look) {
-    const { g, chart: { sections }, largestFirst: all } = this;
-    if (this.#plan.scale !== view.scale) {
-      // Either all full names or all short ones: a mixture would look like two kinds of sections.
-      const sample = all.filter((_, k) => k % Math.ceil(all.length / SAMPLE) === 0);
-      const full = sample.filter((s) => this.#size(sections[s].title, s, view.scale)).length * 5 >= sample.length * 4;
-      this.#plan = { scale: view.scale, full, labels: new Map() };
-      this.taken = [];
-    }
-    const { labels } = this.#plan;
-    for (const s of all) {
-      if (!view.touches(sections[s].box, 2 * SEAT_PITCH + 16 / view.scale)) continue;
-      if (!labels.has(s)) labels.set(s, this.#place(s, view.scale));
-      if (!labels.get(s)) continue;
-      const { name, size, two } = labels.get(s);
-      const p = view.toScreen(sections[s].x, sections[s].y);
-      const under = solid > 0.5 ? this.ground.fill(s, look) : null;
-      g.font = `650 ${size}px ${FONT}`;
-      this.#write(name, p.x, two ? p.y - size * 0.5 : p.y, under, look.theme);
-      if (!two) continue;
-      const left = this.sale.range.left(s);
-      const count = left ? this.words.number(left) : this.words.text(this.sale.range.excludes(s) ? 'filter.outside' : 'map.sold_out');
-      g.font = `450 ${Math.max(9, fontSize(size * 0.82))}px ${FONT}`;
-      if (g.measureText(count).width <= room(sections[s]).w * view.scale) this.#write(count, p.x, p.y + size * 0.6, under, look.theme);
+    if (view.pitch >= SYMBOLS_FROM) this.#wheelchairs(view, look);
+    const labels = this.#plan.within(view.visible(2 / view.scale));
+    let font = 0;
+    for (const label of labels.sort((a, b) => a.size - b.size)) {
+      if (label.size !== font || label.two) g.font = `600 ${(font = label.size)}px ${FONT}`;
+      this.#label(label, view, look);
+      if (label.two) font = 0;
     }
   }
 
-  /** @returns {number} the size of the font for a section's label; 0 if the name does not fit */
-  #size(name, s, scale) {
-    const { w, h } = room(this.chart.sections[s]);
-    const size = fontSize(Math.max(9, Math.min(LARGEST_NAME, h * scale * 0.34, w * scale * 0.3)));
-    return h * scale >= size * 0.9 && this.#width(name, size) <= w * scale * 1.02 ? size : 0;
-  }
-
-  /** Returns the width of a section's name. It is measured only once, because a zoom would do that for all names at each scale. */
-  #width(name, size) {
-    if (!this.#widths.has(name)) {
-      this.g.font = `650 ${LARGEST_NAME}px ${FONT}`;
-      this.#widths.set(name, this.g.measureText(name).width);
+  #width(text) {
+    if (!this.#widths.has(text)) {
+      this.g.font = `600 ${MEASURED}px ${FONT}`;
+      this.#widths.set(text, this.g.measureText(text).width / MEASURED);
     }
-    return (this.#widths.get(name) * size) / LARGEST_NAME;
+    return this.#widths.get(text);
   }
 
-  /** Finds room for a section's label. Where two would overlap, the second is left out. */
-  #place(s, scale) {
-    const { title: label, x, y } = this.chart.sections[s];
-    const name = this.#plan.full ? label : shortName(label);
-    const size = this.#size(name, s, scale);
-    if (!size) return null;
-    const two = room(this.chart.sections[s]).h * scale > size * 2.4;
-    const [w, h] = [this.#width(name, size) / 2 / scale, (size * (two ? 1.1 : 0.6)) / scale];
-    const box = { left: x - w, right: x + w, top: y - h, bottom: y + h };
-    if (this.taken.some((t) => overlaps(t, box))) return null;
-    this.taken.push(box);
-    return { name, size, two };
+  /** Returns the line below a name, for so many free seats or places. */
+  #left(count, area) {
+    const { words, counts } = this.sale;
+    const left = counts || count === 0 ? words.left(count) : '';
+    return area && count > 0 ? (left ? words.text('area.standing', { what: left }) : words.text('area.title')) : left;
   }
 
-  /** Draws a text. Its outline has the colour of the fill, or over seats that of the background, so it can be read where it runs over an edge. */
-  #write(text, x, y, under, theme) {
+  /** @param {import('./layout/labelplan.js').Label} label */
+  #label({ kind, of, text, size, box, inside, two }, view, look) {
+    const { g, ground, sale: { chart, seats, range, words } } = this;
+    const { theme } = look;
+    const middle = middleOf(box);
+    const { x, y } = view.toScreen(middle.x, middle.y);
+    if (kind === 'wheelchair') {
+      const isFree = (i) => chart.section[i] === of && seats.state[i] === AVAILABLE;
+      if (this.layout.wheelchairs.some(isFree)) this.#symbol(x, y, size / 2, ACCESS);
+      return;
+    }
+    const under = inside ? (kind === 'area' ? ground.ofArea(of, look) : ground.ofSection(of, look)).fill : theme.ground;
+    if (!inside && this.layout.drawings.length > 0 && kind !== 'table') { // it may lie on a picture or a shape
+      Object.assign(g, { strokeStyle: css(under), lineWidth: 2.5, lineJoin: 'round' }).strokeText(text, x, y + 0.5);
+    }
+    g.fillStyle = css(kind === 'row' || kind === 'table' ? theme.muted : contrast(theme.ink, under) >= 4.5 ? theme.ink : inkOn(under));
+    g.fillText(text, x, y + 0.5 - (two ? SMALL * 0.62 : 0));
+    if (!two) return;
+    const [count, other] = kind === 'area' ? [seats.free[of] ?? chart.areas[of].capacity, !range.hasArea(of)] : [range.left(of), range.excludes(of)];
+    const room = (box.right - box.left) * view.scale;
+    g.font = `400 ${SMALL}px ${FONT}`;
+    const lines = other ? [words.text('filter.outside')] : [this.#left(count, kind === 'area'), this.#left(count, false)];
+    g.fillText(lines.find((line) => g.measureText(line).width <= room) ?? '', x, y + size * 0.5 + 1.5);
+  }
+
+  /** Draws the wheelchair symbol on a square. */
+  #symbol(x, y, half, fill) {
     const { g } = this;
-    g.lineJoin = 'round';
-    g.lineWidth = under === null ? 4 : 2.5;
-    g.strokeStyle = css(under ?? theme.ground);
-    g.strokeText(text, x, y);
-    g.fillStyle = under === null ? css(theme.ink) : css(inkOn(under));
-    g.fillText(text, x, y);
+    g.fillStyle = css(fill);
+    g.beginPath();
+    g.roundRect(x - half, y - half, 2 * half, 2 * half, half * 0.4);
+    g.fill();
+    drawIcon(g, 'wheelchair', x - half * 0.04, y - half * 0.04, half * 1.6, css(inkOn(fill)));
   }
 
-  /** Draws each row's name before its first and after its last seat, in line with the row. */
-  #rows(view, theme) {
-    const { chart, g } = this;
-    const size = fontSize(Math.min(13, view.pitch * 0.5));
-    g.font = `600 ${size}px ${FONT}`;
-    g.fillStyle = css(theme.muted);
-    const rows = new Set();
-    this.grid.runs(view.visible(SEAT_PITCH + ROW_NAME_ROOM / view.scale), (items, from, to) => {
-      for (let k = from; k < to; k++) rows.add(chart.row[items[k]]);
-    });
-    for (const r of rows) {
-      const row = chart.rows[r];
-      const last = row.first + row.count - 1;
-      const dx = chart.x[last] - chart.x[row.first];
-      const dy = chart.y[last] - chart.y[row.first];
-      const length = Math.hypot(dx, dy) || 1;
-      const off = 9.5;
-      const [ux, uy] = row.count > 1 ? [dx / length, dy / length] : [1, 0];
-      const name = cut(row.name);
-      const further = name.length > 2 ? ux * Math.max(0, g.measureText(name).width / 2 - size * 0.6) : 0;
-      const rim = size + name.length * size;
-      for (const [i, sign] of [[row.first, -1], [last, 1]]) {
-        const p = view.toScreen(chart.x[i] + sign * ux * off, chart.y[i] + sign * uy * off);
-        if (p.x > -rim && p.y > -size && p.x < view.width + rim && p.y < view.height + size) g.fillText(name, p.x + sign * further, p.y);
-      }
+  /** Free wheelchair places have the symbol in place of their number. */
+  #wheelchairs(view, { theme, categories }) {
+    const { chart, seats, heat, range } = this.sale;
+    const { left, top, right, bottom } = view.visible();
+    for (const i of this.layout.wheelchairs) {
+      if (seats.state[i] !== AVAILABLE || range.outside[i] || chart.x[i] < left || chart.x[i] > right || chart.y[i] < top || chart.y[i] > bottom) continue;
+      const { x, y } = view.toScreen(chart.x[i], chart.y[i]);
+      this.#symbol(x, y, SEAT_RADIUS * view.scale + 0.5, theme.heat[heat.of(i) - 1] ?? categories[chart.category[i]]);
     }
   }
 
   #numbers(view, { theme, categories }) {
     const { g, sale: { chart, seats, heat, range } } = this;
-    const size = fontSize(Math.min(14, view.pitch * 0.36));
+    const size = Math.round(Math.min(18, view.pitch * 0.38)); // whole pixels: each new size costs the browser milliseconds
     const inks = categories.map((c) => css(inkOn(c)));
     const heldInk = css(inkOn(theme.held));
     const hotInks = hotFills(heat.looks(theme), theme.heat.length).map((fills) => fills.map((fill) => css(inkOn(fill))));
     g.font = `550 ${size}px ${FONT}`;
-    const frame = SEAT_RADIUS * view.scale + 2;
-    this.grid.runs(view.visible(), (items, from, to) => {
+    const r = SEAT_RADIUS * view.scale;
+    this.layout.grid.runs(view.visible(), (items, from, to) => {
       for (let k = from; k < to; k++) {
         const i = items[k];
         const state = seats.state[i];
         const x = chart.x[i] * view.scale + view.tx;
         const y = chart.y[i] * view.scale + view.ty;
-        if (range.outside[i] || x < -2 * frame || y < -2 * frame || x > view.width + 2 * frame || y > view.height + 2 * frame) continue;
-        if (chart.flags[i]) this.#flag(chart.flags[i], x, y, frame, theme);
-        if (state > 1) continue; // booked and blocked seats have their own mark where the number would be
+        // Booked and blocked seats have their own mark where the number would be.
+        if (state > 1 || range.outside[i] || x < -2 * r || y < -2 * r || x > view.width + 2 * r || y > view.height + 2 * r) continue;
+        if (chart.flags[i] & ACCESSIBLE && state === AVAILABLE) continue;
+        if (chart.flags[i] & (COMPANION | RESTRICTED)) this.#flag(chart.flags[i], x, y, r + 2, theme);
         const hot = heat.of(i);
         g.fillStyle = hot ? hotInks[state][hot - 1] : state === 1 ? heldInk : inks[chart.category[i]];
-        g.fillText(chart.numbers[i], x, y + size * 0.05);
+        g.fillText(chart.numbers[i], x, y + size * 0.05, 1.8 * r);
       }
     });
   }
 
-  /** Marks a seat: a square frame for a wheelchair place, a dotted one for a companion, a line above for restricted view. */
+  /** Marks a seat: a dotted ring for a companion, an arc above for restricted view. */
   #flag(flags, x, y, r, theme) {
     const { g } = this;
     g.strokeStyle = css(mix(theme.ground, theme.ink, 0.75));
     g.lineWidth = 1.6;
-    if (flags === RESTRICTED) {
-      g.beginPath();
-      g.moveTo(x - r * 0.5, y - r - 1);
-      g.lineTo(x + r * 0.5, y - r - 1);
-      g.stroke();
-      return;
-    }
-    g.setLineDash(flags & ACCESSIBLE ? [] : [2, 2]);
-    g.strokeRect(x - r, y - r, r * 2, r * 2);
+    g.lineCap = 'butt';
+    g.setLineDash(flags & COMPANION ? [2, 2] : []);
+    g.beginPath();
+    g.arc(x, y, r, -0.8 * Math.PI, (flags & COMPANION ? 1.2 : -0.2) * Math.PI);
+    g.stroke();
     g.setLineDash([]);
   }
-}
-
-function room({ box }) {
-  return { w: (box.right - box.left) * 0.8, h: (box.bottom - box.top) * 0.8 };
 }
 
 /** Returns the fills of the heat's looks, for free and for held seats. */
 function hotFills(looks, classes) {
   return [0, 1].map((state) => looks.slice(state * classes, (state + 1) * classes).map((look) => look.fill));
-}
-
-/** Shortens a row's name to the room beside its seats. The list and the tooltip have the full name. */
-function cut(name) {
-  const letters = [...name];
-  return letters.length > 14 ? `${letters.slice(0, 13).join('').trimEnd()}…` : name;
-}
-
-/** Returns the part of a section's name with the number: `114` of `north-114`. */
-function shortName(name) {
-  return /[^\s_-]*\d[^\s_-]*$/.exec(name)?.[0] ?? name;
-}
-
-/** Rounds the size of a font to whole pixels. Each new size costs the browser milliseconds, and a zoom would need hundreds. */
-function fontSize(pixels) {
-  return Math.round(pixels);
 }

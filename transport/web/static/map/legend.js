@@ -1,26 +1,31 @@
-import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
+import { button, icon } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
+import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
 
-/** Shows what colours and shapes mean, with prices. Lists only what this chart and event have. @param {import('../texts/words.js').Words} words */
-export function legend(host, chart, event, words) {
-  const used = new Uint8Array(chart.categories.length);
-  let flags = 0;
-  for (let i = 0; i < chart.n; i++) {
-    used[chart.category[i]] = 1;
-    flags |= chart.flags[i];
-  }
-  const categories = chart.categories.map((c, k) => used[k] && category(c, words.money(event.prices?.[c.name]))).filter(Boolean);
-  const state = (name) => h('li', {}, h(`span.mark.${name}`, { 'aria-hidden': 'true' }), words.text(`legend.${name}`));
-  host.replaceChildren(
-    h('summary', {}, words.text('legend.title')),
-    h('ul', {}, ...categories,
-      state('held'), state('booked'), state('blocked'), state('selected'),
-      flags & ACCESSIBLE && state('accessible'), flags & COMPANION && state('companion'), flags & RESTRICTED && state('restricted')),
-  );
-}
-
-function category({ label, color }, price) {
-  const swatch = h('span.mark', { 'aria-hidden': 'true' });
-  swatch.style.backgroundColor = color;
-  return h('li', {}, swatch, h('span', {}, label), price && h('b', {}, price));
+/**
+ * Shows what colours and shapes mean, with prices. Lists only what this chart and event have.
+ *
+ * @param {HTMLElement} host
+ * @param {import('./floor.js').Sale} sale
+ * @param {() => void} findWheelchair  shows the next wheelchair places
+ */
+export function legend(host, { chart, range, words }, findWheelchair) {
+  const flags = chart.flags.reduce((all, f) => all | f, 0);
+  const money = (amount) => words.money({ amount, currency: range.currency });
+  const category = ({ label, color }, c) => {
+    const span = range.ofCategory[c];
+    if (!span) return null;
+    const swatch = h('span.mark', { 'aria-hidden': 'true' });
+    swatch.style.backgroundColor = color;
+    return h('li', {}, swatch, h('bdi', {}, label), span.priced && h('b', {}, span.low < span.high ? words.text('filter.from', { low: money(span.low) }) : money(span.low)));
+  };
+  const state = (name) => h('li.state', {}, h(`span.mark.${name}`, { 'aria-hidden': 'true' }), words.text(`legend.${name}`));
+  const wheelchair = button('find', 'wheelchair', words.text('legend.accessible'), findWheelchair, { title: words.text('legend.find_accessible') });
+  wheelchair.prepend(h('span.access', {}, icon('wheelchair')));
+  host.replaceChildren(h('ul', {},
+    ...chart.categories.map(category),
+    range.prices.hasFees && h('li.state', {}, words.text('legend.with_fees')),
+    flags & ACCESSIBLE && h('li', {}, wheelchair),
+    state('held'), state('booked'), state('blocked'), state('selected'),
+    flags & COMPANION && state('companion'), flags & RESTRICTED && state('restricted')));
 }

@@ -1,5 +1,7 @@
 import { AVAILABLE, STATES } from '../client/packed.js';
+import { icon } from '../elements/controls.js';
 import { focusedBeside, h, throttled } from '../elements/dom.js';
+import { ACCESSIBLE } from '../event/chart.js';
 
 /** Returns what buyers call a floor: a bare number gets a word. @param {{name: string}} floor @param {import('../texts/words.js').Words} words */
 export function floorName({ name }, words) {
@@ -26,7 +28,9 @@ export class SeatList {
    * @param {(seat: number) => import('../event/money.js').Money|undefined} on.price
    * @param {(seat: number) => void} on.view  shows the view from a seat
    */
-  constructor(host, { chart, seats, range, words }, on) {
+  constructor(host, sale, on) {
+    const { chart, seats, range, words } = sale;
+    this.sale = sale;
     this.host = host;
     this.chart = chart;
     this.seats = seats;
@@ -73,17 +77,24 @@ export class SeatList {
     const swatch = h('span.swatch', { 'aria-hidden': 'true' });
     swatch.style.backgroundColor = this.chart.categories[section.category]?.color ?? '';
     const body = h('div.rows');
-    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, h('bdi', {}, section.title || this.words.text('list.seats'))), left, bar), body);
+    const details = h('details.section', {}, h('summary', {}, swatch, h('span.name', {}, h('bdi', {}, section.title || this.words.text('list.seats'))), this.#access(section.rows), left, icon('down'), bar), body);
     details.addEventListener('toggle', () => this.#openSection(s, details.open, body));
     const entry = { details, left, fill: bar.firstChild };
     this.#count(s, entry);
     return entry;
   }
 
+  /** Returns the wheelchair symbol if one of these rows has such a place. @param {number[]} rows */
+  #access(rows) {
+    const { chart } = this;
+    const any = rows.map((r) => chart.rows[r]).some(({ first, count }) => chart.flags.subarray(first, first + count).some((flags) => flags & ACCESSIBLE));
+    return any && h('span.access', { role: 'img', 'aria-label': this.words.text('seat.accessible') }, icon('wheelchair'));
+  }
+
   #count(s, { left, fill, details }) {
     const n = this.range.left(s);
     const total = this.chart.sections[s].seats;
-    left.textContent = this.range.excludes(s) ? this.words.text('filter.outside') : this.words.left(n);
+    left.textContent = this.range.excludes(s) ? this.words.text('filter.outside') : this.sale.counts || n === 0 ? this.words.left(n) : '';
     fill.style.width = `${total ? (100 * n) / total : 0}%`;
     details.classList.toggle('none-left', n === 0);
   }
@@ -103,7 +114,7 @@ export class SeatList {
     const name = this.words.rowName(this.chart.rows[r]);
     const left = h('span.left');
     const body = h('div.seats', { role: 'group', 'aria-label': name, onkeydown: (e) => this.#keys(e, body) });
-    const details = h('details.row', {}, h('summary', {}, name, left), body, h('button.link', { type: 'button', 'data-key': 'row-view', hidden: true }));
+    const details = h('details.row', {}, h('summary', {}, name, this.#access([r]), left, icon('down')), body, h('button.link', { type: 'button', 'data-key': 'row-view', hidden: true }));
     details.addEventListener('toggle', () => this.#openRow(r, details.open, body));
     this.rowSummaries.set(r, left);
     this.#countRow(r, left);
@@ -114,7 +125,7 @@ export class SeatList {
     const { first, count } = this.chart.rows[r];
     const free = this.range.leftInRow(r);
     const others = this.seats.state.subarray(first, first + count).includes(AVAILABLE);
-    left.textContent = this.words.text(free ? 'map.left_of' : others ? 'filter.outside' : 'map.sold_out', { count: free, total: count });
+    left.textContent = free && !this.sale.counts ? '' : this.words.text(free ? 'map.left_of' : others ? 'filter.outside' : 'map.sold_out', { count: free, total: count });
   }
 
   #openRow(r, open, body) {
@@ -145,7 +156,7 @@ export class SeatList {
       },
       onfocus: () => this.#focused(button, i),
       onblur: () => this.on.focus(-1),
-    }, this.chart.numbers[i]);
+    }, (this.chart.flags[i] & ACCESSIBLE) > 0 && icon('wheelchair'), this.chart.numbers[i]);
     this.buttons.set(i, button);
     this.#paint(i, button);
     return button;

@@ -1,23 +1,24 @@
-import { middleOf, union } from '../event/box.js';
+import { boxAt, middleOf, union } from '../event/box.js';
 import { SEAT_PITCH } from '../event/chart.js';
 import { parse } from './colour.js';
+import { Pictures } from './drawings/pictures.js';
 import { Flashes } from './flashes.js';
-import { Floor, SEATS_ABOVE } from './floor.js';
-import { gestures } from './gestures.js';
+import { Floor } from './floor.js';
+import { Inset } from './inset.js';
+import { TOUCHABLE } from './layout/layout.js';
 import { Marks } from './marks.js';
 import { Pointed } from './pointed.js';
-import { SEAT_RADIUS } from './seatlayer.js';
+import { Steering } from './steering.js';
 import { readTheme, reducedMotion } from './theme.js';
 import { Tiles } from './tiles.js';
 import { Viewport } from './viewport.js';
 
-/** Seat distances from which a mouse, and a finger, can hit a single seat, CSS pixels. */
-const CLICKABLE = 7;
-const TOUCHABLE = 13;
 /** Seat distance after a zoom to a seat, and the least one after a zoom to a section. */
 const COMFORTABLE = 26;
-const SECTION_PITCH = COMFORTABLE / 2.2;
-const MOVE_MS = 420;
+const SECTION_PITCH = TOUCHABLE + 1;
+/** How the map moves: for how many milliseconds, and which part of the way it has made after a part of the time. */
+const FLIGHT = { ms: 420, ease: (t) => (t < 0.5 ? 4 * t ** 3 : 1 - (2 - 2 * t) ** 3 / 2) };
+const GLIDE = { ms: 650, ease: (t) => 1 - (1 - t) ** 3 };
 /** More than two device pixels for each CSS pixel cannot be seen, and cost time. */
 const MAX_DPR = 2;
 /** For how long a frame may begin to paint tiles, milliseconds. The last tile and the browser need the rest of the 16. */
@@ -30,14 +31,15 @@ const MOVE_PAUSE = 500;
 const MANY = 300;
 
 /**
- * The seat map: one floor of the chart in tiles, with rings on top. It follows the buyer's gestures, and paints what has changed in the
+ * The seat map: one floor of the chart in tiles, with rings on top. It moves as it is told, and paints what has changed in the
  * next animation frames.
  *
  * @typedef {object} MapEvents
  * @property {(seat: number) => void} onSeat
  * @property {(area: number) => void} onArea
- * @property {(target: {seat: number, section: number, x: number, y: number}|null) => void} onHover
+ * @property {(target: import('./steering.js').Target|null) => void} onHover  also for a while after a tap
  * @property {(floor: number) => void} onFloor  another floor is shown
+ * @property {() => number} covered  how much of the map's bottom lies under something else now, CSS pixels
  * @property {() => boolean} greedy  see gestures.js
  * @property {(by: 'wheel'|'finger') => void} onScrolled
  */
@@ -47,12 +49,15 @@ export class SeatMap {
   #zoomedAt = -Infinity;
   #movedAt = -Infinity;
   /** Seat distances that are painted once as a warm-up. The first time takes ten times as long: fonts are loaded, and code is compiled. */
-  #rehearsals = [COMFORTABLE, TOUCHABLE, SEATS_ABOVE];
+  #rehearsals = [COMFORTABLE, TOUCHABLE, 4];
+  /** The seats that the buyer has last turned to, until they move the map. @type {number[]} */
+  #watched = [];
+  #pictures = new Pictures(() => this.repaint());
   /** `view`: the map is not yet painted sharp where it now is. `pointed`: its rings are out of date. */
   dirty = { view: true, pointed: true };
 
   /**
-   * @param {HTMLElement} host  focusable, positioned; gets the canvases. Its padding stays free when all of a floor is shown
+   * @param {HTMLElement} host  focusable, positioned; gets the canvases, and its parent the inset. Its padding stays free when all of a floor is shown
    * @param {import('./floor.js').Sale} sale
    * @param {MapEvents} events
    * @param {AbortSignal} signal  ends the painting
@@ -65,8 +70,8 @@ export class SeatMap {
     this.seats = sale.seats;
     this.heat = sale.heat;
     this.events = events;
-    this.floor = this.#floors[0] = new Floor(sale, 0);
-    this.view = new Viewport(this.floor.ground.box);
+    this.floor = this.#floors[0] = new Floor(sale, 0, this.#pictures);
+    this.view = new Viewport(this.floor.layout.box);
     this.marks = new Marks(sale.chart);
     this.tiles = new Tiles(host, (g, view, dpr) => {
       this.floor.paint(g, view, dpr, this.look);
@@ -74,13 +79,14 @@ export class SeatMap {
     });
     this.flashes = new Flashes(host, sale);
     this.pointed = new Pointed(host, sale.chart);
+    this.inset = new Inset(host.parentElement, (x, y) => this.moveTo(this.view.around(x, y, this.view.scale)));
+    this.steering = new Steering(this);
     this.readLook();
     const observer = new ResizeObserver(() => this.#resize());
     observer.observe(host);
     signal.addEventListener('abort', () => observer.disconnect());
     this.#resize();
     this.#followDensity();
-    gestures(host, this.#gestures());
   }
 
   /** Reads the colours, and paints with them. */
@@ -88,7 +94,7 @@ export class SeatMap {
     const categories = this.chart.categories.map((c) => parse(c.color));
     const theme = readTheme(this.host, categories);
     /** @type {import('./floor.js').Look} */
-    this.look = { theme, categories: this.heat.categories(theme, categories) };
+    this.look = { theme, categories: this.sale.cancelled ? categories.map(() => theme.sold) : this.heat.categories(theme, categories) };
     this.repaint();
   }
 
@@ -96,11 +102,32 @@ export class SeatMap {
     const { clientWidth: width, clientHeight: height } = this.host;
     this.hidden = width === 0 || height === 0;
     if (this.hidden) return;
-    if (this.move) this.view.set(this.move.goal); // its middle is that of the former size
+    const flying = Boolean(this.move);
+    const from = this.view.copy();
+    if (flying) this.view.set(this.move.next ?? this.move.goal); // its middle is that of the former size
     this.move = null;
     const { paddingTop, paddingLeft, paddingBottom } = getComputedStyle(this.host);
-    this.view.resize(width, height, { top: parseFloat(paddingTop), side: parseFloat(paddingLeft), bottom: parseFloat(paddingBottom) });
+    this.view.resize(width, height, { top: parseFloat(paddingTop), side: parseFloat(paddingLeft), bottom: parseFloat(paddingBottom) }, this.#covered());
+    if (flying && !reducedMotion()) { // as when the sheet changes its height for the seats that the map is on its way to
+      const goal = this.view.copy();
+      this.view.set(from);
+      this.moveTo(goal);
+    }
+    this.inset.spoil();
+    this.steering.follow();
     this.#invalidate();
+  }
+
+  #covered() {
+    return Math.min(this.events.covered(), this.host.clientHeight / 2);
+  }
+
+  /** Keeps what is shown in sight after something has begun to cover the map's bottom, or has changed its height. */
+  uncover() {
+    if (this.hidden || this.#covered() === this.view.covered) return;
+    if (this.view.whole && this.#watched.length === 0 && !this.move) return this.#resize();
+    this.view.covered = this.#covered(); // the chart stays where it is: a finger may be on its way to the next seat
+    if (this.#watched.length > 0) this.showSeats(this.#watched);
   }
 
   /** A window that is dragged to another monitor keeps its size, but may get another density. */
@@ -115,6 +142,7 @@ export class SeatMap {
   /** Paints all of the map again. */
   repaint() {
     this.tiles.spoil(null, true);
+    this.inset.spoil();
     this.#invalidate();
   }
 
@@ -131,13 +159,13 @@ export class SeatMap {
 
   /** Paints seats again whose heat has changed. @param {number[]|null} changed  null: all may have changed */
   showHeatOf(changed) {
-    if (!changed || this.tiles.pitch < SEATS_ABOVE) this.#spoil(null); // a section's class may change without that of a seat
+    if (!changed || this.tiles.pitch < this.floor.layout.seatsFrom) this.#spoil(null); // a section's class may change without that of a seat
     else this.showStates(changed);
   }
 
-  /** Paints the counts of the standing areas again. A count may be wider than its area. */
-  showPlaces() {
-    this.#spoil(this.floor.ground.areas.map(({ box }) => ({ ...box, left: -Infinity, right: Infinity })));
+  /** Paints the standing areas again. @param {boolean} [urgent]  see Tiles.spoil */
+  showPlaces(urgent) {
+    this.#spoil(this.floor.layout.areas.map(({ box }) => box), urgent);
   }
 
   /** Draws rings around seats that others just took or gave back. A map that moves has none, because its tiles need the time. @param {number[]} changed */
@@ -145,42 +173,54 @@ export class SeatMap {
     if (!this.#moving && !this.hidden && !document.hidden) this.flashes.add(changed, this.view, this.look, this.floor);
   }
 
-  /** Shows the buyer's own seats. @param {Map<number, import('./marks.js').Mark>} marked */
-  mark(marked) {
+  /** Shows the buyer's own seats. @param {Map<number, import('./marks.js').Mark>} marked @param {Map<number, number>} [places]  how many in each standing area */
+  mark(marked, places = new Map()) {
+    if (String([...places]) !== String([...this.marks.places])) this.showPlaces(true);
+    this.marks.places = new Map(places);
     this.#spoil(this.marks.replace(marked).map((i) => this.floor.boxOf(i)), true);
   }
 
   /** Shows which seat has the keyboard's focus in the list. @param {number} seat  −1: none */
   showFocus(seat) {
     this.pointed.focused = seat;
-    this.dirty.pointed = true;
-    this.#schedule();
+    this.showPointed();
   }
 
   /** Shows all of a floor, unless that floor is shown already. @param {number} index */
   showFloor(index) {
     if (index === this.floor.index) return;
-    this.floor = this.#floors[index] ??= new Floor(this.sale, index);
+    this.floor = this.#floors[index] ??= new Floor(this.sale, index, this.#pictures);
     this.move = null;
-    this.view.box = this.floor.ground.box;
+    this.view.box = this.floor.layout.box;
     this.view.set(this.view.fitted(this.view.box));
     this.tiles.clear();
-    this.#point(null);
+    this.inset.spoil();
+    this.#watched = [];
+    this.steering.point(null);
     this.#invalidate();
     this.events.onFloor(index);
   }
 
   showAll() {
-    this.#moveTo(this.view.fitted(this.view.box));
+    this.view.covered = this.#covered();
+    this.moveTo(this.view.fitted(this.view.box));
   }
 
   /** @param {number} s @param {{x: number, y: number}} [middle]  the point of the chart to go to if the section is too large to be shown whole */
   showSection(s, middle = this.chart.sections[s]) {
+    const { view } = this;
     const { box, floor } = this.chart.sections[s];
     if (!box) return;
     this.showFloor(floor);
-    const whole = this.view.fitted(box);
-    this.#moveTo(whole.scale * SEAT_PITCH >= SECTION_PITCH ? whole : this.view.around(middle.x, middle.y, SECTION_PITCH / SEAT_PITCH));
+    view.covered = this.#covered();
+    const pitch = view.fitScale(box) * SEAT_PITCH;
+    const { x, y } = pitch >= SECTION_PITCH ? middleOf(box) : middle;
+    this.moveTo(pitch >= SECTION_PITCH && pitch < 1.4 * COMFORTABLE ? view.fitted(box) : view.around(x, y, (pitch < SECTION_PITCH ? COMFORTABLE * 0.85 : COMFORTABLE * 1.4) / SEAT_PITCH));
+  }
+
+  /** Zooms in on a point of the chart until its seats are easy to hit. @param {{x: number, y: number}} at */
+  showAround({ x, y }) {
+    this.moveTo(this.view.around(x, y, COMFORTABLE / SEAT_PITCH));
   }
 
   /** @param {number} i */
@@ -192,109 +232,83 @@ export class SeatMap {
   showSeats(seats) {
     const { view, chart } = this;
     this.showFloor(chart.sections[chart.section[seats[0]]].floor);
+    view.covered = this.#covered();
     const box = seats.filter((i) => this.floor.has(i)).map((i) => this.floor.boxOf(i)).reduce(union, null);
+    if (this.move || !this.#inSight(box)) {
+      const { x, y } = middleOf(box);
+      const goal = view.around(x, y, Math.min(view.fitScale(box), Math.max(view.scale, COMFORTABLE / SEAT_PITCH)));
+      // A long way is flown from above, or the buyer would not know where they have landed.
+      const both = union(boxAt(view.middle.x, view.middle.y), box);
+      if (view.fitScale(both) < view.scale / 3 && !reducedMotion()) this.moveTo(view.fitted(both), FLIGHT, goal);
+      else this.moveTo(goal);
+    }
+    this.#watched = seats;
+  }
+
+  /** Reports whether the seats in a box can be told apart, and are clear of the buttons, the inset and what covers the map. */
+  #inSight(box) {
+    const { view, inset: { element: inset } } = this;
     const [from, to] = [view.toScreen(box.left, box.top), view.toScreen(box.right, box.bottom)];
-    const { width, height, margins: { top, side, bottom } } = view;
-    if (from.x > side && from.y > top && to.x < width - side && to.y < height - bottom && view.pitch >= TOUCHABLE) return;
-    const { x, y } = middleOf(box);
-    this.#moveTo(view.around(x, y, Math.min(view.fitScale(box), Math.max(view.scale, COMFORTABLE / SEAT_PITCH))));
+    const { top, side, bottom } = view.margins;
+    const underInset = !inset.hidden && from.y < inset.offsetTop + inset.offsetHeight + 10 && to.x > inset.offsetLeft - 10 && from.x < inset.offsetLeft + inset.offsetWidth + 10;
+    return view.pitch >= TOUCHABLE && !underInset && from.x > side && from.y > top && to.x < view.width - side && to.y < view.height - view.covered - bottom;
+  }
+
+  /** Keeps a seat in sight if something comes to cover it. @param {number} i */
+  watch(i) {
+    this.#watched = [i];
   }
 
   zoom(factor) {
-    this.#moveTo(this.view.zoomed(this.view.width / 2, this.view.height / 2, factor));
+    const { view } = this;
+    this.moveTo(view.zoomed(view.width / 2, (view.height - view.covered) / 2, factor));
   }
 
-  // ---- gestures
-
-  #gestures() {
-    return {
-      pan: (dx, dy) => {
-        this.move = null;
-        this.view.panBy(dx, dy);
-        this.#moved();
-      },
-      zoom: (x, y, factor, smooth) => {
-        const target = this.view.zoomed(x, y, factor);
-        if (smooth) return this.#moveTo(target);
-        this.move = null;
-        this.#zoomedAt = performance.now();
-        this.view.set(target);
-        this.#moved();
-      },
-      tap: (x, y, touch) => this.#tap(x, y, touch),
-      twice: (x, y) => {
-        if (this.#hit(x, y).seat < 0) this.#moveTo(this.view.zoomed(x, y, 2));
-      },
-      hover: (x, y) => this.#hover(x, y),
-      leave: () => this.#point(null),
-      all: () => this.showAll(),
-      greedy: this.events.greedy,
-      scrolled: this.events.onScrolled,
-    };
+  /** Moves the map at once, as it follows a pointer. @param {{scale: number, tx: number, ty: number}} to */
+  jumpTo(to) {
+    if (to.scale !== this.view.scale) this.#zoomedAt = performance.now();
+    this.move = null;
+    this.#watched = [];
+    this.view.set(to);
+    this.#moved();
   }
 
-  /** @returns {{seat: number, section: number}} −1 where there is none */
-  #hit(x, y, touch = false) {
-    const w = this.view.toWorld(x, y);
-    const near = this.floor.grid.nearest(w.x, w.y, Math.max(14, 8 / this.view.scale));
-    if (near < 0) return { seat: -1, section: -1 };
-    const distance = Math.hypot(this.chart.x[near] - w.x, this.chart.y[near] - w.y);
-    const reach = Math.max(SEAT_RADIUS, (touch ? 12 : 5) / this.view.scale);
-    const clear = this.view.pitch >= (touch ? TOUCHABLE : CLICKABLE);
-    return { seat: clear && distance <= reach ? near : -1, section: this.chart.section[near] };
+  /** Lets the map glide on from a speed, CSS pixels a millisecond. */
+  glide(vx, vy) {
+    const { scale, tx, ty } = this.view;
+    if (!reducedMotion()) this.moveTo({ scale, tx: tx + (vx * GLIDE.ms) / 3, ty: ty + (vy * GLIDE.ms) / 3 }, GLIDE); // GLIDE begins at three times its mean speed
   }
 
-  #tap(x, y, touch) {
-    const { seat, section } = this.#hit(x, y, touch);
-    if (seat >= 0) return this.events.onSeat(seat);
-    if (section < 0) return this.#tapArea(x, y);
-    const w = this.view.toWorld(x, y);
-    if (this.view.pitch < SEATS_ABOVE) return this.showSection(section, w);
-    if (this.view.pitch >= COMFORTABLE * 0.8) return;
-    this.#moveTo(this.view.around(w.x, w.y, COMFORTABLE / SEAT_PITCH));
+  /** Stops a glide, and reports whether that was still fast. */
+  stopGlide() {
+    if (this.move?.way !== GLIDE) return false;
+    const fast = performance.now() - this.move.start < GLIDE.ms / 2;
+    this.move = null;
+    return fast;
   }
 
-  #tapArea(x, y) {
-    const w = this.view.toWorld(x, y);
-    const inside = ({ box }) => w.x >= box.left && w.x <= box.right && w.y >= box.top && w.y <= box.bottom;
-    const area = this.floor.ground.areas.find(inside);
-    if (area) this.events.onArea(area.k);
+  /** Flies to a view, and then on to `next`. @param {{scale: number, tx: number, ty: number}} target @param {typeof FLIGHT} [way] @param {typeof target} [next] */
+  moveTo(target, way = FLIGHT, next = undefined) {
+    const { view } = this;
+    const goal = view.copy();
+    goal.set(target);
+    this.#watched = [];
+    if (reducedMotion()) view.set(goal);
+    else this.move = { from: view.copy(), goal, start: performance.now(), way, next };
+    this.#moved();
   }
 
-  #hover(x, y) {
-    if (this.move) return;
-    const hit = this.#hit(x, y);
-    this.#point(hit.seat >= 0 || (hit.section >= 0 && this.view.pitch < CLICKABLE) ? { ...hit, x, y } : null);
-  }
-
-  /** @param {{seat: number, section: number, x: number, y: number}|null} target  what is under the pointer */
-  #point(target) {
-    const { pointed } = this;
-    const [seat, section] = [target?.seat ?? -1, target?.seat === -1 ? target.section : -1];
-    const changed = seat !== pointed.seat || section !== pointed.section;
-    if (changed) {
-      Object.assign(pointed, { seat, section });
-      this.host.classList.toggle('over', target !== null);
-      this.dirty.pointed = true;
-      this.#schedule();
-    }
-    if (changed || target) this.events.onHover(target);
+  /** Draws the rings of `pointed` again. */
+  showPointed() {
+    this.dirty.pointed = true;
+    this.#schedule();
   }
 
   // ---- drawing
 
-  #moveTo(target) {
-    const { view } = this;
-    const goal = view.copy();
-    goal.set(target);
-    if (reducedMotion()) view.set(goal);
-    else this.move = { from: view.copy(), goal, start: performance.now() };
-    this.#moved();
-  }
-
   #moved() {
     this.#rehearsals.length = 0; // too late
-    this.#point(null); // what was under the pointer moves away
+    this.steering.point(null); // what was under the pointer moves away
     this.#movedAt = performance.now();
     this.#invalidate();
   }
@@ -334,6 +348,7 @@ export class SeatMap {
     const zooming = !this.move && start - this.#zoomedAt < ZOOM_PAUSE;
     const { sharp, more } = this.tiles.show({ view, goal, dpr, moving: this.#moving, zooming, until: start + PAINT_MS });
     if (dirty.pointed) this.pointed.draw(view, dpr, this.look.theme, this.floor);
+    if (dirty.view) this.inset.follow(view, this.floor, dpr, this.look);
     Object.assign(dirty, { view: !sharp, pointed: false });
     if (this.move || more) this.#schedule();
     if (sharp && this.#rehearsals.length > 0) this.#rehearse();
@@ -342,15 +357,17 @@ export class SeatMap {
   #rehearse() {
     const { x, y, n } = this.chart;
     const scale = this.#rehearsals.pop() / SEAT_PITCH;
+    if (this.#rehearsals.length === 0) this.inset.paint(this.view, this.floor, this.dpr, this.look);
     this.tiles.rehearse(this.dpr, (g, view) => this.floor.rehearse(g, Object.assign(view, view.around(x[n >> 1] ?? 0, y[n >> 1] ?? 0, scale)), this.dpr, this.look));
     this.#schedule();
   }
 
   #step(now) {
-    const { from, goal, start } = this.move;
-    const t = Math.min(1, (now - start) / MOVE_MS);
-    this.view.set(t >= 1 ? goal : this.view.between(from, goal, Math.max(0, t)));
+    const { from, goal, start, way, next } = this.move;
+    const t = Math.min(1, (now - start) / way.ms);
+    this.view.set(t >= 1 ? goal : this.view.between(from, goal, way.ease(Math.max(0, t))));
     this.#moved();
-    if (t >= 1) this.move = null;
+    if (t < 1) return;
+    this.move = next ? { from: goal, goal: Object.assign(goal.copy(), next), start: now, way, next: undefined } : null;
   }
 }

@@ -1,5 +1,6 @@
+import { SEAT_RADIUS } from '../event/units.js';
 import { css, inkOn, mix } from './colour.js';
-import { SEAT_RADIUS } from './seatlayer.js';
+import { FONT } from './drawings/painter.js';
 
 /** @typedef {"selected"|"mine"|"booked"|"lost"} Mark */
 
@@ -12,6 +13,9 @@ export function markRadius(view) {
 export class Marks {
   /** By seat. @type {Map<number, Mark>} */
   marked = new Map();
+
+  /** The buyer's standing places, by area. @type {Map<number, number>} */
+  places = new Map();
 
   /** @param {import('../event/chart.js').Chart} chart */
   constructor(chart) {
@@ -32,6 +36,10 @@ export class Marks {
     g.setTransform(dpr, 0, 0, dpr, 0, 0);
     for (const [i, mark] of this.marked) {
       if (floor.hasSeatIn(i, seen)) drawMark(g, view.toScreen(this.chart.x[i], this.chart.y[i]), r, mark, theme);
+    }
+    for (const { k, box } of floor.layout.areas) {
+      const count = this.places.get(k);
+      if (count) drawCount(g, view.toScreen((box.left + box.right) / 2, box.top), floor.sale.words.number(count), theme);
     }
   }
 }
@@ -57,6 +65,19 @@ function drawMark(g, { x, y }, r, mark, theme) {
     disc(g, x, y, r * 0.3, inkOn(fill));
   } else if (mark === 'booked') star(g, x, y, r * 0.85);
   else tick(g, x, y, r);
+}
+
+/** Draws a tick and the number of the buyer's places on the upper edge of an area. */
+function drawCount(g, { x, y }, count, theme) {
+  g.font = `600 13px ${FONT}`;
+  const half = g.measureText(count).width / 2 + 15;
+  g.fillStyle = css(theme.selected);
+  g.beginPath();
+  g.roundRect(x - half, y - 11, 2 * half, 22, 11);
+  g.fill();
+  g.strokeStyle = g.fillStyle = css(theme.selectedInk);
+  tick(g, x - half + 12, y, 9);
+  g.fillText(count, x + 6, y + 1);
 }
 
 export function ring(g, x, y, r, colour, width) {

@@ -1,4 +1,7 @@
-import { h } from '../elements/dom.js';
+import { AVAILABLE } from '../client/packed.js';
+import { button, iconButton } from '../elements/controls.js';
+import { focusAgain, focusedKey, h } from '../elements/dom.js';
+import { ACCESSIBLE } from '../event/chart.js';
 import { AreaList } from './arealist.js';
 import { Focus } from './focus.js';
 import { HeatLayer } from './heatlayer.js';
@@ -12,7 +15,7 @@ import { SeatView } from './seatview.js';
 import { Status } from './status.js';
 import { Tooltip } from './tooltip.js';
 
-/** The width from which the list has room beside the map, and the legend need not collapse, CSS pixels. map.css has the same. */
+/** The width from which the list has room beside the map, CSS pixels. map.css has the same. */
 const WIDE = 640;
 /** What a press on + or − changes the size by. */
 const ZOOM_STEP = 1.7;
@@ -39,9 +42,9 @@ export class MapPanel {
 
   #layOut() {
     const { words } = this;
-    const zoom = (id, label, sign, onclick) => h('button', { type: 'button', id, 'aria-label': words.text(label), onclick }, sign);
-    this.listButton = h('button.quiet', { type: 'button', 'data-key': 'list', 'aria-expanded': 'false', 'aria-controls': 'pane', onclick: () => this.#toggleList() }, words.text('list.button'));
-    this.key = h('details.legend', { id: 'legend' });
+    const zoom = (id, label, sign, onclick) => iconButton(sign, id, words.text(label), onclick, { id });
+    this.listButton = button('chip.quiet', 'list', words.text('list.button'), () => this.#toggleList(), { icon: 'list', 'aria-expanded': 'false', 'aria-controls': 'pane' });
+    this.key = h('div.legend', { id: 'legend', role: 'group', tabIndex: 0, 'aria-label': words.text('legend.title') }); // it may scroll
     this.filterBox = h('details.filter', { id: 'filter', hidden: true });
     this.areaBox = h('div.areas', { id: 'areas', hidden: true });
     this.listBox = h('div.list', { id: 'list', role: 'group', 'aria-label': words.text('list.title') });
@@ -49,24 +52,25 @@ export class MapPanel {
     this.mapBox = h('div.map', { id: 'map', tabIndex: 0, dir: 'ltr', role: 'application', 'aria-roledescription': words.text('map.title'), 'aria-label': words.text('map.label'), 'aria-describedby': 'map-help' });
     this.heatBox = h('div.heat-box');
     this.floors = h('select.floors', { id: 'floors', hidden: true, 'aria-label': words.text('map.floor'), onchange: () => this.map.showFloor(this.floors.selectedIndex) });
-    this.viewButton = h('button.view-button.quiet', { type: 'button', 'data-key': 'view', hidden: true, onclick: () => this.view.open(this.viewed) });
+    this.viewButton = h('button.view-button.chip', { type: 'button', 'data-key': 'view', hidden: true, onclick: () => this.view.open(this.viewed) });
     this.advice = h('p.advice', { hidden: true, 'aria-hidden': 'true' });
     this.banner = h('p.banner', { id: 'banner', hidden: true });
     this.stage = h('div.stage', {},
       this.mapBox,
       h('p.visually-hidden', { id: 'map-help' }, words.text('map.help')),
-      h('div.over-map', {}, this.floors, this.viewButton),
-      h('div.zoom', {},
-        zoom('zoom-in', 'map.zoom_in', '+', () => this.map.zoom(ZOOM_STEP)),
-        zoom('zoom-out', 'map.zoom_out', '−', () => this.map.zoom(1 / ZOOM_STEP)),
-        zoom('zoom-all', 'map.show_all', h('span.corners'), () => this.map.showAll())),
-      this.heatBox,
+      h('div.over-map', {},
+        this.heatBox,
+        this.viewButton,
+        h('div.zoom', {},
+          zoom('zoom-in', 'map.zoom_in', 'plus', () => this.map.zoom(ZOOM_STEP)),
+          zoom('zoom-out', 'map.zoom_out', 'minus', () => this.map.zoom(1 / ZOOM_STEP)),
+          zoom('zoom-all', 'map.show_all', 'fit', () => this.map.showAll()))),
       this.advice,
       this.banner);
     this.statusBox = h('div.status', { id: 'status' });
-    this.controls = [h('div.tools', {}, this.listButton, this.filterBox, this.key), this.pane, this.stage];
+    this.controls = [h('div.tools', {}, this.listButton, this.filterBox, this.floors, this.key), this.pane, this.stage];
     this.curtain = h('div.curtain', { id: 'curtain' });
-    return h('section.hall', { 'aria-label': words.text('map.title') }, ...this.controls, this.statusBox, this.curtain);
+    return (this.hall = h('section.hall', { 'aria-label': words.text('map.title') }, ...this.controls, this.statusBox, this.curtain));
   }
 
   #open() {
@@ -75,36 +79,38 @@ export class MapPanel {
     this.focus = new Focus({ chart, send: (at) => visit.signal.aborted || live.focus(event.event_id, at) });
     this.heat = new HeatLayer(chart);
     this.range = new PriceRange(chart, seats, checkout.prices);
-    const sale = (this.sale = { chart, seats, words, heat: this.heat, range: this.range });
-    this.mapBox.classList.toggle('with-floors', chart.floors.length > 1);
+    const sale = (this.sale = { chart, seats, words, heat: this.heat, range: this.range, counts: this.#shows('counters'), cancelled: event.status === 'cancelled' });
     this.map = new SeatMap(this.mapBox, sale, {
       onSeat: (i) => {
         this.#offerView(i);
+        this.map.showFocus(-1);
         checkout.choosing.toggle(i);
       },
       onArea: (k) => checkout.choosing.addPlaces(k, 1),
       onHover: (target) => this.#point(target),
       onFloor: (floor) => this.#floorChanged(floor),
-      onScrolled: (by) => this.#advise(by),
+      covered: () => Math.max(0, visit.covered + Math.min(0, this.mapBox.getBoundingClientRect().bottom - innerHeight)),
+      onScrolled: (by) => this.#advise(by === 'finger' ? 'map.two_fingers' : /Mac|iP/.test(navigator.platform) ? 'map.wheel_mac' : 'map.wheel'),
       greedy: () => this.element.hasAttribute('greedy'),
     }, signal);
     Object.assign(this.mapBox, { seatMap: this.map }); // for tests and measurements
-    this.areas = new AreaList(this.areaBox, chart, checkout, this.range);
+    this.areas = new AreaList(this.areaBox, sale, checkout);
     this.tooltip = new Tooltip(this.stage, sale, checkout, this.focus);
     this.view = new SeatView(this.frame, sale);
     this.filter = new PriceFilter(this.filterBox, sale, () => this.#reprice());
     this.floors.append(...chart.floors.map((floor) => h('option', {}, floorName(floor, words))));
     this.floors.hidden = chart.floors.length < 2;
-    this.status = new Status(this.statusBox, seats, words, signal);
-    legend(this.key, chart, event, words);
+    this.status = new Status(this.statusBox, sale, signal);
+    legend(this.key, sale, () => this.#findWheelchair());
 
     visit.on('change', () => this.#showChoice(), signal);
     visit.on('seats', (indexes, first) => this.#seatsChanged(indexes, first), signal);
     visit.on('areas', () => this.#areasChanged(), signal);
     visit.on('event', () => this.#eventChanged(), signal);
     visit.on('show', (seats) => this.#showSeats([seats].flat()), signal);
+    visit.on('covered', () => this.map.uncover(), signal);
     this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
-    this.#followWidth();
+    this.#showList(chart.n === 0); // standing places are counted there
     this.#foldWhenLeft();
     this.#connectHeat();
     this.readSwitches();
@@ -112,33 +118,21 @@ export class MapPanel {
     this.#showLink();
   }
 
-  #followWidth() {
-    const fit = () => {
-      const { chart } = this.visit;
-      if (this.frame.clientWidth === 0) return; // hidden, as in a dialog that is not open yet
-      const wide = this.frame.clientWidth >= WIDE;
-      if (this.wide === undefined) this.#showList(chart.areas.length > 0 && (wide || chart.n === 0)); // places are counted in the list
-      if (wide !== this.wide) this.key.open = wide;
-      this.wide = wide;
-    };
-    const observer = new ResizeObserver(fit);
-    observer.observe(this.frame);
-    this.signal.addEventListener('abort', () => observer.disconnect());
-    fit();
+  /** Whether the list has room beside the map. */
+  get #wide() {
+    return this.frame.clientWidth >= WIDE;
   }
 
-  /** The filter and the legend cover the map, so they collapse on Escape and when the buyer turns to something else. */
+  /** The filter covers the map, so it collapses on Escape and when the buyer turns to something else. */
   #foldWhenLeft() {
-    const unfolded = () => [this.filterBox, !this.wide && this.key].filter((box) => box && box.open);
-    const leave = (event) => unfolded().forEach((box) => (box.open = event.composedPath().includes(box)));
-    for (const type of ['pointerdown', 'focusin']) this.frame.addEventListener(type, leave, { signal: this.signal });
-    this.frame.addEventListener('keydown', (event) => {
-      for (const box of event.key === 'Escape' ? unfolded() : []) {
-        event.preventDefault(); // a dialog of the page's stays open
-        box.open = false;
-        box.querySelector('summary').focus();
-      }
-    }, { signal: this.signal });
+    const { filterBox: box, frame, signal } = this;
+    for (const type of ['pointerdown', 'focusin']) frame.addEventListener(type, (event) => (box.open &&= event.composedPath().includes(box)), { signal });
+    frame.addEventListener('keydown', (event) => {
+      if (event.key !== 'Escape' || !box.open) return;
+      event.preventDefault(); // a dialog of the page's stays open
+      box.open = false;
+      box.querySelector('summary').focus();
+    }, { signal });
   }
 
   /** The heat is subscribed to only while it is shown. */
@@ -153,7 +147,7 @@ export class MapPanel {
       if (focus.sent.seat >= 0) this.list?.describe(focus.sent.seat, words.look(news.focus));
     };
     const follow = () => {
-      const offered = this.#shows('heat') && visit.live.state !== 'idle'; // the crowd in a waiting room has no connection to get the heat from
+      const offered = this.#shows('heat') && !this.sale.cancelled && visit.live.state !== 'idle'; // the crowd in a waiting room has no connection to get the heat from
       const on = offered && toggle.on;
       this.heatBox.hidden = !offered;
       focus.away(document.visibilityState === 'hidden' || !this.#shows('heat')); // a buyer who has turned to another tab does not count as a viewer
@@ -179,11 +173,18 @@ export class MapPanel {
     return this.element.getAttribute(name)?.trim().toLowerCase() !== 'off';
   }
 
-  /** Follows the attributes `heat` and `counters`. */
+  /** Follows the attributes `heat` and `counters`, and a cancellation. */
   readSwitches() {
     if (!this.map) return;
+    const { sale, hall } = this;
+    sale.cancelled = this.visit.event.status === 'cancelled';
+    sale.counts = this.#shows('counters') && !sale.cancelled;
+    hall.classList.toggle('no-counts', !sale.counts);
+    hall.classList.toggle('cancelled', sale.cancelled);
+    if (sale.cancelled) this.#showList(false);
     this.followHeat();
-    this.statusBox.classList.toggle('no-counts', !this.#shows('counters'));
+    this.#showBanner();
+    this.#reprice();
   }
 
   // ---- what the buyer does
@@ -221,7 +222,7 @@ export class MapPanel {
   }
 
   #showSection(s) {
-    if (!this.wide) {
+    if (!this.#wide) {
       this.#showList(false);
       this.mapBox.focus();
     }
@@ -231,10 +232,22 @@ export class MapPanel {
   /** @param {number[]} seats */
   #showSeats(seats) {
     if (seats.length === 0) return;
-    if (!this.wide) this.#showList(false);
+    if (!this.#wide) this.#showList(false);
+    this.stage.scrollIntoView({ block: 'nearest', behavior: 'instant' }); // first, because it changes how much the sheet covers
     this.map.showSeats(seats);
     this.#offerView(seats[0]);
-    this.stage.scrollIntoView({ block: 'nearest' });
+  }
+
+  /** Shows a free wheelchair place: at each press one in the next section that has some, and the others there beside it. */
+  #findWheelchair() {
+    const { chart, seats, words } = this.sale;
+    const free = [...chart.flags.keys()].filter((i) => chart.flags[i] & ACCESSIBLE && seats.state[i] === AVAILABLE);
+    const first = free.find((i) => chart.section[i] > (this.wheelchairSection ?? -1)) ?? free[0];
+    if (first === undefined) return this.#advise('map.no_accessible', true);
+    this.wheelchairSection = chart.section[first];
+    this.#showSeats(free.filter((i) => chart.row[i] === chart.row[first]).slice(0, 4));
+    this.map.showFocus(first);
+    return this.visit.announce(words.place(chart, first));
   }
 
   #point(target) {
@@ -263,9 +276,10 @@ export class MapPanel {
     if (i >= 0) this.viewButton.textContent = this.words.text('view.button', { number: chart.numbers[i] });
   }
 
-  /** @param {'wheel'|'finger'} by */
-  #advise(by) {
-    this.advice.textContent = this.words.text(by === 'finger' ? 'map.two_fingers' : /Mac|iP/.test(navigator.platform) ? 'map.wheel_mac' : 'map.wheel');
+  /** Shows a text over the map for a moment. @param {string} key */
+  #advise(key, spoken = false) {
+    this.advice.textContent = this.words.text(key);
+    if (spoken) this.visit.announce(this.advice.textContent);
     this.advice.hidden = false;
     clearTimeout(this.adviceTimer);
     this.adviceTimer = setTimeout(() => (this.advice.hidden = true), ADVICE_MS);
@@ -284,8 +298,8 @@ export class MapPanel {
     const marks = checkout.marks();
     // The server may have chosen the best seats on another floor.
     const added = [...marks.keys()].filter((i) => !this.map.marks.marked.has(i));
-    if (added.length > 0 && !added.some((i) => this.map.floor.has(i))) this.map.showSeat(added[0]);
-    this.map.mark(marks);
+    if (added.length > 0 && !added.some((i) => this.map.floor.has(i))) this.map.showSeats(added);
+    this.map.mark(marks, checkout.shown.places);
     this.list?.mark(marks);
     this.areas.render();
     this.areaBox.hidden = !checkout.isOpen() || event.status === 'cancelled' || !visitor.mayBuy || chart.areas.length === 0;
@@ -311,20 +325,25 @@ export class MapPanel {
   #areasChanged() {
     this.areas.render();
     this.map.showPlaces();
+    this.tooltip.refresh();
+    this.status.show();
   }
 
   #eventChanged() {
-    legend(this.key, this.visit.chart, this.visit.event, this.words);
+    const focused = focusedKey(this.key);
     this.range.readPrices();
+    legend(this.key, this.sale, () => this.#findWheelchair());
+    focusAgain(this.key, focused);
     this.filter.render();
-    this.#reprice();
+    this.readSwitches();
+    this.map.readLook();
   }
 
   /** Shows a banner over the map when it is out of date. In a page without a checkout it also says why a click has done nothing. */
   #showBanner() {
     const { visit, words } = this;
     const outdated = visit.lost ? words.text('status.lost') : visit.delayed && words.text('status.delayed');
-    this.banner.textContent = outdated || (!visit.has('checkout') && visit.checkout?.notice?.text) || '';
+    this.banner.textContent = (this.sale?.cancelled && words.text('sale.title.cancelled')) || outdated || (!visit.has('checkout') && visit.checkout?.notice?.text) || '';
     this.banner.hidden = !this.banner.textContent;
   }
 

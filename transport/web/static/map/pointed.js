@@ -1,7 +1,6 @@
 import { h } from '../elements/dom.js';
 import { union } from '../event/box.js';
 import { css } from './colour.js';
-import { RIM } from './ground.js';
 import { markRadius, ring } from './marks.js';
 
 /** How far a ring or an outline may reach beyond its box, CSS pixels. */
@@ -30,11 +29,11 @@ export class Pointed {
     const seen = view.visible(REACH / view.scale);
     const rings = [{ i: this.seat, gap: 2, colour: theme.ink, width: 2 }, { i: this.focused, gap: 4, colour: theme.focus, width: 3 }].filter(({ i }) => i >= 0 && floor.hasSeatIn(i, seen));
     const path = floor.ground.paths.get(this.section);
-    const box = [...rings.map(({ i }) => floor.boxOf(i)), ...(path ? [chart.sections[this.section].box] : [])].reduce(union, null);
+    const box = [...rings.map(({ i }) => floor.boxOf(i)), ...(path ? [floor.layout.outlines.get(this.section).box] : [])].reduce(union, null);
     this.canvas.hidden = !box;
     if (!box) return;
     const { g, part } = this.#cover(box, view, dpr);
-    if (path) outline(g, path, part, theme.ink);
+    if (path) outline(g, path, floor.layout.outlines.get(this.section).rim, part, theme.ink);
     for (const { i, gap, colour, width } of rings) {
       const { x, y } = part.toScreen(chart.x[i], chart.y[i]);
       ring(g, x, y, markRadius(view) + gap, colour, width);
@@ -57,15 +56,15 @@ export class Pointed {
 }
 
 /** Draws a line around a section: a wide stroke, of which the section itself is cut out. */
-function outline(g, path, view, colour) {
+function outline(g, path, rim, view, colour) {
   g.save();
   g.transform(view.scale, 0, 0, view.scale, view.tx, view.ty);
   g.lineJoin = g.lineCap = 'round';
   g.strokeStyle = g.fillStyle = css(colour);
-  g.lineWidth = RIM + 5 / view.scale;
+  g.lineWidth = 2 * rim + 5 / view.scale;
   g.stroke(path);
   g.globalCompositeOperation = 'destination-out';
-  g.lineWidth = RIM;
+  g.lineWidth = 2 * rim + 0.01;
   g.stroke(path);
   g.fill(path);
   g.restore();

@@ -1,15 +1,18 @@
+import { icon } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 
 /** The controls of a PriceRange: a button that unfolds the lowest and the highest price. It is hidden while all prices are the same. */
 export class PriceFilter {
   /** @param {HTMLDetailsElement} host @param {import('./floor.js').Sale} sale @param {() => void} onChange */
-  constructor(host, { chart, range, words }, onChange) {
+  constructor(host, sale, onChange) {
+    const { chart, range, words } = sale;
+    this.sale = sale;
     this.host = host;
     this.chart = chart;
     this.range = range;
     this.words = words;
     this.onChange = onChange;
-    this.summary = h('summary', { 'data-key': 'prices' });
+    this.summary = h('summary.chip', { 'data-key': 'prices' });
     // The one that was changed wins: the other gives way if it would leave no price between them.
     this.low = h('select', { id: 'price-low', onchange: () => this.#set(Number(this.low.value), Number(this.low.value) > range.high ? Infinity : range.high) });
     this.high = h('select', { id: 'price-high', onchange: () => this.#set(Number(this.high.value) < range.low ? -Infinity : range.low, Number(this.high.value)) });
@@ -48,7 +51,7 @@ export class PriceFilter {
     fill(this.high, Infinity, range.high);
     const [low, high] = [range.low, range.high].map((amount) => Number.isFinite(amount) && money(amount));
     const key = low && high ? 'filter.between' : low ? 'filter.from' : high ? 'filter.up_to' : 'filter.button';
-    this.summary.textContent = low && low === high ? low : words.text(key, { low: low || '', high: high || '' });
+    this.summary.replaceChildren(icon('filter'), h('span', {}, low && low === high ? low : words.text(key, { low: low || '', high: high || '' })));
     this.host.classList.toggle('active', range.active);
     this.host.hidden = range.steps.length < 2 && !range.active;
     this.reset.hidden = !range.active;
@@ -59,6 +62,6 @@ export class PriceFilter {
   #count() {
     const { chart, range, words } = this;
     const count = chart.sections.reduce((n, _, s) => n + range.left(s), 0);
-    this.found.textContent = range.active && chart.n > 0 ? words.text('filter.found', { count }) : '';
+    this.found.textContent = range.active && chart.n > 0 && this.sale.counts ? words.text('filter.found', { count }) : '';
   }
 }

@@ -34,15 +34,20 @@ export class PriceRange {
   readPrices() {
     const { chart, prices, amounts } = this;
     const all = new Set();
-    const note = (price) => {
+    /** The prices of each category that has seats or places. @type {({low: number, high: number, priced: boolean}|undefined)[]} */
+    this.ofCategory = [];
+    const note = (price, category) => {
+      const amount = price?.amount ?? 0;
+      const { low = amount, high = amount, priced = false } = this.ofCategory[category] ?? {};
+      this.ofCategory[category] = { low: Math.min(low, amount), high: Math.max(high, amount), priced: priced || Boolean(price) };
       this.currency = price?.currency ?? this.currency;
-      all.add(price?.amount ?? 0);
-      return price?.amount ?? 0;
+      all.add(amount);
+      return amount;
     };
     const byCategory = [];
     const hasSeatPrices = Boolean(prices.event.seat_prices); // else one seat tells the price of its category
-    for (let i = 0; i < chart.n; i++) amounts[i] = hasSeatPrices ? note(prices.seat(i)) : (byCategory[chart.category[i]] ??= note(prices.seat(i)));
-    chart.areas.forEach((_, k) => note(prices.area(k)));
+    for (let i = 0; i < chart.n; i++) amounts[i] = hasSeatPrices ? note(prices.seat(i), chart.category[i]) : (byCategory[chart.category[i]] ??= note(prices.seat(i), chart.category[i]));
+    chart.areas.forEach(({ category }, k) => note(prices.area(k), category));
     const sorted = [...all].sort((a, b) => a - b);
     const count = Math.min(MOST_STEPS, sorted.length);
     /** The amounts to choose from, ascending, with the lowest and the highest. @type {number[]} */
@@ -76,6 +81,20 @@ export class PriceRange {
   /** @param {number} s a section @returns {number} its free seats in the range */
   left(s) {
     return this.active ? this.chart.sections[s].rows.reduce((n, r) => n + this.leftInRow(r), 0) : this.seats.left(s);
+  }
+
+  /** Returns a section's cheapest free seat in the range, and whether the others cost the same. Null if it has none. @param {number} s */
+  cheapestIn(s) {
+    const { chart, seats, amounts } = this;
+    let [seat, most] = [-1, 0];
+    for (const { first, count } of chart.sections[s].rows.map((r) => chart.rows[r])) {
+      for (let i = first; i < first + count; i++) {
+        if (seats.state[i] !== AVAILABLE || this.outside[i]) continue;
+        if (seat < 0 || amounts[i] < amounts[seat]) seat = i;
+        most = Math.max(most, amounts[i]);
+      }
+    }
+    return seat < 0 ? null : { seat, price: this.prices.seat(seat), only: most === amounts[seat] };
   }
 
   /** Reports whether a section has free seats, but none in the range. It is not sold out then. @param {number} s */

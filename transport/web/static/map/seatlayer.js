@@ -1,8 +1,5 @@
-import { SEAT_PITCH } from '../event/chart.js';
+import { SEAT_RADIUS } from '../event/units.js';
 import { LOOK, Sprites } from './sprites.js';
-
-/** A seat's radius in chart units; neighbours at SEAT_PITCH keep a visible gap. */
-export const SEAT_RADIUS = SEAT_PITCH * 0.42;
 
 /** The buffer in which the seats of a tile are put together. All maps share it. @type {{g: OffscreenCanvasRenderingContext2D, image: ImageData, pixels: Uint32Array}|undefined} */
 let scratch;
@@ -19,14 +16,14 @@ function scratchLike({ width, height }) {
 
 /** Draws the seats by copying the pixels of sprites, which is about 40 times as quick as a canvas call for each. */
 export class SeatLayer {
-  /** @param {import('./floor.js').Sale} sale @param {import('./grid.js').Grid} grid */
+  /** @param {import('./floor.js').Sale} sale @param {import('./layout/grid.js').Grid} grid */
   constructor(sale, grid) {
     this.sale = sale;
     this.grid = grid;
   }
 
-  /** @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {number} opacity @param {import('./floor.js').Look} look */
-  draw(g, view, dpr, opacity, look) {
+  /** @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {import('./floor.js').Look} look */
+  draw(g, view, dpr, look) {
     const { chart, heat } = this.sale;
     const { g: buffer, image, pixels } = scratchLike(g.canvas);
     const scale = view.scale * dpr;
@@ -43,9 +40,7 @@ export class SeatLayer {
     if (!any) return;
     buffer.putImageData(image, 0, 0);
     g.resetTransform();
-    g.globalAlpha = opacity;
     g.drawImage(buffer.canvas, 0, 0);
-    g.globalAlpha = 1;
   }
 
   #lookOf(i) {

@@ -1,21 +1,19 @@
 import { STATES } from '../client/packed.js';
 import { h } from '../elements/dom.js';
 
-/** Describes what is under the pointer. The seat list describes the same for people without a pointer. */
+/** Describes what is under the pointer, or what a finger has tapped. The seat list describes the same for people without a pointer. */
 export class Tooltip {
   /** @param {HTMLElement} host positioned; the tip is placed within it @param {import('./floor.js').Sale} sale */
-  constructor(host, { chart, seats, range }, checkout, focus) {
-    this.range = range;
+  constructor(host, sale, checkout, focus) {
     this.host = host;
-    this.chart = chart;
-    this.seats = seats;
+    this.sale = sale;
     this.checkout = checkout;
     this.focus = focus;
     this.tip = h('div.tip', { hidden: true, 'aria-hidden': 'true' });
     host.append(this.tip);
   }
 
-  /** @param {{seat: number, section: number, x: number, y: number}|null} target */
+  /** @param {import('./steering.js').Target|null} target */
   show(target) {
     this.target = target;
     this.refresh();
@@ -24,36 +22,60 @@ export class Tooltip {
   /** Updates the text, which may change while the pointer rests. */
   refresh() {
     const { target } = this;
-    this.tip.hidden = !target;
-    if (!target) return;
-    this.tip.replaceChildren(...(target.seat >= 0 ? this.#seat(target.seat) : this.#section(target.section)).filter(Boolean));
+    this.tip.hidden = !target || this.sale.cancelled;
+    if (this.tip.hidden) return;
+    const { seat, section, area } = target;
+    this.tip.replaceChildren(...(seat >= 0 ? this.#seat(seat) : area >= 0 ? this.#area(area) : this.#section(section)).filter((line) => line && line.textContent));
     const { offsetWidth: w, offsetHeight: h } = this.tip;
     const x = Math.max(6, Math.min(this.host.clientWidth - w - 6, target.x - w / 2));
-    const above = target.y - h - 18;
-    this.tip.style.transform = `translate(${Math.round(x)}px, ${Math.round(above > 6 ? above : target.y + 22)}px)`;
+    const above = target.y - h - 24;
+    this.tip.style.transform = `translate(${Math.round(x)}px, ${Math.round(above > 6 ? above : target.y + 26)}px)`;
+  }
+
+  /** Returns the line with a category and a price. */
+  #price(c, price) {
+    const { label, color } = this.sale.chart.categories[c];
+    const swatch = h('span.swatch');
+    swatch.style.backgroundColor = color;
+    return h('span.cost', {}, swatch, h('bdi', {}, label), h('b.price', {}, price));
   }
 
   #seat(i) {
-    const { chart, seats, checkout } = this;
-    const { words } = checkout;
-    const category = chart.categories[chart.category[i]];
+    const { checkout, sale: { chart, seats, words } } = this;
+    const row = chart.rows[chart.row[i]];
     const mark = checkout.marks().get(i);
     const state = words.text(mark ? `tooltip.${mark}` : `seat.state.${STATES[seats.state[i]]}`);
-    const extra = [...words.flags(chart.flags[i]), chart.rows[chart.row[i]].whole && words.text('seat.whole')];
-    const contested = words.look(this.focus.at(i));
     return [
-      h('strong', {}, words.text('seat.section', { section: chart.sections[chart.section[i]].label })),
-      h('span', {}, words.facts([words.text('seat.row', { row: chart.rows[chart.row[i]].name }), words.text('seat.number', { number: chart.numbers[i] })])),
-      h('span', {}, words.facts([category.label, words.money(checkout.priceOf(i))])),
-      h('em', {}, words.facts([state, ...extra])),
-      contested && h('span.contested', {}, contested),
+      h('em', {}, this.#name(chart.section[i])),
+      h('strong', {}, words.facts([words.rowName(row), row.kind !== 'booth' && words.text('seat.number', { number: chart.numbers[i] })])),
+      this.#price(chart.category[i], words.money(checkout.priceOf(i))),
+      h('em', {}, words.facts([state, ...words.flags(chart.flags[i]), row.whole && words.text('seat.whole')])),
+      h('span.contested', {}, words.look(this.focus.at(i))),
     ];
   }
 
+  #area(k) {
+    const { chart, seats, range, words, counts } = this.sale;
+    const { label, category, capacity } = chart.areas[k];
+    const free = seats.free[k] ?? capacity;
+    return [h('strong', {}, label), this.#price(category, words.money(range.prices.area(k))), h('em', {}, words.facts([words.text('area.title'), (counts || free === 0) && words.left(free)]))];
+  }
+
   #section(s) {
-    const { chart, range, checkout: { words } } = this;
-    const section = chart.sections[s];
-    const left = words.text(range.excludes(s) ? 'filter.outside' : 'map.left_of', { count: range.left(s), total: section.seats });
-    return [h('strong', {}, words.text('seat.section', { section: section.label })), h('span', {}, left), h('em', {}, chart.categories[section.category]?.label ?? '')];
+    const { chart, range, words, counts } = this.sale;
+    const { seats: total, category } = chart.sections[s];
+    const count = range.left(s);
+    const left = range.excludes(s) ? words.text('filter.outside') : count === 0 ? words.left(0) : counts && words.text('map.left_of', { count, total });
+    const cheapest = range.cheapestIn(s);
+    return [
+      h('strong', {}, this.#name(s)),
+      this.#price(cheapest ? chart.category[cheapest.seat] : category, cheapest?.price && (cheapest.only ? words.money(cheapest.price) : words.text('filter.from', { low: words.money(cheapest.price) }))),
+      h('em', {}, left),
+    ];
+  }
+
+  #name(s) {
+    const { title, label } = this.sale.chart.sections[s];
+    return title ? this.sale.words.sectionName(label) : label;
   }
 }

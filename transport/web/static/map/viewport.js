@@ -3,10 +3,12 @@ import { SEAT_PITCH } from '../event/chart.js';
 
 /** The distance of two seats on the screen at the closest zoom, CSS pixels. */
 const CLOSEST_PITCH = 46;
+/** The same for a house that is so small that it is still shown whole. */
+const LARGEST_PITCH = 64;
 
 /**
  * The part of the chart that is visible: screen = world · scale + (tx, ty), in CSS pixels.
- * Invariants: minScale ≤ scale ≤ maxScale, and the middle of the window never leaves the chart's box.
+ * Invariants: minScale ≤ scale ≤ maxScale, and the middle of the window's uncovered part never leaves the chart's box.
  */
 export class Viewport {
   /** @param {import('../event/chart.js').Box} box */
@@ -19,6 +21,8 @@ export class Viewport {
     this.ty = 0;
     /** The space around what is shown whole, CSS pixels. Buttons may lie there. */
     this.margins = { top: 0, side: 0, bottom: 0 };
+    /** How much of the window's bottom lies under something else, CSS pixels. */
+    this.covered = 0;
   }
 
   /** @returns {Viewport} */
@@ -27,24 +31,34 @@ export class Viewport {
   }
 
   /** Sets the window's size. What was in the middle stays there, and a view of the whole chart stays one. */
-  resize(width, height, margins = this.margins) {
-    const first = this.width === 1;
-    const wasFit = first || Math.abs(this.scale - this.fitScale()) < 1e-6;
-    const middle = this.toWorld(this.width / 2, this.height / 2);
+  resize(width, height, margins = this.margins, covered = this.covered) {
+    const wasFit = this.width === 1 || this.whole;
+    const { middle } = this;
     this.width = Math.max(2, width);
     this.height = Math.max(2, height);
     this.margins = margins;
+    this.covered = covered;
     if (wasFit) this.set(this.fitted(this.box));
     else this.set(this.around(middle.x, middle.y, this.scale));
+  }
+
+  /** Whether the scale is the one that shows all of the chart. */
+  get whole() {
+    return Math.abs(this.scale - this.fitScale()) < 1e-6;
+  }
+
+  /** The point of the chart in the middle of the window's uncovered part. */
+  get middle() {
+    return this.toWorld(this.width / 2, (this.height - this.covered) / 2);
   }
 
   /** Returns the scale at which a box is shown whole. The margins leave it at least a third of the window. */
   fitScale(box = this.box) {
     const { top, side, bottom } = this.margins;
-    const w = box.right - box.left + 2 * SEAT_PITCH; // a box has only the middles of seats, and names of rows stand beside them
+    const w = box.right - box.left + 3 * SEAT_PITCH; // a box has only the middles of seats, and names of rows stand beside them
     const h = box.bottom - box.top + SEAT_PITCH;
     const room = (length, margins) => Math.max(length / 3, length - margins);
-    return Math.min(room(this.width, 2 * side) / w, room(this.height, top + bottom) / h, CLOSEST_PITCH / SEAT_PITCH);
+    return Math.min(room(this.width, 2 * side) / w, room(this.height, top + bottom + this.covered) / h, LARGEST_PITCH / SEAT_PITCH);
   }
 
   get minScale() {
@@ -68,7 +82,7 @@ export class Viewport {
 
   /** Returns the view with a point of the chart in the middle. */
   around(wx, wy, scale) {
-    return { scale, tx: this.width / 2 - wx * scale, ty: this.height / 2 - wy * scale };
+    return { scale, tx: this.width / 2 - wx * scale, ty: (this.height - this.covered) / 2 - wy * scale };
   }
 
   set({ scale, tx, ty }) {
@@ -79,17 +93,11 @@ export class Viewport {
   }
 
   #keepInside() {
-    const middle = this.toWorld(this.width / 2, this.height / 2);
+    const { middle } = this;
     const x = Math.min(this.box.right, Math.max(this.box.left, middle.x));
     const y = Math.min(this.box.bottom, Math.max(this.box.top, middle.y));
     this.tx -= (x - middle.x) * this.scale;
     this.ty -= (y - middle.y) * this.scale;
-  }
-
-  panBy(dx, dy) {
-    this.tx += dx;
-    this.ty += dy;
-    this.#keepInside();
   }
 
   /** Returns the view after a zoom that keeps the point under (sx, sy) in place. @returns {{scale: number, tx: number, ty: number}} */
@@ -119,14 +127,13 @@ export class Viewport {
     return overlaps(box, this.visible(rim));
   }
 
-  /** Returns the view at time t (0…1) of a move. The scale changes geometrically; the middle moves so that the target grows steadily. */
-  between(from, to, t) {
-    const e = t < 0.5 ? 4 * t ** 3 : 1 - (-2 * t + 2) ** 3 / 2;
+  /** Returns the view after the part e (0…1) of a move. The scale changes geometrically; the middle moves so that the target grows steadily. */
+  between(from, to, e) {
     const scale = from.scale * (to.scale / from.scale) ** e;
     // Linear in screen space for a pure pan, in 1/scale for a zoom: both ends are exact.
     const f = Math.abs(to.scale - from.scale) < 1e-9 ? e : (1 / scale - 1 / from.scale) / (1 / to.scale - 1 / from.scale);
     const mx = (v) => (this.width / 2 - v.tx) / v.scale;
-    const my = (v) => (this.height / 2 - v.ty) / v.scale;
+    const my = (v) => ((this.height - this.covered) / 2 - v.ty) / v.scale;
     return this.around(mx(from) + (mx(to) - mx(from)) * f, my(from) + (my(to) - my(from)) * f, scale);
   }
 }

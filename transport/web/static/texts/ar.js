@@ -29,6 +29,8 @@ export default {
   'seat.row': 'الصف {row}',
   'seat.number': 'المقعد {number}',
   'seat.table': 'الطاولة {row}',
+  'seat.booth': 'الركن {row}',
+  'seat.box': 'المقصورة {row}',
   'seat.numbers': '{place}: {numbers}',
   'seat.all_of': '{place}، جميع المقاعد',
   'seat.accessible': 'مهيأ للكراسي المتحركة',
@@ -67,6 +69,7 @@ export default {
   'map.wheel': 'اضغط على Ctrl مع التمرير لتكبير المخطط',
   'map.wheel_mac': 'اضغط على ⌘ مع التمرير لتكبير المخطط',
   'map.two_fingers': 'استخدم إصبعين لتحريك المخطط',
+  'map.no_accessible': 'لا تتوفر حاليًا أماكن للكراسي المتحركة',
 
   'filter.button': 'السعر',
   'filter.from': 'من {low}',
@@ -96,6 +99,8 @@ export default {
   'legend.blocked': 'غير معروض للبيع',
   'legend.selected': 'اختيارك',
   'legend.accessible': 'كرسي متحرك',
+  'legend.find_accessible': 'عرض الأماكن التالية للكراسي المتحركة',
+  'legend.with_fees': 'شامل الرسوم',
   'legend.companion': 'مرافق',
   'legend.restricted': 'رؤية محدودة',
 
@@ -110,6 +115,7 @@ export default {
   'heat.button': 'الإقبال',
   'heat.help': 'عرض الأماكن التي يبحث فيها الآخرون',
   'heat.quiet': 'منخفض',
+  'heat.nobody': 'لا أحد يشاهد',
   'heat.contested': 'مرتفع',
   'heat.viewers': 'المتصفحون الآن: {count}',
   'heat.only_you': 'لا أحد غيرك يشاهد هذا المقعد',

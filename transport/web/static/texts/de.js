@@ -29,6 +29,8 @@ export default {
   'seat.row': 'Reihe {row}',
   'seat.number': 'Platz {number}',
   'seat.table': 'Tisch {row}',
+  'seat.booth': 'Nische {row}',
+  'seat.box': 'Loge {row}',
   'seat.numbers': '{place}: {numbers}',
   'seat.all_of': '{place}, alle Plätze',
   'seat.accessible': 'Rollstuhlplatz',
@@ -67,6 +69,7 @@ export default {
   'map.wheel': 'Zum Zoomen Strg gedrückt halten und scrollen',
   'map.wheel_mac': 'Zum Zoomen ⌘ gedrückt halten und scrollen',
   'map.two_fingers': 'Plan mit zwei Fingern verschieben',
+  'map.no_accessible': 'Zurzeit sind keine Rollstuhlplätze frei',
 
   'filter.button': 'Preis',
   'filter.from': 'Ab {low}',
@@ -96,6 +99,8 @@ export default {
   'legend.blocked': 'Nicht im Verkauf',
   'legend.selected': 'Ihre Auswahl',
   'legend.accessible': 'Rollstuhl',
+  'legend.find_accessible': 'Nächste Rollstuhlplätze zeigen',
+  'legend.with_fees': 'inkl. Gebühren',
   'legend.companion': 'Begleitperson',
   'legend.restricted': 'Eingeschränkte Sicht',
 
@@ -110,6 +115,7 @@ export default {
   'heat.button': 'Andrang',
   'heat.help': 'Zeigen, wo andere gerade suchen',
   'heat.quiet': 'ruhig',
+  'heat.nobody': 'Niemand schaut',
   'heat.contested': 'begehrt',
   'heat.viewers': { one: '{count} Person schaut', other: '{count} Personen schauen' },
   'heat.only_you': 'Nur Sie sehen sich diesen Platz an',

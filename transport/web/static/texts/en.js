@@ -36,6 +36,8 @@ export default {
   'seat.row': 'Row {row}',
   'seat.number': 'Seat {number}',
   'seat.table': 'Table {row}',
+  'seat.booth': 'Booth {row}',
+  'seat.box': 'Box {row}',
   'seat.numbers': '{place}: {numbers}',
   'seat.all_of': '{place}, all seats',
   'seat.accessible': 'wheelchair accessible',
@@ -75,6 +77,7 @@ export default {
   'map.wheel': 'Hold Ctrl and scroll to zoom the map',
   'map.wheel_mac': 'Hold ⌘ and scroll to zoom the map',
   'map.two_fingers': 'Use two fingers to move the map',
+  'map.no_accessible': 'No wheelchair places are free at the moment',
 
   'filter.button': 'Price',
   'filter.from': 'From {low}',
@@ -104,6 +107,8 @@ export default {
   'legend.blocked': 'Not on sale',
   'legend.selected': 'Your choice',
   'legend.accessible': 'Wheelchair',
+  'legend.find_accessible': 'Show the next wheelchair places',
+  'legend.with_fees': 'incl. fees',
   'legend.companion': 'Companion',
   'legend.restricted': 'Restricted view',
 
@@ -118,6 +123,7 @@ export default {
   'heat.button': 'Heat',
   'heat.help': 'Show which seats are in demand',
   'heat.quiet': 'quiet',
+  'heat.nobody': 'Nobody looking',
   'heat.contested': 'contested',
   'heat.viewers': '{count} looking',
   'heat.only_you': 'Only you are looking at this seat',

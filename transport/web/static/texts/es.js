@@ -29,6 +29,8 @@ export default {
   'seat.row': 'Fila {row}',
   'seat.number': 'Asiento {number}',
   'seat.table': 'Mesa {row}',
+  'seat.booth': 'Reservado {row}',
+  'seat.box': 'Palco {row}',
   'seat.numbers': '{place}: {numbers}',
   'seat.all_of': '{place}, todos los asientos',
   'seat.accessible': 'accesible en silla de ruedas',
@@ -67,6 +69,7 @@ export default {
   'map.wheel': 'Mantenga pulsada Ctrl y desplácese para ampliar el plano',
   'map.wheel_mac': 'Mantenga pulsada ⌘ y desplácese para ampliar el plano',
   'map.two_fingers': 'Use dos dedos para mover el plano',
+  'map.no_accessible': 'Ahora no hay plazas libres para sillas de ruedas',
 
   'filter.button': 'Precio',
   'filter.from': 'Desde {low}',
@@ -96,6 +99,8 @@ export default {
   'legend.blocked': 'No está a la venta',
   'legend.selected': 'Su selección',
   'legend.accessible': 'Silla de ruedas',
+  'legend.find_accessible': 'Ver las siguientes plazas para sillas de ruedas',
+  'legend.with_fees': 'gastos incluidos',
   'legend.companion': 'Acompañante',
   'legend.restricted': 'Visibilidad reducida',
 
@@ -110,6 +115,7 @@ export default {
   'heat.button': 'Demanda',
   'heat.help': 'Ver dónde buscan los demás',
   'heat.quiet': 'baja',
+  'heat.nobody': 'Nadie mirando',
   'heat.contested': 'alta',
   'heat.viewers': { one: '{count} persona mirando', other: '{count} personas mirando' },
   'heat.only_you': 'Solo usted está mirando este asiento',

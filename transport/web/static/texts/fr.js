@@ -29,6 +29,8 @@ export default {
   'seat.row': 'Rang {row}',
   'seat.number': 'Place {number}',
   'seat.table': 'Table {row}',
+  'seat.booth': 'Alcôve {row}',
+  'seat.box': 'Loge {row}',
   'seat.numbers': '{place} : {numbers}',
   'seat.all_of': '{place}, toutes les places',
   'seat.accessible': 'accessible en fauteuil roulant',
@@ -67,6 +69,7 @@ export default {
   'map.wheel': 'Maintenez Ctrl et faites défiler pour zoomer',
   'map.wheel_mac': 'Maintenez ⌘ et faites défiler pour zoomer',
   'map.two_fingers': 'Déplacez le plan avec deux doigts',
+  'map.no_accessible': 'Aucune place pour fauteuil roulant n’est libre pour le moment',
 
   'filter.button': 'Prix',
   'filter.from': 'Dès {low}',
@@ -96,6 +99,8 @@ export default {
   'legend.blocked': 'Hors vente',
   'legend.selected': 'Votre sélection',
   'legend.accessible': 'Fauteuil roulant',
+  'legend.find_accessible': 'Voir les places suivantes pour fauteuil roulant',
+  'legend.with_fees': 'frais inclus',
   'legend.companion': 'Accompagnateur',
   'legend.restricted': 'Visibilité réduite',
 
@@ -110,6 +115,7 @@ export default {
   'heat.button': 'Affluence',
   'heat.help': 'Voir où les autres cherchent',
   'heat.quiet': 'calme',
+  'heat.nobody': 'Personne ne regarde',
   'heat.contested': 'très demandé',
   'heat.viewers': { one: '{count} personne regarde', other: '{count} personnes regardent' },
   'heat.only_you': 'Personne d’autre ne regarde cette place',

@@ -9,7 +9,7 @@ import { explain } from './errorwords.js';
  * @typedef {Record<string, string|number|undefined>} Values  `count` chooses the plural form
  * @typedef {string|false|null|undefined} Part  of a list; one that is empty or not a string is left out
  * @typedef {import('../event/chart.js').Chart} Chart
- * @typedef {{section: string, row: string, number: string, table?: boolean}} SeatNames  `section` is '' if it has no name for buyers
+ * @typedef {{section: string, row: string, number: string, kind?: string}} SeatNames  `section` is '' if it has no name for buyers
  */
 
 /** The catalogues besides English. The paths are literal, so that bundlers find them. @type {Record<string, () => Promise<{default: Texts}>>} */
@@ -22,6 +22,11 @@ const CATALOGUES = {
 
 /** The scripts that are written from right to left, by their codes in ISO 15924. */
 const RIGHT_TO_LEFT = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
+
+/** The name of a table, booth or box that needs no such word before it. */
+const SAYS_ITS_KIND = /(^|\P{L})(table|tisch|mesa|booth|box|loge|palco)(\P{L}|$)/iu;
+/** The same for a section. */
+const SAYS_SECTION = /^(section|sect(eu|o)r|sektor|block?|bloque)(\P{L}|$)/iu;
 
 const VALUE = /\{(\w+)\}/;
 const FORMS = ['zero', 'one', 'two', 'few', 'many', 'other'];
@@ -205,16 +210,16 @@ export class Words {
   }
 
   /** The same without a chart. @param {SeatNames} names */
-  seat({ section, row, number, table }) {
-    if (section && !table) return this.text('seat.place', { section, row, number });
-    return this.list([section, this.rowName({ name: row, table }), this.text('seat.number', { number })]);
+  seat({ section, row, number, kind }) {
+    if (section && !kind && !SAYS_SECTION.test(section)) return this.text('seat.place', { section, row, number });
+    return this.list([section, this.rowName({ name: row, kind }), kind !== 'booth' && this.text('seat.number', { number })]);
   }
 
   /** @param {Chart} chart @param {number} i @returns {string} e.g. `127 · row 12 · seat 14` */
   shortPlace(chart, i) {
-    const { section, row, number, table } = namesOf(chart, i);
-    if (section && !table) return this.text('seat.short', { section, row, number });
-    return this.facts([section, this.rowName({ name: row, table }), this.text('seat.number', { number })]);
+    const { section, row, number, kind } = namesOf(chart, i);
+    if (section && !kind) return this.text('seat.short', { section, row, number });
+    return this.facts([section, this.rowName({ name: row, kind }), kind !== 'booth' && this.text('seat.number', { number })]);
   }
 
   /** Names several seats, row by row: `west-1, row 3: 4, 5, 6`. @param {Chart} chart @param {number[]} seats */
@@ -222,23 +227,29 @@ export class Words {
     const rows = new Map();
     for (const i of seats) rows.set(chart.row[i], [...(rows.get(chart.row[i]) ?? []), i]);
     return this.groups([...rows.values()].map((some) => {
-      const { section, row, table } = namesOf(chart, some[0]);
+      const { section, row, kind } = namesOf(chart, some[0]);
       const numbers = this.list(some.map((i) => chart.numbers[i]));
-      if (section && !table) return this.text('seat.in_row', { section, row, numbers });
-      return this.text('seat.numbers', { place: this.list([section, this.rowName({ name: row, table })]), numbers });
+      if (section && !kind) return this.text('seat.in_row', { section, row, numbers });
+      const place = this.list([section, this.rowName({ name: row, kind })]);
+      return kind === 'booth' ? place : this.text('seat.numbers', { place, numbers });
     }));
   }
 
   /** Names a row or table that is sold as a whole. @param {Chart} chart @param {number} r */
   wholeRow(chart, r) {
-    const { section, row, table } = namesOf(chart, chart.rows[r].first);
-    if (section && !table) return this.text('seat.whole_row', { section, row });
-    return this.text('seat.all_of', { place: this.list([section, this.rowName({ name: row, table })]) });
+    const { section, row, kind } = namesOf(chart, chart.rows[r].first);
+    if (section && !kind && !SAYS_SECTION.test(section)) return this.text('seat.whole_row', { section, row });
+    return this.text('seat.all_of', { place: this.list([section, this.rowName({ name: row, kind })]) });
   }
 
-  /** @param {{name: string, table?: boolean}} row @returns {string} e.g. `Row 3`, `Table T2`. A table named `Table 2` or `Tisch 2` needs no word. */
-  rowName({ name, table }) {
-    return table && /^\p{L}{4,}\s*\d/u.test(name) ? name : this.text(table ? 'seat.table' : 'seat.row', { row: name });
+  /** @param {string} section @returns {string} e.g. `Section 127`, `Block A` */
+  sectionName(section) {
+    return SAYS_SECTION.test(section) ? section : this.text('seat.section', { section });
+  }
+
+  /** @param {{name: string, kind?: string}} row @returns {string} e.g. `Row 3`, `Table T2` */
+  rowName({ name, kind }) {
+    return kind && SAYS_ITS_KIND.test(name) ? name : this.text(`seat.${kind ?? 'row'}`, { row: name });
   }
 
   /** Returns e.g. `2 seats and 3 places`. Places in standing areas have no numbers. @param {number} seats @param {number} [places] */
@@ -269,8 +280,8 @@ export class Words {
 
 /** @param {Chart} chart @param {number} i @returns {SeatNames} */
 function namesOf(chart, i) {
-  const { name: row, table } = chart.rows[chart.row[i]];
-  return { section: chart.sections[chart.section[i]].label, row, number: chart.numbers[i], table };
+  const { name: row, kind } = chart.rows[chart.row[i]];
+  return { section: chart.sections[chart.section[i]].label, row, number: chart.numbers[i], kind };
 }
 
 /**

@@ -3,7 +3,7 @@
  * because seats are spread evenly and never move.
  */
 export class Grid {
-  /** @param {Float32Array} x @param {Float32Array} y @param {import('../event/chart.js').Box} box @param {number[]} seats  those to find @param {number} [cell] units */
+  /** @param {Float32Array} x @param {Float32Array} y @param {import('../../event/box.js').Box} box @param {number[]} seats  those to find @param {number} [cell] units */
   constructor(x, y, box, seats, cell = 60) {
     this.x = x;
     this.y = y;
@@ -42,7 +42,7 @@ export class Grid {
     return this.#line(y) * this.columns + this.#column(x);
   }
 
-  /** Calls fn(items, from, to) for each run of seats whose cells touch the box. @param {import('../event/chart.js').Box} box */
+  /** Calls fn(items, from, to) for each run of seats whose cells touch the box. @param {import('../../event/box.js').Box} box */
   runs(box, fn) {
     const c0 = this.#column(box.left);
     const c1 = this.#column(box.right);
@@ -51,6 +51,19 @@ export class Grid {
       const to = this.start[line * this.columns + c1 + 1];
       if (from < to) fn(this.items, from, to);
     }
+  }
+
+  /** Reports whether the middle of a seat is in a box. @param {import('../../event/box.js').Box} box */
+  hasAny(box) {
+    const { x, y } = this;
+    let any = false;
+    this.runs(box, (items, from, to) => {
+      for (let k = from; !any && k < to; k++) {
+        const i = items[k];
+        any = x[i] > box.left && x[i] < box.right && y[i] > box.top && y[i] < box.bottom;
+      }
+    });
+    return any;
   }
 
   /** @param {number} wx @param {number} wy @param {number} reach units @returns {number} the nearest seat within reach, or −1 */
