@@ -17,12 +17,20 @@ export interface SeatMapProps extends UsherProps, Partial<Pick<UsherSeatMap, 'he
   greedy?: boolean;
 }
 
-export interface QueueProps extends UsherProps {
+/** Set on the queue or the checkout, for both. */
+export interface SheetProps {
+  /** `off` keeps the elements in their place in the page on a phone. */
+  sheet?: 'off';
+  /** `off` leaves the tab's title alone. */
+  tabTitle?: 'off';
+}
+
+export interface QueueProps extends UsherProps, SheetProps {
   /** Where an admitted buyer is sent, if the event's `return_urls` allow it. */
   returnUrl?: string;
 }
 
-export interface CheckoutProps extends UsherProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'pay'>> {}
+export interface CheckoutProps extends UsherProps, SheetProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'pay'>> {}
 
 export declare const SeatMap: ForwardRefExoticComponent<SeatMapProps & RefAttributes<UsherSeatMap>>;
 export declare const Queue: ForwardRefExoticComponent<QueueProps & RefAttributes<UsherQueue>>;

@@ -7,11 +7,12 @@ import { h } from '../elements/dom.js';
  *
  * @param {import('./basket.js').Basket} basket
  */
-export function actions({ checkout: c, words, sheet, finder, book, cancelling }) {
+export function actions(basket) {
+  const { checkout: c, words, sheet, finder, book, cancelling } = basket;
   if (!c.visitor.mayBuy) return null;
   const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy });
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
-  const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => sheet.open());
+  const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()));
   const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
   switch (c.phase) {
     case 'holding': return row(waiting('basket.holding'));

@@ -97,13 +97,15 @@ export class Basket {
       if (hasFocus && warns) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
       if (justHeld) this.foot.scrollIntoView({ block: 'nearest' });
     } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || holding))) {
-      if (c.phase !== 'held' || justHeld) this.details.scrollTop = 0;
-      sheet.open().then(() => justHeld && this.#showPayment());
+      if (c.phase !== 'held' || justHeld) this.details.scrollTop = 0; // after a failed payment the buyer stays at the form
+      if (justHeld) this.showPayment();
+      else sheet.open();
     } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && c.choice.again.length === 0) sheet.open(false);
   }
 
-  /** Book is always in sight in a sheet, so the beginning of its form must be, too. */
-  #showPayment() {
+  /** Opens the sheet. Book is always in sight there, so the beginning of its form must be, too. */
+  async showPayment() {
+    await this.sheet.open();
     const form = this.payment.getBoundingClientRect();
     const hidden = form.top + Math.min(form.height, GLIMPSE) - this.details.getBoundingClientRect().bottom;
     if (hidden > 0) this.details.scrollTop += hidden;
