@@ -103,7 +103,7 @@ export class Labels {
     g.beginPath();
     g.roundRect(x - half, y - half, 2 * half, 2 * half, half * 0.4);
     g.fill();
-    drawIcon(g, 'wheelchair', x - half * 0.04, y - half * 0.04, half * 1.6, css(inkOn(fill)));
+    drawIcon(g, 'wheelchair', x - half * 0.04, y - half * 0.04, half * 1.6, css(contrast(fill, 0xffffff) >= 3 ? 0xffffff : inkOn(fill)));
   }
 
   /** Free wheelchair places have the symbol in place of their number. */

@@ -1,4 +1,4 @@
-import { boxAt, overlaps } from '../../event/box.js';
+import { boxAt, grown, overlaps } from '../../event/box.js';
 import { css, mix } from '../colour.js';
 import { contains, measure } from '../layout/polygon.js';
 import { drawIcon } from './icons.js';
@@ -14,7 +14,7 @@ const SMALLEST = 4.5;
 const LARGEST = 22;
 const LEGIBLE = 11;
 /** The opacity of a picture in the dark, where a white plan would glare. */
-const DIMMED = 0.3;
+const DIMMED = 0.22;
 
 /** @typedef {import('../../event/drawings.js').Drawing} Drawing */
 
@@ -22,14 +22,22 @@ const DIMMED = 0.3;
 export class Painter {
   /** @type {Map<Drawing, Path2D>} */
   #paths = new Map();
+  /** The stage that a text is the label of. @type {Map<Drawing, Drawing>} */
+  #stages;
+  /** For each drawing, the box that it may paint in. */
+  #reaches;
   /** The shape that a text or icon lies on, or null. @type {Map<Drawing, Drawing|null>} */
   #backings = new Map();
 
   /** @param {Drawing[]} drawings @param {import('./pictures.js').Pictures} pictures @param {string} stageName  for a stage that the chart has not labelled */
   constructor(drawings, pictures, stageName) {
-    const signs = drawings.filter(({ kind }) => kind === 'text' || kind === 'icon');
-    const isBare = (d) => d.role === 'stage' && !d.text && !signs.some(({ x, y }) => contains(d.points, x, y));
-    this.drawings = drawings.map((d) => (isBare(d) ? { ...d, text: stageName } : d));
+    const stages = drawings.filter(({ role }) => role === 'stage');
+    const stageUnder = ({ kind, x, y }) => (kind === 'text' || kind === 'icon') && stages.find(({ points }) => contains(points, x, y));
+    const labelled = new Map(drawings.map((d) => [stageUnder(d), d]));
+    this.drawings = drawings.map((d) => (d.role === 'stage' && !d.text && !labelled.has(d) ? { ...d, text: stageName } : d));
+    this.#stages = new Map([...labelled].filter(([stage]) => stage).map(([stage, d]) => [d, stage]));
+    // The width of a text is only estimated.
+    this.#reaches = drawings.map((d) => grown((this.#stages.get(d) ?? d).box, d.strokeWidth + (d.kind === 'text' ? d.width / 2 : 0)));
     this.pictures = pictures;
   }
 
@@ -42,8 +50,9 @@ export class Painter {
   paint(g, view, theme, own) {
     const pixel = 1 / view.scale;
     const colours = (d) => own?.(d) ?? coloursOf(d, theme);
-    for (const d of this.drawings) {
-      if (!view.touches(d.box, d.strokeWidth + (d.text ? d.textSize * d.text.length / 2 : 0) + 2 * pixel)) continue;
+    const seen = view.visible(2 * pixel);
+    for (const [k, d] of this.drawings.entries()) {
+      if (!overlaps(this.#reaches[k], seen)) continue;
       g.save();
       g.globalAlpha = d.opacity;
       const isSign = d.kind === 'text' || d.kind === 'icon';
@@ -55,7 +64,7 @@ export class Painter {
       if (d.text || d.icon) {
         const backing = fill === undefined ? this.#backing(d) : d;
         const under = mix(theme.ground, (backing && colours(backing).fill) ?? theme.ground, backing?.opacity ?? 0);
-        if (d.text) write(g, d, css(legible(d.textColor, under, theme)), pixel);
+        if (d.text) write(g, d, d.kind === 'text' ? this.#stages.get(d) : d, css(legible(d.textColor, under, theme)), pixel);
         else if (d.width >= SMALLEST * pixel) drawIcon(g, d.icon, 0, 0, Math.min(d.width, d.height), css(legible(d.fill, under, theme)));
       }
       g.restore();
@@ -100,11 +109,11 @@ export class Painter {
   }
 }
 
-/** Writes a text around the origin. In a shape it shrinks to fit, and grows to be legible. @param {OffscreenCanvasRenderingContext2D} g @param {Drawing} d */
-function write(g, d, colour, pixel) {
+/** Writes a text around the origin. In a shape it shrinks to fit, and grows to be legible. @param {OffscreenCanvasRenderingContext2D} g @param {Drawing} d @param {Drawing|undefined} shape */
+function write(g, d, shape, colour, pixel) {
   g.font = `600 ${FONT_SIZE}px ${FONT}`;
   let size = d.textSize || Math.min(LARGEST * pixel, d.height * 0.5);
-  if (d.kind !== 'text') size = Math.min(Math.max(size, Math.min(LEGIBLE * pixel, d.height * 0.8)), (d.width * 0.85 * FONT_SIZE) / g.measureText(d.text).width);
+  if (shape) size = Math.min(Math.max(size, Math.min(LEGIBLE * pixel, shape.height * 0.8)), (Math.max(d.width, shape.width) * 0.85 * FONT_SIZE) / g.measureText(d.text).width);
   if (size < SMALLEST * pixel) return;
   const middle = d.kind === 'polygon' && measure(d.points);
   if (middle && middle.area > 0) g.translate(middle.x - d.x, middle.y - d.y);

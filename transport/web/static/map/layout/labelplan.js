@@ -11,6 +11,8 @@ const SIZES = [16, 13, 11, 9];
 /** The font size of a line below a name, and the side of a wheelchair badge, CSS pixels. */
 export const SMALL = 11;
 const BADGE = 16;
+/** A text of the chart can be read from this size on, CSS pixels. */
+const LEGIBLE = 6;
 /** How far a label may be from what it names, CSS pixels. */
 const REACH = 220;
 /** The number of sections, sampled across the floor, that decide between full and short names. */
@@ -76,8 +78,10 @@ export class LabelPlan {
         const { first, count, kind, name } = chart.rows[r];
         const close = grown(box, (Math.min(14, name.length) + 1) * 14 / this.scale + 3 * SEAT_PITCH);
         const isClose = (i) => chart.x[i] > close.left && chart.x[i] < close.right && chart.y[i] > close.top && chart.y[i] < close.bottom;
-        if (kind === 'table' || kind === 'booth') add(`t${r}`, () => [this.#table(r)]);
-        else if (pitch >= ROWS_FROM && count > 0 && (isClose(first) || isClose(first + count - 1))) add(`r${r}`, () => this.#row(r));
+        if (count === 0) continue;
+        if (kind === 'table' || kind === 'booth') {
+          if (overlaps(layout.tables.get(r)?.box ?? boxAt(chart.x[first], chart.y[first], count * SEAT_PITCH), close)) add(`t${r}`, () => [this.#table(r)]);
+        } else if (pitch >= ROWS_FROM && (isClose(first) || isClose(first + count - 1))) add(`r${r}`, () => this.#row(r));
       }
     }
     return labels;
@@ -143,7 +147,7 @@ export class LabelPlan {
   #section(s, outline) {
     const { chart, layout } = this;
     const section = chart.sections[s];
-    if (!section.title || layout.written.get(section.title.toLowerCase()) * this.scale >= SIZES.at(-1)) return null; // the chart says it itself
+    if (!section.title || layout.written.get(section.title.toLowerCase()) * this.scale >= LEGIBLE) return null; // the chart says it itself
     const text = cut(section.title, 28);
     if (!this.overview) {
       const isNearest = ({ x, y }) => (chart.section[layout.grid.nearest(x, y, 4 * SEAT_PITCH)] ?? s) === s;
@@ -177,10 +181,11 @@ export class LabelPlan {
   /** Puts a label next to one of some points, in its direction, where there is room. `own` is the section whose outline it may touch. */
   #beside(label, points, accepts, own = -1) {
     const [w, h] = label.text ? this.#half(label.text, label.size) : [label.size / 2 / this.scale, label.size / 2 / this.scale];
+    const { left, right } = grown(this.layout.box, SEAT_PITCH + 10 / this.scale); // what is in view when all of the floor is
     for (const { x, y, dx, dy } of points) {
       for (const gap of [5, 1, 14]) {
         const away = Math.abs(dx) * w + Math.abs(dy) * h + (this.overview ? 0 : SEAT_RADIUS + 1.5) + gap / this.scale;
-        const at = { x: x + dx * away, y: y + dy * away };
+        const at = { x: Math.max(left + w, Math.min(right - w, x + dx * away)), y: y + dy * away };
         const taken = accepts(at) && this.#take({ ...label, box: boxAt(at.x, at.y, w, h) }, ({ role, section }) => role !== 'section' || (section !== own && this.layout.seatsFrom > 0));
         if (taken) return taken;
       }
@@ -205,10 +210,10 @@ export class LabelPlan {
   /** Puts a table's name in the middle of its seats. */
   #table(r) {
     const { chart } = this;
-    const { first, count, name, section } = chart.rows[r];
+    const { first, count, name } = chart.rows[r];
     const mean = (values) => values.subarray(first, first + count).reduce((sum, v) => sum + v, 0) / count;
-    const top = this.layout.drawings.find((d) => d.role === 'table' && d.section === section && d.row === r);
-    if (top?.text || count === 0) return null;
+    const top = this.layout.tables.get(r);
+    if (top?.text) return null;
     const { x, y } = top ?? { x: mean(chart.x), y: mean(chart.y) };
     const text = cut(name, 14);
     for (const size of SIZES.filter((px) => px <= Math.max(9, this.pitch * 0.7))) {

@@ -40,6 +40,8 @@ export class Layout {
     this.wheelchairs = seats.filter((i) => chart.flags[i] & ACCESSIBLE);
     this.outlines = outlinesOn(chart, floor);
     this.drawings = chart.drawings.filter((d) => d.floor < 0 || d.floor === floor);
+    /** The top of each table, by row. */
+    this.tables = new Map(this.drawings.filter(({ role }) => role === 'table').map((d) => [d.row, d]));
     this.areas = chart.areas.flatMap((area, k) => (area.floor === floor ? [this.#shapeOf(k)] : []));
     this.seatsFrom = seats.length > FEW_SEATS || (this.outlines.size > 1 && !this.#entangled(seats)) ? SEATS_FROM : 0;
     /** What labels keep off. @type {Boxes<{box: Box, points: import('./polygon.js').Point[], role?: string, section?: number}>} */

@@ -49,7 +49,7 @@ function trace(chart, section) {
   const rows = section.rows.map((r) => chart.rows[r]).filter((r) => r.count > 0);
   if (rows.length < 2) return hull(rows.flatMap((r) => seatsOf(chart, r, false))); // the seats of one row may be in several lines
   const ends = aligned(chart, rows);
-  if (scattered(ends)) return hull(rows.flatMap((r) => [...seatsOf(chart, r, false)]));
+  if (scattered(ends) || rows.some(({ kind }) => kind === 'table')) return hull(rows.flatMap((r) => [...seatsOf(chart, r, false)]));
   const first = seatsOf(chart, rows[0], ends[0].flipped);
   const last = seatsOf(chart, rows.at(-1), ends.at(-1).flipped);
   const middle = ends.slice(1, -1);
