@@ -12,6 +12,8 @@ import { MapPanel } from './map/panel.js';
 import queueStyle from './queue/queue.css';
 import { queuePanel } from './queue/panel.js';
 import sheetStyle from './sheet/sheet.css';
+import { TicketsPanel } from './tickets/panel.js';
+import ticketStyle from './tickets/tickets.css';
 
 /** @typedef {import('./elements/visit.js').Visit} Visit */
 
@@ -71,7 +73,7 @@ export class UsherQueue extends UsherElement {
 }
 
 export class UsherCheckout extends UsherElement {
-  static observedAttributes = [...UsherElement.observedAttributes, 'payment', 'stripe-key'];
+  static observedAttributes = [...UsherElement.observedAttributes, 'payment', 'stripe-key', 'resale', 'waitlist'];
 
   /** @type {import('./pay/forms.js').Pay|undefined} */
   #pay;
@@ -79,7 +81,7 @@ export class UsherCheckout extends UsherElement {
   #panel;
 
   constructor() {
-    super('checkout', sheetStyle + checkoutStyle);
+    super('checkout', sheetStyle + checkoutStyle + ticketStyle);
   }
 
   get payment() {
@@ -107,8 +109,24 @@ export class UsherCheckout extends UsherElement {
     this.#panel?.choosePayForm();
   }
 
+  get resale() {
+    return this.getAttribute('resale') ?? '';
+  }
+
+  set resale(value) {
+    this.reflect('resale', value);
+  }
+
+  get waitlist() {
+    return this.getAttribute('waitlist') ?? '';
+  }
+
+  set waitlist(value) {
+    this.reflect('waitlist', value);
+  }
+
   connectedCallback() {
-    this.upgrade('payment', 'stripeKey', 'pay');
+    this.upgrade('payment', 'stripeKey', 'pay', 'resale', 'waitlist');
     super.connectedCallback();
   }
 
@@ -116,6 +134,7 @@ export class UsherCheckout extends UsherElement {
   attributeChangedCallback(name) {
     super.attributeChangedCallback(name);
     queueMicrotask(() => this.#panel?.choosePayForm()); // payment and stripe-key often change together
+    if (name === 'resale' || name === 'waitlist') this.#panel?.visit.tell('change');
   }
 
   /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
@@ -125,7 +144,47 @@ export class UsherCheckout extends UsherElement {
   }
 }
 
+export class UsherTickets extends UsherElement {
+  static observedAttributes = [...UsherElement.observedAttributes, 'resale'];
+
+  /** @type {TicketsPanel|undefined} */
+  #panel;
+
+  constructor() {
+    super('tickets', ticketStyle);
+  }
+
+  get resale() {
+    return this.getAttribute('resale') ?? '';
+  }
+
+  set resale(value) {
+    this.reflect('resale', value);
+  }
+
+  print() {
+    return this.#panel?.view?.print() ?? false;
+  }
+
+  connectedCallback() {
+    this.upgrade('resale');
+    super.connectedCallback();
+  }
+
+  /** @param {string} name */
+  attributeChangedCallback(name) {
+    super.attributeChangedCallback(name);
+    if (name === 'resale') this.#panel?.render();
+  }
+
+  /** @param {HTMLElement} frame @param {Visit} visit @param {AbortSignal} signal */
+  build(frame, visit, signal) {
+    this.#panel = new TicketsPanel(this, frame, visit, signal);
+    signal.addEventListener('abort', () => (this.#panel = undefined));
+  }
+}
+
 // A server that renders pages has no registry, and a page may load this module twice.
-for (const [tag, type] of Object.entries({ 'usher-seat-map': UsherSeatMap, 'usher-queue': UsherQueue, 'usher-checkout': UsherCheckout })) {
+for (const [tag, type] of Object.entries({ 'usher-seat-map': UsherSeatMap, 'usher-queue': UsherQueue, 'usher-checkout': UsherCheckout, 'usher-tickets': UsherTickets })) {
   if (globalThis.customElements && !customElements.get(tag)) customElements.define(tag, type);
 }

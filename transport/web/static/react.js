@@ -2,7 +2,7 @@
 import { createElement, forwardRef, useEffect, useImperativeHandle, useLayoutEffect, useRef } from 'react';
 import './elements.js';
 
-const EVENTS = { onEvent: 'event', onSelect: 'select', onHold: 'hold', onRelease: 'release', onExpire: 'expire', onAdmit: 'admit', onBook: 'book', onError: 'error' };
+const EVENTS = { onEvent: 'event', onSelect: 'select', onHold: 'hold', onRelease: 'release', onExpire: 'expire', onAdmit: 'admit', onBook: 'book', onTickets: 'tickets', onWaitlist: 'waitlist', onError: 'error' };
 
 /** Props that cannot be attributes. A token could, but must not be in HTML that a server renders and a cache keeps. */
 const PROPERTIES = ['token', 'texts', 'options', 'pay'];
@@ -39,3 +39,4 @@ function wrap(tag) {
 export const SeatMap = wrap('usher-seat-map');
 export const Queue = wrap('usher-queue');
 export const Checkout = wrap('usher-checkout');
+export const Tickets = wrap('usher-tickets');

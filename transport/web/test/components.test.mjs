@@ -38,5 +38,5 @@ test('the sizes in the manual are those of the files', () => {
 });
 
 test('a server can import the elements', async () => {
-  for (const file of ['elements.js', 'package/elements.js']) assert.deepEqual(Object.keys(await import(`../dist/${file}`)), ['UsherCheckout', 'UsherQueue', 'UsherSeatMap']);
+  for (const file of ['elements.js', 'package/elements.js']) assert.deepEqual(Object.keys(await import(`../dist/${file}`)), ['UsherCheckout', 'UsherQueue', 'UsherSeatMap', 'UsherTickets']);
 });

@@ -1,6 +1,6 @@
 // The types of @usherhq/usher/elements. docs/reference/components.md describes the elements.
 import type { TextKey } from './texts.js';
-import type { Booking, BookRequest, ClientOptions, EventInfo, Hold, HoldRequest, Place, UsherError } from './usher.js';
+import type { Booking, BookRequest, ClientOptions, EventInfo, Hold, HoldRequest, Place, Ticket, UsherError, WaitlistEntry } from './usher.js';
 
 export type { TextKey };
 
@@ -38,13 +38,17 @@ export interface Details {
   'usher-admit': Place;
   /** The seats are booked. */
   'usher-book': Booking;
+  /** The buyer's valid tickets are loaded, or have changed. */
+  'usher-tickets': Ticket[];
+  /** The buyer's entry on the waiting list is loaded, or has changed. */
+  'usher-waitlist': WaitlistEntry;
   /** Loading or a request has failed. The elements inform the buyer themselves. */
   'usher-error': UsherError;
 }
 
 type UsherEventMap = { [Name in keyof Details]: CustomEvent<Details[Name]> };
 
-/** The properties common to all three elements. Elements with the same `server` and `event` share their other settings. */
+/** The properties common to all elements. Elements with the same `server` and `event` share their other settings. */
 export interface UsherElement extends HTMLElement {
   /** Such as `https://tickets.example.com`. Default: the page's own server. */
   server: string;
@@ -81,17 +85,30 @@ export interface UsherCheckout extends UsherElement {
   stripeKey: string;
   /** The shop's own payment, whose form is in the slot `payment`. */
   pay: Pay | undefined;
+  /** `off`: buyers cannot give tickets back here. */
+  resale: 'off' | '';
+  /** `off`: buyers cannot join the waiting list here. Offers are still shown. */
+  waitlist: 'off' | '';
+}
+
+export interface UsherTickets extends UsherElement {
+  /** `off`: buyers cannot give tickets back here. */
+  resale: 'off' | '';
+  /** Prints the tickets without the rest of the page. False if there are none, or a QR code is still loading. */
+  print(): boolean;
 }
 
 export declare const UsherSeatMap: { prototype: UsherSeatMap; new (): UsherSeatMap };
 export declare const UsherQueue: { prototype: UsherQueue; new (): UsherQueue };
 export declare const UsherCheckout: { prototype: UsherCheckout; new (): UsherCheckout };
+export declare const UsherTickets: { prototype: UsherTickets; new (): UsherTickets };
 
 declare global {
   interface HTMLElementTagNameMap {
     'usher-seat-map': UsherSeatMap;
     'usher-queue': UsherQueue;
     'usher-checkout': UsherCheckout;
+    'usher-tickets': UsherTickets;
   }
   interface GlobalEventHandlersEventMap extends UsherEventMap {}
 }

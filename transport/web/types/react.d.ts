@@ -1,6 +1,6 @@
 // The types of @usherhq/usher/react. docs/reference/components.md describes the components.
 import type { ForwardRefExoticComponent, HTMLAttributes, RefAttributes } from 'react';
-import type { Details, UsherCheckout, UsherElement, UsherQueue, UsherSeatMap } from './elements.js';
+import type { Details, UsherCheckout, UsherElement, UsherQueue, UsherSeatMap, UsherTickets } from './elements.js';
 
 /** A handler gets the event's `detail`: `onHold` gets that of `usher-hold`. */
 export type Handlers = {
@@ -30,8 +30,11 @@ export interface QueueProps extends UsherProps, SheetProps {
   returnUrl?: string;
 }
 
-export interface CheckoutProps extends UsherProps, SheetProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'pay'>> {}
+export interface CheckoutProps extends UsherProps, SheetProps, Partial<Pick<UsherCheckout, 'payment' | 'stripeKey' | 'pay' | 'resale' | 'waitlist'>> {}
+
+export interface TicketsProps extends UsherProps, Partial<Pick<UsherTickets, 'resale'>> {}
 
 export declare const SeatMap: ForwardRefExoticComponent<SeatMapProps & RefAttributes<UsherSeatMap>>;
 export declare const Queue: ForwardRefExoticComponent<QueueProps & RefAttributes<UsherQueue>>;
 export declare const Checkout: ForwardRefExoticComponent<CheckoutProps & RefAttributes<UsherCheckout>>;
+export declare const Tickets: ForwardRefExoticComponent<TicketsProps & RefAttributes<UsherTickets>>;

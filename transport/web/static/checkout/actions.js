@@ -8,7 +8,7 @@ import { h } from '../elements/dom.js';
  * @param {import('./basket.js').Basket} basket
  */
 export function actions(basket) {
-  const { checkout: c, words, sheet, finder, book, cancelling } = basket;
+  const { checkout: c, words, sheet, finder, book, waitlist } = basket;
   if (!c.visitor.mayBuy) return null;
   const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy });
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
@@ -19,14 +19,15 @@ export function actions(basket) {
     case 'held': {
       const { amount, price } = c.held.hold;
       const text = price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
-      return row(opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book()), make('quiet', 'release', words.text('basket.release'), () => c.release()));
+      return row(opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book()), c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
     case 'paying': return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
     case 'late': return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));
     // Once the turn has ended, this leads back to the queue, which a sheet hides.
-    case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && !cancelling.id && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
+    case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
     default: {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
+      if (waitlist.asks) return row(...waitlist.buttons(opener));
       if (finder.best.overtaken) return row(finder.nextBest(), clear);
       if (c.choice.total === 0 && c.choice.again.length > 0 && !c.sale.over) return row(make('primary', 'again', words.text('basket.again'), () => c.choosing.choose(c.choice.again)), finder.offered && finder.button('quiet'));
       if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : null;

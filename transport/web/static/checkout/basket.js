@@ -1,15 +1,15 @@
-import { button, fold, icon } from '../elements/controls.js';
+import { button, icon } from '../elements/controls.js';
 import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, fill, focusAgain, focusedKey, h } from '../elements/dom.js';
 import { Leave, turnCountdown } from '../queue/turn.js';
+import { BasketTickets } from '../tickets/inbasket.js';
+import { WaitlistView } from '../waitlist/view.js';
 import { actions } from './actions.js';
-import { CancelForm } from './cancelform.js';
 import { confirmation } from './confirmation.js';
 import { Finder } from './finder.js';
 import { Lines } from './lines.js';
 import { problemView } from './problem.js';
 import { VoucherField } from './voucherfield.js';
-import { countPlaces, placesOf } from './standing.js';
 
 /** A chart with more seats than this opens with seats that are too small to pick. */
 const LARGE = 400;
@@ -30,12 +30,13 @@ export class Basket {
    * @param {HTMLElement} host
    * @param {import('../elements/visit.js').Visit} visit
    * @param {object} o
+   * @param {HTMLElement} o.element  the checkout
    * @param {HTMLElement} o.payment  the form of the payment. It is never rebuilt: a frame in it would lose the buyer's card
    * @param {import('../sheet/sheet.js').Sheet} o.sheet
    * @param {() => void} o.book
    * @param {AbortSignal} o.signal
    */
-  constructor(host, visit, { payment, sheet, book, signal }) {
+  constructor(host, visit, { element, payment, sheet, book, signal }) {
     const { checkout } = visit;
     this.host = host;
     this.visit = visit;
@@ -46,7 +47,8 @@ export class Basket {
     this.book = book;
     this.lines = new Lines(checkout, (seat) => this.#show(seat));
     this.finder = new Finder(checkout, (seats) => this.#show(seats));
-    this.cancelling = new CancelForm(checkout, () => this.render());
+    this.tickets = new BasketTickets(this, element);
+    this.waitlist = new WaitlistView(this, element, signal);
     this.endTurn = visit.room && new Leave(this.words, visit.room.queue, visit.announce, 'turn-');
     this.voucher = new VoucherField(checkout);
     this.head = h('div.head');
@@ -76,9 +78,9 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element, this.#notice(), problemView(c));
+    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), problemView(c));
     fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
-    fill(this.below, this.#tickets(), this.finder.offered && this.finder.form(), this.#hasTurn() && this.endTurn.render());
+    fill(this.below, this.tickets.earlier(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.details(), this.#hasTurn() && this.endTurn.render());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);
@@ -126,7 +128,7 @@ export class Basket {
   /** @returns {string} for the tab's title; '' if nothing runs out */
   status() {
     const { checkout: c, words } = this;
-    if (this.#counts()) return this.#countdown?.status ?? '';
+    if (this.#counts()) return words.facts([c.offer && words.text('waitlist.offer_tab'), this.#countdown?.status]);
     const turn = c.phase !== 'booked' && this.visit.room?.queue.state === 'admitted';
     return turn ? words.facts([words.text('queue.title.admitted'), turnCountdown(words, this.visit.room.queue, c.clock)?.time]) : '';
   }
@@ -134,8 +136,8 @@ export class Basket {
   #title() {
     const { checkout: c, words } = this;
     const turn = this.#hasTurn() && c.choice.total === 0 && c.sale.state === 'open' && !this.finder.onlyStanding;
-    const good = turn || c.phase === 'booked';
-    return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.#titleText());
+    const good = turn || c.phase === 'booked' || (c.phase === 'held' && c.offer);
+    return h(good ? 'h2.good' : 'h2', { id: 'basket-title' }, good && icon('check'), turn ? words.text('queue.title.admitted') : this.waitlist.title() || this.#titleText());
   }
 
   #titleText() {
@@ -212,7 +214,7 @@ export class Basket {
 
   /** Returns the lowest price, which a closed sheet shows where the total will be. */
   #cheapest() {
-    const price = this.sheet.docked && this.finder.offered && !this.checkout.choice.again.length && this.finder.best.cheapest();
+    const price = this.sheet.docked && this.finder.offered && !this.waitlist.asks && !this.checkout.choice.again.length && this.finder.best.cheapest();
     return price && h('p.cheapest.when-closed', {}, h('span', {}, ...this.words.marked('filter.from', { low: this.words.money(price) }, (low) => h('strong', {}, low))));
   }
 
@@ -224,10 +226,10 @@ export class Basket {
 
   #seats() {
     const { checkout: c } = this;
-    if (c.phase === 'booked') return confirmation(c, this.lines, this.#cancelBooked());
+    if (c.phase === 'booked') return confirmation(c, this.lines, this.tickets.booked());
     const { seats, places: standing, editable } = c.shown;
     if (seats.length === 0 && standing.size === 0) {
-      const hint = c.phase === 'choosing' && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && (c.sale.hint() || this.#howToChoose());
+      const hint = c.phase === 'choosing' && !this.waitlist.leads && !this.waitlist.asks && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && (c.sale.hint() || this.#howToChoose());
       return hint && h('p.hint', {}, hint);
     }
     return this.lines.list(seats, standing, editable);
@@ -260,33 +262,6 @@ export class Basket {
     };
     const instead = c.choice.suggested.length > 0 && this.#button('suggested', words.text('basket.take_instead', { seats: name(c.choice.suggested.map((s) => s.got)), wanted: name(c.choice.suggested.map((s) => s.wanted)) }), take(() => c.choosing.takeSuggested()), 'quiet');
     return h('div.offers', {}, h('h3', {}, words.text('basket.offers')), instead, ...offers.map((ids, k) => this.#button(`offer-${k}`, words.text('basket.take', { seats: name(ids) }), take(() => c.choosing.takeAlternative(ids)), 'quiet')));
-  }
-
-  #cancelBooked() {
-    const { booking, tickets } = this.checkout;
-    const ticket = tickets.find((t) => t.booking_id && t.booking_id === booking.booking_id);
-    return ticket && this.cancelling.of(ticket);
-  }
-
-  /** Names seats by their ids. Only a seat that the chart no longer has is shown as its id. @param {string[]} ids */
-  #seatNames(ids) {
-    const { chart, words } = this.checkout;
-    return words.groups([words.together(chart, chart.seatsOf(ids)), ...ids.filter((id) => chart.indexOf(id) < 0)]);
-  }
-
-  #areaName(id) {
-    return this.checkout.chart.areas.find((a) => a.id === id)?.label ?? id;
-  }
-
-  #tickets() {
-    const { checkout: c, words } = this;
-    const shown = c.phase === 'booked' ? c.booking?.booking_id : '';
-    const others = c.tickets.filter((t) => !t.booking_id || t.booking_id !== shown);
-    if (others.length === 0 || c.event.refunds) return null; // all bookings of such an event are cancelled
-    const standing = (t) => (t.areas ?? []).map((a) => words.text('area.places', { area: this.#areaName(a.area_id), what: words.count(0, a.quantity) }));
-    const line = (t) => h('li', {}, h('span', {}, words.groups([this.#seatNames(t.seats), ...standing(t)])), t.booking_id && this.cancelling.of(t));
-    const count = others.reduce((n, t) => n + t.seats.length + countPlaces(placesOf(c.chart, t.areas)), 0);
-    return fold('tickets', 'tickets', words.text(shown ? 'booking.other_tickets' : 'booking.all_tickets', { count }), { open: this.ticketsOpen, ontoggle: (e) => (this.ticketsOpen = e.target.open) }, h('ul', {}, ...others.map(line)));
   }
 
   #button(key, text, onclick, kind) {

@@ -62,6 +62,11 @@ export class Best {
     return { quantity, ...(category && { category }), ...(!together && { adjacent: false }), ...(accessible > 0 && { accessible }), ...(companion > 0 && { companion }) };
   }
 
+  /** Returns the criteria with their ticket types, as a waiting list takes them. */
+  party() {
+    return { ...this.#criteria(), ...countTypes(this.#seatTypes()) };
+  }
+
   /** Selects the best seats. @returns {Promise<number[]>} the seats; none if the search failed, and then the checkout's notice says why */
   async find() {
     const { checkout: c } = this;

@@ -1,16 +1,16 @@
 import { h } from '../elements/dom.js';
 import { placesOf } from './standing.js';
 
-/** Returns what was just booked: its code, its seats and its amount. @param {import('./checkout.js').Checkout} checkout @param {import('./lines.js').Lines} lines @param {...(Node|null|undefined|false)} more */
-export function confirmation({ booking, chart, words }, lines, ...more) {
+/** Returns what was just booked: its tickets, its code, its seats and its amount. @param {import('./checkout.js').Checkout} checkout @param {import('./lines.js').Lines} lines @param {Node} tickets */
+export function confirmation({ booking, chart, words }, lines, tickets) {
   const { code } = /** @type {{code?: string}} */ (booking);
   const sum = (kind, key, money) => money && h(`p.${kind}`, {}, h('span', {}, words.text(key)), h('strong', {}, words.money(money)));
   return h('div.confirmation', {},
+    tickets,
     code && h('p.reference', {}, ...words.marked('booking.reference', { id: code }, (id) => h('code', { dir: 'ltr', translate: false }, id))),
     booking.tickets?.length > 0 && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),
     lines.list(chart.seatsOf(booking.seat_ids), placesOf(chart, booking.areas), false),
     sum('total', 'booking.paid', booking.amount),
     sum('total.back', 'booking.refunded', booking.refunded),
-    ...more,
   );
 }

@@ -26,16 +26,25 @@ export class Finder {
   /** @returns {HTMLElement} */
   form() {
     const { checkout: c, best, words } = this;
+    return h('div.finder', { role: 'group', 'aria-labelledby': 'best-title' },
+      h('h3', { id: 'best-title' }, words.text(best.seatsLeft ? 'best.title' : 'area.title')),
+      ...this.fields(c.most, best.seatsLeft),
+      this.#standing());
+  }
+
+  /** Returns the controls that describe a party. @param {number} most @param {boolean} seated  whether it may get seats, and not only standing places */
+  fields(most, seated) {
+    const { checkout: c, best, words } = this;
+    best.quantity = Math.min(best.quantity, most);
     best.set();
     const typed = [...best.types.values()].reduce((a, b) => a + b, 0);
     const ofType = ([type, value], k) => this.#count(`best-type-${k}`, words.text('best.of_type', { type: words.name('type', type) }), { value, max: value + best.quantity - typed }, (n) => ({ types: new Map(best.types).set(type, n) }));
-    const text = best.seatsLeft ? words.text('best.seats', { count: best.quantity }) : words.count(0, best.quantity);
-    return h('div.finder', { role: 'group', 'aria-labelledby': 'best-title' },
-      h('h3', { id: 'best-title' }, words.text(best.seatsLeft ? 'best.title' : 'area.title')),
-      this.#count('best-quantity', words.text('best.quantity'), { value: best.quantity, min: c.least, max: c.most, text }, (quantity) => ({ quantity })),
+    const text = seated ? words.text('best.seats', { count: best.quantity }) : words.count(0, best.quantity);
+    return [
+      this.#count('best-quantity', words.text('best.quantity'), { value: best.quantity, min: c.least, max: most, text }, (quantity) => ({ quantity })),
       ...[...best.types].map(ofType),
-      ...(best.seatsLeft ? this.#criteria() : []),
-      this.#standing());
+      ...(seated ? this.#criteria() : []),
+    ];
   }
 
   /** Returns the button that searches; null if there are no seats. @param {string} kind */

@@ -34,8 +34,8 @@ export class CheckoutPanel {
   #open(signal) {
     const { visit } = this;
     const sheet = new Sheet(this.element, this.frame, visit, { rank: () => (this.#waitsForTurn() ? 0 : 2), status: () => this.basket.status(), onDock: () => signal.aborted || this.#render() }, signal);
-    this.basket = new Basket(this.box, visit, { payment: this.payment, sheet, signal, book: () => visit.checkout.paying.collect(this.form) });
-    visit.on('change', () => this.#render(), signal);
+    this.basket = new Basket(this.box, visit, { element: this.element, payment: this.payment, sheet, signal, book: () => visit.checkout.paying.collect(this.form) });
+    for (const topic of ['change', 'tickets']) visit.on(topic, () => this.#render(), signal);
     for (const topic of ['seats', 'areas']) visit.on(topic, () => this.basket.saleChanged(), signal);
     this.choosePayForm();
   }
@@ -54,7 +54,8 @@ export class CheckoutPanel {
 
   /** Reports whether the queue matters more than the basket. */
   #waitsForTurn() {
-    const { checkout: c } = this.visit;
+    const { checkout: c, room } = this.visit;
+    if (this.basket?.waitlist.leads && !room?.queue.waits) return false; // the waiting list needs no turn
     return !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing';
   }
 
@@ -62,7 +63,7 @@ export class CheckoutPanel {
     const { checkout: c } = this.visit;
     const payable = (c.phase === 'held' || c.phase === 'paying') && c.visitor.mayBuy;
     this.element.dataset.phase = c.phase;
-    this.element.toggleAttribute('data-empty', this.#waitsForTurn() && c.tickets.length === 0);
+    this.element.toggleAttribute('data-empty', this.#waitsForTurn() && !this.basket.tickets.any && !this.basket.waitlist.leads && !this.basket.waitlist.list.waits);
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
     this.basket.render();

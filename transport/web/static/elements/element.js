@@ -13,7 +13,7 @@ function ignoreSecondClick(click) {
   click.stopPropagation();
 }
 
-/** What all three elements have: their settings, their shadow root, and their place in a Group. */
+/** What all elements have: their settings, their shadow root, and their place in a Group. */
 export class UsherElement extends Base {
   static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url'];
 
@@ -31,7 +31,7 @@ export class UsherElement extends Base {
   #spoken;
   #frame = h('div.frame');
 
-  /** @param {"map"|"queue"|"checkout"} kind @param {string} style */
+  /** @param {"map"|"queue"|"checkout"|"tickets"} kind @param {string} style */
   constructor(kind, style) {
     super();
     this.kind = kind;

@@ -8,7 +8,7 @@ import { Visit } from './visit.js';
 const groups = new Map();
 
 /** The element from which an event bubbles, if the page has it. Other events bubble from the checkout. */
-const SOURCE = { select: 'map', admit: 'queue' };
+const SOURCE = { select: 'map', admit: 'queue', tickets: 'tickets' };
 
 /**
  * The elements of a page that have the same server and event. They share one Visit. Another buyer, language, text or return URL

@@ -39,6 +39,7 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * | areas   | standing areas have more or fewer places                          |
  * | event   | the event's settings have changed                                 |
  * | mine    | the buyer's holds, bookings or waiting list entry have changed    |
+ * | tickets | what a view of the tickets shows has changed                      |
  * | link    | `link`, `delayed` or `trouble` has changed                        |
  * | show    | the buyer wants to see this seat on the map                       |
  * | covered | the bottom sheet covers another height of the window              |
@@ -52,6 +53,8 @@ export class Visit {
   #sale;
   /** @type {Promise<boolean>|undefined} */
   #own;
+  /** @type {Promise<void>|undefined} */
+  #charted;
 
   /**
    * @param {object} o
@@ -116,6 +119,13 @@ export class Visit {
     return (this.#sale ??= this.#loadStep(() => this.#openSale()));
   }
 
+  /** Loads `chart`, and nothing else. It rejects if a retry cannot help. */
+  openChart() {
+    return (this.#charted ??= this.whenLoaded.then(async ({ chart_id, chart_sha256 }) => {
+      this.chart = readChart(await this.#retry(() => this.usher.chart(chart_id, { sha256: chart_sha256, signal: this.signal })));
+    }));
+  }
+
   /** Follows the buyer's holds, bookings and waiting list entry, without loading the chart. @returns {Promise<boolean>} whether `mine` is there */
   openMine() {
     return (this.#own ??= this.#loadStep(() => this.#openMine()));
@@ -166,9 +176,8 @@ export class Visit {
   async #openSale() {
     const { usher, signal, o } = this;
     const first = usher.seats(o.eventId, { format: 'packed', attempts: 1, signal }).catch(() => null); // arrives before a websocket could connect
-    const { chart_id, chart_sha256 } = await this.whenLoaded;
-    this.chart = readChart(await this.#retry(() => usher.chart(chart_id, { sha256: chart_sha256, signal })));
-    if (!(await this.whenOpen)) return false;
+    await this.openChart();
+    if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
     const settings = new Settings({ usher, event: this.event, onChange: (before) => this.#eventChanged(before) });

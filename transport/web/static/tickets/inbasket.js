@@ -1,0 +1,54 @@
+import { button, fold } from '../elements/controls.js';
+import { h } from '../elements/dom.js';
+import { TicketsView } from './view.js';
+
+/** The buyer's tickets in the basket, for pages that show no <usher-tickets>. */
+export class BasketTickets {
+  #open = false;
+
+  /** @param {import('../checkout/basket.js').Basket} basket @param {HTMLElement} element  the checkout */
+  constructor(basket, element) {
+    const { visit, checkout: c, host } = basket;
+    const isNew = (booking) => booking.booking_id === c.booked?.booking_id;
+    const shared = { element, frame: host.parentElement, say: (text, kind) => c.say(text, kind) };
+    this.basket = basket;
+    this.newest = new TicketsView(visit, { ...shared, only: isNew });
+    this.others = new TicketsView(visit, { ...shared, only: (booking) => !isNew(booking) });
+  }
+
+  /** The page's own <usher-tickets>, unless it is hidden, as in a closed dialog. */
+  get #elsewhere() {
+    return [...this.newest.wallet.elements].find((element) => element.getClientRects().length > 0);
+  }
+
+  /** Whether there is anything to show of earlier bookings. */
+  get any() {
+    return !this.others.empty && !this.#elsewhere;
+  }
+
+  /** Returns the tickets that were just booked, or the way to them. */
+  booked() {
+    const { sheet, words } = this.basket;
+    const show = () => {
+      sheet.open(false);
+      this.#elsewhere?.shadowRoot.querySelector('h2').focus({ preventScroll: true });
+      this.#elsewhere?.scrollIntoView();
+    };
+    return this.#elsewhere ? button('quiet', 'to-tickets', words.text('sheet.tickets'), show, { icon: 'ticket' }) : this.newest.render();
+  }
+
+  /** Returns the row that opens to the tickets of earlier bookings. Their codes are loaded when it does. */
+  earlier() {
+    const { words, checkout: c } = this.basket;
+    if (!this.any) return null;
+    const { count } = this.others;
+    const ontoggle = ({ target }) => {
+      if (target.open === this.#open || !target.isConnected) return;
+      this.#open = target.open;
+      this.basket.render();
+      if (this.#open) this.basket.host.querySelector('.tickets')?.scrollIntoView({ block: 'nearest' });
+    };
+    const title = count ? words.text(c.booked ? 'booking.other_tickets' : 'booking.all_tickets', { count }) : words.text('basket.title.tickets');
+    return fold('tickets', 'tickets', title, { open: this.#open, ontoggle }, this.#open && h('div.folded', {}, this.others.render()));
+  }
+}

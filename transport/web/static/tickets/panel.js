@@ -1,0 +1,70 @@
+import { button } from '../elements/controls.js';
+import { focusAgain, focusedKey, h, later } from '../elements/dom.js';
+import { TicketsView } from './view.js';
+
+/** The inside of <usher-tickets>. It follows no seats, and loads the chart only once there are tickets, for its display names. */
+export class TicketsPanel {
+  /** @type {TicketsView|undefined} */
+  view;
+  /** The result of the buyer's last action. @type {HTMLElement|undefined} */
+  #notice;
+  #askedForChart = false;
+
+  /** @param {HTMLElement} element @param {HTMLElement} frame @param {import('../elements/visit.js').Visit} visit @param {AbortSignal} signal */
+  constructor(element, frame, visit, signal) {
+    this.element = element;
+    this.visit = visit;
+    this.signal = signal;
+    this.box = frame.appendChild(h('section.stack.ticket-panel', { 'aria-labelledby': 'tickets-title' }));
+    for (const topic of ['link', 'change', 'tickets']) visit.on(topic, () => this.render(), signal);
+    signal.addEventListener('abort', () => {
+      this.view?.wallet.elements.delete(element);
+      delete element.dataset.state;
+      delete element.dataset.count;
+    });
+    this.render();
+    visit.openMine().then((open) => {
+      if (!open || signal.aborted) return;
+      this.view = new TicketsView(visit, { element, frame, say: (text, kind) => this.#say(text, kind) });
+      this.view.wallet.elements.add(element);
+      this.view.wallet.changed();
+    });
+  }
+
+  render() {
+    const { box, view, visit, element } = this;
+    if (box.querySelector('button:active')) return void later(() => this.render(), 100, this.signal); // a button that is replaced while it is pressed gets no click
+    const [state, ...content] = this.#content();
+    const focused = focusedKey(box);
+    box.replaceChildren(...[h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), this.#notice, ...content].filter(Boolean));
+    Object.assign(element.dataset, { state, count: view?.wallet.valid.length ?? 0 });
+    focusAgain(box, focused);
+    if (state !== 'ready' || this.#askedForChart) return;
+    this.#askedForChart = true;
+    visit.openChart().then(view.wallet.changed, () => {}); // without it, the tickets have the chart's own names
+  }
+
+  /** Tickets that are known stay, whatever happens to the connection or the token: the buyer may be at the door. @returns {[state: string, ...content: HTMLElement[]]} */
+  #content() {
+    const { view, visit, visit: { words, mine, trouble } } = this;
+    const hint = (text) => h('p.hint', {}, text);
+    if (view && !view.empty) return ['ready', view.render()];
+    if (view && !visit.visitor.mayBuy) return ['signed-out', hint(words.text('tickets.sign_in'))];
+    if (view && mine.known) return ['none', hint(words.text('tickets.none'))];
+    if (trouble || mine?.error) return ['failed', h('p.notice.warn', {}, trouble?.text ?? words.explain(mine.error))];
+    return ['loading', mine?.paused ? button('quiet', 'show-tickets', words.text('sheet.tickets'), () => mine.refresh()) : hint(words.text('tickets.loading'))];
+  }
+
+  #cancelled() {
+    const { event, words } = this.visit;
+    return event?.status === 'cancelled' && h('p.notice.warn', {}, words.sentences(words.text('sale.title.cancelled'), event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled')));
+  }
+
+  /** @param {string} text @param {"info"|"warn"} kind */
+  #say(text, kind) {
+    this.#notice = h(`p.notice.${kind}`, {}, text);
+    this.visit.announce(text, kind === 'warn');
+    this.render();
+    this.#notice.scrollIntoView({ block: 'nearest' });
+  }
+}

@@ -1,0 +1,25 @@
+/** What a buyer gets back for tickets, and whether they have it yet. */
+import { sum } from '../event/money.js';
+
+/** @typedef {import('../usher.js').Booking} Booking @typedef {import('../usher.js').Ticket} Ticket @typedef {import('../event/money.js').Money} Money */
+
+/**
+ * Returns the refund for some tickets of a booking: what was paid for each. Cancelling the last ticket also refunds the fees per
+ * booking, which resale never does.
+ *
+ * @param {"resale"|"cancel"} kind @param {Booking} booking @param {Ticket[]} tickets
+ * @returns {Money|undefined} undefined if the tickets have no price
+ */
+export function refundOf(kind, { amount, refunded, ledger, tickets: all }, tickets) {
+  if (kind === 'cancel' && amount && tickets.length === all.length && !ledger?.for_resale) {
+    return { ...amount, amount: ledger ? ledger.net - ledger.kept : amount.amount - (refunded?.amount ?? 0) }; // the response to a sale has no ledger
+  }
+  return sum(tickets.map((t) => t.price))?.[0];
+}
+
+/** Says that an amount is refunded, or will be; '' for none. @param {import('../texts/words.js').Words} words @param {Booking} booking @param {Money} [amount] */
+export function refundWords(words, { ledger }, amount) {
+  const refunds = ledger?.entries.filter((entry) => entry.type === 'refund') ?? [];
+  const done = refunds.length > 0 && refunds.every(({ state }) => state !== 'pending' && state !== 'owed');
+  return amount?.amount > 0 ? words.text(done ? 'cancel.refunded' : 'cancel.refunding', { amount: words.money(amount) }) : '';
+}

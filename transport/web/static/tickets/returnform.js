@@ -1,0 +1,106 @@
+import { button, checkbox, dialog } from '../elements/controls.js';
+import { focusAgain, focusedKey, h } from '../elements/dom.js';
+import { whereIs } from './card.js';
+import { refundWords } from './refund.js';
+
+/** The dialog that asks which tickets to give back or to cancel, and says what that means for the buyer's money. */
+export class ReturnForm {
+  #body = h('form.stack.return-form', { onsubmit: (e) => this.#submit(e) });
+  #error = '';
+
+  /**
+   * @param {import('./view.js').TicketsView} view
+   * @param {import('./wallet.js').Way} way
+   */
+  constructor(view, way) {
+    const { visit } = view;
+    this.view = view;
+    this.wallet = view.wallet;
+    this.words = visit.words;
+    this.way = way;
+    const tickets = view.returnable(way);
+    /** @type {Set<string>} by ticket_id. A single ticket need not be chosen. */
+    this.chosen = new Set(tickets.length === 1 ? [tickets[0].ticket_id] : []);
+    this.dialog = dialog(view.frame, this.words, this.words.text(way === 'cancel' ? 'cancel.title' : 'resale.title'), this.#body);
+    const closed = new AbortController();
+    this.dialog.addEventListener('close', () => {
+      closed.abort();
+      view.refocus(way === 'cancel' ? 'cancel' : 'give-back');
+    });
+    visit.on('tickets', () => this.#render(), closed.signal);
+    this.#render();
+    this.#body.querySelector('input').focus();
+  }
+
+  /** @returns {string} e.g. `2 seats and one place` */
+  #what() {
+    const seats = this.wallet.valid.filter((t) => t.seat_id && this.chosen.has(t.ticket_id)).length;
+    return this.words.count(seats, this.chosen.size - seats);
+  }
+
+  #render() {
+    const { wallet, words, view, way } = this;
+    if (wallet.busy) return this.#body.querySelectorAll('button, input').forEach((control) => control.toggleAttribute('disabled', true));
+    const tickets = view.returnable(way);
+    if (tickets.length === 0 && !this.#error) return this.dialog.close();
+    this.chosen = new Set(tickets.map((t) => t.ticket_id).filter((id) => this.chosen.has(id)));
+    const { chosen } = this;
+    const choose = (some) => (on) => {
+      for (const { ticket_id } of some) chosen[on ? 'add' : 'delete'](ticket_id);
+      this.#error = '';
+      this.#render();
+    };
+    const line = (t) => checkbox(`return-${t.ticket_id}`, h('span.spread', {}, h('span.where', {}, whereIs(view.visit, t), h('small', {}, words.facts([t.name, t.ticket_type && words.name('type', t.ticket_type)]))), h('span.price', {}, words.money(t.price))), chosen.has(t.ticket_id), choose([t]));
+    const [terms, submit] = way === 'cancel' ? this.#cancelWords() : this.#resaleWords(tickets);
+    const focused = focusedKey(this.#body);
+    this.#body.replaceChildren(...[
+      h('fieldset', {}, h('legend', {}, words.text(way === 'cancel' ? 'cancel.which' : 'resale.which')), ...tickets.map(line),
+        tickets.length > 1 && checkbox('return-all', words.text('cancel.all'), chosen.size === tickets.length, choose(tickets))),
+      h('ul.notice.info.terms', {}, ...terms.filter(Boolean).map((text) => h('li', {}, text))),
+      this.#error && h('p.notice.warn', { role: 'alert' }, this.#error),
+      h('div.actions', {},
+        button('primary', way === 'cancel' ? 'cancel-now' : 'give-back-now', submit, null, { type: 'submit', disabled: chosen.size === 0 }),
+        button('quiet', 'return-not', words.text('cancel.keep'), () => this.dialog.close())),
+    ].filter(Boolean));
+    return focusAgain(this.#body, focused);
+  }
+
+  /** @returns {[terms: string[], button: string]} */
+  #cancelWords() {
+    const { words, chosen } = this;
+    const refund = this.wallet.refund('cancel', chosen);
+    const key = chosen.size === 0 ? 'cancel.submit' : refund?.amount > 0 ? 'cancel.submit_refund' : 'cancel.submit_some';
+    return [[words.text('cancel.final')], words.text(key, { what: this.#what(), amount: words.money(refund) })];
+  }
+
+  /** @param {import('../usher.js').Ticket[]} tickets @returns {[terms: string[], button: string]} */
+  #resaleWords(tickets) {
+    const { words, chosen, wallet } = this;
+    const refund = wallet.refund('resale', chosen);
+    const paid = tickets.some((t) => t.price?.amount > 0);
+    const fees = paid && Object.values(wallet.visit.event.fees ?? {}).some((fee) => fee.per === 'booking');
+    return [
+      [words.text('resale.terms'), paid && words.sentences(words.text('resale.refund'), refund?.amount > 0 && words.text('resale.at_most', { amount: words.money(refund) }), fees && words.text('resale.fees'))],
+      words.text(chosen.size ? 'resale.submit' : 'resale.title', { what: this.#what() }),
+    ];
+  }
+
+  /** @param {SubmitEvent} event */
+  async #submit(event) {
+    event.preventDefault();
+    const { wallet, words, way, chosen } = this;
+    if (wallet.busy) return;
+    const [what, refund] = [this.#what(), wallet.refund(way, chosen)];
+    const { booking_id } = wallet.bookings.find((b) => wallet.ticketsOf(b).some((t) => chosen.has(t.ticket_id)));
+    const error = await wallet.giveUp(way, chosen);
+    if (error) this.#error = words.explain(error);
+    if (error && this.dialog.open) {
+      this.#render();
+      return focusAgain(this.#body, 'return-not');
+    }
+    this.dialog.close();
+    const booking = wallet.bookings.find((b) => b.booking_id === booking_id);
+    if (error) return this.view.say(this.#error, 'warn');
+    return this.view.say(way === 'cancel' ? words.sentences(words.text('cancel.done', { what }), refundWords(words, booking, refund)) : words.text('resale.done', { what }), 'info');
+  }
+}

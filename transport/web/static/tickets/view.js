@@ -1,0 +1,145 @@
+import { button, iconButton } from '../elements/controls.js';
+import { focusAgain, h } from '../elements/dom.js';
+import { card, whereIs } from './card.js';
+import { printAlone } from './print.js';
+import { refundWords } from './refund.js';
+import { ReturnForm } from './returnform.js';
+import { walletOf } from './wallet.js';
+
+/** @typedef {import('../usher.js').Booking} Booking */
+
+/** A finger that moves this far sideways turns to another ticket, in CSS pixels. */
+const SWIPE = 40;
+
+/**
+ * The tickets of some bookings, with what was given back or cancelled. Where it is narrow it shows one ticket at a time, so that a
+ * scanner sees one code. Its owner calls render() again on the topic `tickets`.
+ */
+export class TicketsView {
+  /** The index of the ticket that a narrow view shows. */
+  #at = 0;
+
+  /**
+   * @param {import('../elements/visit.js').Visit} visit
+   * @param {object} o
+   * @param {HTMLElement} o.element  has the attribute `resale`
+   * @param {HTMLElement} o.frame  takes dialogs, which must outlast a render
+   * @param {(text: string, kind: "info"|"warn") => void} o.say
+   * @param {(booking: Booking) => boolean} [o.only]
+   */
+  constructor(visit, { element, frame, say, only = () => true }) {
+    this.visit = visit;
+    this.wallet = walletOf(visit);
+    this.element = element;
+    this.frame = frame;
+    this.say = say;
+    this.only = only;
+  }
+
+  get #bookings() {
+    return this.wallet.bookings.filter(this.only);
+  }
+
+  /** The number of tickets. */
+  get count() {
+    return this.#bookings.flatMap((booking) => this.wallet.ticketsOf(booking)).length;
+  }
+
+  /** Whether there is nothing to show. */
+  get empty() {
+    return this.count === 0 && !this.#bookings.some((booking) => booking.status === 'cancelled' || this.wallet.listedOf(booking).length > 0);
+  }
+
+  /** @param {import('./wallet.js').Way} way */
+  returnable(way) {
+    const off = way === 'resale' && this.element.getAttribute('resale')?.trim().toLowerCase() === 'off';
+    return off ? [] : this.#bookings.flatMap((booking) => this.wallet.returnable(way, booking));
+  }
+
+  render() {
+    const { wallet, visit: { words } } = this;
+    const cards = this.#cards();
+    this.#at = Math.max(0, Math.min(this.#at, cards.length - 1));
+    cards[this.#at]?.classList.add('current');
+    const opener = (way, key, text) => this.returnable(way).length > 0 && button('link', key, text, () => new ReturnForm(this, way), { disabled: wallet.busy });
+    const listed = this.#bookings.flatMap((booking) => wallet.listedOf(booking).map((item) => this.#listed(booking, item)));
+    return h('div.wallet', {}, h('div.stack', {},
+      cards.length > 1 && this.#pager(cards.length),
+      cards.length > 0 && this.#swiped(h('ul.ticket-list', {}, ...cards)),
+      cards.length > 0 && wallet.valid.length > 0 && h('div.ticket-tools', {},
+        button('chip', 'print', words.text('tickets.print'), () => this.print(), { icon: 'print', disabled: !this.#printable(cards) }),
+        opener('resale', 'give-back', words.text('resale.open')),
+        opener('cancel', 'cancel', words.text('cancel.open'))),
+      listed.length > 0 && h('div.given-back', {}, h('h3', {}, words.text('resale.list')), h('ul', {}, ...listed)),
+      ...this.#bookings.filter((booking) => booking.status === 'cancelled').map((booking) => this.#cancelled(booking))));
+  }
+
+  /** Prints the tickets, unless a code is still missing. @returns {boolean} whether the browser was asked to print */
+  print() {
+    const cards = this.#cards();
+    if (this.#printable(cards)) printAlone(this.frame, cards, this.visit.signal);
+    return this.#printable(cards);
+  }
+
+  /** Returns the focus to a button that was rebuilt while a dialog was open, or else to the heading. @param {string} key */
+  refocus(key) {
+    focusAgain(this.frame.querySelector('section'), key);
+  }
+
+  #cards() {
+    return this.#bookings.flatMap((booking) => this.wallet.ticketsOf(booking).map((ticket) => card(this.wallet, booking, ticket)));
+  }
+
+  /** @param {HTMLElement[]} cards */
+  #printable(cards) {
+    return cards.length > 0 && cards.every((each) => each.querySelector('svg.qr'));
+  }
+
+  /** @param {number} total */
+  #pager(total) {
+    const { words } = this.visit;
+    const step = (way, by) => iconButton(way, `ticket-${way}`, words.text(`tickets.${way}`), () => this.#turn(by));
+    return h('div.ticket-pager', {}, step('back', -1), h('span', {}, words.text('tickets.nth', { number: this.#at + 1, total })), step('next', 1));
+  }
+
+  /** @param {number} by  the last ticket is followed by the first */
+  #turn(by) {
+    const { count: total, visit } = this;
+    this.#at = (this.#at + by + total) % total;
+    visit.announce(visit.words.text('tickets.nth', { number: this.#at + 1, total }));
+    this.wallet.changed();
+  }
+
+  /** @param {HTMLElement} list */
+  #swiped(list) {
+    let from = NaN;
+    list.onpointerdown = (e) => (from = e.pointerType === 'touch' && e.isPrimary ? e.clientX : NaN);
+    list.onpointerup = (e) => Math.abs(e.clientX - from) > SWIPE && this.#turn(e.clientX < from === (this.visit.words.dir === 'ltr') ? 1 : -1);
+    return list;
+  }
+
+  /** @param {Booking} booking @param {import('./wallet.js').Listed} item */
+  #listed(booking, item) {
+    const { wallet, visit, visit: { words } } = this;
+    const seat = whereIs(visit, item);
+    const sold = item.status === 'sold';
+    const cancelled = visit.event.status === 'cancelled';
+    const waiting = words.sentences(words.text('resale.on_sale'), item.amount?.amount > 0 && words.text('resale.when_sold', { amount: words.money(item.amount) }));
+    const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : wallet.saleOver ? words.text('resale.unsold') : waiting;
+    const takeBack = async () => {
+      const error = await wallet.takeBack(booking, item);
+      if (error) this.say(error.code === 'seats_unavailable' ? words.text('resale.held') : words.explain(error), 'warn');
+      else this.say(words.text('resale.taken_back', { seat }), 'info');
+    };
+    return h('li.spread', { 'data-status': item.status },
+      h('span.where', {}, h('strong', {}, seat), h('small', {}, status)),
+      !sold && !cancelled && visit.visitor.mayBuy && button('chip', `take-back-${item.ticket_id ?? item.seat_id ?? item.area_id}`, words.text('resale.take_back'), takeBack, { disabled: wallet.busy, 'aria-description': seat }));
+  }
+
+  /** @param {Booking} booking */
+  #cancelled(booking) {
+    const { words } = this.visit;
+    const { ledger, code, booking_id } = booking;
+    return h('p.hint', {}, words.sentences(words.text('tickets.cancelled', { id: code ?? booking_id }), ledger && refundWords(words, booking, { amount: ledger.refunded, currency: ledger.currency })));
+  }
+}

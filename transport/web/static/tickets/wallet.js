@@ -1,0 +1,165 @@
+import { newKey, pollDelay } from '../client/backoff.js';
+import { UsherError } from '../client/errors.js';
+import { later, throttled } from '../elements/dom.js';
+import { sum } from '../event/money.js';
+import { isOver } from '../event/sale.js';
+import { Codes } from './codes.js';
+import { refundOf } from './refund.js';
+
+/**
+ * @typedef {import('../usher.js').Booking} Booking
+ * @typedef {import('../usher.js').Ticket} Ticket
+ * @typedef {import('../usher.js').Resale['items'][number]} Listed  a ticket that was given back
+ * @typedef {"resale"|"cancel"} Way  to get rid of tickets
+ */
+
+/** The delay before a booking's resale status is read again after a failure, in milliseconds. */
+const AGAIN = 3000;
+
+/** @type {WeakMap<object, Wallet>} by visit */
+const wallets = new WeakMap();
+
+/** Returns a visit's wallet, which all its views share. `visit.mine` must be open. @param {import('../elements/visit.js').Visit} visit */
+export function walletOf(visit) {
+  if (!wallets.has(visit)) wallets.set(visit, new Wallet(visit));
+  return wallets.get(visit);
+}
+
+/** A buyer's tickets for one event, as `visit.mine` has them, and giving them back. Draws nothing: the topic `tickets` says that it has changed. */
+export class Wallet {
+  /** Whether a write is in flight. */
+  busy = false;
+  /** The page's <usher-tickets>. @type {Set<HTMLElement>} */
+  elements = new Set();
+  /** The tickets that have replaced others while the page was open, by ticket_id. @type {Map<string, "moved"|"reissued">} */
+  replaced = new Map();
+  /** The tickets of each booking when it was last seen. @type {Map<string, Ticket[]>} */
+  #seen = new Map();
+  /** By booking_id: what it has given back, and the version of the booking for which that was asked. @type {Map<string, {of: Booking, items: Listed[]}>} */
+  #resales = new Map();
+  /** The idempotency keys of writes whose outcome is unknown, by their request. @type {Map<string, string>} */
+  #keys = new Map();
+
+  /** @param {import('../elements/visit.js').Visit} visit */
+  constructor(visit) {
+    this.visit = visit;
+    this.changed = () => visit.signal.aborted || visit.tell('tickets');
+    this.codes = new Codes(visit.usher, visit.signal, throttled(this.changed, 100));
+    for (const topic of ['mine', 'event']) visit.on(topic, () => this.#follow(), visit.signal);
+    this.#follow();
+  }
+
+  get bookings() {
+    return this.visit.mine.bookings;
+  }
+
+  /** Returns a booking's tickets for this event. @param {Booking} booking */
+  ticketsOf({ status, tickets = [] }) {
+    return status === 'booked' ? tickets.filter((t) => t.event_id === this.visit.event.event_id) : [];
+  }
+
+  /** The tickets that admit the buyer. */
+  get valid() {
+    return this.visit.event.status === 'cancelled' ? [] : this.bookings.flatMap((booking) => this.ticketsOf(booking));
+  }
+
+  /** Returns what a booking has on sale, or has resold. @param {Booking} booking */
+  listedOf({ booking_id, status }) {
+    return status === 'booked' ? this.#resales.get(booking_id)?.items.filter((item) => item.status === 'on_sale' || item.status === 'sold') ?? [] : [];
+  }
+
+  /** Whether sales have ended, so that nobody buys what is given back. */
+  get saleOver() {
+    return isOver(this.visit.event, this.visit.clock.now());
+  }
+
+  /** Returns the tickets of a booking that the buyer may give back, or cancel. @param {Way} way @param {Booking} booking */
+  returnable(way, booking) {
+    const { visitor, event } = this.visit;
+    const may = way === 'cancel' ? visitor.mayCancel && event.status !== 'cancelled' : visitor.mayBuy && !this.saleOver && !(booking.items?.length > 1);
+    return may ? this.ticketsOf(booking).filter((t) => !t.checked_in_at) : [];
+  }
+
+  /** Returns what the buyer would get back; undefined if the tickets have no price. @param {Way} way @param {Set<string>} ticketIds */
+  refund(way, ticketIds) {
+    return sum(this.#byBooking(ticketIds).map(([booking, tickets]) => refundOf(way, booking, tickets)))?.[0];
+  }
+
+  /** Lists tickets for resale, or cancels them. It stops at the first booking that fails. @param {Way} way @param {Set<string>} ticketIds */
+  giveUp(way, ticketIds) {
+    return this.#write(this.#byBooking(ticketIds).map(([booking, tickets]) => [way === 'cancel' ? 'cancel' : 'giveBack', booking, { ticketIds: tickets.map((t) => t.ticket_id) }]));
+  }
+
+  /** Withdraws a ticket from resale. Those that were listed before cluster version 11 have no ticket_id. @param {Booking} booking @param {Listed} item */
+  takeBack(booking, { ticket_id: ticketId, seat_id: seatId, area_id: areaId }) {
+    return this.#write([['takeBack', booking, ticketId ? { ticketId } : { seatId, areaId }]]);
+  }
+
+  /** @param {Set<string>} ticketIds @returns {[Booking, Ticket[]][]} */
+  #byBooking(ticketIds) {
+    return this.bookings.map((booking) => /** @type {[Booking, Ticket[]]} */ ([booking, this.ticketsOf(booking).filter((t) => ticketIds.has(t.ticket_id))])).filter(([, tickets]) => tickets.length > 0);
+  }
+
+  /** Makes calls one after the other, and then reads what they have left. @param {["cancel"|"giveBack"|"takeBack", Booking, object][]} calls @returns {Promise<UsherError|null>} */
+  async #write(calls) {
+    const { usher, holderId, mine, o } = this.visit;
+    this.busy = true;
+    this.changed();
+    let request = '';
+    try {
+      for (const [method, { booking_id }, which] of calls) {
+        request = JSON.stringify([method, booking_id, which]);
+        this.#keys.set(request, this.#keys.get(request) ?? newKey());
+        await usher[method](booking_id, { ...which, holderId, idempotencyKey: this.#keys.get(request) });
+        this.#keys.delete(request);
+      }
+      return null;
+    } catch (error) {
+      if (!(error instanceof UsherError)) throw error;
+      if (error.outcome !== 'unknown') this.#keys.delete(request);
+      o.report('error', error);
+      return error;
+    } finally {
+      await mine.refresh();
+      this.busy = false;
+      this.changed();
+    }
+  }
+
+  #follow() {
+    const { valid } = this;
+    for (const booking of this.bookings) this.#compare(booking);
+    this.codes.keep(valid.map((t) => t.ticket_id));
+    if (this.visit.mine.known) this.visit.o.report('tickets', valid, JSON.stringify(valid));
+    this.changed();
+  }
+
+  /** Notes which tickets have taken the place of others: printed copies of those no longer admit. @param {Booking} booking */
+  #compare(booking) {
+    const [before = [], now] = [this.#seen.get(booking.booking_id), this.ticketsOf(booking)];
+    const missing = (some, from) => some.filter((t) => !from.some((other) => other.ticket_id === t.ticket_id));
+    const gone = missing(before, now);
+    for (const { ticket_id, seat_id, area_id } of gone.length > 0 ? missing(now, before) : []) {
+      this.replaced.set(ticket_id, gone.some((t) => t.seat_id === seat_id && t.area_id === area_id) ? 'reissued' : 'moved');
+    }
+    this.#seen.set(booking.booking_id, now);
+    const resale = this.#resales.get(booking.booking_id) ?? { of: null, items: [] };
+    if (resale.of === booking || booking.status !== 'booked') return;
+    this.#resales.set(booking.booking_id, Object.assign(resale, { of: booking }));
+    // A ledger tells whether anything was given back, which spares most buyers the request.
+    if (!booking.amount || resale.items.length > 0 || booking.ledger?.for_resale || booking.ledger?.entries.some((entry) => entry.reason === 'resale') || gone.length > 0) this.#readResale(booking);
+  }
+
+  /** @param {Booking} booking */
+  async #readResale(booking) {
+    const { usher, holderId, signal } = this.visit;
+    const resale = this.#resales.get(booking.booking_id);
+    try {
+      const { items } = await usher.resale(booking.booking_id, { holderId, signal });
+      if (resale.of === booking) resale.items = items;
+      this.changed();
+    } catch (error) {
+      if (error.retryable) later(() => resale.of === booking && this.#readResale(booking), pollDelay(AGAIN, error), signal);
+    }
+  }
+}

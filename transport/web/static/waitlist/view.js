@@ -1,0 +1,132 @@
+import { Finder } from '../checkout/finder.js';
+import { button, dialog, field } from '../elements/controls.js';
+import { focusAgain, h } from '../elements/dom.js';
+import { Waitlist } from './waitlist.js';
+
+/** The waiting list in the basket: the form to join it, the buyer's place, and the words for an offer. */
+export class WaitlistView {
+  /** Whether the buyer has opened the form at an event that still has other seats. */
+  #opened = false;
+
+  /** @param {import('../checkout/basket.js').Basket} basket @param {HTMLElement} element  has the attribute `waitlist` @param {AbortSignal} signal */
+  constructor(basket, element, signal) {
+    const { visit, checkout } = basket;
+    this.basket = basket;
+    this.element = element;
+    this.checkout = checkout;
+    this.words = checkout.words;
+    this.list = new Waitlist(checkout, visit.mine);
+    /** A party is described like a search for the best seats. */
+    this.finder = new Finder(checkout, () => {});
+    this.finder.best.categories = this.list.categories();
+    const follow = () => {
+      const { entry } = this.list;
+      if (entry) checkout.report('waitlist', entry, [entry.entry_id, entry.status, entry.ahead, entry.hold_id].join());
+      if (this.list.waits) this.#opened = false;
+    };
+    visit.on('mine', follow, signal);
+    follow();
+  }
+
+  get #idle() {
+    return this.checkout.phase === 'choosing' && this.checkout.choice.total === 0;
+  }
+
+  get #joinable() {
+    return this.#idle && this.list.mayJoin && this.element.getAttribute('waitlist')?.trim().toLowerCase() !== 'off';
+  }
+
+  /** Whether the form is shown, in place of the search for the best seats. */
+  get asks() {
+    return this.#joinable && (this.#opened || this.checkout.sale.state === 'out');
+  }
+
+  /** Whether the waiting list is all that the buyer can do here. */
+  get leads() {
+    return this.checkout.sale.state === 'out' && (this.asks || (this.#idle && this.list.waits));
+  }
+
+  /** @returns {string} the basket's title; '' if the waiting list has no say in it */
+  title() {
+    const { checkout: c, words } = this;
+    if (c.phase === 'held' && c.offer) return words.text('waitlist.offer', { what: c.held.word() });
+    return this.leads ? words.text(this.list.waits ? 'waitlist.waiting' : 'sale.title.out') : '';
+  }
+
+  /** Returns the buyer's position, for the head of the basket. */
+  position() {
+    return this.leads && this.list.waits && this.#position();
+  }
+
+  /** Returns the form, the buyer's entry, or the link that opens the form. */
+  details() {
+    const { list, words, basket: { finder } } = this;
+    if (list.waits) return this.#entry();
+    if (this.asks) return this.#form();
+    const short = this.#joinable && finder.offered && (finder.best.failed || list.categories(true).length < this.finder.best.categories.length);
+    return short && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
+  }
+
+  /** Returns the buttons of the form. @param {(key: string) => HTMLElement|false} opener  makes the button of a closed sheet */
+  buttons(opener) {
+    const { checkout: c, words } = this;
+    return [
+      opener('waitlist.join'),
+      button('primary.when-open', 'wait-join', words.text('waitlist.join'), () => this.list.join(this.finder.best.party()), { disabled: c.busy }),
+      c.sale.state === 'open' && button('quiet', 'wait-close', words.text('view.close'), () => this.#open(false)),
+    ];
+  }
+
+  /** Returns the button that declines an offer. */
+  decline() {
+    const { checkout: c, words } = this;
+    return button('quiet', 'decline', words.text('waitlist.decline'), () => this.#ask('decline', 'waitlist.decline', 'waitlist.decline_warning', 'cancel.keep', () => c.release()), { disabled: c.busy });
+  }
+
+  /** @param {boolean} open */
+  #open(open) {
+    const { quantity, category, together, accessible, companion, types } = this.basket.finder.best;
+    this.finder.best.set({ quantity, category, together, accessible, companion, types });
+    this.#opened = open;
+    this.checkout.notice = null;
+    this.checkout.onChange();
+  }
+
+  #form() {
+    const { list, words, finder } = this;
+    const invitation = list.invitation !== null && h('input', { type: 'text', 'data-key': 'wait-invitation', value: list.invitation, autocomplete: 'off', spellcheck: false, oninput: (e) => (list.invitation = e.target.value) });
+    return h('div.waitlist.finder', { role: 'group', 'aria-labelledby': 'wait-title' },
+      h('h3', { id: 'wait-title' }, words.text('waitlist.title')),
+      h('p.hint', {}, words.text(list.entry?.status === 'lapsed' ? 'waitlist.lapsed' : 'waitlist.hint')),
+      ...finder.fields(list.most, this.checkout.chart.n > 0),
+      invitation && field(words.text('queue.invitation'), invitation));
+  }
+
+  #position() {
+    const { words, checkout: { chart }, list: { entry } } = this;
+    const wanted = words.facts([words.text('booking.tickets', { count: entry.quantity }), chart.categories.find((c) => c.name === entry.category)?.label]);
+    return h('p.countdown', {}, h('span.timer', {}, words.text('waitlist.position', { position: (entry.ahead ?? 0) + 1 })), h('span', {}, wanted));
+  }
+
+  #entry() {
+    const { checkout: c, words, list } = this;
+    const time = new Intl.NumberFormat([words.lang, 'en'], { style: 'unit', unit: 'minute', unitDisplay: 'long', maximumFractionDigits: 1 }).format((c.event.hold_seconds ?? 480) / 60);
+    return h(this.leads ? 'div.waitlist.stack' : 'div.waitlist.stack.card', {},
+      !this.leads && h('h3', {}, words.text('waitlist.waiting')),
+      !this.leads && this.#position(),
+      h('p.hint', {}, words.sentences(words.text('waitlist.how', { time }), c.event.waiting_room && words.text('waitlist.after_queue'))),
+      c.visitor.mayBuy && h('div.leave', {}, button('link', 'wait-leave', words.text('waitlist.leave'), () => this.#ask('wait-leave', 'waitlist.leave', 'queue.leave_warning', 'queue.stay', () => list.waits && list.leave()), { disabled: c.busy })));
+  }
+
+  /** Asks before the buyer loses something. The arguments after the key of the asking button are keys of texts. @param {string} key @param {string} action @param {string} warning @param {string} keep @param {() => unknown} act */
+  #ask(key, action, warning, keep, act) {
+    const { words, basket: { host } } = this;
+    const box = dialog(host.parentElement, words, words.text(action), h('p', {}, words.text(warning)), h('div.actions', {},
+      button('primary', 'keep', words.text(keep), () => box.close()),
+      button('quiet.danger', 'confirm', words.text(action), () => {
+        box.close();
+        act();
+      })));
+    box.addEventListener('close', () => focusAgain(host, key));
+  }
+}
