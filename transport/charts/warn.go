@@ -112,8 +112,11 @@ func (w *warner) rows(i int, s *chart.Section) {
 	}
 }
 
-// positions warns of seats that hide each other in the picture. Seats on different floors do not.
+// positions warns of seats that hide each other in the picture. Seats on different floors do not. A misplaced section hides many seats,
+// so there is one warning for each pair of sections.
 func (w *warner) positions(c *chart.Chart) {
+	var overlaps []overlap
+	pairs := map[[2]int]int{} // indexes in overlaps
 	floors := map[string]map[chart.Point]chart.Place{}
 	for i := range c.Sections {
 		at := floors[c.Sections[i].Floor]
@@ -129,13 +132,38 @@ func (w *warner) positions(c *chart.Chart) {
 				p := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}
 				here := chart.Point{X: *s.X, Y: *s.Y}
 				if first, taken := at[here]; taken {
-					w.warn(p, "has the same position as %s: one hides the other on the map", w.name(first))
+					pair := [2]int{i, first.I}
+					if _, known := pairs[pair]; !known {
+						pairs[pair], overlaps = len(overlaps), append(overlaps, overlap{above: p, below: first})
+					}
+					overlaps[pairs[pair]].seats++
 					continue
 				}
 				at[here] = p
 			}
 			w.farSeats(i, j, c.Sections[i].Rows[j].Seats)
 		}
+	}
+	for _, o := range overlaps {
+		w.overlap(c, o)
+	}
+}
+
+// An overlap counts the seats of one section that have the position of a seat of another, or of the same. above and below are the first two.
+type overlap struct {
+	above, below chart.Place
+	seats        int
+}
+
+func (w *warner) overlap(c *chart.Chart, o overlap) {
+	above, below := c.Sections[o.above.I].Name, c.Sections[o.below.I].Name
+	switch {
+	case o.seats == 1:
+		w.warn(o.above, "has the same position as %s: one hides the other on the map", w.name(o.below))
+	case above == below:
+		w.warn(o.above, "%d seats of section %q hide others of it on the map. This one has the same position as %s", o.seats, above, w.name(o.below))
+	default:
+		w.warn(o.above, "section %q overlaps section %q: %d seats hide others on the map. This one has the same position as %s", above, below, o.seats, w.name(o.below))
 	}
 }
 
