@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/outbox"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/rejections"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
@@ -27,6 +28,8 @@ import (
 var (
 	// ErrStarting means that the engine is still applying what was committed before it started. Retry.
 	ErrStarting = outcome.ErrStarting
+	// ErrOldNodes matches an ErrStarting whose cause is that the request needs a cluster version which not all nodes support yet.
+	ErrOldNodes = replicas.ErrOldNodes
 	// ErrNoQuorum means that no leader or quorum was available before the timeout. Retry.
 	ErrNoQuorum = outcome.ErrNoQuorum
 	// ErrOverloaded means that more requests are in flight than Config.MaxInFlight allows. Retry later.

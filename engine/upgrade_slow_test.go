@@ -44,6 +44,20 @@ func TestFloorsAndViewsWaitForNewNodes(t *testing.T) {
 	all.Wait()
 }
 
+// TestDrawingsWaitForNewNodes: an older node could not read such a chart.
+func TestDrawingsWaitForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, newMembers(t).old(raftfsm.CheckoutVersion-1))
+	c := smallChart(3)
+	c.Drawings = []chart.Drawing{{Kind: chart.DrawText, X: new(0.0), Y: new(0.0), Text: "Bar"}}
+	if _, _, err := e.PutChart(t.Context(), "drawn", c); !errors.Is(err, engine.ErrStarting) || !errors.Is(err, engine.ErrOldNodes) {
+		t.Errorf("got %v, want an ErrStarting because of old nodes", err)
+	}
+	if _, created, err := e.PutChart(t.Context(), "drawn", c.Plain()); err != nil || !created {
+		t.Errorf("the plain chart: %v, %v", created, err)
+	}
+}
+
 // TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.
 func TestNewSettingsWaitForNewNodes(t *testing.T) {
 	t.Parallel()

@@ -1,7 +1,9 @@
 package transport
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -10,6 +12,8 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -52,6 +56,42 @@ func TestDryRunOfAChart(t *testing.T) {
 	h.put(path+"?dry_run=perhaps", csv, noType).invalid("dry_run")
 }
 
+// A deployment script that sends the same file as before the upgrade changes nothing.
+func TestReimportKeepsAChartWithoutDrawings(t *testing.T) {
+	const released = "bc1a354ab5230d376bb49918fa6f453e1cad2c5d88306271755fc7771ef2bd8c" // the file's sum in releases without drawings
+	const path = "/v1/charts/hall"
+	h, file := newServer(t, noEvent), readFile("charts/testdata/seatsio-sampleChart.json")
+	h.put(path+"?drawings=false", file).is(201).field("sha256", released).count("warnings", 0)
+	h.put(path, file).is(200).field("sha256", released).count("warnings", 1).has("--drawings")
+	drawn := h.put(path+"?drawings=true", file).is(201).field("contents.drawings", 3).count("warnings", 0).str("sha256")
+	h.put(path, file).is(200).field("sha256", drawn).count("warnings", 0)
+	h.put("/v1/charts/new", file).is(201).field("sha256", drawn)
+	h.put(path+"?drawings=some", file).invalid("drawings")
+
+	native := string(h.get(path).count("drawings", 3).body) // whoever writes drawings into Usher's own format wants them
+	h.put(path+"?drawings=false", native).is(201).field("sha256", released)
+	h.put(path, native).is(201).field("sha256", drawn)
+}
+
+// withOldNodes is an engine whose cluster cannot store drawings.
+type withOldNodes struct{ Engine }
+
+func (e withOldNodes) PutChart(ctx context.Context, id string, c *chart.Chart) (engine.ChartInfo, bool, error) {
+	if c.HasPresentation() {
+		return engine.ChartInfo{}, false, errors.Join(engine.ErrStarting, engine.ErrOldNodes)
+	}
+	return e.Engine.PutChart(ctx, id, c)
+}
+
+func TestImportDuringAnUpgrade(t *testing.T) {
+	h := newServer(t, noEvent, onlyNode, wrapped(func(e Engine) Engine { return withOldNodes{e} }))
+	const path = "/v1/charts/hall"
+	file := readFile("charts/testdata/seatsio-sampleChart.json")
+	h.put(path+"?drawings=true", file).fails(503, "starting")
+	h.put(path, readFile("web/test/testdata/drawn.json")).fails(503, "starting")
+	h.put(path, file).is(201).field("seats", 32).count("warnings", 1).has("not upgraded")
+}
+
 // TestChartReportIsTheResponse checks that ChartReport, which users decode, has exactly the fields that the API writes.
 func TestChartReportIsTheResponse(t *testing.T) {
 	h := newServer(t, noEvent)
@@ -66,7 +106,7 @@ func TestChartReportIsTheResponse(t *testing.T) {
 // needs another name in ?format=.
 func TestCompactChart(t *testing.T) {
 	h := newServer(t, noEvent)
-	for full, compact := range map[string]string{"chart.json": "compact.json", "floors.json": "floors-compact.json"} {
+	for full, compact := range map[string]string{"chart.json": "compact.json", "floors.json": "floors-compact.json", "drawn.json": "drawn-compact.json"} {
 		path := "/v1/charts/" + full
 		if a := h.put(path, readFile("web/test/testdata/"+full)).is(201); full == "floors.json" {
 			a.count("warnings", 0)

@@ -7,6 +7,7 @@ type Contents struct {
 	Sections   []SectionContents  `json:"sections"` // all lists are in chart order and never nil
 	Categories []CategoryContents `json:"categories"`
 	Areas      []AreaContents     `json:"areas"`
+	Drawings   int                `json:"drawings,omitempty"`
 }
 
 // SeatCount counts Seats, and how many of them are Accessible, Companion and RestrictedView ones.
@@ -45,6 +46,7 @@ func (c *Chart) Contents() Contents {
 		Sections:   make([]SectionContents, len(c.Sections)),
 		Categories: make([]CategoryContents, len(c.Categories)),
 		Areas:      make([]AreaContents, len(c.Areas)),
+		Drawings:   len(c.Drawings),
 	}
 	categories := make(map[string]*CategoryContents, len(c.Categories))
 	for i := range c.Categories {

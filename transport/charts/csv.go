@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// onlySection is the section of all seats in a table that does not name any. Seat ids leave it out.
+// onlySection is the section of seats for which the document names none. Seat ids leave it out.
 const onlySection = "Main"
 
 // onlyCategory is the category of all seats in a table that does not name any.
@@ -49,7 +49,8 @@ func readTable(ctx context.Context, data []byte, o sheet.Options) (*draft, error
 	in.order()
 	in.settleFloors()
 	shareViews(in.chart)
-	t.Report(in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, t.Totals, in.skipped, in.viewless, in.floors.fromAbove)
+	in.present()
+	t.Report(in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, t.Totals, in.skipped, in.viewless, in.shown.ignored, in.floors.fromAbove)
 	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: t.Warnings, lines: true}
 	if in.at[colSeatID] < 0 {
 		d.ids = idsMade
@@ -91,6 +92,7 @@ type sheetReader struct {
 	guesses       guesses
 	partlyNamed   bool // of the columns that name the current section, one was empty
 	floors        sheetFloors
+	shown         displayNames
 	views         map[string]chart.View // by their addresses
 
 	problems  []chart.Problem
@@ -148,6 +150,8 @@ func (in *sheetReader) line(row table.Row) {
 	in.enterRow(name)
 	seat := chart.Seat{SeatID: strings.Clone(in.label(row.Number, colSeatID, in.cell(row, colSeatID))), Number: in.intern(number), Category: in.category(row), View: in.viewOf(row)}
 	in.mark(row, &seat)
+	in.noteDisplayName(row, colSectionShown, in.chart.Sections[in.section].Name)
+	in.noteDisplayName(row, colCategoryShown, seat.Category)
 	if numbers == nil {
 		seat.X, seat.Y = in.coordinate(row, colX), in.coordinate(row, colY)
 		in.seat(row.Number, seat)

@@ -52,6 +52,7 @@ func (in *sheetReader) area(row table.Row) bool {
 	}
 	name := strings.Clone(in.sectionOf(row))
 	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row, name)}
+	in.noteDisplayName(row, colCategoryShown, area.Category)
 	if row.Cell(in.viewAt) != "" {
 		in.viewless.Add(row.Number, "a standing area cannot have a view; it was ignored")
 	}

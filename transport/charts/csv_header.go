@@ -25,6 +25,7 @@ func (in *sheetReader) header() bool {
 	}
 	in.findSections()
 	in.viewAt = in.findView()
+	in.shown = displayNames{at: map[column]int{colSectionShown: t.At(colSectionShown), colCategoryShown: t.At(colCategoryShown)}, names: map[displayKey]string{}}
 	in.takeQuestions()
 	in.checkColumns()
 	return len(in.problems) == 0

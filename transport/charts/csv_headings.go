@@ -26,6 +26,7 @@ func (in *sheetReader) findHeadings() {
 			if above != "" {
 				in.current = above
 			}
+			in.shown.firstUnnamed = above == ""
 			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", sheet.Quote(sectionIn(heading)))
 			return
 		}

@@ -30,6 +30,9 @@ const (
 	colView = columns
 	// colFloor is a part of the section's name too. That way a table's seats have the same ids with floors and without.
 	colFloor = columns + 1
+	// What buyers see instead of the section's name, and of the category's.
+	colSectionShown  = columns + 2
+	colCategoryShown = columns + 3
 )
 
 var columnNames = [columns]string{"seat_id", "section", "row", "number", "category", "x", "y", "last seat", "number of seats", "accessible", "companion", "restricted_view", "seat type", "whole"}
@@ -99,7 +102,7 @@ func unsold(header string, matters func(cell, first string) bool) sheet.Risk {
 }
 
 func fields() []sheet.Field {
-	all := make([]sheet.Field, colFloor+1)
+	all := make([]sheet.Field, colCategoryShown+1)
 	for c := range columns {
 		all[c] = sheet.Field{Name: columnNames[c], Words: columnWords[c], Weak: weakWords[c]}
 		if c == colSection || c >= colAccessible {
@@ -109,5 +112,7 @@ func fields() []sheet.Field {
 	}
 	all[colView] = sheet.Field{Name: "view", Twice: sheet.Join, Words: "seat view, view from seat, view from the seat, view URL, picture, photo, image, Sicht, Ansicht, Blick, Bild, Foto, vue, vista, imagen"}
 	all[colFloor] = sheet.Field{Name: "floor", Twice: sheet.Join, Words: "level, Etage, Ebene, étage, nivel, planta"}
+	all[colSectionShown] = sheet.Field{Name: "section_display_name", Words: "displayed section, Anzeigename Block, Anzeigename Bereich"}
+	all[colCategoryShown] = sheet.Field{Name: "category_display_name", Words: "displayed category, Anzeigename Kategorie"}
 	return all
 }

@@ -14,6 +14,9 @@ import (
 func FuzzImport(f *testing.F) {
 	as := func(format string) uint8 { return uint8(slices.Index(Formats, format) + 1) } // 0 stands for no format
 	f.Add(file(f, "seatsio-sampleChart.json")[:4000], as(""))
+	f.Add([]byte(seatsioWith(seatsioScenery)), as("seatsio"))
+	f.Add([]byte(pretixWith(pretixAreas)), as("pretix"))
+	f.Add(file(f, "seatsio-sampleChartWithTables.json"), as("seatsio"))
 	f.Add(file(f, "hall.xlsx"), as("xlsx"))
 	f.Add([]byte("sep=;\nTown Hall\n\nBlock;Reihe;Platz;Preisgruppe;x;y;Rollstuhl\nA;1;1-5 odd;I;1,5;2;x\nB;2;1-Feb;I;1,234;2;?\n;;3;i;;;\nSumme;;9\n"), as("csv"))
 	f.Add(sample.Metalist[:400], as("csv"))

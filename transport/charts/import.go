@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/transport/charts/internal/drawn"
 )
 
 // A Reading is the result of importing a seat map.
@@ -71,6 +72,7 @@ func ReadWith(ctx context.Context, data []byte, o Options) (*Reading, error) {
 			}
 			return d.check()
 		},
+		func() error { d.present(); return nil },
 		func() error { read.Warnings = d.allWarnings(); return nil },
 		func() error { d.chart.Layout(); return nil },
 		func() error { return d.chart.ValidateNaming(d.name) }, // the layout of a very wide chart exceeds the largest coordinates
@@ -101,6 +103,7 @@ type draft struct {
 	name     func(chart.Place) string // returns where in the document a part of the chart came from
 	problems []chart.Problem          // what could not be read
 	warnings []chart.Problem          // likely errors
+	canvas   *drawn.Canvas            // the drawings, if they are not in the chart yet
 	ids      idOrigin                 // who wrote the ids
 	lines    bool                     // places are whole lines, not single fields, so one place may have several problems
 }
@@ -115,6 +118,17 @@ func (d *draft) check() error {
 		return &chart.BadChart{Problems: all}
 	}
 	return nil
+}
+
+// present completes how a valid chart is shown.
+func (d *draft) present() {
+	if d.canvas != nil {
+		d.warnings = append(d.warnings, d.canvas.Finish(d.chart)...)
+	}
+	// The seat map knows a lone section of this name to be unnamed. Without the flag, the chart keeps the hash that it always had.
+	if s := d.chart.Sections; len(s) == 1 && s[0].Name == onlySection && d.ids != idsOwn {
+		s[0].Unnamed = false
+	}
 }
 
 // stopped returns the problems of a reader that has met a limit, otherwise nil.

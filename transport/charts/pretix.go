@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/transport/charts/internal/drawn"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
@@ -24,6 +25,7 @@ type (
 		name, id string
 		position position
 		rows     []pretixRow
+		areas    drawn.Areas
 	}
 	pretixRow struct {
 		number, label, seatLabel string // "%s" in a label stands for the number
@@ -56,6 +58,7 @@ var (
 		jsonread.May("zone_id", func(r *jsonread.Reader, z *pretixZone) { z.id = readText(r) }),
 		jsonread.May("position", func(r *jsonread.Reader, z *pretixZone) { z.position = readPosition(r) }),
 		jsonread.Need("rows", func(r *jsonread.Reader, z *pretixZone) { z.rows = jsonread.List(r, readPretixRow) }),
+		jsonread.May("areas", func(r *jsonread.Reader, z *pretixZone) { z.areas = drawn.ReadAreas(r) }),
 	}
 	pretixRowFields = []jsonread.Field[pretixRow]{
 		jsonread.May("row_number", func(r *jsonread.Reader, w *pretixRow) { w.number = readText(r) }),
@@ -119,8 +122,8 @@ func orZero(v *float64) float64 {
 // zones with the same name become one section. The positions of zone, row and seat are added up. seat_guid becomes the
 // seat_id unchanged if it is a valid one, because tickets already sold name it. The names that people see come from
 // row_label and seat_label, as in pretix, but without a leading "Row" or "Seat", which Usher adds itself. A zone's
-// areas are drawings, not standing room. Only stages among them are used, as focal points. Rows without seats are left
-// out, as are zones without rows.
+// areas are drawings, not standing room. Stages among them are focal points too. Rows without seats are left
+// out, and zones without rows are not sections.
 func readPretix(data []byte) (*draft, error) {
 	r, err := readJSON(data)
 	if err != nil {
@@ -146,8 +149,10 @@ func readPretix(data []byte) (*draft, error) {
 	if err := b.size.check(b.chart); err != nil {
 		return nil, err
 	}
-	b.chart.FocalPoints = pretixStages(data)
-	return &draft{chart: b.chart, name: b.from.name, problems: chart.Problems(r.Problems()), warnings: append(b.left.warnings(), b.rows.warnings()...)}, nil
+	return &draft{
+		chart: b.chart, name: b.from.name, canvas: b.areas(&plan),
+		problems: chart.Problems(r.Problems()), warnings: append(b.left.warnings(), b.rows.warnings()...),
+	}, nil
 }
 
 // A pretixBuilder builds the chart, zone by zone.
@@ -182,7 +187,7 @@ func newPretixBuilder(p *pretixPlan, within string) *pretixBuilder {
 }
 
 func (b *pretixBuilder) zone(z *pretixZone, path string) {
-	name := cmp.Or(z.name, z.id, "Main")
+	name := cmp.Or(z.name, z.id, onlySection)
 	for j := range z.rows {
 		row := &z.rows[j]
 		if len(row.seats) == 0 || b.size.excess(b.chart) != "" {
@@ -192,7 +197,7 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 		if !known {
 			i = len(b.chart.Sections)
 			b.sections[name] = i
-			b.chart.Sections = append(b.chart.Sections, chart.Section{Name: name})
+			b.chart.Sections = append(b.chart.Sections, chart.Section{Name: name, Unnamed: z.name == "" && z.id == ""})
 			b.from.sections = append(b.from.sections, originSection{path: path})
 			b.rows = append(b.rows, rowCollector{})
 		}

@@ -33,8 +33,8 @@ type lastRow struct {
 	numbers map[string]bool // of its seats
 }
 
-// add adds a row's seats to the row of the section that they belong to, or as a new row.
-func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowPart) {
+// add adds a row's seats to the row of the section that they belong to, or as a new row. It returns that row's index.
+func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowPart) int {
 	if c.rows == nil {
 		c.rows, c.used = map[string]*lastRow{}, rowNames{}
 	}
@@ -47,7 +47,7 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 			problem := fmt.Sprintf("is a second row %q in section %q that repeats seat numbers of the first: tickets will name it %q", row.Name, s.Name, name)
 			c.warnings = append(c.warnings, chart.Problem{Where: from.path, Problem: problem})
 		}
-		s.Rows = append(s.Rows, chart.Row{Name: name, Whole: row.Whole})
+		s.Rows = append(s.Rows, chart.Row{Name: name, Kind: row.Kind, Whole: row.Whole})
 		o.rows = append(o.rows, nil)
 	}
 	to := &s.Rows[last.at]
@@ -57,6 +57,7 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 	for i := range row.Seats {
 		last.numbers[row.Seats[i].Number] = true
 	}
+	return last.at
 }
 
 // takes reports whether these seats can belong to the row. All seats must have positions, which show who sits side by

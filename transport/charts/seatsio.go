@@ -1,8 +1,11 @@
 package charts
 
 import (
+	"cmp"
+
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/transport/charts/internal/drawn"
 )
 
 // What Usher reads of a seats.io chart as published by its API. The format has no public schema. This follows the
@@ -18,7 +21,10 @@ type (
 		label, key, color string
 		accessible        bool
 	}
-	sioZone struct{ focus position }
+	sioZone struct {
+		key, label string
+		focus      position
+	}
 	// sioSub is the content of a floor or section. Its coordinates are relative to the section's top left corner.
 	sioSub struct {
 		path                  string
@@ -28,6 +34,7 @@ type (
 		areas                 []sioArea
 		sections              []sioSection
 		focus                 position
+		scenery               drawn.Scenery
 	}
 	sioSection struct {
 		path            string
@@ -36,6 +43,7 @@ type (
 		pictured        bool // it has a sioView
 		topLeft         position
 		sub             sioSub
+		look            *drawn.Object
 	}
 	// sioRow is a row, a table with its chairs, or a booth.
 	sioRow struct {
@@ -47,6 +55,8 @@ type (
 		seats           []sioSeat
 		whole, pictured bool
 		center, topLeft position
+		kind            chart.RowKind
+		look            *drawn.Object // nil for an ordinary row
 	}
 	sioSeat struct {
 		label, shown, category          string
@@ -64,6 +74,7 @@ type (
 		accessible      bool
 		whole, pictured bool
 		center          position
+		look            *drawn.Object
 	}
 )
 
@@ -101,6 +112,8 @@ var (
 	}
 	sioZoneFields = []jsonread.Field[sioZone]{
 		jsonread.May("focalPoint", func(r *jsonread.Reader, z *sioZone) { z.focus = readPosition(r) }),
+		jsonread.May("key", func(r *jsonread.Reader, z *sioZone) { z.key = readIfText(r) }),
+		jsonread.May("label", func(r *jsonread.Reader, z *sioZone) { z.label = readIfText(r) }),
 	}
 	sioRowFields = []jsonread.Field[sioRow]{
 		jsonread.Need("label", func(r *jsonread.Reader, w *sioRow) { w.label = readText(r) }),
@@ -113,6 +126,7 @@ var (
 		jsonread.May("center", func(r *jsonread.Reader, w *sioRow) { w.center = readPosition(r) }),
 		jsonread.May("topLeft", func(r *jsonread.Reader, w *sioRow) { w.topLeft = readPosition(r) }),
 		jsonread.May("seats", func(r *jsonread.Reader, w *sioRow) { w.seats = jsonread.List(r, readSioSeat) }),
+		jsonread.May("displayObjectType", func(r *jsonread.Reader, w *sioRow) { w.kind = cmp.Or(sioKinds[readIfText(r)], w.kind) }),
 		sioPicture(func(w *sioRow) *bool { return &w.pictured }),
 	}
 	sioSeatFields = append([]jsonread.Field[sioSeat]{
@@ -163,9 +177,27 @@ func readSioRow(r *jsonread.Reader, w *sioRow) {
 	jsonread.Object(r, sioRowFields, w)
 }
 
+// sioKinds has the kinds of rows by the word that seats.io displays for them.
+var sioKinds = map[string]chart.RowKind{"table": chart.RowTable, "booth": chart.RowBooth, "box": chart.RowBox}
+
+// readSioFurniture reads a list of tables or booths.
+func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
+	return jsonread.List(r, func(r *jsonread.Reader, w *sioRow) {
+		w.kind, w.look = kind, drawn.ReadObject(r)
+		readSioRow(r, w)
+	})
+}
+
+// readIfText reads a text that only changes how the chart is shown. Anything else is not worth rejecting the chart for.
+func readIfText(r *jsonread.Reader) (text string) {
+	r.Aside(func() { text = readText(r) })
+	r.Skip()
+	return text
+}
+
 func readSioArea(r *jsonread.Reader, a *sioArea) {
 	r.Count("areas", maxAreas)
-	a.path = r.Where()
+	a.path, a.look = r.Where(), drawn.ReadObject(r)
 	jsonread.Object(r, sioAreaFields, a)
 }
 
@@ -181,22 +213,22 @@ func readInner[T any](r *jsonread.Reader, one func(*jsonread.Reader, *T)) (list 
 func readSioSub(r *jsonread.Reader, s *sioSub) {
 	r.Count("floors and sections", maxSections)
 	s.path = r.Where()
-	jsonread.Object(r, []jsonread.Field[sioSub]{
+	jsonread.Object(r, append([]jsonread.Field[sioSub]{
 		jsonread.May("floorName", func(r *jsonread.Reader, s *sioSub) { s.name = readText(r) }),
 		jsonread.May("floorDisplayName", func(r *jsonread.Reader, s *sioSub) { s.shown = readText(r) }),
 		jsonread.May("height", func(r *jsonread.Reader, s *sioSub) { s.height = orZero(r.Number()) }),
 		jsonread.May("rows", func(r *jsonread.Reader, s *sioSub) { s.rows = jsonread.List(r, readSioRow) }),
-		jsonread.May("tables", func(r *jsonread.Reader, s *sioSub) { s.tables = jsonread.List(r, readSioRow) }),
-		jsonread.May("booths", func(r *jsonread.Reader, s *sioSub) { s.singles = jsonread.List(r, readSioRow) }),
+		jsonread.May("tables", func(r *jsonread.Reader, s *sioSub) { s.tables = readSioFurniture(r, chart.RowTable) }),
+		jsonread.May("booths", func(r *jsonread.Reader, s *sioSub) { s.singles = readSioFurniture(r, chart.RowBooth) }),
 		jsonread.May("generalAdmissionAreas", func(r *jsonread.Reader, s *sioSub) { s.areas = jsonread.List(r, readSioArea) }),
 		jsonread.May("sections", func(r *jsonread.Reader, s *sioSub) { s.sections = jsonread.List(r, readSioSection) }),
 		jsonread.May("focalPoint", func(r *jsonread.Reader, s *sioSub) { s.focus = readPosition(r) }),
-	}, s)
+	}, drawn.SceneryFields(func(s *sioSub) *drawn.Scenery { return &s.scenery })...), s)
 }
 
 func readSioSection(r *jsonread.Reader, s *sioSection) {
 	r.Count("sections", maxSections)
-	s.path = r.Where()
+	s.path, s.look = r.Where(), drawn.ReadObject(r)
 	jsonread.Object(r, []jsonread.Field[sioSection]{
 		jsonread.Need("label", func(r *jsonread.Reader, s *sioSection) { s.label = readText(r) }),
 		jsonread.May("displayLabel", func(r *jsonread.Reader, s *sioSection) { s.shown = readText(r) }),

@@ -2,11 +2,13 @@ package charts
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/transport/charts/internal/drawn"
 )
 
 // readSeatsio reads a published seats.io chart.
@@ -18,8 +20,8 @@ import (
 // A seat is accessible if it or its category is.
 //
 // seat_id is the name by which seats.io knows the object: the labels of section (if any), row and seat, as seatID joins
-// them. People see the label that seats.io displays instead, if there is one. Tables and areas with bookAsAWhole are
-// problems, because Usher cannot sell them only as a whole. Shapes, texts, icons and images are left out. Entrances,
+// them. People see the label that seats.io displays instead, if there is one. An area with bookAsAWhole is a
+// problem, because Usher cannot sell it only as a whole. Package drawn converts what is drawn. Entrances,
 // and marks that Usher does not have, are left out with a warning.
 func readSeatsio(data []byte) (*draft, error) {
 	r, err := readJSON(data)
@@ -41,6 +43,7 @@ func readSeatsio(data []byte) (*draft, error) {
 			at.floor = names.makeUnique(cmp.Or(f.shown, f.name, strconv.Itoa(i+1)))
 		}
 		b.sub(&doc.floors[i], at)
+		b.zones(&doc.floors[i], at)
 		y += doc.floors[i].height + betweenFloors
 	}
 	for _, z := range doc.zones {
@@ -51,7 +54,7 @@ func readSeatsio(data []byte) (*draft, error) {
 	}
 	b.tellSectionsApart()
 	return &draft{
-		chart: b.chart, name: b.from.name, ids: idsMade,
+		chart: b.chart, name: b.from.name, ids: idsMade, canvas: &b.canvas,
 		problems: append(chart.Problems(r.Problems()), b.problems...), warnings: append(b.left.warnings(), b.rows.warnings()...),
 	}, nil
 }
@@ -63,6 +66,8 @@ type sioBuilder struct {
 	categories map[string]sioCategory // by key
 	sections   map[string]int         // by floor, path and label, so that two sections with the same label stay two
 	labels     []string               // of the sections
+	zoneNames  map[string]string      // by key
+	canvas     drawn.Canvas
 	rows       rowCollectors
 	left       leftOut
 	size       tally
@@ -78,11 +83,19 @@ type sioPlace struct {
 	x, y           float64
 }
 
+func (at sioPlace) frame() drawn.Frame { return drawn.Frame{Floor: at.floor, X: at.x, Y: at.y} }
+
+// key identifies the section in sioBuilder.sections.
+func (at sioPlace) key() string {
+	return at.floor + "\x00" + at.path + "\x00" + cmp.Or(at.section, onlySection)
+}
+
 func newSioBuilder(doc *sioChart) *sioBuilder {
 	b := &sioBuilder{
 		chart:      &chart.Chart{Name: doc.name},
 		categories: map[string]sioCategory{},
 		sections:   map[string]int{},
+		zoneNames:  map[string]string{},
 		from: &origin{categories: "categories.list", fields: map[chart.Kind]map[string]string{
 			chart.ACategory: {"name": "label"},
 			chart.ASection:  {"name": "label"},
@@ -96,10 +109,23 @@ func newSioBuilder(doc *sioChart) *sioBuilder {
 		b.categories[c.key] = c
 		b.chart.Categories = append(b.chart.Categories, chart.Category{Name: c.label, Color: colorOr(c.color, i)})
 	}
+	for _, z := range doc.zones {
+		b.zoneNames[z.key] = z.label
+	}
 	return b
 }
 
+// zones draws the names of the zones of a floor.
+func (b *sioBuilder) zones(floor *sioSub, at sioPlace) {
+	var sections []*drawn.Object
+	for i := range floor.sections {
+		sections = append(sections, floor.sections[i].look)
+	}
+	b.canvas.Zones(b.zoneNames, sections, at.frame())
+}
+
 func (b *sioBuilder) sub(s *sioSub, at sioPlace) {
+	b.canvas.Scenery(&s.scenery, at.frame())
 	for i := range s.rows {
 		b.row(&s.rows[i], at)
 	}
@@ -131,7 +157,18 @@ func (b *sioBuilder) section(s *sioSection, at sioPlace) {
 	}
 	b.notePicture(s.pictured, s.path)
 	s.sub.focus = position{} // only the focal point of the floor itself counts
+	hasSeats := len(s.sub.singles) > 0 || slices.ContainsFunc(slices.Concat(s.sub.rows, s.sub.tables), func(w sioRow) bool { return len(w.seats) > 0 })
+	if !hasSeats {
+		label := inner.shown
+		if len(s.sub.areas)+len(s.sub.sections) > 0 { // they have labels of their own
+			label = ""
+		}
+		b.canvas.SeatlessSection(s.look, at.frame(), label)
+	}
 	b.sub(&s.sub, inner)
+	if i, known := b.sections[inner.key()]; known {
+		b.canvas.Section(s.look, at.frame(), b.chart, i)
+	}
 }
 
 const noView = `was ignored: Usher does not import seats.io images. In Usher's own JSON, "view" takes an image URL`
@@ -153,7 +190,11 @@ func within(outer, name string) string {
 
 // row adds a row or table.
 func (b *sioBuilder) row(w *sioRow, at sioPlace) {
-	if len(w.seats) == 0 || b.size.excess(b.chart) != "" {
+	if len(w.seats) == 0 {
+		b.canvas.Owned(w.look, at.frame(), "", drawn.Owner{}) // a table without chairs
+		return
+	}
+	if b.size.excess(b.chart) != "" {
 		return
 	}
 	at = at.ofRow(w)
@@ -181,7 +222,7 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 			b.left.note("entrance", element(w.path+".seats", k), noPlace)
 		}
 	}
-	b.addRow(at, chart.Row{Name: cmp.Or(w.shown, w.label), Whole: w.whole, Seats: seats}, rowPart{path: w.path, list: "seats"})
+	b.addRow(at, w.look, chart.Row{Name: cmp.Or(w.shown, w.label), Kind: w.kind, Whole: w.whole, Seats: seats}, rowPart{path: w.path, list: "seats"})
 }
 
 // booth adds a booth: one seat in a row, both named by the booth's own label.
@@ -198,7 +239,7 @@ func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
 		}
 	}
 	b.size.seat(&seat)
-	b.addRow(at, chart.Row{Name: name, Seats: []chart.Seat{seat}}, rowPart{path: w.path})
+	b.addRow(at, w.look, chart.Row{Name: name, Kind: w.kind, Seats: []chart.Seat{seat}}, rowPart{path: w.path})
 }
 
 // ofRow returns the sioPlace of a row's seats. A row may have its own category. Outside all sections, it may name a
@@ -211,27 +252,33 @@ func (at sioPlace) ofRow(w *sioRow) sioPlace {
 	return at
 }
 
-func (b *sioBuilder) addRow(at sioPlace, row chart.Row, from rowPart) {
-	label := cmp.Or(at.section, "Main")
-	key := at.floor + "\x00" + at.path + "\x00" + label
+func (b *sioBuilder) addRow(at sioPlace, look *drawn.Object, row chart.Row, from rowPart) {
+	label, key := cmp.Or(at.section, onlySection), at.key()
 	b.size.row(at.floor+at.shown, row.Name)
 	i, known := b.sections[key]
 	if !known {
 		i = len(b.chart.Sections)
 		b.sections[key] = i
-		b.chart.Sections = append(b.chart.Sections, chart.Section{Name: cmp.Or(at.shown, label), Floor: at.floor})
+		b.chart.Sections = append(b.chart.Sections, chart.Section{Name: cmp.Or(at.shown, label), Unnamed: at.shown == "", Floor: at.floor})
 		b.labels = append(b.labels, label)
 		b.from.sections = append(b.from.sections, originSection{path: cmp.Or(at.path, from.path)}) // the row's path is for a section that only its rows name
 		b.rows = append(b.rows, rowCollector{})
 	}
-	b.rows[i].add(&b.chart.Sections[i], &b.from.sections[i], row, from)
+	j := b.rows[i].add(&b.chart.Sections[i], &b.from.sections[i], row, from)
+	b.canvas.Owned(look, at.frame(), chart.RoleTable, drawn.Owner{Section: i, Row: j})
 }
 
 // tellSectionsApart adds the label to the name of each section that is displayed like another, and then the floor if
-// that is not enough: each floor may have a section "Main".
+// that is not enough: each floor may have a section "Main". Buyers see the floor anyway, so it is not part of the display name.
 func (b *sioBuilder) tellSectionsApart() {
 	b.addToEqualNames(func(i int) string { return b.labels[i] })
+	before := slices.Clone(b.chart.Sections)
 	b.addToEqualNames(func(i int) string { return b.chart.Sections[i].Floor })
+	for i := range before {
+		if s := &b.chart.Sections[i]; s.Name != before[i].Name && !s.Unnamed {
+			s.DisplayName = before[i].Name
+		}
+	}
 }
 
 func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
@@ -259,6 +306,7 @@ func (b *sioBuilder) area(a *sioArea, at sioPlace) {
 	if a.center.given {
 		area.X, area.Y = pointers(a.center.x+at.x, a.center.y+at.y)
 	}
+	b.canvas.Owned(a.look, at.frame(), chart.RoleArea, drawn.Owner{Area: len(b.chart.Areas)})
 	b.chart.Areas = append(b.chart.Areas, area)
 	b.from.areas = append(b.from.areas, a.path)
 }

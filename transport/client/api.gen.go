@@ -48,6 +48,46 @@ const (
 	CallerRoleViewer    CallerRole = "viewer"
 )
 
+// Defines values for ChartDrawingIcon.
+const (
+	ChartDrawingIconBar            ChartDrawingIcon = "bar"
+	ChartDrawingIconCafe           ChartDrawingIcon = "cafe"
+	ChartDrawingIconCloakroom      ChartDrawingIcon = "cloakroom"
+	ChartDrawingIconElevator       ChartDrawingIcon = "elevator"
+	ChartDrawingIconEntrance       ChartDrawingIcon = "entrance"
+	ChartDrawingIconExit           ChartDrawingIcon = "exit"
+	ChartDrawingIconFirstAid       ChartDrawingIcon = "first-aid"
+	ChartDrawingIconFood           ChartDrawingIcon = "food"
+	ChartDrawingIconInfo           ChartDrawingIcon = "info"
+	ChartDrawingIconRestrooms      ChartDrawingIcon = "restrooms"
+	ChartDrawingIconRestroomsMen   ChartDrawingIcon = "restrooms-men"
+	ChartDrawingIconRestroomsWomen ChartDrawingIcon = "restrooms-women"
+	ChartDrawingIconStage          ChartDrawingIcon = "stage"
+	ChartDrawingIconStairs         ChartDrawingIcon = "stairs"
+	ChartDrawingIconWarning        ChartDrawingIcon = "warning"
+	ChartDrawingIconWheelchair     ChartDrawingIcon = "wheelchair"
+)
+
+// Defines values for ChartDrawingKind.
+const (
+	ChartDrawingKindEllipse ChartDrawingKind = "ellipse"
+	ChartDrawingKindIcon    ChartDrawingKind = "icon"
+	ChartDrawingKindImage   ChartDrawingKind = "image"
+	ChartDrawingKindLine    ChartDrawingKind = "line"
+	ChartDrawingKindPolygon ChartDrawingKind = "polygon"
+	ChartDrawingKindRect    ChartDrawingKind = "rect"
+	ChartDrawingKindText    ChartDrawingKind = "text"
+)
+
+// Defines values for ChartDrawingRole.
+const (
+	ChartDrawingRoleArea    ChartDrawingRole = "area"
+	ChartDrawingRolePitch   ChartDrawingRole = "pitch"
+	ChartDrawingRoleSection ChartDrawingRole = "section"
+	ChartDrawingRoleStage   ChartDrawingRole = "stage"
+	ChartDrawingRoleTable   ChartDrawingRole = "table"
+)
+
 // Defines values for ChartReportFormat.
 const (
 	ChartReportFormatCsv     ChartReportFormat = "csv"
@@ -57,6 +97,13 @@ const (
 	ChartReportFormatTsv     ChartReportFormat = "tsv"
 	ChartReportFormatUsher   ChartReportFormat = "usher"
 	ChartReportFormatXlsx    ChartReportFormat = "xlsx"
+)
+
+// Defines values for ChartSectionRowsKind.
+const (
+	ChartSectionRowsKindBooth ChartSectionRowsKind = "booth"
+	ChartSectionRowsKindBox   ChartSectionRowsKind = "box"
+	ChartSectionRowsKindTable ChartSectionRowsKind = "table"
 )
 
 // Defines values for CheckKind.
@@ -480,6 +527,12 @@ const (
 	PutChartParamsFormatTsv     PutChartParamsFormat = "tsv"
 	PutChartParamsFormatUsher   PutChartParamsFormat = "usher"
 	PutChartParamsFormatXlsx    PutChartParamsFormat = "xlsx"
+)
+
+// Defines values for PutChartParamsDrawings.
+const (
+	PutChartParamsDrawingsFalse PutChartParamsDrawings = "false"
+	PutChartParamsDrawingsTrue  PutChartParamsDrawings = "true"
 )
 
 // Defines values for ListDisputesParamsStatus.
@@ -940,6 +993,9 @@ type Chart struct {
 	// Categories Price levels.
 	Categories []ChartCategory `json:"categories,omitzero"`
 
+	// Drawings At most 20,000. They are painted in this order, under the seats.
+	Drawings []ChartDrawing `json:"drawings,omitzero"`
+
 	// FocalPoints What the audience faces, such as the stage. `best` prefers seats near the first focal point.
 	FocalPoints []ChartFocalPoints `json:"focal_points,omitzero"`
 	Name        string             `json:"name,omitzero"`
@@ -977,6 +1033,9 @@ type ChartCategory struct {
 	// Color A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`.
 	Color string `json:"color,omitzero"`
 
+	// DisplayName What buyers see instead of `name`.
+	DisplayName string `json:"display_name,omitzero"`
+
 	// Name An event's prices refer to this name.
 	Name string `json:"name"`
 }
@@ -984,14 +1043,17 @@ type ChartCategory struct {
 // ChartContents Its lists are in chart order, with at most 5,000 entries each.
 type ChartContents struct {
 	// Accessible The number of seats with this flag. The following fields count the other flags.
-	Accessible     int64                     `json:"accessible"`
-	Areas          []ChartContentsAreas      `json:"areas"`
-	Categories     []ChartContentsCategories `json:"categories"`
-	Companion      int64                     `json:"companion"`
-	RestrictedView int64                     `json:"restricted_view"`
-	Rows           int64                     `json:"rows"`
-	Seats          int64                     `json:"seats"`
-	Sections       []ChartContentsSections   `json:"sections"`
+	Accessible int64                     `json:"accessible"`
+	Areas      []ChartContentsAreas      `json:"areas"`
+	Categories []ChartContentsCategories `json:"categories"`
+	Companion  int64                     `json:"companion"`
+
+	// Drawings The number of drawings. Absent when 0.
+	Drawings       *int64                  `json:"drawings,omitempty"`
+	RestrictedView int64                   `json:"restricted_view"`
+	Rows           int64                   `json:"rows"`
+	Seats          int64                   `json:"seats"`
+	Sections       []ChartContentsSections `json:"sections"`
 }
 
 // ChartContentsAreas defines model for ChartContents.Areas.
@@ -1023,6 +1085,75 @@ type ChartContentsSections struct {
 	Rows           int64  `json:"rows"`
 	Seats          int64  `json:"seats"`
 }
+
+// ChartDrawing Something on the seat map that is not sold. Lengths are in the unit of the seats' coordinates. Each kind has
+// its own fields. Where a color, a stroke width or a text size is absent, the map's theme decides.
+type ChartDrawing struct {
+	// AreaID For the role `area`.
+	AreaID       string   `json:"area_id,omitzero"`
+	CornerRadius *float64 `json:"corner_radius,omitempty"`
+
+	// Fill A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the form `#rrggbb`.
+	Fill string `json:"fill,omitzero"`
+
+	// Floor Defaults to the floor of its section or area, otherwise to every floor.
+	Floor  string           `json:"floor,omitzero"`
+	Height *float64         `json:"height,omitempty"`
+	Icon   ChartDrawingIcon `json:"icon,omitzero"`
+	Kind   ChartDrawingKind `json:"kind"`
+
+	// Opacity Absent when 1.
+	Opacity float64 `json:"opacity,omitzero"`
+
+	// Points The corners of a polygon or a line. At most 200,000 in a chart.
+	Points []ChartDrawingPoints `json:"points,omitzero"`
+
+	// Role What a rect, an ellipse or a polygon stands for.
+	Role ChartDrawingRole `json:"role,omitzero"`
+
+	// Rotation Degrees clockwise about the center.
+	Rotation *float64 `json:"rotation,omitempty"`
+
+	// Row The `name` of a row, for the role `table`.
+	Row string `json:"row,omitzero"`
+
+	// Section The `name` of a section, for the roles `section` and `table`.
+	Section string `json:"section,omitzero"`
+
+	// Stroke The color of the border or line.
+	Stroke      string   `json:"stroke,omitzero"`
+	StrokeWidth *float64 `json:"stroke_width,omitempty"`
+
+	// Text One line of at most 128 characters. In a shape, it is centered.
+	Text      string `json:"text,omitzero"`
+	TextColor string `json:"text_color,omitzero"`
+
+	// TextSize The font size.
+	TextSize *float64 `json:"text_size,omitempty"`
+
+	// URL The URL of an image: `https://…`, a path on the page's origin, or a base64 `data:` URL of a PNG, JPEG or WebP file. Usher never fetches it.
+	URL   string   `json:"url,omitzero"`
+	Width *float64 `json:"width,omitempty"`
+
+	// X The position of its center.
+	X *float64 `json:"x,omitempty"`
+	Y *float64 `json:"y,omitempty"`
+}
+
+// ChartDrawingIcon defines model for ChartDrawing.Icon.
+type ChartDrawingIcon string
+
+// ChartDrawingKind defines model for ChartDrawing.Kind.
+type ChartDrawingKind string
+
+// ChartDrawingPoints defines model for ChartDrawing.Points.
+type ChartDrawingPoints struct {
+	X float64 `json:"x"`
+	Y float64 `json:"y"`
+}
+
+// ChartDrawingRole What a rect, an ellipse or a polygon stands for.
+type ChartDrawingRole string
 
 // ChartMove defines model for ChartMove.
 type ChartMove struct {
@@ -1097,12 +1228,18 @@ type ChartSeat struct {
 
 // ChartSection defines model for ChartSection.
 type ChartSection struct {
+	// DisplayName What buyers see instead of `name`.
+	DisplayName string `json:"display_name,omitzero"`
+
 	// Floor The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap.
 	Floor string `json:"floor,omitzero"`
 
 	// Name Unique within the chart.
 	Name string             `json:"name"`
 	Rows []ChartSectionRows `json:"rows"`
+
+	// Unnamed The venue has no name for this section, so buyers do not see `name`. Absent when false.
+	Unnamed bool `json:"unnamed,omitzero"`
 
 	// View The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page's origin, `/…`. At most 512 bytes. Usher never fetches it.
 	View string `json:"view,omitzero"`
@@ -1112,8 +1249,14 @@ type ChartSection struct {
 	Y *float64 `json:"y,omitempty"`
 }
 
+// ChartSectionRowsKind What buyers call it. Absent for an ordinary row.
+type ChartSectionRowsKind string
+
 // ChartSectionRows defines model for ChartSection.Rows.
 type ChartSectionRows struct {
+	// Kind What buyers call it. Absent for an ordinary row.
+	Kind ChartSectionRowsKind `json:"kind,omitzero"`
+
 	// Name Unique within the section. Can be empty.
 	Name string `json:"name"`
 
@@ -3891,6 +4034,10 @@ type PutChartParams struct {
 	// DryRun Validates the chart without storing it. This works on any node, even without a quorum.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
 
+	// Drawings Whether to keep drawings and display names. By default they are kept, unless the
+	// file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+	Drawings PutChartParamsDrawings `form:"drawings" json:"drawings,omitzero"`
+
 	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.
 	Column []string `form:"column" json:"column,omitzero"`
 
@@ -3900,6 +4047,9 @@ type PutChartParams struct {
 
 // PutChartParamsFormat defines parameters for PutChart.
 type PutChartParamsFormat string
+
+// PutChartParamsDrawings defines parameters for PutChart.
+type PutChartParamsDrawings string
 
 // UndoCheckinParams defines parameters for UndoCheckin.
 type UndoCheckinParams struct {

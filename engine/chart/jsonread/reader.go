@@ -111,6 +111,18 @@ func (r *Reader) Where() string {
 	return string(path)
 }
 
+// Aside calls read, and then puts the Reader back where it was. It returns the problems that read noted, which the Reader does not
+// keep, and which do not stop it. Only what read counted with Count stays counted.
+func (r *Reader) Aside(read func()) []Problem {
+	was := *r
+	r.problems = nil
+	read()
+	noted := r.problems
+	was.counts = r.counts
+	*r = was
+	return noted
+}
+
 // Has reports whether the next value is an object with this key.
 func (r *Reader) Has(key string) (found bool) {
 	r.eachKey(func(k string) bool { found = k == key; return !found })

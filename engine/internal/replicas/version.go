@@ -3,6 +3,7 @@ package replicas
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"time"
 
@@ -46,6 +47,11 @@ func (e *versionError) Error() string {
 }
 
 func (*versionError) Unwrap() error { return outcome.ErrStarting }
+
+func (*versionError) Is(target error) bool { return target == ErrOldNodes }
+
+// ErrOldNodes matches the error of AwaitVersion for a cluster whose version is too low.
+var ErrOldNodes = errors.New("usher: some nodes are not upgraded")
 
 // Version returns a version that all nodes support, which is the newest one if it is below want. A replica that is
 // behind may have an old value, so Version then catches up with the directory's leader. If all replicas are in this

@@ -35,6 +35,12 @@ paths:
         in: query
         description: Validates the chart without storing it. This works on any node, even without a quorum.
         schema: {type: boolean, default: false}
+      - name: drawings
+        in: query
+        description: |
+          Whether to keep [drawings and display names](/docs/reference/chart-files#drawings). By default they are kept, unless the
+          file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+        schema: {type: string, enum: ['true', 'false']}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -247,7 +253,7 @@ components:
 
         Names are at most 128 characters. On upload, section, row and seat names can also be numbers: 14 becomes `"14"`.
 
-        A chart can include [floors and seat views](/docs/reference/chart-files#floors-and-views).
+        A chart can include [floors and seat views](/docs/reference/chart-files#floors-and-views), and [drawings](/docs/reference/chart-files#drawings).
       properties:
         name: {type: string}
         categories:
@@ -269,12 +275,54 @@ components:
             additionalProperties: false
             required: [x, y]
             properties: {x: {type: number}, y: {type: number}}
+        drawings:
+          type: array
+          description: 'At most 20,000. They are painted in this order, under the seats.'
+          items: {$ref: '#/components/schemas/ChartDrawing'}
+    ChartDrawing:
+      type: object
+      additionalProperties: false
+      description: |
+        Something on the seat map that is not sold. Lengths are in the unit of the seats' coordinates. Each kind has
+        [its own fields](/docs/reference/chart-files#drawings). Where a color, a stroke width or a text size is absent, the map's theme decides.
+      required: [kind]
+      properties:
+        kind: {type: string, enum: [rect, ellipse, polygon, line, text, icon, image]}
+        role: {type: string, enum: [stage, pitch, table, section, area], description: 'What a rect, an ellipse or a polygon stands for.'}
+        floor: {type: string, description: 'Defaults to the floor of its section or area, otherwise to every floor.'}
+        section: {type: string, description: 'The `name` of a section, for the roles `section` and `table`.'}
+        row: {type: string, description: 'The `name` of a row, for the role `table`.'}
+        area_id: {type: string, description: 'For the role `area`.'}
+        x: {type: number, description: The position of its center.}
+        y: {type: number}
+        width: {type: number}
+        height: {type: number}
+        rotation: {type: number, minimum: -360, maximum: 360, description: Degrees clockwise about the center.}
+        corner_radius: {type: number}
+        points:
+          type: array
+          description: 'The corners of a polygon or a line. At most 200,000 in a chart.'
+          items:
+            type: object
+            additionalProperties: false
+            required: [x, y]
+            properties: {x: {type: number}, y: {type: number}}
+        fill: {type: string, description: 'A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the form `#rrggbb`.'}
+        stroke: {type: string, description: The color of the border or line.}
+        stroke_width: {type: number}
+        opacity: {type: number, minimum: 0.01, maximum: 1, description: Absent when 1.}
+        text: {type: string, description: 'One line of at most 128 characters. In a shape, it is centered.'}
+        text_size: {type: number, description: The font size.}
+        text_color: {type: string}
+        icon: {type: string, enum: [stage, entrance, exit, stairs, elevator, restrooms, restrooms-men, restrooms-women, wheelchair, food, bar, cafe, cloakroom, first-aid, info, warning]}
+        url: {type: string, description: 'The URL of an image: `https://…`, a path on the page''s origin, or a base64 `data:` URL of a PNG, JPEG or WebP file. Usher never fetches it.'}
     ChartCategory:
       type: object
       additionalProperties: false
       required: [name]
       properties:
         name: {type: string, description: 'An event''s prices refer to this name.'}
+        display_name: {type: string, description: 'What buyers see instead of `name`.'}
         color: {type: string, description: 'A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`.'}
     ChartSection:
       type: object
@@ -282,6 +330,8 @@ components:
       required: [name, rows]
       properties:
         name: {type: string, description: Unique within the chart.}
+        display_name: {type: string, description: 'What buyers see instead of `name`.'}
+        unnamed: {type: boolean, description: 'The venue has no name for this section, so buyers do not see `name`. Absent when false.'}
         floor: {type: string, description: 'The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap.'}
         view: {type: string, description: 'The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page''s origin, `/…`. At most 512 bytes. Usher never fetches it.'}
         x: {type: number, description: 'The position of its label. Defaults to the center of its seats.'}
@@ -294,6 +344,7 @@ components:
             required: [name, seats]
             properties:
               name: {type: string, description: Unique within the section. Can be empty.}
+              kind: {type: string, enum: [table, booth, box], description: What buyers call it. Absent for an ordinary row.}
               whole: {type: boolean, description: 'The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false.'}
               view: {type: string, description: 'Overrides the section''s view.'}
               seats:
@@ -343,6 +394,8 @@ components:
             required: [name, rows]
             properties:
               name: {type: string}
+              display_name: {type: string}
+              unnamed: {type: boolean}
               floor: {type: string}
               view: {type: string}
               x: {type: number}
@@ -354,11 +407,13 @@ components:
           items:
             type: object
             properties: {x: {type: number}, y: {type: number}}
+        drawings: {type: array, items: {$ref: '#/components/schemas/ChartDrawing'}}
     CompactRow:
       type: object
       required: [name, n, numbers, ids, category]
       properties:
         name: {type: string}
+        kind: {type: string, description: 'The same as in a [Chart](/docs/api/charts#chart).'}
         whole: {type: boolean, description: The row's seats are only sold together.}
         view: {type: string}
         n: {type: integer, format: int64, description: The number of seats in the row.}
@@ -422,6 +477,7 @@ components:
         companion: {type: integer, format: int64}
         restricted_view: {type: integer, format: int64}
         rows: {type: integer, format: int64}
+        drawings: {type: integer, format: int64, description: The number of drawings. Absent when 0.}
         sections:
           type: array
           items:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
@@ -61,14 +62,18 @@ func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
 }
 
 type chartUpload struct {
-	chartID string
-	dryRun  bool
+	chartID  string
+	dryRun   bool
+	drawings *bool // whether to keep what chart.Plain removes; nil: see storeChart
 	*charts.Reading
 }
 
 func readChartUpload(c *Request) chartUpload {
 	format := c.Query().Text("format")
 	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run")}
+	if c.Query().Has("drawings") {
+		r.drawings = new(c.Query().Flag("drawings"))
+	}
 	if r.dryRun {
 		c.SkipAudit()
 	}
@@ -106,10 +111,13 @@ func chartInScope(c *Request, r chartUpload) error {
 func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err error) {
 	var info engine.ChartInfo
 	var created bool
+	if r.drawings != nil && !*r.drawings {
+		r.Chart = r.Chart.Plain()
+	}
 	if r.dryRun {
 		info, err = engine.CheckChart(r.chartID, r.Chart)
 	} else {
-		info, created, err = a.Engine.PutChart(ctx, r.chartID, r.Chart)
+		info, created, err = a.storeChart(ctx, r)
 	}
 	if err != nil {
 		return nil, err
@@ -117,6 +125,35 @@ func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err 
 	report := reportOn(info, r.Reading)
 	report.DryRun, report.created = r.dryRun, created
 	return report, nil
+}
+
+// storeChart stores an upload. Earlier releases imported files without drawings, and a request that they served must give the same
+// result. Unless the caller asks for drawings, an imported chart therefore loses them, with a warning, if the id already has exactly
+// that plain chart, or if the cluster cannot store drawings yet.
+func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, bool, error) {
+	if r.drawings != nil || r.Format == "usher" || !r.Chart.HasPresentation() {
+		return a.Engine.PutChart(ctx, r.chartID, r.Chart)
+	}
+	plain := r.Chart.Plain()
+	without, err := engine.CheckChart(r.chartID, plain)
+	if err != nil {
+		return without, false, err
+	}
+	stored, err := a.Engine.FindChart(ctx, r.chartID, "")
+	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
+		return stored, false, err
+	}
+	why := "is already stored without its drawings and display names, and keeps its sha256. To add them,"
+	if stored.SHA256 != without.SHA256 {
+		info, created, err := a.Engine.PutChart(ctx, r.chartID, r.Chart)
+		if !errors.Is(err, engine.ErrOldNodes) {
+			return info, created, err
+		}
+		why = "was stored without its drawings and display names, because some nodes are not upgraded. Once they are,"
+	}
+	r.Chart = plain
+	r.Warnings = slices.Insert(r.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it with --drawings, or ?drawings=true"})
+	return a.Engine.PutChart(ctx, r.chartID, plain)
 }
 
 // chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.

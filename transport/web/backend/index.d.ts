@@ -294,6 +294,7 @@ export type Chart = Api["Chart"];
 export type ChartArea = Api["ChartArea"];
 export type ChartCategory = Api["ChartCategory"];
 export type ChartContents = Api["ChartContents"];
+export type ChartDrawing = Api["ChartDrawing"];
 export type ChartMove = Api["ChartMove"];
 export type ChartReport = Api["ChartReport"];
 export type ChartSeat = Api["ChartSeat"];

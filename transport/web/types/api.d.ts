@@ -1576,7 +1576,7 @@ export interface components {
          *
          * Names are at most 128 characters. On upload, section, row and seat names can also be numbers: 14 becomes `"14"`.
          *
-         * A chart can include floors and seat views.
+         * A chart can include floors and seat views, and drawings.
          */
         Chart: {
             name?: string;
@@ -1590,16 +1590,71 @@ export interface components {
                 x: number;
                 y: number;
             }[];
+            /** At most 20,000. They are painted in this order, under the seats. */
+            drawings?: components["schemas"]["ChartDrawing"][];
+        };
+        /**
+         * Something on the seat map that is not sold. Lengths are in the unit of the seats' coordinates. Each kind has
+         * its own fields. Where a color, a stroke width or a text size is absent, the map's theme decides.
+         */
+        ChartDrawing: {
+            kind: "rect" | "ellipse" | "polygon" | "line" | "text" | "icon" | "image";
+            /**
+             * What a rect, an ellipse or a polygon stands for.
+             */
+            role?: "stage" | "pitch" | "table" | "section" | "area";
+            /** Defaults to the floor of its section or area, otherwise to every floor. */
+            floor?: string;
+            /** The `name` of a section, for the roles `section` and `table`. */
+            section?: string;
+            /** The `name` of a row, for the role `table`. */
+            row?: string;
+            /** For the role `area`. */
+            area_id?: string;
+            /** The position of its center. */
+            x?: number;
+            y?: number;
+            width?: number;
+            height?: number;
+            /** Degrees clockwise about the center. */
+            rotation?: number;
+            corner_radius?: number;
+            /** The corners of a polygon or a line. At most 200,000 in a chart. */
+            points?: {
+                x: number;
+                y: number;
+            }[];
+            /** A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the form `#rrggbb`. */
+            fill?: string;
+            /** The color of the border or line. */
+            stroke?: string;
+            stroke_width?: number;
+            /** Absent when 1. */
+            opacity?: number;
+            /** One line of at most 128 characters. In a shape, it is centered. */
+            text?: string;
+            /** The font size. */
+            text_size?: number;
+            text_color?: string;
+            icon?: "stage" | "entrance" | "exit" | "stairs" | "elevator" | "restrooms" | "restrooms-men" | "restrooms-women" | "wheelchair" | "food" | "bar" | "cafe" | "cloakroom" | "first-aid" | "info" | "warning";
+            /** The URL of an image: `https://…`, a path on the page's origin, or a base64 `data:` URL of a PNG, JPEG or WebP file. Usher never fetches it. */
+            url?: string;
         };
         ChartCategory: {
             /** An event's prices refer to this name. */
             name: string;
+            /** What buyers see instead of `name`. */
+            display_name?: string;
             /** A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`. */
             color?: string;
         };
         ChartSection: {
             /** Unique within the chart. */
             name: string;
+            /** What buyers see instead of `name`. */
+            display_name?: string;
+            /** The venue has no name for this section, so buyers do not see `name`. Absent when false. */
+            unnamed?: boolean;
             /** The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap. */
             floor?: string;
             /** The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page's origin, `/…`. At most 512 bytes. Usher never fetches it. */
@@ -1610,6 +1665,10 @@ export interface components {
             rows: {
                 /** Unique within the section. Can be empty. */
                 name: string;
+                /**
+                 * What buyers call it. Absent for an ordinary row.
+                 */
+                kind?: "table" | "booth" | "box";
                 /** The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false. */
                 whole?: boolean;
                 /** Overrides the section's view. */
@@ -1660,6 +1719,8 @@ export interface components {
             categories: components["schemas"]["ChartCategory"][];
             sections: {
                 name: string;
+                display_name?: string;
+                unnamed?: boolean;
                 floor?: string;
                 view?: string;
                 x?: number;
@@ -1671,9 +1732,12 @@ export interface components {
                 x?: number;
                 y?: number;
             }[];
+            drawings?: components["schemas"]["ChartDrawing"][];
         };
         CompactRow: {
             name: string;
+            /** The same as in a Chart. */
+            kind?: string;
             /** The row's seats are only sold together. */
             whole?: boolean;
             view?: string;
@@ -1726,6 +1790,8 @@ export interface components {
             companion: number;
             restricted_view: number;
             rows: number;
+            /** The number of drawings. Absent when 0. */
+            drawings?: number;
             sections: {
                 name: string;
                 rows: number;
@@ -4203,6 +4269,11 @@ export interface operations {
                 format?: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
                 /** Validates the chart without storing it. This works on any node, even without a quorum. */
                 dry_run?: boolean;
+                /**
+                 * Whether to keep drawings and display names. By default they are kept, unless the
+                 * file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+                 */
+                drawings?: "true" | "false";
                 /** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
                 column?: components["parameters"]["Column"];
                 /** The sheet of a workbook to read. */

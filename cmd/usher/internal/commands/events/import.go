@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -19,10 +20,11 @@ import (
 
 // chartImportCmd sends a seat map with PUT /v1/charts/{chart_id}.
 type chartImportCmd struct {
-	File    values.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
-	ChartID string      `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
-	DryRun  bool        `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
-	Format  string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
+	File     values.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
+	ChartID  string      `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
+	DryRun   bool        `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
+	Format   string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
+	Drawings *bool       `env:"-" help:"Keep the file's drawings and display names even if the id has the same chart without them. --drawings=false leaves them out."`
 	values.SheetFlags
 	term.JSONFlag
 	client.ServerChange
@@ -60,6 +62,9 @@ func (c *chartImportCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun)}
+	if c.Drawings != nil {
+		query["drawings"] = strconv.FormatBool(*c.Drawings)
+	}
 	status, raw, err := server.Call(ctx, client.Put(c.On(query.On("/v1/charts/"+url.PathEscape(c.ChartID))), data))
 	var bad *client.Problem
 	if errors.As(err, &bad) && len(bad.Problems) > 0 {

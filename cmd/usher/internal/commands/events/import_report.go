@@ -71,6 +71,9 @@ func (c *chartImportCmd) printContents(t *term.Term, a *transport.ChartReport) {
 	if standing > 0 {
 		there = append(there, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(a.ChartInfo.Areas, "area")))
 	}
+	if in.Drawings > 0 {
+		there = append(there, countedWithCommas(in.Drawings, "drawing"))
+	}
 	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), a.Format, strings.Join(there, "; "))
 
 	categories := term.NewGrid("CATEGORY", "SEATS", "STANDING", "ACCESSIBLE", "COMPANION", "RESTRICTED VIEW")

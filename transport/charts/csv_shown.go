@@ -1,0 +1,59 @@
+package charts
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// displayNames has what a spreadsheet says that buyers see instead of the names of its sections and categories.
+type displayNames struct {
+	at           map[column]int // of colSectionShown and colCategoryShown; −1 if there is no such column
+	names        map[displayKey]string
+	ignored      sheet.Repeated // lines that contradict an earlier one
+	firstUnnamed bool           // there are seats above the first heading
+}
+
+type displayKey struct {
+	column column
+	name   string
+}
+
+// noteDisplayName reads the display name of the line's section or category, which has this name. It need be on one line only.
+func (in *sheetReader) noteDisplayName(row table.Row, c column, name string) {
+	cell := row.Cell(in.shown.at[c])
+	if cell == "" {
+		return
+	}
+	key := displayKey{c, name}
+	if first, known := in.shown.names[key]; !known {
+		in.shown.names[key] = strings.Clone(cell)
+	} else if cell != first {
+		in.shown.ignored.Add(row.Number, fmt.Sprintf("display name %s was ignored: %s is already shown as %s", sheet.Quote(cell), sheet.Quote(name), sheet.Quote(first)))
+	}
+}
+
+// tableWords has the headers that make a spreadsheet's rows tables.
+var tableWords = sheet.WordSet("table, Tisch, mesa")
+
+// present gives the chart its display names, and its rows their kind.
+func (in *sheetReader) present() {
+	tables := in.table.Header.Number > 0 && tableWords[sheet.Word(in.table.Header.Cell(in.at[colRow]))]
+	for i := range in.chart.Categories {
+		c := &in.chart.Categories[i]
+		c.DisplayName = in.shown.names[displayKey{colCategoryShown, c.Name}]
+	}
+	for i := range in.chart.Sections {
+		s := &in.chart.Sections[i]
+		s.DisplayName = in.shown.names[displayKey{colSectionShown, s.Name}]
+		s.Unnamed = i == 0 && in.shown.firstUnnamed && s.Name == onlySection && s.DisplayName == ""
+		for j := range s.Rows {
+			if tables {
+				s.Rows[j].Kind = chart.RowTable
+			}
+		}
+	}
+}
