@@ -38,6 +38,13 @@ test('an invitation is asked for once the server wants one', async () => {
   assert.equal(list.entry.invitation, 'FAN-1');
 });
 
+test('a party that no row could seat is told what to change', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const { c, list } = soldOut({ joinWaitlist: fails({ code: 'bad_request', status: 400, field: 'quantity' }) });
+  await list.join({ quantity: 8 });
+  assert.match(c.notice.text, /choose fewer/);
+});
+
 test('the tickets that a buyer has count against the limit', () => {
   const { list, mine } = soldOut({}, { event: { ...EVENT, limits: { per_holder: 4, min_per_claim: 2 } } });
   const has = (n, status = 'booked') => ({ status, tickets: Array(n).fill({ event_id: EVENT.event_id }) });

@@ -8,7 +8,7 @@ import { h } from '../elements/dom.js';
  * @param {import('./basket.js').Basket} basket
  */
 export function actions(basket) {
-  const { checkout: c, words, sheet, finder, book, waitlist } = basket;
+  const { checkout: c, words, sheet, finder, book, tickets, waitlist } = basket;
   if (!c.visitor.mayBuy) return null;
   const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy });
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
@@ -27,10 +27,10 @@ export function actions(basket) {
     case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
     default: {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
-      if (waitlist.asks) return row(...waitlist.buttons(opener));
+      if (waitlist.asks) return row(tickets.opener() || opener('waitlist.join'), ...waitlist.buttons());
       if (finder.best.overtaken) return row(finder.nextBest(), clear);
       if (c.choice.total === 0 && c.choice.again.length > 0 && !c.sale.over) return row(make('primary', 'again', words.text('basket.again'), () => c.choosing.choose(c.choice.again)), finder.offered && finder.button('quiet'));
-      if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : null;
+      if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : row(tickets.opener());
       const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).length) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).length);
       const unseen = hasTypes || c.choice.lost.size > 0;
       return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats()), clear);

@@ -487,6 +487,7 @@ export default {
   'error.booking_changed': 'تغيّر هذا الحجز في هذه الأثناء. يُرجى مراجعته.',
 
   'error.seats_left': 'توجد مقاعد متاحة لك: يُرجى اختيارها.',
+  'error.bad_request.quantity': 'لا توجد في المكان مقاعد كهذه لهذا العدد. اختر عددًا أقل أو سعرًا آخر أو مقاعد غير متجاورة.',
   'error.already_waiting': 'أنت في قائمة الانتظار بالفعل.',
   'error.waitlist_full': 'قائمة الانتظار ممتلئة.',
   'error.unknown_entry': 'لم تعد في قائمة الانتظار.',

@@ -487,6 +487,7 @@ export default {
   'error.booking_changed': 'Diese Buchung hat sich inzwischen geändert. Bitte sehen Sie sie sich noch einmal an.',
 
   'error.seats_left': 'Es gibt Plätze für Sie: Bitte wählen Sie sie aus.',
+  'error.bad_request.quantity': 'Für so viele Personen gibt es hier keine solchen Plätze. Bitte wählen Sie weniger, einen anderen Preis oder Plätze, die nicht nebeneinander liegen.',
   'error.already_waiting': 'Sie stehen bereits auf der Warteliste.',
   'error.waitlist_full': 'Die Warteliste ist voll.',
   'error.unknown_entry': 'Sie stehen nicht mehr auf der Warteliste.',

@@ -510,6 +510,7 @@ export default {
 
   // the waiting list, resale and the door
   'error.seats_left': 'There are seats for you: please choose them.',
+  'error.bad_request.quantity': 'This venue has no such seats for so many people. Please choose fewer, another price, or seats that are not side by side.',
   'error.already_waiting': 'You are already on the waiting list.',
   'error.waitlist_full': 'The waiting list is full.',
   'error.unknown_entry': 'You are not on the waiting list any more.',

@@ -38,6 +38,7 @@ function textOfCode(words, error) {
   if (code === 'not_on_sale' && error.sale_over) return words.text('error.not_on_sale.over');
   if (code === 'payment_declined') return declineText(words, error);
   if (code === 'bad_request' && error.field === 'return_url') return words.text('error.bad_request.return_url');
+  if (code === 'bad_request' && error.field === 'quantity') return words.text('error.bad_request.quantity'); // a party that no row could seat
   if (code === 'bad_answer' && error.outcome === 'applied') return words.text('error.bad_answer.applied');
   if (code === 'idempotency_full') return words.text('error.overloaded');
   if (code === 'halted') return words.text('error.internal');

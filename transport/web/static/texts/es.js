@@ -487,6 +487,7 @@ export default {
   'error.booking_changed': 'Esta compra ha cambiado entretanto. Vuelva a revisarla.',
 
   'error.seats_left': 'Hay asientos para usted: elíjalos.',
+  'error.bad_request.quantity': 'El recinto no tiene localidades así para tantas personas. Elija menos, otro precio o localidades que no estén juntas.',
   'error.already_waiting': 'Ya está en la lista de espera.',
   'error.waitlist_full': 'La lista de espera está llena.',
   'error.unknown_entry': 'Ya no está en la lista de espera.',

@@ -487,6 +487,7 @@ export default {
   'error.booking_changed': 'Cette commande a changé entre-temps. Veuillez la consulter à nouveau.',
 
   'error.seats_left': 'Il y a des places pour vous\u00a0: veuillez les choisir.',
+  'error.bad_request.quantity': 'La salle n’a pas de telles places pour autant de personnes. Choisissez-en moins, un autre prix, ou des places qui ne sont pas côte à côte.',
   'error.already_waiting': 'Vous êtes déjà sur la liste d’attente.',
   'error.waitlist_full': 'La liste d’attente est complète.',
   'error.unknown_entry': 'Vous n’êtes plus sur la liste d’attente.',

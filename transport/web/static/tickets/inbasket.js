@@ -37,6 +37,17 @@ export class BasketTickets {
     return this.#elsewhere ? button('quiet', 'to-tickets', words.text('sheet.tickets'), show, { icon: 'ticket' }) : this.newest.render();
   }
 
+  /** Returns the button of a closed sheet for a buyer who has come back for their tickets: nothing is on sale, or they are at the door. */
+  opener() {
+    const { sheet, words, checkout: c } = this.basket;
+    const show = () => {
+      this.#open = true;
+      this.basket.render();
+      sheet.open();
+    };
+    return sheet.docked && c.sale.state !== 'open' && this.any && this.others.count > 0 && button('primary.when-closed', 'open', words.text('sheet.tickets'), show, { icon: 'ticket' });
+  }
+
   /** Returns the row that opens to the tickets of earlier bookings. Their codes are loaded when it does. */
   earlier() {
     const { words, checkout: c } = this.basket;

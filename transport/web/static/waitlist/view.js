@@ -67,11 +67,10 @@ export class WaitlistView {
     return short && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
   }
 
-  /** Returns the buttons of the form. @param {(key: string) => HTMLElement|false} opener  makes the button of a closed sheet */
-  buttons(opener) {
+  /** Returns the buttons of the form. */
+  buttons() {
     const { checkout: c, words } = this;
     return [
-      opener('waitlist.join'),
       button('primary.when-open', 'wait-join', words.text('waitlist.join'), () => this.list.join(this.finder.best.party()), { disabled: c.busy }),
       c.sale.state === 'open' && button('quiet', 'wait-close', words.text('view.close'), () => this.#open(false)),
     ];
