@@ -37,7 +37,7 @@ func checkWarned(t *testing.T, r *Reading, want ...string) {
 func TestDrawingsOfRealSeatsioCharts(t *testing.T) {
 	read := func(name string) *Reading { return mustRead(t, file(t, "seatsio-sampleChart"+name+".json")) }
 	checkDrawings(t, read(""),
-		"kind:rect,role:stage,x:218.94/30.56,width:245.56,height:61.11,corner_radius:8,fill:#d0d1d2,text:Stage,text_size:16,text_color:#222222",
+		"kind:rect,role:stage,x:218.94/30.56,width:245.56,height:61.11,corner_radius:8,fill:#d0d1d2,text:Stage,text_size:16",
 		"kind:ellipse,role:area,area_id:GA1,x:53.22/139.45,width:104.44,height:91.11",
 		"kind:ellipse,role:area,area_id:GA2,x:389.22/139.45,width:104.44,height:91.11")
 	checkDrawings(t, read("WithSections"), // its focal point is not a stage
@@ -78,18 +78,18 @@ func TestSeatsioDrawings(t *testing.T) {
 	checkDrawings(t, r,
 		"kind:image,x:100/50,width:200,height:100,opacity:0.5,url:https://example.com/a.png",
 		"kind:ellipse,x:50/50,width:60,height:40,fill:#000033,stroke:#ff0000,stroke_width:2",
-		"kind:text,x:50/59,text:Bar,text_size:10,text_color:#ffffff",
+		"kind:text,x:50/59,text:Bar,text_size:10",
 		"kind:polygon,points:[200/0 220/0 220/10]",
 		"kind:text,x:210/5,text:Closed,text_size:5",
 		"kind:polygon,role:section,section:Süd,points:[100/100 164/100 164/140]",
 		"kind:rect,role:table,section:Main,row:B1,x:7/70,width:8,height:6,rotation:30",
 		"kind:rect,role:table,section:Süd,row:T,x:120/110,width:10,height:4",
 		"kind:polygon,role:area,area_id:S-Stehplatze,points:[100/100 103/100 103/103]",
-		"kind:icon,x:50/44,width:15,height:15,fill:#ffffff,icon:bar",
+		"kind:icon,x:50/44,width:15,height:15,icon:bar",
 		"kind:icon,x:-9/-9,width:20,height:20,fill:#00aa00,opacity:0.5,icon:exit",
-		"kind:text,x:500/5,rotation:90,text:Way out,text_size:12",
+		"kind:text,x:500/5,rotation:90,text:Way out,text_size:12,text_color:#000000",
 		"kind:text,x:50/50,text:On it,text_color:#ffffff",
-		"kind:text,x:132/98,text:North,text_size:2")
+		"kind:text,x:132/96.5,text:North,text_size:2")
 	checkWarned(t, r)
 	if s := r.Chart.Sections; !s[0].Unnamed || s[1].Unnamed || s[0].Rows[0].Kind != chart.RowOrdinary || s[0].Rows[1].Kind != chart.RowBooth {
 		t.Errorf("%+v", s)
@@ -157,13 +157,13 @@ func TestPretixDrawings(t *testing.T) {
 	for _, plan := range []string{pretixWith(pretixAreas), `{"id":1,"layout":` + pretixWith(pretixAreas) + `}`} {
 		r := mustRead(t, []byte(plan))
 		checkDrawings(t, r,
-			"kind:rect,role:stage,x:90/-50,width:80,height:20,rotation:90,fill:#eeeeee,text:Bühne,text_size:16,text_color:#222222",
+			"kind:rect,role:stage,x:90/-50,width:80,height:20,rotation:90,fill:#eeeeee,text:Bühne,text_size:16",
 			"kind:rect,x:125/10,width:74,height:24,fill:#ff0000,opacity:0.25", // behind a row, so not a table
 			"kind:ellipse,role:table,section:S,row:2,x:300/210,width:40,height:40,fill:#cccccc",
 			"kind:ellipse,x:500/10,width:80,height:40,rotation:-30,text:Spielfeld,text_size:9", // of any sport
 			"kind:polygon,points:[600/10 590/10 590/5],stroke:#0000ff",
 			"kind:line,points:[700/10 710/10 710/14 700/14 700/10],stroke:#0000ff",
-			`kind:text,x:800/20,rotation:90,text:<Foyer>,text_size:16`)
+			`kind:text,x:800/20,rotation:90,text:<Foyer>,text_size:16,text_color:#333333`)
 		checkWarned(t, r)
 		if rows := r.Chart.Sections[0].Rows; rows[0].Kind != chart.RowOrdinary || rows[1].Kind != chart.RowTable {
 			t.Errorf("row 1 is a %q, row 2 a %q", rows[0].Kind, rows[1].Kind)

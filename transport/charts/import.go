@@ -123,7 +123,7 @@ func (d *draft) check() error {
 // present completes how a valid chart is shown.
 func (d *draft) present() {
 	if d.canvas != nil {
-		d.warnings = append(d.warnings, d.canvas.Finish(d.chart)...)
+		d.warnings = append(d.canvas.Finish(d.chart), d.warnings...) // first: they are few, and the list is cut at maxWarnings
 	}
 	// The seat map knows a lone section of this name to be unnamed. Without the flag, the chart keeps the hash that it always had.
 	if s := d.chart.Sections; len(s) == 1 && s[0].Name == onlySection && d.ids != idsOwn {

@@ -101,7 +101,6 @@ func (c *Canvas) Finish(to *chart.Chart) (warnings []chart.Problem) {
 		}
 		to.Drawings = append(to.Drawings, it.Drawing)
 	}
-	suitTheme(to.Drawings)
 	for _, l := range c.lost {
 		if l.times > 1 {
 			l.first.Problem += fmt.Sprintf(" (%d times in all)", l.times)

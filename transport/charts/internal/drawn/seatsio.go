@@ -286,7 +286,7 @@ func (c *Canvas) Zones(names map[string]string, sections []*Object, f Frame) {
 	size := max(whole.right-whole.left, whole.bottom-whole.top) / 32 // legible when a phone shows the whole chart
 	for _, key := range keys {
 		b := boundsOf(corners[key])
-		d := caption(names[key], f.place(chart.Point{X: b.centre().X, Y: b.top - size}), size, 0)
+		d := caption(names[key], f.place(chart.Point{X: b.centre().X, Y: b.top - 1.75*size}), size, 0) // leaves room for the sections' names
 		d.Floor = f.Floor
 		c.add(item{Drawing: d, layer: signs, path: "zones"})
 	}
