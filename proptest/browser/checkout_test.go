@@ -195,16 +195,15 @@ func paysTooLate(p *browserPage, b *slowProvider) {
 	b.setAnswer(answerPays)
 	p.phase("booked")
 	p.notice("came late")
-	p.until(`$$('.numbers li code').length === 2 && $('.total strong').textContent === '€90.00'`)
+	p.until(`$$('svg.qr').length === 2 && $('.total strong').textContent === '€90.00'`)
 	p.shot("checkout-late-booked")
 	p.awaitServerStatus(first, "booked")
 }
 
 func cancelsSomeThenAll(p *browserPage, _ *slowProvider) {
 	first := p.seat("north-14", 3)
-	id := p.text(".reference code")
-	p.press("cancel-" + id)
-	p.until(`focused.matches('.cancel-form input')`)
+	p.press("cancel")
+	p.until(`focused.matches('.return-form input')`)
 	p.keys(" ") // the first seat
 	p.until(`$('[data-key=cancel-now]').textContent === 'Cancel one seat, €45.00 back'`)
 	p.shot("checkout-cancel")
@@ -214,7 +213,7 @@ func cancelsSomeThenAll(p *browserPage, _ *slowProvider) {
 	p.shot("checkout-cancelled")
 	p.awaitServerStatus(first, "available")
 	p.awaitServerStatus(first+1, "booked")
-	p.press("cancel-" + id)
+	p.press("cancel")
 	p.press("cancel-now") // the only seat left need not be chosen
 	p.phase("choosing")
 	p.awaitServerStatus(first+1, "available")

@@ -208,13 +208,12 @@ func (c *crowdedSale) buysASeat() {
 	c.press("book")
 	c.phase("booked")
 	c.state("left")
-	c.until(`$('.numbers').open = true`)
-	c.until(`$('.numbers code').scrollIntoView({ block: 'center' }) ?? true`)
+	c.until(`$('svg.qr')`)
 	c.shot("gateway-6-ticket")
-	booking, err := c.s.engine.BookingByID(c.ctx, c.text(".reference code"))
+	bookings, err := c.s.engine.Bookings(c.ctx, engine.BookingQuery{HolderID: "ada"})
 	check(c.t, err)
-	if shown := c.text(".numbers code"); booking.HolderID != "ada" || len(booking.Tickets) != 1 || booking.Tickets[0].TicketID != shown {
-		c.t.Errorf("the page shows ticket %q, and the node has %+v", shown, booking)
+	if shown := c.text(".ticket small"); len(bookings.Items) != 1 || len(bookings.Items[0].Tickets) != 1 || bookings.Items[0].Tickets[0].TicketID != shown {
+		c.t.Errorf("the page shows ticket %q, and the node has %+v", shown, bookings.Items)
 	}
 	c.awaitServerStatus(seat, "booked")
 	c.matches(0)

@@ -1,6 +1,6 @@
 // The package in plain Node, as a server uses it that renders pages.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -28,14 +28,22 @@ function installFolder(...flags) {
 
 test('Node imports every entry of the packed package', () => importAll('.', Object.keys(ENTRIES)));
 
+// Vite's template has this lib.
+test('the types compile with lib ES2020, and without skipLibCheck', () => {
+  const types = ['usher', 'elements', 'texts'].map((name) => `node_modules/@usherhq/usher/types/${name}.d.ts`);
+  const options = ['--noEmit', '--strict', '--lib', 'es2020,dom', '--target', 'es2020', '--module', 'esnext', '--moduleResolution', 'bundler', '--typeRoots', 'none'];
+  const { status, stdout } = spawnSync('node_modules/.bin/tsc', [...options, ...types], { encoding: 'utf8' });
+  assert.equal(status, 0, stdout);
+});
+
 test('the folder installs as a copy', () => importAll(installFolder('--install-links'), Object.keys(ENTRIES)));
 
 // Node looks for React from the place that a link leads to, so that entry needs a copy.
 test('the folder installs as a link', () => importAll(installFolder(), ['', '/elements', '/backend']));
 
 test('a server renders the React components, without the token', async () => {
-  const { SeatMap, Queue, Checkout } = await import('@usherhq/usher/react');
-  for (const [tag, component] of Object.entries({ 'usher-seat-map': SeatMap, 'usher-queue': Queue, 'usher-checkout': Checkout })) {
+  const { SeatMap, Queue, Checkout, Tickets } = await import('@usherhq/usher/react');
+  for (const [tag, component] of Object.entries({ 'usher-seat-map': SeatMap, 'usher-queue': Queue, 'usher-checkout': Checkout, 'usher-tickets': Tickets })) {
     const markup = renderToString(createElement(component, { server: 'https://tickets.example.com', event: 'hall:2030-05-01', token: 'secret' }));
     assert.ok(markup.startsWith(`<${tag}`), markup);
     assert.doesNotMatch(markup, /secret/);

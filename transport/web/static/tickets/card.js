@@ -8,35 +8,44 @@ import { fateWords } from '../event/settings.js';
 /** Returns the names that buyers know. Until the chart is there, they are those on the ticket. @param {Visit} visit @param {Placed} ticket */
 function namesOf({ chart }, { seat_id, area_id, section = '', row, number, category }) {
   const i = seat_id ? chart?.indexOf(seat_id) ?? -1 : -1;
-  const names = { section, row, number, table: false, flags: 0, category: chart?.categories.find((c) => c.name === category)?.label ?? category, area: area_id && (chart?.areas.find((a) => a.id === area_id)?.label ?? area_id) };
+  const names = { i, section, row, number, kind: undefined, flags: 0, category: chart?.categories.find((c) => c.name === category)?.label ?? category, area: area_id && (chart?.areas.find((a) => a.id === area_id)?.label ?? area_id) };
   if (i < 0) return names;
-  const { name, table } = chart.rows[chart.row[i]];
-  return { ...names, section: chart.sections[chart.section[i]].label, row: name, number: chart.numbers[i], table, flags: chart.flags[i] };
+  const { name, kind } = chart.rows[chart.row[i]];
+  return { ...names, section: chart.sections[chart.section[i]].label, row: name, number: chart.numbers[i], kind, flags: chart.flags[i] };
 }
 
 /** Returns a ticket's seat or area in one line. @param {Visit} visit @param {Placed} ticket */
 export function whereIs(visit, ticket) {
   const names = namesOf(visit, ticket);
-  const { words } = visit;
-  if (names.area || !names.number) return names.area || ticket.seat_id;
-  return names.section && !names.table ? words.text('seat.short', { section: names.section, row: names.row, number: names.number }) : words.seat(names);
+  if (names.i >= 0) return visit.words.shortPlace(visit.chart, names.i);
+  return names.area || (names.number ? visit.words.seat(names) : ticket.seat_id);
+}
+
+/** Returns the section, row and seat, or the area, each under the word for it. @param {Visit['words']} words @param {ReturnType<typeof namesOf>} names */
+function cells(words, { area, section, row, kind, number }) {
+  const big = (name) => h('b', { dir: 'auto' }, name);
+  const cell = (key, values) => h('p', {}, ...words.marked(key, values, big));
+  if (area) return [h('p', {}, words.text('area.title'), big(area))];
+  return [
+    section && (words.sectionName(section) === section ? h('p', {}, big(section)) : cell('seat.section', { section })),
+    words.rowName({ name: row, kind }) === row ? h('p', {}, big(row)) : cell(`seat.${kind ?? 'row'}`, { row }),
+    kind !== 'booth' && cell('seat.number', { number }),
+  ];
 }
 
 /** @param {import('./wallet.js').Wallet} wallet @param {import('../usher.js').Booking} booking @param {import('../usher.js').Ticket} ticket */
 export function card(wallet, booking, ticket) {
   const { visit, visit: { words, event } } = wallet;
-  const { area, section, row, number, table, category, flags } = namesOf(visit, ticket);
-  const cell = (key, values) => h('p', {}, ...words.marked(key, values, (value) => h('b', { dir: 'auto' }, value)));
-  const cells = area ? [h('p', {}, words.text('area.title'), h('b', { dir: 'auto' }, area))] : [section && cell('seat.section', { section }), cell(table ? 'seat.table' : 'seat.row', { row }), cell('seat.number', { number })];
+  const names = namesOf(visit, ticket);
   const name = ticket.name || booking.buyer_name;
   const replaced = wallet.replaced.get(ticket.ticket_id);
   const used = ticket.checked_in_at && new Date(ticket.checked_in_at).toLocaleTimeString([words.lang, 'en'], { timeStyle: 'short' });
   return h('li.ticket', { 'data-ticket': ticket.ticket_id },
     h('div.ticket-head', {}, h('h3', { dir: 'auto' }, event.name || event.event_id), h('p', {}, words.facts([words.when(event), fateWords(words, event)]))),
-    h('div.ticket-place', {}, ...cells),
+    h('div.ticket-place', {}, ...cells(words, names)),
     h('div.ticket-facts', {},
       name && h('strong', { dir: 'auto' }, name),
-      h('p', {}, words.facts([category, ticket.ticket_type && words.name('type', ticket.ticket_type), words.money(ticket.price), ...words.flags(flags)])),
+      h('p', {}, words.facts([names.category, ticket.ticket_type && words.name('type', ticket.ticket_type), words.money(ticket.price), ...words.flags(names.flags)])),
       used && h('p.badge.good', {}, words.text('tickets.checked_in', { time: used })),
       replaced && !used && h('p.notice.warn', {}, words.text(`tickets.${replaced}`))),
     h('div.ticket-stub', {},
