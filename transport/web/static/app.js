@@ -1,8 +1,9 @@
-/** Usher's own page: it chooses the event, shows its name, and leaves all else to the three elements. */
+/** Usher's own page: it chooses the event, shows its name, and leaves all else to the elements. */
 import './elements.js';
 import { pollDelay } from './client/backoff.js';
 import { browserStorage } from './client/kept.js';
-import { h } from './elements/dom.js';
+import { button, dialog } from './elements/controls.js';
+import { focusAgain, focusedKey, h } from './elements/dom.js';
 import { isOver } from './event/sale.js';
 import { fateWords } from './event/settings.js';
 import { takeToken } from './event/visitor.js';
@@ -23,6 +24,8 @@ const usher = new Usher();
 
 const hasTakenPlace = (event) => Date.parse(event.starts_at) + DAY < Date.now();
 const isPast = (event) => isOver(event, Date.now()) || hasTakenPlace(event);
+const nameOf = (event) => event.name || event.event_id;
+const dateOf = (words, event) => words.facts([words.when(event), fateWords(words, event), hasTakenPlace(event) && words.text('page.over')]);
 
 /** Returns the first events. If all of them are past and more exist, returns the next ones to come. */
 async function someEvents() {
@@ -48,14 +51,31 @@ async function waitForEvents(whenWorded) {
 
 /** @param {Words} words @param {EventInfo} event @param {EventInfo[]} others */
 function showHead(words, event, others) {
-  $('event-name').textContent = event.name || event.event_id;
-  $('event-when').textContent = words.facts([words.when(event), fateWords(words, event), hasTakenPlace(event) && words.text('page.over')]);
-  document.title = `${event.name || event.event_id} · Usher`;
-  const isShown = (e) => e.event_id === event.event_id;
-  const list = others.some(isShown) ? others.map((e) => (isShown(e) ? event : e)) : [event, ...others];
-  $('picker').hidden = others.length < 2;
-  $('picker').ariaLabel = words.text('page.other_event');
-  $('picker').replaceChildren(...list.map((e) => h('option', { value: e.event_id, selected: isShown(e) }, words.event(e))));
+  $('event-name').textContent = nameOf(event);
+  $('event-when').textContent = dateOf(words, event);
+  document.title = `${nameOf(event)} · Usher`;
+  const menu = (key, icon, title, open) => button('chip', key, title, open, { icon, 'aria-haspopup': 'dialog' });
+  const focused = focusedKey($('menus'));
+  $('menus').replaceChildren(...[
+    others.some((e) => e.event_id !== event.event_id) && menu('events', 'calendar', words.text('page.events'), () => showEvents(words, event, others)),
+    menu('my-tickets', 'ticket', words.text('page.tickets'), () => showTickets(words, event)),
+  ].filter(Boolean));
+  focusAgain($('menus'), focused);
+}
+
+/** @param {Words} words @param {EventInfo} shown @param {EventInfo[]} others */
+function showEvents(words, shown, others) {
+  const isShown = (e) => e.event_id === shown.event_id;
+  const events = others.some(isShown) ? others.map((e) => (isShown(e) ? shown : e)) : [shown, ...others];
+  const link = (e) => h('a', { href: addressOf(e.event_id), 'aria-current': isShown(e) ? 'page' : undefined },
+    h('strong', {}, h('bdi', {}, nameOf(e))), h('span', {}, dateOf(words, e)));
+  const box = dialog(document.body, words, words.text('page.other_event'), h('ul.events', {}, ...events.map((e) => h('li', {}, link(e)))));
+  box.querySelector('[aria-current]').scrollIntoView({ block: 'nearest' });
+}
+
+/** The element shares the token of the others. @param {Words} words @param {EventInfo} event */
+function showTickets(words, event) {
+  dialog(document.body, words, words.text('page.tickets'), h('usher-tickets', { event: event.event_id }));
 }
 
 /** Returns the page's address for another event. It keeps only the language. @param {string} eventId */
@@ -77,7 +97,6 @@ async function start() {
   const words = await whenWorded;
   const eventId = parameters.get('event') || (others.find((e) => !isPast(e)) ?? others[0]).event_id;
 
-  $('picker').onchange = (e) => location.assign(addressOf(/** @type {HTMLSelectElement} */ (e.target).value));
   document.addEventListener('usher-event', ({ detail: event }) => {
     if (event.event_id !== eventId) history.replaceState(null, '', addressOf(event.event_id)); // admitted to another night
     showHead(words, event, others);
