@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"embed"
 	"errors"
+	"html/template"
 	"io/fs"
 	"maps"
 	"net/http"
@@ -44,13 +45,21 @@ type page struct {
 	files  map[string]*files.File // by their path
 	policy string
 	opener string
+	banner func(*http.Request) template.HTML // nil: none
 }
 
 // Handler serves the page at /, the client at /usher.js with its modules under /client/ and its types at /usher.d.ts, the
 // web components at /elements.js with their languages under /texts/, the page's other files, and the documentation as
 // [apidocs.Handler] does. Unknown paths get a 404, methods other than GET and HEAD a 405. Buyers pay in the sandbox.
 func Handler() http.Handler {
-	return page{pageFiles(), policy, files.NoPopups}
+	return page{files: pageFiles(), policy: policy, opener: files.NoPopups}
+}
+
+// HandlerWithBanner is like [Handler], but the page begins with the markup that banner returns for the request, as in usher
+// demo. The markup can have no scripts or styles of its own; the page styles an element of the class "banner", with a <p> and a
+// <nav> in it. banner is called concurrently.
+func HandlerWithBanner(banner func(*http.Request) template.HTML) http.Handler {
+	return page{files: pageFiles(), policy: policy, opener: files.NoPopups, banner: banner}
 }
 
 var publishableKey = regexp.MustCompile(`^pk_\w+$`)
@@ -65,7 +74,7 @@ func HandlerWithStripe(key string) (http.Handler, error) {
 	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(`payment="stripe" stripe-key="`+key+`"`), 1)
 	all["/index.html"] = files.New("index.html", index)
 	all["/"] = all["/index.html"]
-	return page{all, stripePolicy, files.AllowPopups}, nil // wallets such as Google Pay open a window
+	return page{files: all, policy: stripePolicy, opener: files.AllowPopups}, nil // wallets such as Google Pay open a window
 }
 
 // First returns the URLs that the page requests first when it opens an event. They must be spelled exactly as in app.js
@@ -90,6 +99,9 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		apidocs.Handler().ServeHTTP(w, r)
 		return
+	}
+	if p.banner != nil && f == p.files["/"] {
+		f = files.New("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+p.banner(r)), 1))
 	}
 	f.ServeHTTP(w, r)
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"html/template"
 	"io"
 	"io/fs"
 	"maps"
@@ -296,6 +297,27 @@ func TestPageWithStripe(t *testing.T) {
 	}
 	if r := get(t, "GET", "/"); strings.Contains(body(t, r)+r.Header.Get("Content-Security-Policy"), "stripe") {
 		t.Error("the page without a key names Stripe now")
+	}
+}
+
+func TestPageWithBanner(t *testing.T) {
+	h := HandlerWithBanner(func(r *http.Request) template.HTML {
+		return template.HTML(`<aside class="banner">` + r.URL.RawQuery + "</aside>")
+	})
+	tags := map[string]bool{}
+	for _, query := range []string{"one", "two"} {
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest("GET", "/?"+query, nil))
+		if !regexp.MustCompile(`<body>\s*<aside class="banner">` + query + `</aside>\s*<header>`).MatchString(w.Body.String()) {
+			t.Errorf("the page does not begin with its banner: %s", w.Body)
+		}
+		tags[w.Header().Get("ETag")] = true
+	}
+	if len(tags) != 2 {
+		t.Error("pages with different banners share an ETag")
+	}
+	if strings.Contains(body(t, get(t, "GET", "/")), "banner") {
+		t.Error("a server's own page has a banner")
 	}
 }
 

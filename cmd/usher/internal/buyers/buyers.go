@@ -28,7 +28,7 @@ type Row struct{ From, To int }
 // fashionFor is how long one section stays in fashion.
 const fashionFor = 45 * time.Second
 
-var CategoryPull = map[string]float64{"premium": 3, "side": 1.6, "end": 1}
+var CategoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, "end": 1}
 
 func New(x *chart.Index) *Taste {
 	t := &Taste{}

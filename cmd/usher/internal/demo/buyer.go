@@ -64,10 +64,11 @@ func (b *buyer) visit(ctx context.Context) {
 	}
 }
 
-// think returns a log-normal time: most buyers decide soon, some take longer.
+// think returns a log-normal time: most buyers decide soon, some take longer. The first buyers are quicker, so that
+// seats are sold from the first second.
 func (b *buyer) think() time.Duration {
 	d := time.Duration(thinkMean * math.Exp(0.6*b.rng.NormFloat64()) * float64(time.Second))
-	return min(d, maxThink)
+	return min(d, maxThink, time.Since(b.crowd.begun))
 }
 
 // hold tries to get seats. If another buyer was quicker, it looks again.
@@ -83,7 +84,10 @@ func (b *buyer) hold(ctx context.Context, party int, ttl time.Duration) (engine.
 			b.crowd.add(func(t *crowdCounts) { t.NoSeats++ })
 			return engine.Hold{}, false
 		}
-		r := b.request(m, closeGap(m, seats), ttl)
+		if seats = closeGap(m, seats); !areOrdinary(m, seats) {
+			continue
+		}
+		r := b.request(m, seats, ttl)
 		// Between looking and clicking, another buyer may take the seats.
 		if !term.Sleep(ctx, time.Duration(b.rng.IntN(900))*time.Millisecond) || b.crowd.limit.Wait(ctx) != nil {
 			return engine.Hold{}, false
@@ -113,9 +117,7 @@ func (b *buyer) request(m *engine.SeatMap, seats []int, ttl time.Duration) engin
 	if section := m.Chart.Section(uint32(seats[0])); b.rng.Float64() < asksBest && section != m.Chart.Section(uint32(m.Seats-1)) {
 		r.Best = &engine.BestRequest{Quantity: len(seats), Section: section}
 	} else {
-		for _, n := range seats {
-			r.SeatIDs = append(r.SeatIDs, m.Chart.ID(uint32(n)))
-		}
+		r.SeatIDs = seatIDs(m, seats)
 		child.SeatID = r.SeatIDs[0]
 	}
 	if b.show.child && len(seats) >= family {

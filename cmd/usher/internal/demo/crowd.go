@@ -2,7 +2,6 @@ package demo
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"sync"
@@ -18,16 +17,8 @@ import (
 
 const (
 	maxBuyers = 4096 // in the shop at once
-	// Buyers come in waves: every waveEvery, waveHeight times as many come for waveFor.
-	waveEvery  = 25 * time.Second
-	waveFor    = 3 * time.Second
-	waveHeight = 4
-	// When sales open there is a rush: rushHeight times the usual number come in addition,
-	// and fewer within minutes.
-	rushHeight = 4
-	rushFades  = time.Minute
 	// When a share of returnsFrom is sold, people start to cancel bookings, the more the fuller
-	// the stadium is, so that there is something to see for hours.
+	// the hall is, so that there is something to see for hours.
 	returnsFrom = 0.65
 	returnsSpan = 0.1
 	maxBookings = 1 << 17 // remembered for cancellations
@@ -38,7 +29,8 @@ type crowd struct {
 	engine *engine.Engine
 	shows  []*show
 	tastes []*buyers.Taste
-	rate   float64       // a second, on average
+	rate   float64 // a second, on average
+	begun  time.Time
 	limit  *rate.Limiter // limits all writes of the crowd
 	pace   atomic.Uint64 // float64 bits, 0…1: see cpuUse
 	busy   chan struct{} // one place for each buyer
@@ -61,15 +53,16 @@ type crowdCounts struct {
 	TooLate   int64  `json:"too_late"`  // another buyer was quicker
 	NoSeats   int64  `json:"no_seats"`  // no seats were left that they liked
 	Cancelled int64  `json:"cancelled"`
-	Joined    int64  `json:"joined"`   // the line of the show with a waiting room
-	Admitted  int64  `json:"admitted"` // from there
+	GivenBack int64  `json:"given_back"` // tickets of the sold-out night
+	Joined    int64  `json:"joined"`     // the line of the show with a waiting room
+	Admitted  int64  `json:"admitted"`   // from there
 	Errors    int64  `json:"errors"`
 	LastError string `json:"last_error,omitempty"`
 }
 
 func newCrowd(e *engine.Engine, shows []*show, perSecond float64) *crowd {
 	c := &crowd{
-		engine: e, shows: shows, rate: perSecond, limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
+		engine: e, shows: shows, rate: perSecond, begun: time.Now(), limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
 		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyers.Taste, len(shows)),
 	}
 	c.setPace(1)
@@ -90,21 +83,15 @@ func (c *crowd) run(ctx context.Context) {
 			return
 		}
 		c.tastes[i] = buyers.New(m.Chart)
-		if !s.gated {
-			continue
-		}
-		line, err := newDemoLine(ctx, c, i)
-		if err != nil {
+		if err := c.startRegulars(ctx, i); err != nil {
 			c.failed(ctx, err)
 			return
 		}
-		c.wg.Go(func() { line.run(ctx) })
 	}
 	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
-	begun := time.Now()
-	for {
-		wait := time.Duration(rng.ExpFloat64() / c.rateAt(time.Since(begun)) * float64(time.Second))
-		if !term.Sleep(ctx, wait) {
+	for next := time.Now(); ; {
+		next = c.nextArrival(rng, next, time.Now())
+		if !term.Sleep(ctx, time.Until(next)) {
 			return
 		}
 		select {
@@ -118,16 +105,35 @@ func (c *crowd) run(ctx context.Context) {
 	}
 }
 
-// rateAt returns how many buyers come a second at that moment: a rush at first, then a
-// steady stream with waves, which has the wanted rate on average.
-func (c *crowd) rateAt(since time.Duration) float64 {
-	share := float64(waveFor) / float64(waveEvery)
-	calm := c.rate / (1 + share*(waveHeight-1))
-	if since%waveEvery < waveFor {
-		calm *= waveHeight
+// startRegulars starts the buyers that a show has of its own: the people in its waiting room, or on its waiting list.
+func (c *crowd) startRegulars(ctx context.Context, no int) error {
+	switch s := c.shows[no]; {
+	case s.gated:
+		line, err := newDemoLine(ctx, c, no)
+		if err != nil {
+			return err
+		}
+		c.wg.Go(func() { line.run(ctx) })
+	case s.soldOut():
+		night, err := newSoldOut(ctx, c, s.id)
+		if err != nil {
+			return err
+		}
+		c.wg.Go(func() { night.run(ctx, c.failed) })
 	}
-	calm *= 1 + rushHeight*math.Exp(-since.Seconds()/rushFades.Seconds())
-	return calm * c.currentPace()
+	return nil
+}
+
+// currentRate returns how many buyers come a second, on average.
+func (c *crowd) currentRate() float64 { return c.rate * c.currentPace() }
+
+// nextArrival returns when the next buyer comes. It counts from when the last one was due, so that late timers do not lower the
+// rate, but makes up for at most a second.
+func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
+	if earliest := now.Add(-time.Second); last.Before(earliest) {
+		last = earliest
+	}
+	return last.Add(time.Duration(rng.ExpFloat64() / c.currentRate() * float64(time.Second)))
 }
 
 // shop runs one buyer's visit.
@@ -136,7 +142,7 @@ func (c *crowd) shop(ctx context.Context) {
 	no := c.pickShow(rng)
 	c.add(func(t *crowdCounts) { t.Buyers++ })
 	c.maybeReturn(ctx, rng, no)
-	b := &buyer{crowd: c, show: c.shows[no], no: no, rng: rng, name: fmt.Sprintf("buyer-%x", rng.Uint32())}
+	b := &buyer{crowd: c, show: c.shows[no], no: no, rng: rng, name: buyerName(rng)}
 	b.visit(ctx)
 }
 
@@ -150,7 +156,7 @@ func (c *crowd) pickShow(rng *rand.Rand) int {
 	return 0
 }
 
-// maybeReturn cancels an earlier booking if the stadium is full enough.
+// maybeReturn cancels an earlier booking if the hall is full enough.
 func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, no int) {
 	m, err := c.shows[no].look(ctx)
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package demo is usher demo: a stadium on sale in this process, a crowd of simulated buyers, and messages about both.
-// Begin with [Cmd.Run]; crowd.go lets buyers in, buyer.go has one buyer's visit.
+// Package demo is usher demo: a stadium and a theatre on sale in this process, a crowd of simulated buyers, and messages about both.
+// Begin with [Cmd.Run]; crowd.go lets buyers in, buyer.go has one buyer's visit, and soldout.go the sold-out night.
 package demo
 
 import (
@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"sync"
 	"time"
 
@@ -14,6 +15,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/web"
 )
 
 const (
@@ -26,10 +29,10 @@ const (
 type Cmd struct {
 	Listen          string        `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the page and the API. If the default is taken, another port is chosen."`
 	AdminListen     string        `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener. If the default is taken, another port is chosen. \"off\" for none."`
-	Chart           values.File   `placeholder:"FILE" help:"A seat map of your own instead of the stadium, in any form that usher chart import reads."`
+	Chart           values.File   `placeholder:"FILE" help:"A seat map of your own instead of the stadium and the theatre, in any form that usher chart import reads."`
 	Data            string        `placeholder:"DIR" help:"Keep the data in this directory, and continue with it next time. Default: a temporary directory."`
-	BuyersPerSecond float64       `default:"30" placeholder:"N" help:"How many buyers come a second on average, after the first rush, up to 1000. Fewer come while the whole demo needs more than about one core."`
-	NoBuyers        bool          `help:"Simulate no buyers, and have the stadium to yourself."`
+	BuyersPerSecond float64       `default:"30" placeholder:"N" help:"How many buyers come a second on average, up to 1000. Fewer come while the whole demo needs more than about one core."`
+	NoBuyers        bool          `help:"Simulate no buyers, and have the seats to yourself."`
 	Duration        time.Duration `placeholder:"D" help:"End after this time. Default: run until Ctrl-C."`
 	JSON            bool          `name:"json" help:"Report at the end as one line of JSON on standard output. Everything else goes to standard error."`
 }
@@ -39,7 +42,7 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	hall, err := c.hall(t)
+	halls, err := c.halls(t)
 	if err != nil {
 		return err
 	}
@@ -52,11 +55,12 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 	if c.JSON {
 		talk = t.Err
 	}
-	s, err := c.open(dir, talk, t)
+	d := &demo{cmd: c, messages: &messages{w: talk}, dir: dir, halls: halls}
+	s, err := c.open(dir, talk, t, web.HandlerWithBanner(d.banner.markup))
 	if err != nil {
 		return err
 	}
-	d := &demo{cmd: c, site: s, messages: &messages{w: talk}, dir: dir, hall: hall}
+	d.site = s
 	err = errors.Join(d.run(ctx), s.Engine.Close())
 	if err == nil && c.JSON {
 		err = t.JSON(d.report())
@@ -80,7 +84,7 @@ func (c *Cmd) validate() error {
 }
 
 // open opens listeners and the engine.
-func (c *Cmd) open(dir string, talk *term.Output, t *term.Term) (*node.Node, error) {
+func (c *Cmd) open(dir string, talk *term.Output, t *term.Term, page http.Handler) (*node.Node, error) {
 	say := func(what string) { fmt.Fprintf(talk, "%s.\n", what) }
 	ln, err := node.ListenNear("--listen", c.Listen, demoListen, say)
 	if err != nil {
@@ -92,7 +96,7 @@ func (c *Cmd) open(dir string, talk *term.Output, t *term.Term) (*node.Node, err
 		return nil, err
 	}
 	log := slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError}))
-	s := &node.Node{Site: &node.Site{Log: log, Listener: ln, Operators: ops}}
+	s := &node.Node{Site: &node.Site{Log: log, Listener: ln, Operators: ops, Config: transport.Config{Page: page}}}
 	// The engine gets no logger: the reason why it halts is returned as its error, and Raft's
 	// messages about elections do not help those who watch a demo.
 	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3})
@@ -104,13 +108,14 @@ type demo struct {
 	site     *node.Node
 	messages *messages
 	dir      string
-	hall     *demoHall
+	halls    []*demoHall
+	banner   banner
 	cpuUse   cpuUse
 	crowd    *crowd // nil without buyers
 	shows    []*show
 }
 
-// run serves requests, and lets the buyers in once the stadium is on sale.
+// run serves requests, and lets the buyers in once the shows are on sale.
 func (d *demo) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -142,9 +147,13 @@ func (d *demo) sellShows(ctx context.Context) error {
 		return err
 	}
 	var err error
-	if d.shows, err = openShows(ready, d.site.Engine, d.hall); err != nil {
+	if d.shows, err = openHalls(ready, d.site.Engine, d.halls); err != nil {
 		return err
 	}
+	if !d.cmd.NoBuyers && d.cmd.BuyersPerSecond > 0 {
+		d.crowd = newCrowd(d.site.Engine, d.shows, d.cmd.BuyersPerSecond)
+	}
+	d.banner.onSale.Store(&onSale{d.shows, d.crowd})
 	d.messages.welcome(d)
 	if d.cmd.Duration > 0 {
 		var end context.CancelFunc
@@ -153,8 +162,7 @@ func (d *demo) sellShows(ctx context.Context) error {
 	}
 	d.cpuUse.start()
 	var crowd sync.WaitGroup
-	if !d.cmd.NoBuyers && d.cmd.BuyersPerSecond > 0 {
-		d.crowd = newCrowd(d.site.Engine, d.shows, d.cmd.BuyersPerSecond)
+	if d.crowd != nil {
 		crowd.Go(func() { d.crowd.run(ctx) })
 	}
 	d.watch(ctx)

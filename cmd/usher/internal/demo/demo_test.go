@@ -90,7 +90,7 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 		b := &buyer{show: shows[0], rng: rng, name: fmt.Sprint("buyer-", i)}
 		r := b.request(m, closeGap(m, []int{first, first + 1, first + 2}), time.Minute)
 		h, err := e.Hold(ctx, r)
-		if price := hall.prices[m.Chart.Category(uint32(first))].Amount; err != nil || h.Amount.Amount != 2*price+price/2+3*250 || r.IdempotencyKey == "" {
+		if price := hall.prices[m.Chart.Category(uint32(first))].Amount; err != nil || h.Amount.Amount != 2*price+price/2+3*hall.fee || r.IdempotencyKey == "" {
 			t.Fatalf("%+v: got %+v, %v", r, h, err)
 		}
 		if r.Best != nil {
@@ -118,22 +118,19 @@ func TestSpareSeats(t *testing.T) {
 	}
 }
 
-// TestCrowdRate: after the rush, the wanted number of buyers comes on average.
+// TestCrowdRate: the wanted number of buyers comes from the start, even if every timer is late.
 func TestCrowdRate(t *testing.T) {
-	c := newCrowd(nil, nil, 40)
-	sum, n := 0.0, 0
-	for at := 30 * time.Minute; at < 40*time.Minute; at += 100 * time.Millisecond {
-		sum, n = sum+c.rateAt(at), n+1
-	}
-	if mean := sum / float64(n); mean < 39 || mean > 41 {
-		t.Errorf("%.1f buyers a second on average, want 40", mean)
-	}
-	if now := c.rateAt(10 * time.Second); now < 80 {
-		t.Errorf("%.1f a second at the beginning: that is no rush", now)
-	}
-	c.setPace(0.5)
-	if got, want := c.rateAt(30*time.Minute+10*time.Second), sum/float64(n); got >= want {
-		t.Errorf("at half the pace %.1f come a second", got)
+	c, rng := newCrowd(nil, nil, 40), rand.New(rand.NewPCG(1, 2))
+	for pace, want := range map[float64]float64{1: 40, 0.5: 20} {
+		c.setPace(pace)
+		const seconds = 100
+		come := 0.0
+		for next := c.begun; next.Sub(c.begun) < seconds*time.Second; come++ {
+			next = c.nextArrival(rng, next, next.Add(50*time.Millisecond))
+		}
+		if got := come / seconds; got < 0.93*want || got > 1.07*want {
+			t.Errorf("%.1f buyers a second at the pace %v, want %v", got, pace, want)
+		}
 	}
 }
 

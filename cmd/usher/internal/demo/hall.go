@@ -3,30 +3,34 @@ package demo
 import (
 	"fmt"
 
+	"github.com/usherhq/usher/cmd/usher/internal/demo/venues"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/transport/charts"
-	"github.com/usherhq/usher/transport/charts/sample"
 )
 
-// demoHall is where the demo takes place: the sample's stadium, or a chart of the user's.
+// demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
-	what    string // for messages, with its article
-	venue   string // id of the venue and of the chart
-	zone    string
-	chart   *chart.Chart
-	prices  map[string]engine.Money
-	billing []billed
+	what     string // for messages, with its article
+	venue    string // id of the venue and of the chart
+	zone     string
+	chart    *chart.Chart
+	prices   map[string]engine.Money
+	fee      int64 // per ticket, in cents
+	students bool  // they pay less
+	voucher  string
+	billing  []billed
 }
 
 // minDemoSeats: the examples that the demo prints need two seats, and the buyers need some more.
 const minDemoSeats = 20
 
-func (c *Cmd) hall(t *term.Term) (*demoHall, error) {
+// halls returns the demo's venues. The first show of the first one is the one that the page opens with.
+func (c *Cmd) halls(t *term.Term) ([]*demoHall, error) {
 	if c.Chart == "" {
-		return sampleStadium()
+		stadium, err := sampleStadium()
+		return []*demoHall{stadium, sampleTheatre()}, err
 	}
 	own, err := c.Chart.Chart(t)
 	if err != nil {
@@ -36,47 +40,70 @@ func (c *Cmd) hall(t *term.Term) (*demoHall, error) {
 		return nil, fmt.Errorf("%s has %s: the demo's buyers need %d at least", c.Chart.Name(), term.Counted(n, "seat"), minDemoSeats)
 	}
 	h := &demoHall{
-		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{},
+		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{}, fee: 250,
 		billing: []billed{
-			{name: "First night", days: 7, time: "19:30", share: 0.8},
-			{name: "Second night", days: 8, time: "19:30", share: 0.2},
-			{name: "Gala, with a waiting room", days: 21, time: "20:00", gated: true},
+			{name: "First night", tab: "First night", days: 7, time: "19:30", share: 0.8},
+			{name: "Second night", tab: "Second night", days: 8, time: "19:30", share: 0.2},
+			{name: "Gala, with a waiting room", tab: "Queue", days: 21, time: "20:00", gated: true},
 		},
 	}
 	for i, category := range own.Categories {
-		h.prices[category.Name] = engine.Money{Amount: int64(max(10, 80-10*i)) * 100, Currency: "EUR"}
+		h.prices[category.Name] = euros(int64(max(10, 80-10*i)))
 	}
-	return h, nil
+	return []*demoHall{h}, nil
 }
 
-const childTicket = "child"
+func euros(n int64) engine.Money { return engine.Money{Amount: 100 * n, Currency: "EUR"} }
 
-// priceSettings returns a service fee, and a ticket type at half the price.
+const (
+	childTicket    = "child"
+	studentTicket  = "student"
+	voucherPercent = 20
+)
+
+// priceSettings returns the hall's service fee, ticket types and voucher. Children pay half the price.
 func (h *demoHall) priceSettings() engine.PriceSettings {
-	half := map[string]engine.Money{}
+	s := engine.PriceSettings{
+		Fees:        map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}}},
+		TicketTypes: map[string]map[string]engine.Money{childTicket: h.pricesAt(50)},
+	}
+	if h.students {
+		s.TicketTypes[studentTicket] = h.pricesAt(75)
+	}
+	if h.voucher != "" {
+		s.Vouchers = map[string]pricing.Voucher{h.voucher: {Percent: 100 * voucherPercent}}
+	}
+	return s
+}
+
+// pricesAt returns a percentage of each category's price.
+func (h *demoHall) pricesAt(percent int64) map[string]engine.Money {
+	reduced := map[string]engine.Money{}
 	for category, price := range h.prices {
-		half[category] = engine.Money{Amount: price.Amount / 2, Currency: price.Currency}
+		reduced[category] = engine.Money{Amount: price.Amount * percent / 100, Currency: price.Currency}
 	}
-	return engine.PriceSettings{
-		Fees:        map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: 250, Currency: "EUR"}}},
-		TicketTypes: map[string]map[string]engine.Money{childTicket: half},
-	}
+	return reduced
 }
 
 func sampleStadium() (*demoHall, error) {
-	c, err := charts.Import(sample.Metalist, "csv", "")
-	if err != nil {
-		return nil, fmt.Errorf("the sample stadium: %w", err)
-	}
+	c, err := venues.Stadium()
 	return &demoHall{
-		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c,
-		prices: map[string]engine.Money{
-			"premium": {Amount: 12000, Currency: "EUR"}, "side": {Amount: 6500, Currency: "EUR"}, "end": {Amount: 3000, Currency: "EUR"},
-		},
+		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c, fee: 200,
+		prices: map[string]engine.Money{venues.Club: euros(118), venues.LongSide: euros(63), venues.Corner: euros(42), venues.End: euros(26)},
 		billing: []billed{
-			{name: "Metalist – Dynamo, league match", days: 7, time: "19:30", share: 0.8},
-			{name: "Open-air concert", days: 21, time: "20:00", share: 0.2},
-			{name: "Cup final, with a waiting room", days: 35, time: "21:00", gated: true},
+			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.98},
+			{name: "Cup final, with a waiting room", tab: "Queue", days: 35, time: "21:00", gated: true},
 		},
-	}, nil
+	}, err
+}
+
+func sampleTheatre() *demoHall {
+	return &demoHall{
+		what: "a theatre", venue: "riverside", zone: "Europe/Dublin", chart: venues.Theatre(), fee: 200, students: true, voucher: "WELCOME",
+		prices: map[string]engine.Money{venues.Box: euros(76), venues.FrontStalls: euros(56), venues.RearStalls: euros(40), venues.Balcony: euros(24)},
+		billing: []billed{
+			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.02, presold: 0.3},
+			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
+		},
+	}
 }

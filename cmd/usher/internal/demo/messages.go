@@ -22,9 +22,9 @@ type messages struct {
 }
 
 var welcome = template.Must(template.New("").Parse(`
-{{.Hall}} of {{.Seats}} seats is on sale. Three replicas in this process agree on every claim through Raft.
+{{.Halls}} on sale. Three replicas in this process agree on every claim through Raft.
 {{- if .Buyers}}
-Simulated buyers come: first a rush, then {{.Buyers}} a second, in waves. Their payments are simulated too:
+Simulated buyers come, {{.Buyers}} a second, or fewer if the machine is busy. Their payments are simulated too:
 {{.Declined}} % are declined, and {{.Slow}} % take some seconds. Their claims are those of a real shop, with a fee,
 ticket types, an idempotency key, a per-holder limit and the orphan rule; some ask for the best available seats.
 {{- end}}
@@ -32,6 +32,10 @@ ticket types, an idempotency key, a per-holder limit and the orphan rule; some a
   Open     {{.URL}}
 {{- range .Shows}}
              {{.}}
+{{- end}}
+{{- if .SoldOut}}
+  Sold out {{.URL}}?event={{.SoldOut}}
+             Join the waiting list.{{if .Buyers}} Simulated buyers give tickets back, so you get an offer within about {{.OfferIn}} seconds.{{end}}
 {{- end}}
   Queue    {{.URL}}?event={{.Gated}}
              Stand in line yourself{{if .Buyers}}, with simulated people{{end}}.{{if .Opens}} The lobby is open until {{.Opens}}. Then places are drawn, and people are admitted.{{end}}
@@ -73,9 +77,9 @@ Press Ctrl-C to end the demo.
 func (v *messages) welcome(d *demo) {
 	main := d.shows[0]
 	data := map[string]any{
-		"Hall": d.hall.what, "Seats": humanize.Comma(int64(d.hall.chart.Seats())), "URL": node.URLOf(d.site.Listener), "Event": main.id, "A": main.spare[0], "B": main.spare[1],
+		"Halls": hallsAre(d.halls), "URL": node.URLOf(d.site.Listener), "Event": main.id, "A": main.spare[0], "B": main.spare[1],
 		"Dir": d.dir, "Kept": d.cmd.Data != "", "PID": os.Getpid(), "Usher": os.Args[0], "Metrics": "", "Buyers": "", "Opens": "",
-		"Declined": 100 * declines, "Slow": 100 * slows,
+		"Declined": 100 * declines, "Slow": 100 * slows, "SoldOut": "", "OfferIn": ((fansWaiting + 1) * returnEvery).Seconds(),
 	}
 	if d.site.Operators != nil {
 		data["Metrics"] = node.URLOf(d.site.Operators)
@@ -86,6 +90,9 @@ func (v *messages) welcome(d *demo) {
 	var shows []string
 	for _, s := range d.shows {
 		shows = append(shows, fmt.Sprintf("%s  %s", s.id, s.name))
+		if s.soldOut() {
+			data["SoldOut"] = s.id
+		}
 		if s.gated {
 			data["Gated"] = s.id
 		}
@@ -98,6 +105,18 @@ func (v *messages) welcome(d *demo) {
 	v.at = time.Now()
 }
 
+// hallsAre returns the subject and verb of a sentence about the halls: "Your hall of 60 seats is".
+func hallsAre(halls []*demoHall) string {
+	var names []string
+	for _, h := range halls {
+		names = append(names, fmt.Sprintf("%s of %s seats", h.what, humanize.Comma(int64(h.chart.Seats()))))
+	}
+	if len(names) == 1 {
+		return names[0] + " is"
+	}
+	return strings.Join(names, " and ") + " are"
+}
+
 // status prints one line about the last seconds.
 func (v *messages) status(ctx context.Context, d *demo) {
 	var parts []string
@@ -107,7 +126,7 @@ func (v *messages) status(ctx context.Context, d *demo) {
 			return // the engine is stopping; Run returns the reason
 		}
 		n := e.Seats
-		parts = append(parts, fmt.Sprintf("%s: %d sold, %d held, %d free", strings.SplitN(s.name, ",", 2)[0], n.Booked, n.Held, n.Available))
+		parts = append(parts, fmt.Sprintf("%s: %d sold, %d held, %d free", s.tab, n.Booked, n.Held, n.Available))
 	}
 	line := fmt.Sprintf("%s  %s", time.Now().Format(time.TimeOnly), strings.Join(parts, "; "))
 	if d.crowd != nil {

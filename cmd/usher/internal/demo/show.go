@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
 	"github.com/usherhq/usher/engine"
@@ -22,27 +25,45 @@ const (
 
 // billed is one show on the demo's programme.
 type billed struct {
-	name  string
-	days  int // from today
-	time  string
-	share float64 // of the buyers
-	gated bool    // it has a waiting room, with a crowd of its own
+	name    string
+	tab     string // its name in the page's banner
+	days    int    // from today
+	time    string
+	share   float64 // of the buyers
+	gated   bool    // it has a waiting room, with a crowd of its own
+	presold float64 // share of the seats that are sold at the start
 }
+
+// soldOut reports whether the show sells only through its waiting list.
+func (b *billed) soldOut() bool { return b.presold >= 1 }
 
 // show is one event on sale, as the buyers see it.
 type show struct {
-	engine *engine.Engine
-	id     string
-	name   string
-	share  float64
-	gated  bool
-	child  bool      // it has the childTicket; a show from the data of an earlier release may not
-	opens  time.Time // if it has a waiting room
-	spare  [2]string // two seats that buyers leave alone, for the examples
+	billed
+	engine  *engine.Engine
+	id      string
+	voucher string    // a code that visitors can try; empty if there is none
+	child   bool      // it has the childTicket; a show from the data of an earlier release may not
+	opens   time.Time // if it has a waiting room
+	spare   [2]string // two seats that buyers leave alone, for the examples
 
 	mu   sync.Mutex
 	seen *engine.SeatMap
 	at   time.Time
+}
+
+// openHalls opens the shows of all halls at once, and returns them in the halls' order.
+func openHalls(ctx context.Context, e *engine.Engine, halls []*demoHall) ([]*show, error) {
+	shows := make([][]*show, len(halls))
+	var opening errgroup.Group
+	for i, h := range halls {
+		opening.Go(func() (err error) {
+			shows[i], err = openShows(ctx, e, h)
+			return err
+		})
+	}
+	err := opening.Wait()
+	return slices.Concat(shows...), err
 }
 
 // openShows stores the hall's chart, and puts those events on sale that are not on sale yet.
@@ -56,7 +77,7 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 		if err != nil {
 			return nil, err
 		}
-		s := &show{engine: e, id: ev.EventID, name: b.name, share: b.share, gated: b.gated, child: ev.TicketTypes[childTicket] != nil}
+		s := &show{billed: b, engine: e, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
 		if ev.OnsaleAt != nil {
 			s.opens = *ev.OnsaleAt
 		}
@@ -65,6 +86,11 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) ([]*show, err
 			return nil, err
 		}
 		s.spare = spareSeats(m)
+		if b.presold > 0 && ev.Seats.Booked == 0 {
+			if err := presell(ctx, e, m, b.presold); err != nil {
+				return nil, err
+			}
+		}
 		shows = append(shows, s)
 	}
 	return shows, nil
@@ -91,7 +117,7 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *billed) (
 			id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
 			ev, err = e.Event(ctx, id)
 		}
-		if err != nil || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
+		if err != nil || b.soldOut() || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
 			return ev, err
 		}
 	}
