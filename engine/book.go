@@ -38,6 +38,8 @@ type BookRequest struct {
 // is captured only for booked seats. During the checkout, the hold is extended by up to Config.PaymentGrace, but
 // not beyond Hold.ExtendableUntil unless it is an offer or a long hold.
 //
+// A caller with a buyer's token must give the order details that the Checkout of each of the hold's events requires.
+//
 // Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError
 // (the hold stays held, and can be paid by another method or with the correct amount); *PaymentPendingError if the
 // buyer must do something, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
@@ -181,8 +183,27 @@ func (a *attempt) checkHold(ctx context.Context) error {
 		if err != nil || a.stored.Replayed {
 			return err
 		}
+		if err := a.checkOrder(ctx, info.Seats, &bundle); err != nil {
+			return err
+		}
 		return a.setAmount(ctx, info.Seats, &bundle)
 	})
+}
+
+// checkOrder rejects a buyer's order that lacks something which the checkout of one of its events requires.
+func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.BundleInfo) (err error) {
+	if buyerOf(identityFrom(ctx)) == "" {
+		return nil
+	}
+	parts := []records.Part{{Event: a.ref, Seats: seats}}
+	if len(bundle.Parts) > 0 {
+		parts, err = records.Parts(ctx, a.ref, bundle)
+	}
+	for i := 0; i < len(parts) && err == nil; i++ {
+		// The buyer may have accepted terms that are newer than this replica's.
+		err = txn.Confirm(ctx, parts[i].Event, func(ref *catalog.Event) error { return orders.CheckAsked(&a.order, ref, i, parts[i].Seats) })
+	}
+	return err
 }
 
 func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.BundleInfo) (err error) {

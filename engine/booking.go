@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/orders"
 	"github.com/usherhq/usher/engine/internal/payments"
+	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
@@ -54,6 +55,7 @@ const (
 // Booking is a paid hold.
 type Booking struct {
 	BookingID     string        `json:"booking_id"`
+	Code          string        `json:"code"` // short, for people to read out, such as 7K3QM-X9TD4; see BookingQuery.Code
 	HoldID        string        `json:"hold_id"`
 	EventID       string        `json:"event_id"`
 	SeatIDs       []string      `json:"seat_ids"` // without cancelled seats
@@ -79,6 +81,8 @@ type Booking struct {
 	// Warnings has the event's rules that a change by staff has overridden. Only CancelBooking and MoveBooking set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	OrderDetails
+	// TermsAcceptedAt is when the payment with AcceptedTerms began; nil without them. For an imported booking it is BookedAt.
+	TermsAcceptedAt *time.Time `json:"terms_accepted_at,omitempty"`
 }
 
 // BookingByID returns a booking. Errors: ErrUnknownBooking, read errors.
@@ -160,8 +164,8 @@ func (b *Booking) addDisputes(ref *catalog.Event, n uint32, all []dispute.Record
 func bookingOf(ref *catalog.Event, info *inventory.BookingInfo) Booking {
 	seats, areas := placesOf(ref, info.Seats)
 	b := Booking{
-		BookingID: ref.BookingID(info.Number), HoldID: ref.HoldID(info.Hold), EventID: ref.ID, SeatIDs: seats, Areas: areas,
-		HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt),
+		BookingID: ref.BookingID(info.Number), Code: ref.BookingCode(info.Number), HoldID: ref.HoldID(info.Hold), EventID: ref.ID,
+		SeatIDs: seats, Areas: areas, HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt),
 	}
 	b.PaymentMethod, b.PaymentID, _ = strings.Cut(info.Payment, ":")
 	if info.State == inventory.BookingCancelled {
@@ -205,6 +209,8 @@ type OrderDetails struct {
 	Names          map[string]string `json:"names,omitempty"`           // by seat_id, or as pit#2 for the second place in an area, which responses name by its ticket_id; up to 128 bytes each
 	Email          string            `json:"email,omitempty"`           // up to 254 bytes
 	Metadata       map[string]any    `json:"metadata,omitempty"`        // up to 50 strings, numbers and bools, with keys of up to 64 bytes and values of up to 512
+	BuyerName      string            `json:"buyer_name,omitempty"`      // up to 128 bytes
+	AcceptedTerms  []string          `json:"accepted_terms,omitempty"`  // the addresses of the terms that the buyer has accepted, as in Checkout.TermsURL; they never change
 }
 
 // BookingChange updates a booking's order details. Nil and absent fields are unchanged.
@@ -212,6 +218,7 @@ type BookingChange struct {
 	BookingID      string
 	OrderReference *string           // empty: remove it
 	Email          *string           // likewise
+	BuyerName      *string           `json:",omitempty"` // likewise. The tag keeps the fingerprints of earlier releases
 	Names          map[string]string // as in OrderDetails, or by ticket_id; an empty name is removed
 	NoNames        bool              // remove all existing names first
 	Metadata       map[string]any    // a field with the value nil is removed
@@ -233,6 +240,9 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 	}
 	if c.SetEmail = r.Email != nil; c.SetEmail {
 		d.Email = *r.Email
+	}
+	if c.SetBuyerName = r.BuyerName != nil; c.SetBuyerName {
+		d.BuyerName = *r.BuyerName
 	}
 	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
 	request, err := json.Marshal(r)
@@ -281,7 +291,10 @@ func seatsToName(first HoldItem, items []HoldItem) []orders.Seats {
 
 // addOrder adds to a booking what its shop has stored with it. Names come with the tickets.
 func (b *Booking) addOrder(c *catalog.Catalog, o *boxoffice.OrderInfo) {
-	b.OrderReference, b.Email = o.Reference, o.Email
+	b.OrderReference, b.Email, b.BuyerName = o.Reference, o.Email, o.BuyerName
+	if len(o.Terms) > 0 {
+		b.AcceptedTerms, b.TermsAcceptedAt = slices.Clone(o.Terms), new(unixMilli(o.TermsAt))
+	}
 	if b.Imported = o.Imported; o.Imported {
 		b.BookedAt = unixMilli(o.BookedAt)
 	}
@@ -311,9 +324,13 @@ type BookingQuery struct {
 	Status   BookingStatus // empty: any
 	Owed     bool          // only bookings with refunds that have yet to be paid out
 
+	// Code is a Booking.Code as somebody has typed it. Case, spaces and dashes do not matter, O is 0, and I and L are 1. A typo
+	// gives an *InvalidError. Very rarely, bookings of two events have the same code.
+	Code string
+
 	OrderReference string
 	Email          string
-	Name           string // one or more words from one of the names
+	Name           string // one or more words from the buyer's name, or from one of the names on tickets
 	Metadata       string // KEY:VALUE of a metadata entry
 
 	After string // BookingPage.Next of the previous page of the same query
@@ -366,8 +383,8 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	if err := cmp.Or(input.PageLimit(&q.Limit), input.OneOf("status", q.Status, BookingBooked, BookingCancelled)); err != nil {
 		return out, err
 	}
-	if q.EventID+q.HolderID+q.OrderReference+q.Email+q.Name+q.Metadata == "" {
-		return out, input.Invalid("event_id", "is required, unless the query has holder_id, order_reference, email, name or metadata")
+	if q.EventID+q.HolderID+q.Code+q.OrderReference+q.Email+q.Name+q.Metadata == "" {
+		return out, input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
 	}
 	if q.HolderID != "" {
 		if q.HolderID, err = input.Holder(q.HolderID); err != nil {
@@ -375,11 +392,21 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 		}
 	}
 	out = records.BookingQuery{EventID: q.EventID, HolderID: q.HolderID, State: bookingStates[q.Status], After: q.After, Limit: q.Limit, Scope: q.Scope}
+	if q.Code != "" {
+		code, err := publicid.ParseCode(q.Code)
+		if err != nil {
+			return out, input.Invalid("code", "%v", err)
+		}
+		out.Code = &code
+	}
 	out.Order, err = orders.Query(q.OrderReference, q.Email, q.Name, q.Metadata)
 	out.List = func(epoch string) []string {
 		list := []string{"bookings", q.EventID, q.HolderID, string(q.Status), epoch}
 		if !out.Order.IsZero() {
 			list = append(list, q.OrderReference, q.Email, q.Name, q.Metadata)
+		}
+		if out.Code != nil {
+			list = append(list, "code", out.Code.String())
 		}
 		if q.Owed {
 			list = append(list, "owed")

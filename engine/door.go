@@ -228,6 +228,7 @@ type GuestQuery struct {
 type Guest struct {
 	Ticket
 	BookingID      string `json:"booking_id"`
+	BookingCode    string `json:"booking_code,omitempty"` // as in Booking.Code
 	HolderID       string `json:"holder_id"`
 	OrderReference string `json:"order_reference,omitempty"` // as in OrderDetails
 	Door           string `json:"door,omitempty"`            // where the ticket was checked in
@@ -254,7 +255,7 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 			}
 			in, _ := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: t.Booking, Code: t.Key})
 			page.Items[i] = Guest{
-				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), Door: in.Door,
+				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), BookingCode: v.BookingCode(t.Booking), Door: in.Door,
 				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(v.No, t.Booking).Reference,
 			}
 		}
@@ -265,6 +266,15 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 			return GuestPage{}, err
 		} else if cancelled {
 			page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == id })
+		}
+		code, err := records.Code(ctx, b)
+		if err != nil {
+			return GuestPage{}, err
+		}
+		for i := range page.Items {
+			if page.Items[i].BookingID == id {
+				page.Items[i].BookingCode = code
+			}
 		}
 	}
 	return page, err

@@ -37,6 +37,10 @@ type (
 	WaitingRoom = eventspec.WaitingRoom
 	// Channel reserves seats for buyers who know its key.
 	Channel = eventspec.Channel
+	// Checkout says what buyers are asked before they pay.
+	Checkout = eventspec.Checkout
+	// Ask says whether the checkout asks for something. Empty means that it does not.
+	Ask = eventspec.Ask
 	// Mode is an allocation pattern: how a claim gets its seats.
 	Mode = eventspec.Mode
 	// Orphans is the policy on single free seats that a claim would leave between taken ones.
@@ -58,6 +62,12 @@ const (
 	OrphansAllow  = eventspec.OrphansAllow
 	OrphansAvoid  = eventspec.OrphansAvoid  // leave one only if there is no other choice
 	OrphansForbid = eventspec.OrphansForbid // leave none
+)
+
+// The values of Ask.
+const (
+	Optional = eventspec.Optional
+	Required = eventspec.Required
 )
 
 // The values of WaitingRoom.Scope.
@@ -105,6 +115,7 @@ type Event struct {
 	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.Vouchers
 	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
 	CancelOnDispute  payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`  // as in EventSpec
+	Checkout         *Checkout             `json:"checkout,omitempty"`           // nil: buyers are asked nothing
 	Strategy         Mode                  `json:"strategy"`
 	Orphans          Orphans               `json:"orphans,omitempty"`
 	Limits           *Limits               `json:"limits,omitempty"`       // nil: none
@@ -195,6 +206,9 @@ func eventOf(v txn.View, now time.Time) Event {
 	}
 	if s.Limits != nil {
 		ev.Limits = new(*s.Limits)
+	}
+	if s.Checkout != nil {
+		ev.Checkout = new(*s.Checkout)
 	}
 	if s.OnsaleAt != nil {
 		ev.OnsaleAt = new(*s.OnsaleAt)

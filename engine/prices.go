@@ -35,6 +35,8 @@ type (
 	TicketRule = pricing.TicketRule
 	// ReservedType says who may have a ticket type besides staff.
 	ReservedType = eventspec.ReservedType
+	// TicketTypeInfo describes a ticket type to buyers.
+	TicketTypeInfo = eventspec.TicketTypeInfo
 	// Percent is a percentage in hundredths: 1250 is 12.5 %.
 	Percent = pricing.Percent
 )

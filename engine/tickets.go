@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/ticketcode"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
@@ -43,6 +44,8 @@ type SignedTicket struct {
 	// Signed is the text for the ticket's QR code: a JWT that scanners can verify with the event's TicketKeys, even
 	// offline.
 	Signed string `json:"ticket"`
+	// BookingCode is the Booking.Code, to print beside the QR code.
+	BookingCode string `json:"booking_code,omitempty"`
 }
 
 // TicketKey is a public key that verifies signed tickets: a JWK of RFC 7517 and RFC 8037.
@@ -147,10 +150,10 @@ func (e *Engine) SignedTickets(ctx context.Context, bookingID string) ([]SignedT
 	if err != nil {
 		return nil, err
 	}
-	return e.sign(ctx, b.Tickets)
+	return e.sign(ctx, b.Tickets, b.Code)
 }
 
-func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error) {
+func (e *Engine) sign(ctx context.Context, list []Ticket, bookingCode string) ([]SignedTicket, error) {
 	out := make([]SignedTicket, len(list))
 	var key ticketcode.Key
 	for i, t := range list {
@@ -164,7 +167,7 @@ func (e *Engine) sign(ctx context.Context, list []Ticket) ([]SignedTicket, error
 		if err != nil {
 			return nil, err
 		}
-		out[i] = SignedTicket{t, text}
+		out[i] = SignedTicket{t, text, bookingCode}
 	}
 	return out, nil
 }
@@ -187,7 +190,11 @@ func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, e
 	if err != nil {
 		return SignedTicket{}, err
 	}
-	signed, err := e.sign(ctx, []Ticket{found})
+	code, err := records.Code(ctx, records.Ref{Event: ref, Number: t.Booking})
+	if err != nil {
+		return SignedTicket{}, err
+	}
+	signed, err := e.sign(ctx, []Ticket{found}, code)
 	if err != nil {
 		return SignedTicket{}, err
 	}

@@ -41,6 +41,8 @@ type Spec struct {
 	// CancelOnDispute cancels a booking when a dispute of it is "open", or only when it is "lost", unless the event has begun.
 	// Empty means never.
 	CancelOnDispute payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`
+	// Checkout says what buyers are asked before they pay; nil means nothing.
+	Checkout *Checkout `json:"checkout,omitempty"`
 	// Strategy is the default mode for claims; empty means direct.
 	Strategy Mode `json:"strategy,omitempty"`
 	// Orphans says whether claims may leave single free seats; empty means allow.
@@ -135,6 +137,13 @@ type PriceSettings struct {
 	TicketRules map[string]pricing.TicketRule `json:"ticket_rules,omitempty"`
 	// ReservedTypes are the ticket types that not every buyer may have. For the others they do not exist.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitempty"`
+	// TicketTypeInfo describes ticket types to buyers, by ticket type.
+	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitempty"`
+}
+
+// TicketTypeInfo describes a ticket type to buyers.
+type TicketTypeInfo struct {
+	DisplayName string `json:"display_name,omitempty"` // shown in place of the type's name, up to 128 bytes
 }
 
 // ReservedType says who may have a ticket type besides staff: see access.Identity.IsStaffOf.

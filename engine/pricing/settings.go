@@ -33,6 +33,8 @@ type Fee struct {
 	Per     Per     `json:"per"`
 	Amount  *Money  `json:"amount,omitempty"`
 	Percent Percent `json:"percent,omitempty"`
+	// DisplayName is what buyers see in place of the fee's name, up to 128 bytes.
+	DisplayName string `json:"display_name,omitempty"`
 }
 
 // Per says how often a fee is charged.

@@ -48,10 +48,16 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	for i := range c.Items { // at the end, where the log leaves them out if there are none
 		listPlaces(f, &c.Items[i].Places)
 	}
+	for i := range c.Items {
+		c.Items[i].Order.listLater(f)
+	}
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ImportBookings) MinVersion() uint32 {
+	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Order.MinVersion() >= shard.CheckoutVersion }) {
+		return shard.CheckoutVersion
+	}
 	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return len(b.Places) > 0 }) {
 		return shard.TicketsVersion
 	}
@@ -111,7 +117,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 			return
 		default:
 			g.Hold = n
-			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: n, Order: b.Order, Imported: true, BookedAt: b.BookedAt})
+			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: n, Order: b.Order.acceptedAt(b.BookedAt), Imported: true, BookedAt: b.BookedAt})
 			if len(b.Places) > 0 {
 				o.write(c.Event).paid.setPlaces(o.gen, n, b.Places)
 			}

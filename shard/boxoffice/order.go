@@ -17,7 +17,8 @@ const (
 	MaxOrderFields    = 50  // metadata fields
 	MaxOrderKey       = 64  // of a metadata field
 	MaxOrderValue     = 512 // of a metadata field
-	// MaxOrder is for all names and metadata fields of an order together.
+	MaxTermsURL       = 512
+	// MaxOrder is for the names on tickets, the metadata fields and the terms of an order together.
 	MaxOrder = 32 << 10
 )
 
@@ -27,6 +28,12 @@ type Order struct {
 	Email     string
 	Names     []SeatName   // by Part and Seat
 	Free      []OrderField // by Key
+
+	// The rest is in listLater.
+
+	BuyerName string
+	Terms     []string // the addresses of the terms that the buyer has accepted, ascending
+	TermsAt   int64    // when the log got them, unix ms; 0 in a command
 }
 
 // SeatName is the name of the person who will use a ticket.
@@ -68,8 +75,18 @@ func (r *Order) list(f *fields.Fields) {
 	})
 }
 
-// MinVersion returns the cluster version that the order needs. Older releases know only names on seats.
+// listLater lists the fields from shard.CheckoutVersion. Orders stand in the middle of commands and records, so these go at the end.
+func (r *Order) listLater(f *fields.Fields) {
+	f.Text(&r.BuyerName, MaxOrderName)
+	fields.List(f, &r.Terms, shard.MaxItems, func(f *fields.Fields, address *string) { f.Text(address, MaxTermsURL) })
+	f.I64(&r.TermsAt)
+}
+
+// MinVersion returns the cluster version that the order needs. The oldest releases know only names on seats.
 func (r *Order) MinVersion() uint32 {
+	if r.BuyerName != "" || len(r.Terms) > 0 {
+		return shard.CheckoutVersion
+	}
 	if slices.ContainsFunc(r.Names, func(n SeatName) bool { return n.Seat >= seating.MaxSeats }) {
 		return shard.TicketsVersion
 	}
@@ -86,16 +103,37 @@ func (r *Order) NameOn(part int, key uint32) string {
 
 // IsZero reports whether there is nothing in the order.
 func (r *Order) IsZero() bool {
-	return r.Reference == "" && r.Email == "" && len(r.Names) == 0 && len(r.Free) == 0
+	return r.Reference == "" && len(r.Terms) == 0 && !r.HasPersonalData()
+}
+
+// HasPersonalData reports whether the order has anything that an erasure always removes.
+func (r *Order) HasPersonalData() bool {
+	return r.Email != "" || r.BuyerName != "" || len(r.Names) > 0 || len(r.Free) > 0
+}
+
+// erased returns the order without its personal data. The terms belong to the sale, and say nothing about the buyer.
+func (r *Order) erased() Order {
+	return Order{Reference: r.Reference, Terms: r.Terms, TermsAt: r.TermsAt}
+}
+
+// acceptedAt returns the order with the time at which its terms were accepted, if it has any.
+func (r *Order) acceptedAt(at int64) Order {
+	dated := *r
+	if dated.TermsAt = 0; len(r.Terms) > 0 {
+		dated.TermsAt = at
+	}
+	return dated
 }
 
 func (r *Order) equal(s *Order) bool {
-	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free)
+	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free) &&
+		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms)
 }
 
 // keepsAllOf reports whether the order has every text of an earlier one.
 func (r *Order) keepsAllOf(was *Order) bool {
 	return (was.Reference == "" || was.Reference == r.Reference) && (was.Email == "" || was.Email == r.Email) &&
+		(was.BuyerName == "" || was.BuyerName == r.BuyerName) &&
 		!slices.ContainsFunc(was.Names, func(n SeatName) bool { return r.NameOn(int(n.Part), n.Seat) != n.Name }) &&
 		!slices.ContainsFunc(was.Free, func(d OrderField) bool { return !slices.Contains(r.Free, d) })
 }
@@ -105,8 +143,11 @@ func (r *Order) Fits() bool {
 	return r.size() <= MaxOrder && len(r.Names) <= seating.MaxSeatsPerHold && len(r.Free) <= MaxOrderFields
 }
 
-// size returns the bytes of the order's names and metadata fields.
+// size returns the bytes that count towards MaxOrder.
 func (r *Order) size() (size int) {
+	for _, address := range r.Terms {
+		size += len(address)
+	}
 	for i := range r.Names {
 		size += len(r.Names[i].Name)
 	}
@@ -116,9 +157,10 @@ func (r *Order) size() (size int) {
 	return size
 }
 
-// OrderChange changes some of an order. What it does not name stays.
+// OrderChange changes some of an order. What it does not name stays, and so do the terms.
 type OrderChange struct {
 	SetReference, SetEmail bool
+	SetBuyerName           bool // written by ChangeOrder, at its end
 	NoNames, NoFree        bool // remove all that are there, before the new ones are added
 	Order                  Order
 }
@@ -138,6 +180,9 @@ func (c *OrderChange) of(r Order) Order {
 	}
 	if c.SetEmail {
 		r.Email = c.Order.Email
+	}
+	if c.SetBuyerName {
+		r.BuyerName = c.Order.BuyerName
 	}
 	if c.NoNames {
 		r.Names = nil

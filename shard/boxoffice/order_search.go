@@ -15,7 +15,7 @@ import (
 type OrderQuery struct {
 	Reference string
 	Email     string
-	Name      string // each word of it must be in the same name, in any spelling: see package spelling
+	Name      string // each word of it must be in the same name, the buyer's or a ticket's, in any spelling: see package spelling
 	Key       string // the key of a metadata field; empty: any
 	Value     string // of the metadata field; numbers and bools as in JSON
 	// Reaches reports whether to search the event with this id; nil: all events.
@@ -82,6 +82,11 @@ func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []O
 	}
 }
 
+// OrderMatches reports whether FindOrders would find a booking. Every booking matches a query that IsZero. Read-only.
+func (o *Office) OrderMatches(q *OrderQuery, at OrderAt) bool {
+	return q.matches(new(o.Order(at.Event, at.Booking).Order), spelling.NewQuery(q.Name))
+}
+
 func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 	if q.Reference != "" && joined(r.Reference) != joined(q.Reference) || q.Email != "" && joined(r.Email) != joined(q.Email) {
 		return false
@@ -91,7 +96,8 @@ func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 	}) {
 		return false
 	}
-	return q.Name == "" || slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
+	return q.Name == "" || r.BuyerName != "" && name.Matches(r.BuyerName) ||
+		slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
 }
 
 // joined returns a text in the form in which texts are compared.
@@ -127,6 +133,13 @@ func (r *Order) words(yield func(word) bool) {
 	if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) ||
 		r.Email != "" && !yield(newWord(ofEmail, joined(r.Email))) {
 		return
+	}
+	if r.BuyerName != "" {
+		for term := range spelling.Terms(r.BuyerName) {
+			if !yield(nameWord(term.Text)) {
+				return
+			}
+		}
 	}
 	for _, n := range r.Names {
 		for term := range spelling.Terms(n.Name) {

@@ -37,6 +37,7 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	key(f, &p.Key)
 	c.Order.list(f)
 	f.Text(&p.Seller, journal.MaxName)
+	c.Order.listLater(f)
 }
 
 // MinVersion implements [opcode.Versioned].
@@ -53,7 +54,7 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 	if o.seats.Apply(now, &c.Pay, out); out.Err == nil && !out.Replayed && !c.Order.IsZero() {
-		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order})
+		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
 		for range c.Order.size() / orderBytesPerKey {
 			o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
 		}
@@ -72,13 +73,20 @@ var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, O
 func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
 
 // MinVersion implements [opcode.Versioned].
-func (c *ChangeOrder) MinVersion() uint32 { return c.Change.Order.MinVersion() }
+func (c *ChangeOrder) MinVersion() uint32 {
+	if c.Change.SetBuyerName {
+		return shard.CheckoutVersion
+	}
+	return c.Change.Order.MinVersion()
+}
 
 func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
 	c.Change.list(f)
 	key(f, &c.Key)
+	f.Bool(&c.Change.SetBuyerName)
+	f.Text(&c.Change.Order.BuyerName, MaxOrderName)
 }
 
 // apply changes the order. A change that changes nothing is not in the feed. The error is ErrBadRequest if the order would not
@@ -110,7 +118,8 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 // reference is empty. It reports whether that has changed anything.
 func (o *Office) EraseOrder(event, booking uint32, reference string) bool {
 	r := o.read(event).orders.of(booking)
-	erased := Order{Reference: cmp.Or(reference, r.Order.Reference)}
+	erased := r.Order.erased()
+	erased.Reference = cmp.Or(reference, erased.Reference)
 	if r.Order.IsZero() || erased.equal(&r.Order) {
 		return false
 	}
@@ -134,6 +143,7 @@ func (r *orderRecord) Fields(f *fields.Fields) {
 	r.Order.list(f)
 	f.Bool(&r.Imported)
 	f.I64(&r.BookedAt)
+	r.Order.listLater(f)
 }
 
 func (r *orderRecord) keptUntil() int64 { return never }

@@ -30,6 +30,7 @@ func (r *unpaidOrder) Fields(f *fields.Fields) {
 	f.U32(&r.Checkout)
 	f.I64(&r.Until)
 	r.Order.list(f)
+	r.Order.listLater(f)
 }
 
 func (r *unpaidOrder) keptUntil() int64 { return r.Until }
@@ -100,15 +101,15 @@ func (o *Office) UnpaidOrder(checkout uint32) *Order {
 // UnpaidCheckouts returns the checkouts that have an UnpaidOrder, in no order. Some may be forgotten. Read-only.
 func (o *Office) UnpaidCheckouts() []uint32 { return slices.Collect(maps.Keys(o.unpaid.byCheckout)) }
 
-// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. The reference stays if keepReference is set, for the
-// booking that the checkout may still make.
+// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. The reference and the terms stay if keepReference is
+// set, for the booking that the checkout may still make.
 func (o *Office) EraseUnpaidOrder(checkout uint32, keepReference bool) {
 	n := o.unpaid.byCheckout[checkout]
 	if n == 0 {
 		return
 	}
-	if r := *o.unpaid.get(n); keepReference && r.Order.Reference != "" {
-		r.Order = Order{Reference: r.Order.Reference}
+	if r := *o.unpaid.get(n); keepReference && (r.Order.Reference != "" || len(r.Order.Terms) > 0) {
+		r.Order = r.Order.erased()
 		o.unpaid.put(o.gen, n, r)
 	} else {
 		o.unpaid.take(o.gen, checkout)

@@ -27,6 +27,7 @@ const (
 	colFirstName
 	colLastName
 	colEmail
+	colBuyerName // in Usher's export. Elsewhere such a column stands in for the attendee's name
 	colBookedAt
 	colBookedTime
 	colZone
@@ -91,6 +92,7 @@ var fields = [columns]sheet.Field{
 	colRefunded:      {Name: "paid_back", Twice: sheet.Join},
 	colLineRefunded:  {Name: "line_paid_back", Twice: sheet.Join},
 	colOrderRefunded: {Name: "order_paid_back", Twice: sheet.Join},
+	colBuyerName:     {Name: "exported_buyer_name"},
 	colOrderFee:      {Name: "exported_booking_fee"},
 	colCurrency:      {Name: "currency", Twice: sheet.Agree, Words: "Währung, devise, moneda, divisa"},
 	colPayment: {Name: "payment_id", Twice: sheet.Prefer,
@@ -194,6 +196,7 @@ var presets = []sheet.Preset{
 			"price_text": "line_total", "price": sheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": sheet.Metadata, "category": sheet.Metadata,
 			"paid": sheet.Ignore, "refunded": sheet.Ignore, "charged_back": sheet.Ignore, "net": sheet.Ignore, "owed": sheet.Ignore, "kept": sheet.Ignore, "for_resale": sheet.Ignore,
 			"booked_local": sheet.Ignore, "cancelled_local": sheet.Ignore, "checked_in_local": sheet.Ignore,
+			"buyer_name": "exported_buyer_name", "booking_code": sheet.Metadata, "accepted_terms": sheet.Metadata, "terms_accepted_at": sheet.Metadata,
 		},
 	},
 	{ // Eventbrite's attendee reports, whose amounts are those of one ticket.

@@ -55,7 +55,7 @@ func (r *reader) addBuyer(row table.Row, b *draft) error {
 	for _, f := range []struct {
 		field int
 		to    *string
-	}{{colHolder, &b.HolderID}, {colEmail, &b.Email}, {colPayment, &b.PaymentID}} {
+	}{{colHolder, &b.HolderID}, {colEmail, &b.Email}, {colBuyerName, &b.BuyerName}, {colPayment, &b.PaymentID}} {
 		text := r.personal(row, f.field)
 		switch {
 		case text == "" || text == *f.to:

@@ -90,6 +90,11 @@ func (ref *Event) BookingID(number uint32) string {
 	return ref.Ciphers.ID(publicid.Booking, ref.Group, ref.No, number)
 }
 
+// BookingCode returns the short code of one of the event's bookings.
+func (ref *Event) BookingCode(number uint32) string {
+	return ref.Ciphers.Code(ref.Group, ref.No, number).String()
+}
+
 // SeatIDs returns the ids of seats.
 func (ref *Event) SeatIDs(seats []uint32) []string {
 	ref, seats = ref.Covering(seats)

@@ -122,7 +122,7 @@ func (f *findings) addBooking(o *boxoffice.Office, n uint32) bool {
 	it := group.EraseItem{Kind: group.EraseBooking, Number: n, Holder: f.pseudonym(holder)}
 	if f.isPersonal(&order.Order, holder) {
 		it.Kind = group.EraseReference
-	} else if isErased(holder) && order.Email == "" && len(order.Names)+len(order.Free) == 0 {
+	} else if isErased(holder) && !order.HasPersonalData() {
 		return false
 	}
 	if f.bookings = append(f.bookings, it); o.Seats().BookingIsShown(f.at.event, n) {

@@ -1,5 +1,5 @@
-// Package orders validates what a shop stores with a booking (reference, e-mail, names and metadata), and converts it to
-// its form in the log.
+// Package orders validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms),
+// converts it to its form in the log, and checks it against what an event's checkout requires.
 package orders
 
 import (
@@ -24,16 +24,20 @@ type Details struct {
 	Names          map[string]string
 	Email          string
 	Metadata       map[string]any
+	BuyerName      string
+	AcceptedTerms  []string
 }
 
 // IsZero reports whether no field is set.
 func (d *Details) IsZero() bool {
-	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0
+	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0 && d.BuyerName == "" && len(d.AcceptedTerms) == 0
 }
 
 // WithoutNames returns the details that do not refer to seats.
 func (d *Details) WithoutNames() *Details {
-	return &Details{OrderReference: d.OrderReference, Email: d.Email, Metadata: d.Metadata}
+	rest := *d
+	rest.Names = nil
+	return &rest
 }
 
 // Seats are the places of a hold or a booking in one of its events.
@@ -80,6 +84,12 @@ func Convert(ctx context.Context, c *catalog.Catalog, d *Details, seats []Seats)
 		return o, err
 	}
 	if o.Email, err = Email(d.Email); err != nil {
+		return o, err
+	}
+	if o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName); err != nil {
+		return o, err
+	}
+	if o.Terms, err = acceptedTerms(d.AcceptedTerms); err != nil {
 		return o, err
 	}
 	if o.Names, err = seatNames(ctx, c, d.Names, seats); err != nil {
@@ -218,6 +228,9 @@ func Fingerprint(o *boxoffice.Order) string {
 	}
 	b = bytes.TrimSuffix(b, []byte(" "))
 	add("]}")
+	if o.BuyerName != "" || len(o.Terms) > 0 {
+		add("\n", o.BuyerName, "\n", strings.Join(o.Terms, "\n")) // none of them has a line break
+	}
 	return string(b)
 }
 

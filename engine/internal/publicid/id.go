@@ -5,8 +5,8 @@
 // the first bytes of AES over one block with the kind and the place. No two ids have the same
 // block, and on distinct blocks a block cipher is a pseudo-random function.
 //
-// Ciphers makes ids, Parse reads them, and ID.MadeWith verifies them. SealPosition and OpenPosition
-// are for positions in lists, which are not secret. The package is pure.
+// Ciphers makes ids, Parse reads them, and ID.MadeWith verifies them. Ciphers.Code makes the short codes
+// of bookings. SealPosition and OpenPosition are for positions in lists, which are not secret. The package is pure.
 package publicid
 
 import (

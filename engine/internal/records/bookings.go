@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm"
@@ -20,6 +21,7 @@ type BookingQuery struct {
 	EventID, HolderID string
 	State             inventory.BookingState // 0: any
 	Order             boxoffice.OrderQuery   // zero: any
+	Code              *publicid.Code         // nil: any
 	After             string
 	Limit             int
 	Scope             *access.Identity
@@ -36,11 +38,11 @@ type bookingWalk struct {
 	want  int        // how many a scan should find
 }
 
-// Bookings returns one page of bookings. read may get parts: see WholeBooking. In a search for orders it also gets bookings of
-// other events than the query's, since their later parts may be in that event.
+// Bookings returns one page of bookings. read may get parts: see WholeBooking. In a search for orders or a code it also gets
+// bookings of other events than the query's, since their later parts may be in that event.
 func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
 	w := bookingWalk{BookingQuery: q}
-	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && !q.Order.IsZero() {
+	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && (!q.Order.IsZero() || q.Code != nil) {
 		w.walk, err = newWalk(ctx, c, q.Scope, "")
 		w.Order.Reaches = q.Scope.Reaches
 	}
@@ -52,7 +54,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	}
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	if err := w.run(ctx, func(g *raftfsm.Group) (bool, error) {
-		if err := w.scan(g, q.Limit+1-len(p.items)); err != nil {
+		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
 			return false, err
 		}
 		for _, at := range w.found {
@@ -76,8 +78,11 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 }
 
 // scan sets found to the next bookings of a group, and advances past them.
-func (w *bookingWalk) scan(g *raftfsm.Group, want int) error {
-	if w.found, w.want = w.found[:0], want; w.Order.IsZero() {
+func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) error {
+	switch w.found, w.want = w.found[:0], want; {
+	case w.Code != nil:
+		return w.scanCode(ctx, g)
+	case w.Order.IsZero():
 		return g.View(w.scanBookings)
 	}
 	return g.ViewOffice(w.scanOrders)
@@ -108,17 +113,22 @@ func (w *bookingWalk) scanBookings(s *shard.State) {
 func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, ScanAtOnce, false
 	for _, at := range o.FindOrders(&w.Order, nil) {
-		ev := o.Seats().Event(at.Event)
-		if w.State != 0 && ev.Booking(at.Booking).State != w.State || w.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.HolderID {
-			continue
-		}
-		if w.EventID == "" || ev.ID() == w.EventID || ev.Booking(at.Booking).Bundle != 0 {
+		if w.selects(o, at) {
 			w.found = append(w.found, position{w.at.group, at.Event, at.Booking})
 		}
 	}
 	if w.at.event, w.at.number = w.Order.After.Event, w.Order.After.Booking; w.Order.Done {
 		w.at = position{group: w.at.group + 1}
 	}
+}
+
+// selects reports whether a booking that a search has found has the query's state and holder, and can be of its event.
+func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
+	ev := o.Seats().Event(at.Event)
+	if w.State != 0 && ev.Booking(at.Booking).State != w.State || w.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.HolderID {
+		return false
+	}
+	return w.EventID == "" || ev.ID() == w.EventID || ev.Booking(at.Booking).Bundle != 0
 }
 
 // resume decodes the query's cursor. If this replica does not have its booking yet, resume waits until it has caught up.

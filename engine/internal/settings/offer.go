@@ -50,7 +50,7 @@ func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 		return p
 	}
 	hidden, types := s.hides(channels), s.TypesFor(channels)
-	p.TicketTypes, p.TicketRules = types.TicketTypes, types.TicketRules
+	p.TicketTypes, p.TicketRules, p.TicketTypeInfo = types.TicketTypes, types.TicketRules, without(p.TicketTypeInfo, hidden)
 	for name, c := range p.ChannelPrices {
 		c.TicketTypes = without(c.TicketTypes, hidden)
 		p.ChannelPrices[name] = c

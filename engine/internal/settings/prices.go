@@ -26,6 +26,7 @@ func ClonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
 	return eventspec.PriceSettings{
 		TicketTypes: maps.Clone(p.TicketTypes), ChannelPrices: maps.Clone(p.ChannelPrices), SeatPrices: maps.Clone(p.SeatPrices),
 		Fees: maps.Clone(p.Fees), Vouchers: maps.Clone(p.Vouchers), TicketRules: maps.Clone(p.TicketRules), ReservedTypes: maps.Clone(p.ReservedTypes),
+		TicketTypeInfo: maps.Clone(p.TicketTypeInfo),
 	}
 }
 
@@ -45,6 +46,7 @@ func (s *Settings) SamePrices(t *Settings) bool {
 	a, b := s.Pricing(), t.Pricing()
 	sameCurrency := a.Currency() == b.Currency()
 	a.Vouchers, b.Vouchers = nil, nil
+	a.Fees, b.Fees = withoutDisplayNames(a.Fees), withoutDisplayNames(b.Fees)
 	return sameCurrency && sameJSON(a, b)
 }
 
@@ -57,7 +59,7 @@ func (s *Settings) CheckPrices(c *chart.Index) error {
 	for _, cat := range c.Chart().Categories {
 		venue.Categories = append(venue.Categories, cat.Name)
 	}
-	err := cmp.Or(s.Pricing().Check(&venue), s.checkReserved())
+	err := cmp.Or(s.Pricing().Check(&venue), s.checkReserved(), s.checkDisplayNames())
 	var bad *pricing.Problem
 	if errors.As(err, &bad) {
 		return input.Invalid(bad.Field, "%s", bad.What)

@@ -60,6 +60,7 @@ func from(spec *eventspec.Spec, was *Settings) (*Settings, error) {
 		input.OneOf("cancel_on_dispute", s.CancelOnDispute, payment.DisputeOpen, payment.DisputeLost),
 		checkLimits(s.Limits),
 		s.fillRoom(),
+		s.fillCheckout(),
 	)
 }
 

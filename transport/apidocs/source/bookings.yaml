@@ -164,8 +164,8 @@ tags:
 
     ## Order details
 
-    Alongside `payment`, you can attach your shop's own data to a booking: an `order_reference`, an `email`, the attendees' `names`,
-    and up to 50 `metadata` entries. These are stored atomically with the sale, even if the payment is late. You can
+    Alongside `payment`, you can attach your shop's own data to a booking: an `order_reference`, an `email`, a `buyer_name`,
+    the attendees' `names`, and up to 50 `metadata` entries. These are stored atomically with the sale, even if the payment is late. You can
     [search](#list-bookings) bookings by any of them and [update](#update-order-details) them later. They are visible to anyone who can
     read the booking.
 
@@ -182,6 +182,40 @@ tags:
     booking, set them to `null`. They are gone from responses immediately, and from the data directories of all nodes within
     `--erase-within`, 24 hours by default. The same goes for values that you replace. An [erasure](/docs/api/erasures) also removes
     the `holder_id`, covers all records of a person, and is applied again after a restore. Details sent with a payment that did not result in a booking are removed after 30 days.
+
+    ## What the checkout asks for
+
+    An event's [`checkout`](/docs/api/events#checkoutsettings) says which order details buyers are asked for, and
+    [`<usher-checkout>`](/docs/reference/components#order-details) shows a field for each.
+
+    | Setting | A buyer's request must have |
+    |---|---|
+    | `email: required` | `email` |
+    | `name: required` | `buyer_name` |
+    | `ticket_names: required` | An entry in `names` for each seat and standing place |
+    | `terms_url` | That address in `accepted_terms` |
+
+    Otherwise the response is 400 [`bad_request`](/docs/api/errors#bad_request) with the first missing `field`. Nothing is charged,
+    and the seats stay held. The settings at the time of payment apply, also to an offer from the waiting list. A multi-event hold must
+    satisfy each of its events.
+
+    Only requests with a [buyer's token](/docs/api/keys#buyer-tokens) are checked. A box office sells to people without an address,
+    and your own server may have taken the money already, so keys and imports may omit everything. A server without keys cannot tell
+    buyers from staff, and leaves the check to the page.
+
+    The booking records `accepted_terms` and `terms_accepted_at`. Neither can be updated, and an erasure keeps both.
+
+    ## Booking codes
+
+    Every booking has a `code` such as `7K3QM-X9TD4`, for a buyer to read out on the phone. It never changes, and is also on signed
+    tickets, in the door list and in exports. Find the booking with `GET /v1/bookings?code=7k3qm+x9td4`.
+
+    - Codes have no I, L, O or U. The search reads these as 1, 1, 0 and V, and ignores case, spaces and dashes.
+    - A code with one wrong character, or with two swapped, gets 400 [`bad_request`](/docs/api/errors#bad_request), and
+      never another booking.
+    - One code says nothing about the next. Still, a code is no credential: it finds only bookings that the caller may list, and admits nobody.
+    - Codes are unique within an event. Among a million bookings of many events, the chance that any two share a code is a few percent,
+      and the search then returns both.
 
     ## Booking ownership
 
@@ -263,7 +297,7 @@ paths:
         Returns the bookings of an event or a holder by event, oldest first. A multi-event booking appears in full in each event's
         list, and once in its holder's list.
 
-        You can also search by `order_reference`, `email`, `name` or a `metadata` entry. Results are in the order in which these
+        You can also search by [`code`](#booking-codes), `order_reference`, `email`, `name` or a `metadata` entry. Results are in the order in which these
         values were set, and matching ignores case and spaces. At least one filter is required, and all filters must match.
 
         JSON is paginated. The other formats stream all bookings. Beyond the caller's [share of streams](/docs/reference/limits#shared-budgets), requests get 503
@@ -281,7 +315,7 @@ paths:
         ticket_id, seat_id, area_id, section, row, number, category,
         price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at,
         seller, paid, refunded, charged_back, net, owed, kept, for_resale, booking_fee, voucher,
-        booked_local, cancelled_local, checked_in_local
+        booked_local, cancelled_local, checked_in_local, booking_code, buyer_name, accepted_terms, terms_accepted_at
         ```
 
         The columns from `paid` to `voucher` are the booking's [ledger](#the-ledger), and are only in its first row, so you can add them up.
@@ -301,6 +335,10 @@ paths:
         example: metalist:2030-05-01:19:30
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
+      - name: code
+        in: query
+        description: 'A [booking code](#booking-codes), as somebody has typed it.'
+        schema: {type: string, minLength: 1}
       - name: order_reference
         in: query
         schema: {type: string, minLength: 1}
@@ -310,7 +348,7 @@ paths:
         schema: {type: string, minLength: 1}
       - name: name
         in: query
-        description: 'One or more words from one of the `names`, in any order and [any spelling](/docs/reference/times-and-names#names).'
+        description: 'One or more words from the `buyer_name` or from one of the `names`, in any order and [any spelling](/docs/reference/times-and-names#names).'
         schema: {type: string, minLength: 1}
       - name: metadata
         in: query
@@ -814,6 +852,8 @@ components:
         order_reference: {type: string, maxLength: 128, description: 'Your shop''s order number. It does not have to be unique.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string, maxLength: 254}
+        buyer_name: {type: string, maxLength: 128}
+        accepted_terms: {type: array, maxItems: 64, items: {type: string, maxLength: 512}, description: 'The addresses of the [terms](#what-the-checkout-asks-for) that the buyer has accepted.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
     SeatNames:
       type: object
@@ -821,7 +861,7 @@ components:
       additionalProperties: {type: string}
     Metadata:
       type: object
-      description: 'Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.'
+      description: 'Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.'
       additionalProperties: true
     OrderChange:
       type: object
@@ -830,6 +870,7 @@ components:
         order_reference: {oneOf: [{type: string, maxLength: 128}, {type: 'null'}]}
         names: {oneOf: [{type: object, additionalProperties: {oneOf: [{type: string}, {type: 'null'}]}}, {type: 'null'}]}
         email: {oneOf: [{type: string, maxLength: 254}, {type: 'null'}]}
+        buyer_name: {oneOf: [{type: string, maxLength: 128}, {type: 'null'}]}
         metadata: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}
     ImportRequest:
       type: object
@@ -854,6 +895,8 @@ components:
         order_reference: {type: string, minLength: 1, maxLength: 128, description: 'The order number in the original system.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string, maxLength: 254}
+        buyer_name: {type: string, maxLength: 128}
+        accepted_terms: {type: array, maxItems: 64, items: {type: string, maxLength: 512}, description: 'The addresses of the terms that the buyer accepted at `booked_at`.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
         tickets:
           type: array
@@ -952,6 +995,7 @@ components:
       required: [booking_id, hold_id, event_id, seat_ids, holder_id, payment_id, status, booked_at]
       properties:
         booking_id: {type: string}
+        code: {type: string, description: 'A short [code](#booking-codes) for people, such as `7K3QM-X9TD4`. Every booking has one.'}
         hold_id: {type: string, description: 'The hold that became this booking. It changes when the booking is moved.'}
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
@@ -981,6 +1025,9 @@ components:
         order_reference: {type: string, description: 'Your shop''s order number.'}
         names: {$ref: '#/components/schemas/SeatNames'}
         email: {type: string}
+        buyer_name: {type: string}
+        accepted_terms: {type: array, items: {type: string}, description: 'The addresses of the [terms](#what-the-checkout-asks-for) that the buyer has accepted.'}
+        terms_accepted_at: {type: string, format: date-time, description: 'When the payment with `accepted_terms` began.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
     Ticket:
       type: object

@@ -241,6 +241,7 @@ components:
         price: {$ref: '#/components/schemas/Money'}
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
         ticket: {type: string, description: 'The [signed text](#offline-scanning) to encode in the QR code.'}
+        booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
     TicketKey:
       type: object
       required: [kty, crv, x, kid, alg, use]
@@ -267,6 +268,7 @@ components:
         ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
         name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
         booking_id: {type: string}
+        booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
         holder_id: {type: string}
         order_reference: {type: string, description: 'The shop''s order number.'}
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}

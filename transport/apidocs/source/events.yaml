@@ -725,6 +725,11 @@ components:
           type: object
           description: 'Ticket types that only staff may have, or also the buyers of some channels, keyed by type: `{"crew":{},"member":{"channels":["fanclub"]}}`.'
           additionalProperties: {$ref: '#/components/schemas/ReservedType'}
+        ticket_type_info:
+          type: object
+          description: 'What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`.'
+          additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}
+        checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
         cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.'}
         strategy:
@@ -788,6 +793,20 @@ components:
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
           - {type: 'null'}
+        ticket_type_info:
+          oneOf:
+          - {type: object, additionalProperties: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}}
+          - {type: 'null'}
+        checkout:
+          oneOf:
+          - type: object
+            additionalProperties: false
+            properties:
+              email: {oneOf: [{type: string, enum: [optional, required]}, {type: 'null'}]}
+              name: {oneOf: [{type: string, enum: [optional, required]}, {type: 'null'}]}
+              ticket_names: {oneOf: [{type: string, enum: [optional, required]}, {type: 'null'}]}
+              terms_url: {oneOf: [{type: string, maxLength: 512}, {type: 'null'}]}
+          - {type: 'null'}
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
         cancel_on_dispute: {oneOf: [{type: string, enum: [open, lost]}, {type: 'null'}]}
         orphans: {oneOf: [{type: string, enum: [allow, avoid, forbid]}, {type: 'null'}]}
@@ -831,6 +850,7 @@ components:
         per: {type: string, enum: [ticket, booking], description: 'A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event''s fees.'}
         amount: {$ref: '#/components/schemas/Money'}
         percent: {type: number, exclusiveMinimum: 0, maximum: 100, description: 'A percentage of the discounted price of the places, with at most two decimals.'}
+        display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the fee''s name.'}
     Voucher:
       type: object
       additionalProperties: false
@@ -872,6 +892,20 @@ components:
       additionalProperties: false
       properties:
         channels: {type: array, maxItems: 255, items: {type: string}, description: 'The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may.'}
+    TicketTypeInfo:
+      type: object
+      additionalProperties: false
+      properties:
+        display_name: {type: string, minLength: 1, maxLength: 128, description: 'What buyers see instead of the type''s name. Requests and tickets keep using the name.'}
+    CheckoutSettings:
+      type: object
+      additionalProperties: false
+      description: 'What buyers are [asked before they pay](/docs/api/bookings#what-the-checkout-asks-for). They are not asked for what is absent.'
+      properties:
+        email: {type: string, enum: [optional, required], description: 'The buyer''s e-mail address, stored as `email`.'}
+        name: {type: string, enum: [optional, required], description: 'The buyer''s name, stored as `buyer_name`.'}
+        ticket_names: {type: string, enum: [optional, required], description: 'A name for each ticket, stored in `names`.'}
+        terms_url: {type: string, minLength: 1, maxLength: 512, description: 'The terms that buyers must accept: an `https://` or `http://` URL, or a path on the origin of the buyer''s page. Bookings record it, so give each version of your terms its own address.'}
     TicketRule:
       type: object
       additionalProperties: false
@@ -950,6 +984,8 @@ components:
         fees: {type: object, additionalProperties: {$ref: '#/components/schemas/Fee'}}
         ticket_rules: {type: object, additionalProperties: {$ref: '#/components/schemas/TicketRule'}}
         reserved_types: {type: object, description: Only for keys., additionalProperties: {$ref: '#/components/schemas/ReservedType'}}
+        ticket_type_info: {type: object, additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}}
+        checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean}
         cancel_on_dispute: {type: string, enum: [open, lost]}
         strategy: {type: string, enum: [direct, skip_locked, optimistic, lease, queue, auto]}

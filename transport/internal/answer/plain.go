@@ -49,7 +49,7 @@ func NeverNull[T any](list []T) []T {
 // Booking returns a booking as JSON shows it: times in UTC, and no list null.
 func Booking(b engine.Booking) engine.Booking {
 	b.SeatIDs, b.Items = NeverNull(b.SeatIDs), items(b.Items)
-	b.BookedAt = b.BookedAt.UTC()
+	b.BookedAt, b.TermsAcceptedAt = b.BookedAt.UTC(), UTC(b.TermsAcceptedAt)
 	if b.CancelledAt != nil {
 		t := b.CancelledAt.UTC()
 		b.CancelledAt = &t

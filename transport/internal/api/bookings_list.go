@@ -23,6 +23,7 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 		EventID:        q.Text("event_id"),
 		HolderID:       c.Caller.Holder,
 		Status:         engine.BookingStatus(q.Text("status")),
+		Code:           q.Text("code"),
 		OrderReference: q.Text("order_reference"),
 		Email:          q.Text("email"),
 		Name:           q.Text("name"),
@@ -33,8 +34,8 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	if query.Status != "" && !slices.Contains(bookingStates, query.Status) {
 		q.Refuse("status", fmt.Sprintf("%q is not one of %s", query.Status, request.Joined(bookingStates)))
 	}
-	if valid && cmp.Or(query.EventID, query.HolderID, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
-		q.Refuse("event_id", "is missing, and so are holder_id, order_reference, email, name and metadata: one of them is required")
+	if valid && cmp.Or(query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
+		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name and metadata: one of them is required")
 	}
 	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeXLSX)
 	media, entries := format.Media, q.Flag("ledger")

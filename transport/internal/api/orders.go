@@ -38,7 +38,10 @@ func erasureReply(r engine.Erasure) Response {
 
 // readOrder reads what a shop stores with a booking.
 func readOrder(body *request.Fields) engine.OrderDetails {
-	d := engine.OrderDetails{OrderReference: body.TextOrEmpty("order_reference"), Email: body.TextOrEmpty("email")}
+	d := engine.OrderDetails{OrderReference: body.TextOrEmpty("order_reference"), Email: body.TextOrEmpty("email"), BuyerName: body.TextOrEmpty("buyer_name")}
+	if body.Has("accepted_terms") {
+		d.AcceptedTerms = body.Texts("accepted_terms")
+	}
 	d.Names, _ = readNames(body)
 	d.Metadata, _ = readMetadata(body)
 	return d
@@ -89,7 +92,7 @@ func textOrNull(f *request.Fields, name string) (text string) {
 func readOrderChange(c *Request) engine.BookingChange {
 	body := c.Body()
 	r := engine.BookingChange{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.OrderReference, r.Email = textChange(body, "order_reference"), textChange(body, "email")
+	r.OrderReference, r.Email, r.BuyerName = textChange(body, "order_reference"), textChange(body, "email"), textChange(body, "buyer_name")
 	r.Names, r.NoNames = readNames(body)
 	r.Metadata, r.NoMetadata = readMetadata(body)
 	return r

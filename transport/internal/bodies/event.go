@@ -36,6 +36,9 @@ func EventSpec(body *request.Fields) engine.EventSpec {
 	spec.PriceSettings = readPriceSettings(body)
 	spec.KeepAfterDecline = body.Flag("keep_after_decline", false)
 	spec.CancelOnDispute = request.Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
+	if body.Has("checkout") {
+		spec.Checkout = readCheckout(body.Object("checkout"))
+	}
 	if body.Has("limits") {
 		spec.Limits = readLimits(body.Object("limits"))
 	}
@@ -46,6 +49,13 @@ func EventSpec(body *request.Fields) engine.EventSpec {
 	return spec
 }
 
+func readCheckout(body *request.Fields) *engine.Checkout {
+	ask := func(name string) engine.Ask { return request.Choice(body, name, engine.Optional, engine.Required) }
+	c := &engine.Checkout{Email: ask("email"), Name: ask("name"), TicketNames: ask("ticket_names"), TermsURL: body.OptionalText("terms_url")}
+	_ = body.Done() // the whole body's Done returns this error too; the same holds below
+	return c
+}
+
 func readLimits(body *request.Fields) *engine.Limits {
 	limits := &engine.Limits{
 		PerHolder:      int(body.OptionalInteger("per_holder", 1, maxPerHolder)),
@@ -53,7 +63,7 @@ func readLimits(body *request.Fields) *engine.Limits {
 		MaxPerClaim:    int(body.OptionalInteger("max_per_claim", 1, engine.MaxSeatsPerHold)),
 		MaxHoldSeconds: int(body.OptionalInteger("max_hold_seconds", 1, int64(engine.MaxLongHold.Seconds()))),
 	}
-	_ = body.Done() // the whole body's Done returns this error too; the same holds below
+	_ = body.Done()
 	return limits
 }
 

@@ -14,13 +14,14 @@ const MaxUses = 10_000
 // readPriceSettings reads the settings of an event that decide what its places cost, besides prices.
 func readPriceSettings(body *request.Fields) engine.PriceSettings {
 	return engine.PriceSettings{
-		TicketTypes:   named(body, "ticket_types", Prices),
-		ChannelPrices: named(body, "channel_prices", readChannelPrices),
-		SeatPrices:    named(body, "seat_prices", readSeatPrice),
-		Fees:          named(body, "fees", readFee),
-		Vouchers:      named(body, "vouchers", Voucher),
-		TicketRules:   named(body, "ticket_rules", readTicketRule),
-		ReservedTypes: named(body, "reserved_types", readReservedType),
+		TicketTypes:    named(body, "ticket_types", Prices),
+		ChannelPrices:  named(body, "channel_prices", readChannelPrices),
+		SeatPrices:     named(body, "seat_prices", readSeatPrice),
+		Fees:           named(body, "fees", readFee),
+		Vouchers:       named(body, "vouchers", Voucher),
+		TicketRules:    named(body, "ticket_rules", readTicketRule),
+		ReservedTypes:  named(body, "reserved_types", readReservedType),
+		TicketTypeInfo: named(body, "ticket_type_info", readTicketTypeInfo),
 	}
 }
 
@@ -52,7 +53,7 @@ func readSeatPrice(body *request.Fields) engine.SeatPrice {
 }
 
 func readFee(body *request.Fields) engine.Fee {
-	fee := engine.Fee{Per: request.Choice(body, "per", engine.PerTicket, engine.PerBooking)}
+	fee := engine.Fee{Per: request.Choice(body, "per", engine.PerTicket, engine.PerBooking), DisplayName: body.OptionalText("display_name")}
 	if fee.Per == "" {
 		body.Refuse("per", "is missing: ticket or booking")
 	}
@@ -97,6 +98,10 @@ func readTicketRule(body *request.Fields) engine.TicketRule {
 		rule.Needs = body.Texts("needs")
 	}
 	return rule
+}
+
+func readTicketTypeInfo(body *request.Fields) engine.TicketTypeInfo {
+	return engine.TicketTypeInfo{DisplayName: body.OptionalText("display_name")}
 }
 
 func readReservedType(body *request.Fields) (r engine.ReservedType) {

@@ -19,7 +19,8 @@ var ticketColumns = slices.Concat([]string{
 	"booking_id", "event_id", "holder_id", "status", "payment_status", "payment_method", "payment_id", "booked_at", "cancelled_at",
 	"ticket_id", "seat_id", "area_id", "section", "row", "number", "category", "price", "currency", "price_text",
 	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at", "seller",
-}, totalColumns, []string{"for_resale", "booking_fee", "voucher", "booked_local", "cancelled_local", "checked_in_local"})
+}, totalColumns, []string{"for_resale", "booking_fee", "voucher", "booked_local", "cancelled_local", "checked_in_local"},
+	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at"})
 
 // Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
 // booking that has none left.
@@ -45,13 +46,14 @@ func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any,
 	if len(tickets) == 0 {
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
 	}
+	checkout := []any{b.Code, b.BuyerName, strings.Join(b.AcceptedTerms, " "), timeCell(b.TermsAcceptedAt)}
 	for i := range tickets {
 		t := &tickets[i]
 		local, err := times.cells(t.EventID, &b.BookedAt, b.CancelledAt, t.CheckedInAt)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local))
+		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout))
 		clear(money)
 	}
 	return all, nil

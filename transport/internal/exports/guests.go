@@ -23,7 +23,7 @@ func Guests(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], 
 // columns of the CSV. New ones come at the end, because some applications read columns by position.
 var columns = []string{
 	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
-	"ticket_type", "name", "order_reference", "checked_in_local",
+	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
 }
 
 func guestRows(g *engine.Guest, event *engine.Event) [][]any {
@@ -31,7 +31,7 @@ func guestRows(g *engine.Guest, event *engine.Event) [][]any {
 	if g.CheckedInAt != nil {
 		at, local = g.CheckedInAt.UTC().Format(time.RFC3339), engine.FormatTime(event.Local(*g.CheckedInAt))
 	}
-	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local}}
+	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode}}
 }
 
 // page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
@@ -52,10 +52,10 @@ tr { break-inside: avoid }
 </style>
 <h1>{{template "title" .}}</h1>
 <p>Event id {{.EventID}}{{if .CancelledAt}}. The event is cancelled.{{end}}</p>
-<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Ticket</thead>
+<table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Code<th>Ticket</thead>
 `))
 
-var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>…{{.Tail}}
+var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.BookingCode}}<td>…{{.Tail}}
 {{end}}`))
 
 type row struct{ *engine.Guest }

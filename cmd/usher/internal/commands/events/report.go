@@ -15,6 +15,9 @@ func printSettings(t *term.Term, e *engine.Event, prices []string) {
 	printPrices(t, e.Prices)
 	printChannels(t, e)
 	printSale(t, e)
+	if e.Checkout != nil {
+		t.Line("checkout: %s", checkoutWords(e.Checkout))
+	}
 	printWarnings(t, e, prices)
 }
 

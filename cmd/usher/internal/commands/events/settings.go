@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,6 +31,12 @@ type settingFlags struct {
 	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
 	Channel        []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
 	ChannelKey     []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
+	AskEmail       string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for the buyer's e-mail address."`
+	AskName        string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for the buyer's name."`
+	AskTicketNames string   `enum:",optional,required" default:"" placeholder:"optional|required" help:"Have the checkout ask for a name for each ticket."`
+	TermsURL       string   `placeholder:"URL" help:"The terms that buyers must accept. Each booking records this address."`
+	TypeName       []string `sep:"none" env:"-" placeholder:"TYPE=NAME" help:"What buyers see for a ticket type, e.g. 'child=Child under 14'. Repeatable."`
+	FeeName        []string `sep:"none" env:"-" placeholder:"FEE=NAME" help:"What buyers see for a fee, e.g. 'service=Service fee'. Repeatable."`
 	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees or vouchers. Flags take precedence."`
 }
 
@@ -54,7 +61,42 @@ func (f *settingFlags) addSettings(body map[string]any, eventDate string) error 
 	for category, price := range prices {
 		within(body, "prices")[category] = price
 	}
-	return f.addChannels(body)
+	for name, text := range map[string]string{"email": f.AskEmail, "name": f.AskName, "ticket_names": f.AskTicketNames, "terms_url": f.TermsURL} {
+		if text != "" {
+			within(body, "checkout")[name] = text
+		}
+	}
+	return cmp.Or(
+		addDisplayNames(body, "ticket_type_info", f.TypeName, "--type-name TYPE=NAME, e.g. 'child=Child under 14'"),
+		addDisplayNames(body, "fees", f.FeeName, "--fee-name FEE=NAME, e.g. 'service=Service fee'"),
+		f.addChannels(body),
+	)
+}
+
+// addDisplayNames gives entries of a setting their display names. An empty one becomes null, which removes it in a change.
+func addDisplayNames(body map[string]any, setting string, texts []string, want string) error {
+	names, err := values.Pairs(texts, want)
+	for key, name := range names {
+		entry := within(within(body, setting), key)
+		if entry["display_name"] = name; name == "" {
+			entry["display_name"] = nil
+		}
+	}
+	return err
+}
+
+// checkoutWords describes what an event's checkout asks for; empty: nothing.
+func checkoutWords(c *engine.Checkout) string {
+	if c == nil {
+		return ""
+	}
+	var asked []string
+	for _, f := range [][2]string{{"e-mail", string(c.Email)}, {"name", string(c.Name)}, {"ticket names", string(c.TicketNames)}, {"terms", c.TermsURL}} {
+		if f[1] != "" {
+			asked = append(asked, f[0]+" "+f[1])
+		}
+	}
+	return term.Joined(asked...)
 }
 
 // addGiven adds the values that are not zero to the body of a request.

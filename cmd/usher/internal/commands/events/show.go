@@ -62,6 +62,7 @@ func printEvent(t *term.Term, e *engine.Event) {
 	t.Field("name", e.Name)
 	t.Field("date", term.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
+	t.Field("checkout", checkoutWords(e.Checkout))
 	t.Field("settings", fmt.Sprint("version ", e.SettingsVersion))
 	t.Field("chart", e.ChartID)
 	t.Field("seats", fmt.Sprintf("%d booked, %d held, %d blocked, %d free", e.Seats.Booked, e.Seats.Held, e.Seats.Blocked, e.Seats.Available))
@@ -82,13 +83,23 @@ func printPriceList(t *term.Term, e *engine.Event) {
 	for _, ticketType := range slices.Sorted(maps.Keys(e.TicketTypes)) {
 		byCategory(ticketType, e.TicketTypes[ticketType])
 	}
+	for _, name := range slices.Sorted(maps.Keys(e.TicketTypeInfo)) {
+		t.Field("type", name+shownAs(e.TicketTypeInfo[name].DisplayName))
+	}
 	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
 		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.Fees)) {
 		fee := e.Fees[name]
-		t.Field("fee", fmt.Sprintf("%s: %s per %s", name, amountOrPercent(fee.Amount, fee.Percent), fee.Per))
+		t.Field("fee", fmt.Sprintf("%s: %s per %s", name, amountOrPercent(fee.Amount, fee.Percent), fee.Per)+shownAs(fee.DisplayName))
 	}
+}
+
+func shownAs(displayName string) string {
+	if displayName == "" {
+		return ""
+	}
+	return ", shown as " + displayName
 }
 
 // amountOrPercent describes a fee or a voucher, which has one of the two.

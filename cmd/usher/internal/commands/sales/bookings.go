@@ -19,7 +19,7 @@ import (
 // BookingsCmd groups the commands for what was sold.
 type BookingsCmd struct {
 	Create   bookingsCreateCmd   `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
-	List     bookingsListCmd     `cmd:"" help:"Find bookings by event, holder, order number, name, e-mail or metadata."`
+	List     bookingsListCmd     `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
 	Show     bookingsShowCmd     `cmd:"" help:"Show a booking: order, payment and tickets."`
 	Change   bookingsChangeCmd   `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
 	Move     bookingsMoveCmd     `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
@@ -67,6 +67,7 @@ func (f *paymentFlags) addPayment(body map[string]any) error {
 type orderFlags struct {
 	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
 	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
+	Buyer *string  `env:"-" placeholder:"NAME" help:"The buyer's name."`
 	Name  []string `env:"-" sep:"none" placeholder:"SEAT=NAME" help:"Who will use a seat, e.g. 'A-1=Ada Lovelace', or a standing place, e.g. 'pit#2=Bo'. Repeatable."`
 	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A metadata entry, e.g. school=Northside. Repeatable."`
 }
@@ -80,7 +81,7 @@ func (f *orderFlags) order() (map[string]any, error) {
 		return text
 	}
 	body := map[string]any{}
-	for field, text := range map[string]*string{"order_reference": f.Order, "email": f.Email} {
+	for field, text := range map[string]*string{"order_reference": f.Order, "email": f.Email, "buyer_name": f.Buyer} {
 		if text != nil {
 			body[field] = orNull(*text)
 		}
@@ -105,6 +106,7 @@ type bookingsCreateCmd struct {
 	Hold string `arg:"" placeholder:"HOLD" help:"The hold (hold_…). See usher holds create."`
 	paymentFlags
 	orderFlags
+	AcceptedTerms []string `env:"-" sep:"none" placeholder:"URL" help:"Record that the buyer has accepted the terms at this address. Repeatable."`
 	client.WriteFlags
 }
 
@@ -120,7 +122,9 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 	if body["payment"] == nil {
 		return errors.New("--paid or --payment is required, or at a counter --cash or --card")
 	}
-	body["hold_id"] = c.Hold
+	if body["hold_id"] = c.Hold; len(c.AcceptedTerms) > 0 {
+		body["accepted_terms"] = c.AcceptedTerms
+	}
 	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *term.Term, b *engine.Booking) {
 		if b.BookingID == "" { // the response is the hold
 			t.Line("%s is not booked yet: its payment is pending", c.Hold)
@@ -131,6 +135,7 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 type bookingsListCmd struct {
+	Code   string `env:"-" placeholder:"CODE" help:"The booking with this code, e.g. 7K3QM-X9TD4. Case, spaces and dashes do not matter."`
 	Event  string `placeholder:"ID" help:"Bookings of this event."`
 	Holder string `placeholder:"ID" help:"Bookings of this holder."`
 	Order  string `placeholder:"NUMBER" help:"Bookings with this order number."`
@@ -144,8 +149,8 @@ type bookingsListCmd struct {
 
 // Run prints a page of the bookings that match all flags.
 func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
-	if c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field == "" {
-		return errors.New("a filter is required: --event, --holder, --order, --email, --name or --field")
+	if c.Code+c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field == "" {
+		return errors.New("a filter is required: --code, --event, --holder, --order, --email, --name or --field")
 	}
 	field := c.Field
 	if field != "" {
@@ -157,27 +162,48 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	filters := client.Query{
 		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
-		"owed": client.Flag(c.Owed),
+		"owed": client.Flag(c.Owed), "code": c.Code,
 	}
 	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
 }
 
 func printBookings(t *term.Term, page *engine.BookingPage) {
-	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS"}
+	table := term.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS\tCODE"}
 	for _, b := range page.Items {
-		table.Add(b.BookingID, b.EventID, b.OrderReference, b.HolderID, b.Status, values.MoneyText(b.Amount), placesText(b.SeatIDs, b.Areas))
+		table.Add(b.BookingID, b.EventID, b.OrderReference, b.HolderID, b.Status, values.MoneyText(b.Amount), placesText(b.SeatIDs, b.Areas), b.Code)
 	}
 	table.Print(t)
 }
 
 type bookingsShowCmd struct {
-	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…), or its code."`
 	client.ReadFlags
 }
 
 // Run prints the booking as it stands.
 func (c *bookingsShowCmd) Run(ctx context.Context, t *term.Term) error {
-	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)), printBooking)
+	id, err := bookingID(ctx, c, c.Booking)
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)), printBooking)
+}
+
+// bookingID returns the id of the booking that an id or a code names. Only ids have an underscore.
+func bookingID(ctx context.Context, at client.Target, text string) (string, error) {
+	if text == "" || strings.Contains(text, "_") {
+		return text, nil
+	}
+	var page engine.BookingPage
+	switch _, err := client.Send(ctx, at, client.Get(client.Query{"code": text}.On("/v1/bookings")), &page); {
+	case err != nil:
+		return "", err
+	case len(page.Items) == 1:
+		return page.Items[0].BookingID, nil
+	case len(page.Items) == 0 && !page.Incomplete:
+		return "", fmt.Errorf("no booking has the code %q", text)
+	}
+	return "", fmt.Errorf("the code %q does not identify one booking: see usher bookings list --code", text)
 }
 
 type bookingsChangeCmd struct {
@@ -193,7 +219,7 @@ func (c *bookingsChangeCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	if len(body) == 0 {
-		return errors.New("nothing to change: give --order, --email, --name or --field")
+		return errors.New("nothing to change: give --order, --email, --buyer, --name or --field")
 	}
 	return client.Show(ctx, t, c, client.Patch(client.BookingPath(c.Booking), body), printBooking)
 }
@@ -224,11 +250,16 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
 func printBooking(t *term.Term, b *engine.Booking) {
 	t.Warn(b.Warnings)
 	t.Line("%s is %s", b.BookingID, b.Status)
+	t.Field("code", b.Code)
 	t.Field("event", t.Event(b.EventID))
 	t.Field("holder", b.HolderID)
 	t.Field("booked", t.Time(b.EventID, b.BookedAt))
 	t.Field("order", b.OrderReference)
+	t.Field("buyer", b.BuyerName)
 	t.Field("email", b.Email)
+	if b.TermsAcceptedAt != nil {
+		t.Field("terms", strings.Join(b.AcceptedTerms, ", ")+", accepted "+t.Time(b.EventID, *b.TermsAcceptedAt))
+	}
 	for _, key := range slices.Sorted(maps.Keys(b.Metadata)) {
 		t.Field("field", fmt.Sprintf("%s=%v", key, b.Metadata[key]))
 	}
