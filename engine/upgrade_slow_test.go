@@ -291,3 +291,36 @@ func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.
 	after("a seat is cancelled", errOf(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-6"}})))
 	return steps, b
 }
+
+// TestCheckoutWaitsForNewNodes: an older node would not ask buyers, and could not read the new order details.
+func TestCheckoutWaitsForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, event := open(t, newMembers(t).old(raftfsm.CheckoutVersion-1))
+	ctx, sold, held := t.Context(), book(t, e, hold(t, e, event, "A-1")), hold(t, e, event, "A-2")
+	if found := must(e.Bookings(ctx, engine.BookingQuery{Code: sold.Code}))(t); len(found.Items) != 1 {
+		t.Errorf("the code %s finds %+v", sold.Code, found)
+	}
+	change := func(change func(*engine.EventSpec)) error {
+		return errOf(e.ChangeEvent(ctx, engine.EventChange{EventID: event, Change: func(s *engine.EventSpec) error { change(s); return nil }}))
+	}
+	var all sync.WaitGroup
+	for name, call := range map[string]func() error{
+		"checkout": func() error {
+			return change(func(s *engine.EventSpec) { s.Checkout = &engine.Checkout{Email: engine.Optional} })
+		},
+		"display name": func() error {
+			return change(func(s *engine.EventSpec) {
+				s.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Percent: 1_00, DisplayName: "Service"}}
+			})
+		},
+		"buyer's name": func() error {
+			return errOf(e.ChangeBooking(ctx, engine.BookingChange{BookingID: sold.BookingID, BuyerName: new("")}))
+		},
+		"terms": func() error {
+			return errOf(e.Book(ctx, engine.BookRequest{HoldID: held.HoldID, PaymentMethod: "sandbox", OrderDetails: engine.OrderDetails{AcceptedTerms: []string{"/terms"}}}))
+		},
+	} {
+		all.Go(func() { wantRefusal(t, name, call(), engine.ErrStarting) })
+	}
+	all.Wait()
+}

@@ -57,6 +57,13 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 			return fmt.Errorf("seat %d has the name %q, want %q", p.Seat, name, b.tickets[i].name)
 		}
 	}
+	order := o.Order(0, n)
+	if dated := order.TermsAt > 0 && order.TermsAt <= h.now; order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || !order.Imported && dated != (b.terms != nil) {
+		return fmt.Errorf("its order is %+v, want the buyer %q and the terms %v", order, b.buyer, b.terms)
+	}
+	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil), boxoffice.OrderAt{Booking: n}) {
+		return fmt.Errorf("its buyer %q is not found", b.buyer)
+	}
 	if b.order != "" {
 		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil)
 		if !slices.Equal(found, []boxoffice.OrderAt{{Booking: n}}) {

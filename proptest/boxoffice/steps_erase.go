@@ -22,6 +22,7 @@ func (h *House) erase() error {
 	if b == nil || !chance.OneIn(h.Dice, 3) {
 		return nil
 	}
+	b.buyer = ""
 	for i := range b.tickets {
 		b.tickets[i].name = ""
 	}

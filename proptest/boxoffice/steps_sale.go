@@ -128,10 +128,10 @@ func (h *House) payHold(n uint32) error {
 	return h.follow()
 }
 
-// newOrder gives a booking an order with a name for each seat, or none.
+// newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms, or none.
 func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
-	if b.order = ""; wanted {
-		b.order = fmt.Sprint("order ", h.keys)
+	if b.order, b.buyer, b.terms = "", "", nil; wanted {
+		b.order, b.buyer, b.terms = fmt.Sprint("order ", h.keys), fmt.Sprint("buyer", h.keys), []string{fmt.Sprint("/terms/", h.settings)}
 	}
 	for i := range b.tickets {
 		t := &b.tickets[i]
@@ -140,7 +140,7 @@ func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
 			order.Names = append(order.Names, boxoffice.SeatName{Seat: t.seat, Name: t.name})
 		}
 	}
-	order.Reference = b.order
+	order.Reference, order.BuyerName, order.Terms = b.order, b.buyer, b.terms
 	return order
 }
 

@@ -83,6 +83,7 @@ type order struct {
 	expires time.Time // of the hold, or when it ended
 
 	bookingID string
+	code      string // of the booking, as it was first read
 	imported  bool
 	cancelled bool
 	payments  []*charge

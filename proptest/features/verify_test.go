@@ -1,6 +1,7 @@
 package features
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,6 +22,7 @@ func (w *world) verify() {
 			b := must(w.e.BookingByID(staff, o.bookingID))
 			verifyTickets(o, &b, "booking")
 			verifyMoney(o, &b, "booking")
+			w.verifyCode(o, &b)
 			if b = w.feed.bookings[o.bookingID]; !slices.ContainsFunc(o.tickets, (*ticket).isRemote) {
 				verifyTickets(o, &b, "the feed's copy of")
 			}
@@ -73,6 +75,14 @@ func verifyTickets(o *order, b *engine.Booking, source string) {
 	for _, t := range o.with(valid) {
 		same(views[t.id()], t.view(), "ticket", t.id(), "in", source, o.bookingID)
 	}
+}
+
+// verifyCode checks that a booking keeps its code, and that the code finds it alone.
+func (w *world) verifyCode(o *order, b *engine.Booking) {
+	o.code = cmp.Or(o.code, b.Code)
+	same(w.feed.bookings[o.bookingID].Code, o.code, "the code of the feed's copy of", o.bookingID)
+	found := must(w.e.Bookings(staff, engine.BookingQuery{Code: o.code})).Items
+	need(len(found) == 1 && found[0].BookingID == o.bookingID && found[0].Code == o.code, "the code %s of %s finds %+v", o.code, o.bookingID, found)
 }
 
 // verifyMoney compares a booking's ledger: its totals, and its entries by payment method.

@@ -55,6 +55,8 @@ var encodings = []struct {
 	{&UndoCheckIn{Event: 1, Checkin: 2, Booking: 3}, "010203"},
 	{&PayOrder{Pay: shard.Pay{Event: 1, Hold: 2, Token: 3, Amount: 4, Currency: [3]byte{'E', 'U', 'R'}, Parts: []int64{4}, Method: []byte("m"), Options: []byte("{}"), Grace: 5, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, Order: Order{Reference: "r", Email: "e", Names: []SeatName{{Part: 8, Seat: 9, Name: "n"}}, Free: []OrderField{{Key: "k", Kind: FreeJSON, Value: "1"}}}}, "010203084555520108016d027b7d0a06000000000000000000000000000000070000000000000000000000000000000000000000000000000000000000000001720165010809016e01016b020131"},
 	{&ChangeOrder{Event: 1, Booking: 2, Change: OrderChange{SetReference: true, SetEmail: true, NoNames: true, NoFree: true, Order: Order{Reference: "r"}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "01020101010101720000000600000000000000000000000000000007"},
+	{&PayOrder{Order: Order{BuyerName: "b", Terms: []string{"/t"}}}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000016201022f74"},
+	{&ChangeOrder{Change: OrderChange{SetBuyerName: true, Order: Order{BuyerName: "b"}}}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000010162"},
 	{&ImportBookings{Event: 1, Items: []ImportedBooking{{Import: shard.Import{Seats: []uint32{2, 3}, Holder: []byte("h"), Sale: inventory.Sale{Amount: 4, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("p")}}, BookedAt: 5, Order: Order{Reference: "r"}}}}, "010102020301680a0845555201700172"},
 }
 

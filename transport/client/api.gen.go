@@ -112,6 +112,24 @@ const (
 	CheckKindWork     CheckKind = "work"
 )
 
+// Defines values for CheckoutSettingsEmail.
+const (
+	CheckoutSettingsEmailOptional CheckoutSettingsEmail = "optional"
+	CheckoutSettingsEmailRequired CheckoutSettingsEmail = "required"
+)
+
+// Defines values for CheckoutSettingsName.
+const (
+	CheckoutSettingsNameOptional CheckoutSettingsName = "optional"
+	CheckoutSettingsNameRequired CheckoutSettingsName = "required"
+)
+
+// Defines values for CheckoutSettingsTicketNames.
+const (
+	CheckoutSettingsTicketNamesOptional CheckoutSettingsTicketNames = "optional"
+	CheckoutSettingsTicketNamesRequired CheckoutSettingsTicketNames = "required"
+)
+
 // Defines values for Consistency.
 const (
 	ConsistencyLeader       Consistency = "leader"
@@ -186,6 +204,24 @@ const (
 const (
 	EventChangeCancelOnDisputeLost EventChangeCancelOnDispute = "lost"
 	EventChangeCancelOnDisputeOpen EventChangeCancelOnDispute = "open"
+)
+
+// Defines values for EventChangeCheckoutEmail.
+const (
+	EventChangeCheckoutEmailOptional EventChangeCheckoutEmail = "optional"
+	EventChangeCheckoutEmailRequired EventChangeCheckoutEmail = "required"
+)
+
+// Defines values for EventChangeCheckoutName.
+const (
+	EventChangeCheckoutNameOptional EventChangeCheckoutName = "optional"
+	EventChangeCheckoutNameRequired EventChangeCheckoutName = "required"
+)
+
+// Defines values for EventChangeCheckoutTicketNames.
+const (
+	EventChangeCheckoutTicketNamesOptional EventChangeCheckoutTicketNames = "optional"
+	EventChangeCheckoutTicketNamesRequired EventChangeCheckoutTicketNames = "required"
 )
 
 // Defines values for EventChangeOrphans.
@@ -751,7 +787,10 @@ type BlockResult struct {
 
 // BookRequest defines model for BookRequest.
 type BookRequest struct {
-	Email string `json:"email,omitzero"`
+	// AcceptedTerms The addresses of the terms that the buyer has accepted.
+	AcceptedTerms []string `json:"accepted_terms,omitzero"`
+	BuyerName     string   `json:"buyer_name,omitzero"`
+	Email         string   `json:"email,omitzero"`
 
 	// FencingToken The hold's fencing token (the first event's, for a multi-event hold). Required only for leases.
 	FencingToken int64 `json:"fencing_token,omitzero"`
@@ -760,7 +799,7 @@ type BookRequest struct {
 	FencingTokens FencingTokens `json:"fencing_tokens,omitzero"`
 	HoldID        string        `json:"hold_id"`
 
-	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
 	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
@@ -778,6 +817,9 @@ type BookRequest struct {
 
 // Booking For a multi-event hold, the per-event fields describe the first event.
 type Booking struct {
+	// AcceptedTerms The addresses of the terms that the buyer has accepted.
+	AcceptedTerms []string `json:"accepted_terms,omitzero"`
+
 	// Amount The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.
 	Amount *Money `json:"amount,omitempty"`
 
@@ -785,9 +827,13 @@ type Booking struct {
 	Areas     []AreaRequest `json:"areas,omitzero"`
 	BookedAt  time.Time     `json:"booked_at"`
 	BookingID string        `json:"booking_id"`
+	BuyerName string        `json:"buyer_name,omitzero"`
 
 	// CancelledAt When the booking was fully cancelled.
 	CancelledAt time.Time `json:"cancelled_at,omitzero"`
+
+	// Code A short code for people, such as `7K3QM-X9TD4`. Every booking has one.
+	Code string `json:"code,omitzero"`
 
 	// Disputes The chargebacks of the booking's payments, if any.
 	Disputes []Dispute `json:"disputes,omitzero"`
@@ -809,7 +855,7 @@ type Booking struct {
 	// Ledger Absent if no seat has a price, and in the response to a sale.
 	Ledger *Ledger `json:"ledger,omitempty"`
 
-	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
 	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
@@ -839,6 +885,9 @@ type Booking struct {
 	// Seller Who sold the booking.
 	Seller string        `json:"seller,omitzero"`
 	Status BookingStatus `json:"status"`
+
+	// TermsAcceptedAt When the payment with `accepted_terms` began.
+	TermsAcceptedAt time.Time `json:"terms_accepted_at,omitzero"`
 
 	// Tickets One ticket per remaining seat and place. Absent once the booking is fully cancelled.
 	Tickets []Ticket `json:"tickets,omitzero"`
@@ -1360,6 +1409,30 @@ type CheckinRequest struct {
 	Ticket string `json:"ticket"`
 }
 
+// CheckoutSettings What buyers are asked before they pay. They are not asked for what is absent.
+type CheckoutSettings struct {
+	// Email The buyer's e-mail address, stored as `email`.
+	Email CheckoutSettingsEmail `json:"email,omitzero"`
+
+	// Name The buyer's name, stored as `buyer_name`.
+	Name CheckoutSettingsName `json:"name,omitzero"`
+
+	// TermsURL The terms that buyers must accept: an `https://` or `http://` URL, or a path on the origin of the buyer's page. Bookings record it, so give each version of your terms its own address.
+	TermsURL string `json:"terms_url,omitzero"`
+
+	// TicketNames A name for each ticket, stored in `names`.
+	TicketNames CheckoutSettingsTicketNames `json:"ticket_names,omitzero"`
+}
+
+// CheckoutSettingsEmail The buyer's e-mail address, stored as `email`.
+type CheckoutSettingsEmail string
+
+// CheckoutSettingsName The buyer's name, stored as `buyer_name`.
+type CheckoutSettingsName string
+
+// CheckoutSettingsTicketNames A name for each ticket, stored in `names`.
+type CheckoutSettingsTicketNames string
+
 // CodedVoucher A voucher with its code.
 type CodedVoucher struct {
 	Amount *Money `json:"amount,omitempty"`
@@ -1611,8 +1684,11 @@ type Event struct {
 	ChartID  string                   `json:"chart_id"`
 
 	// ChartSHA256 Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`.
-	ChartSHA256 string    `json:"chart_sha256"`
-	CreatedAt   time.Time `json:"created_at"`
+	ChartSHA256 string `json:"chart_sha256"`
+
+	// Checkout What buyers are asked before they pay. They are not asked for what is absent.
+	Checkout  *CheckoutSettings `json:"checkout,omitempty"`
+	CreatedAt time.Time         `json:"created_at"`
 
 	// Epoch Changes only when the event is restored from a backup. Versions from different epochs are not comparable.
 	Epoch     string `json:"epoch"`
@@ -1658,13 +1734,14 @@ type Event struct {
 	StartsAt time.Time `json:"starts_at"`
 
 	// Status `ended` means that the event started at least 24 h ago and its sale is over.
-	Status      EventStatus           `json:"status"`
-	Strategy    EventStrategy         `json:"strategy"`
-	TicketRules map[string]TicketRule `json:"ticket_rules,omitzero"`
-	TicketTypes map[string]Prices     `json:"ticket_types,omitzero"`
-	Timezone    string                `json:"timezone"`
-	Unpublished bool                  `json:"unpublished,omitzero"`
-	VenueID     string                `json:"venue_id"`
+	Status         EventStatus               `json:"status"`
+	Strategy       EventStrategy             `json:"strategy"`
+	TicketRules    map[string]TicketRule     `json:"ticket_rules,omitzero"`
+	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitzero"`
+	TicketTypes    map[string]Prices         `json:"ticket_types,omitzero"`
+	Timezone       string                    `json:"timezone"`
+	Unpublished    bool                      `json:"unpublished,omitzero"`
+	VenueID        string                    `json:"venue_id"`
 
 	// Version Increases with each change to the seats.
 	Version int64 `json:"version"`
@@ -1732,6 +1809,7 @@ type EventChange struct {
 
 	// Channels Only the listed channels are changed.
 	Channels nullable.Nullable[map[string]*Channel] `json:"channels,omitempty"`
+	Checkout nullable.Nullable[EventChangeCheckout] `json:"checkout,omitempty"`
 
 	// EventDate The new date of a postponed event.
 	EventDate   string                                        `json:"event_date,omitzero"`
@@ -1748,18 +1826,36 @@ type EventChange struct {
 	Orphans          nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
 
 	// Prices Only the listed categories are changed.
-	Prices        nullable.Nullable[map[string]*Money]          `json:"prices,omitempty"`
-	ReservedTypes nullable.Nullable[map[string]*map[string]any] `json:"reserved_types,omitempty"`
-	SeatPrices    nullable.Nullable[map[string]*map[string]any] `json:"seat_prices,omitempty"`
-	ShowTime      nullable.Nullable[string]                     `json:"show_time,omitempty"`
-	TicketRules   nullable.Nullable[map[string]*map[string]any] `json:"ticket_rules,omitempty"`
-	TicketTypes   nullable.Nullable[map[string]*map[string]any] `json:"ticket_types,omitempty"`
-	Unpublished   nullable.Nullable[bool]                       `json:"unpublished,omitempty"`
-	Vouchers      nullable.Nullable[map[string]*map[string]any] `json:"vouchers,omitempty"`
+	Prices         nullable.Nullable[map[string]*Money]          `json:"prices,omitempty"`
+	ReservedTypes  nullable.Nullable[map[string]*map[string]any] `json:"reserved_types,omitempty"`
+	SeatPrices     nullable.Nullable[map[string]*map[string]any] `json:"seat_prices,omitempty"`
+	ShowTime       nullable.Nullable[string]                     `json:"show_time,omitempty"`
+	TicketRules    nullable.Nullable[map[string]*map[string]any] `json:"ticket_rules,omitempty"`
+	TicketTypeInfo nullable.Nullable[map[string]*map[string]any] `json:"ticket_type_info,omitempty"`
+	TicketTypes    nullable.Nullable[map[string]*map[string]any] `json:"ticket_types,omitempty"`
+	Unpublished    nullable.Nullable[bool]                       `json:"unpublished,omitempty"`
+	Vouchers       nullable.Nullable[map[string]*map[string]any] `json:"vouchers,omitempty"`
 }
 
 // EventChangeCancelOnDispute defines model for EventChange.CancelOnDispute.
 type EventChangeCancelOnDispute string
+
+// EventChangeCheckoutEmail defines model for EventChange.Checkout.Email.
+type EventChangeCheckoutEmail string
+
+// EventChangeCheckoutName defines model for EventChange.Checkout.Name.
+type EventChangeCheckoutName string
+
+// EventChangeCheckoutTicketNames defines model for EventChange.Checkout.TicketNames.
+type EventChangeCheckoutTicketNames string
+
+// EventChangeCheckout defines model for EventChange.Checkout.
+type EventChangeCheckout struct {
+	Email       nullable.Nullable[EventChangeCheckoutEmail]       `json:"email,omitempty"`
+	Name        nullable.Nullable[EventChangeCheckoutName]        `json:"name,omitempty"`
+	TermsURL    nullable.Nullable[string]                         `json:"terms_url,omitempty"`
+	TicketNames nullable.Nullable[EventChangeCheckoutTicketNames] `json:"ticket_names,omitempty"`
+}
 
 // EventChangeLimits defines model for EventChange.Limits.
 type EventChangeLimits struct {
@@ -1798,6 +1894,9 @@ type EventSpec struct {
 
 	// ChartID The seat map.
 	ChartID string `json:"chart_id"`
+
+	// Checkout What buyers are asked before they pay. They are not asked for what is absent.
+	Checkout *CheckoutSettings `json:"checkout,omitempty"`
 
 	// EventDate For example, `2030-05-01`.
 	EventDate string `json:"event_date"`
@@ -1847,6 +1946,9 @@ type EventSpec struct {
 	// TicketRules Ticket types that can only be sold together with others, keyed by type: `{"child":{"needs":["adult"],"per_needed":3}}`.
 	TicketRules map[string]TicketRule `json:"ticket_rules,omitzero"`
 
+	// TicketTypeInfo What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`.
+	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitzero"`
+
 	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.
 	TicketTypes map[string]Prices `json:"ticket_types,omitzero"`
 
@@ -1890,6 +1992,9 @@ type ExtendRequest struct {
 // Fee Requires either `amount` or `percent`.
 type Fee struct {
 	Amount *Money `json:"amount,omitempty"`
+
+	// DisplayName What buyers see instead of the fee's name.
+	DisplayName string `json:"display_name,omitzero"`
 
 	// Per A per-`ticket` fee is refunded with its ticket, and a per-`booking` fee with the last place. A multi-event reservation pays each event's fees.
 	Per FeePer `json:"per"`
@@ -1949,9 +2054,12 @@ type FileColumn struct {
 // Guest A valid ticket in the door list.
 type Guest struct {
 	// AreaID Set for a place in a standing area.
-	AreaID    string `json:"area_id,omitzero"`
-	BookingID string `json:"booking_id"`
-	Category  string `json:"category,omitzero"`
+	AreaID string `json:"area_id,omitzero"`
+
+	// BookingCode The booking's short code.
+	BookingCode string `json:"booking_code,omitzero"`
+	BookingID   string `json:"booking_id"`
+	Category    string `json:"category,omitzero"`
 
 	// CheckedInAt Absent if the ticket is not checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
@@ -2215,13 +2323,17 @@ type HoldRequestOrphans string
 
 // ImportItem All of an order's seats for one event. Requires `seat_ids`, `areas` or both.
 type ImportItem struct {
+	// AcceptedTerms The addresses of the terms that the buyer accepted at `booked_at`.
+	AcceptedTerms []string `json:"accepted_terms,omitzero"`
+
 	// Amount The total amount paid.
 	Amount *Money        `json:"amount,omitempty"`
 	Areas  []AreaRequest `json:"areas,omitzero"`
 
 	// BookedAt When the booking was sold. Defaults to now.
-	BookedAt time.Time `json:"booked_at,omitzero"`
-	Email    string    `json:"email,omitzero"`
+	BookedAt  time.Time `json:"booked_at,omitzero"`
+	BuyerName string    `json:"buyer_name,omitzero"`
+	Email     string    `json:"email,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
@@ -2229,7 +2341,7 @@ type ImportItem struct {
 	// HolderID Defaults to the `email`, or to the `order_reference` if there is no email.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
 	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
@@ -2544,7 +2656,7 @@ type Limits struct {
 	PerHolder int64 `json:"per_holder,omitzero"`
 }
 
-// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB.
+// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 type Metadata map[string]any
 
 // Money defines model for Money.
@@ -2665,6 +2777,7 @@ type OfferTickets struct {
 
 // OrderChange defines model for OrderChange.
 type OrderChange struct {
+	BuyerName      nullable.Nullable[string]             `json:"buyer_name,omitempty"`
 	Email          nullable.Nullable[string]             `json:"email,omitempty"`
 	Metadata       nullable.Nullable[map[string]any]     `json:"metadata,omitempty"`
 	Names          nullable.Nullable[map[string]*string] `json:"names,omitempty"`
@@ -3444,8 +3557,11 @@ type SetVenueOriginsRequest struct {
 // SignedTicket A ticket with the text of its QR code.
 type SignedTicket struct {
 	// AreaID Set for a place in a standing area.
-	AreaID   string `json:"area_id,omitzero"`
-	Category string `json:"category,omitzero"`
+	AreaID string `json:"area_id,omitzero"`
+
+	// BookingCode The booking's short code.
+	BookingCode string `json:"booking_code,omitzero"`
+	Category    string `json:"category,omitzero"`
 
 	// CheckedInAt Absent if the ticket is not checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
@@ -3554,6 +3670,12 @@ type TicketRule struct {
 
 	// PerNeeded The maximum number of these tickets per required ticket. Unlimited by default.
 	PerNeeded int64 `json:"per_needed,omitzero"`
+}
+
+// TicketTypeInfo defines model for TicketTypeInfo.
+type TicketTypeInfo struct {
+	// DisplayName What buyers see instead of the type's name. Requests and tickets keep using the name.
+	DisplayName string `json:"display_name,omitzero"`
 }
 
 // TicketsResult defines model for TicketsResult.
@@ -3870,11 +3992,14 @@ type BookingsParams struct {
 	EventID EventID `form:"event_id" json:"event_id,omitzero"`
 
 	// HolderID Restricts the request to this holder's bookings. See booking ownership.
-	HolderID       *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
-	OrderReference string  `form:"order_reference" json:"order_reference,omitzero"`
-	Email          string  `form:"email" json:"email,omitzero"`
+	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 
-	// Name One or more words from one of the `names`, in any order and any spelling.
+	// Code A booking code, as somebody has typed it.
+	Code           string `form:"code" json:"code,omitzero"`
+	OrderReference string `form:"order_reference" json:"order_reference,omitzero"`
+	Email          string `form:"email" json:"email,omitzero"`
+
+	// Name One or more words from the `buyer_name` or from one of the `names`, in any order and any spelling.
 	Name string `form:"name" json:"name,omitzero"`
 
 	// Metadata A key and a value, separated by a colon.

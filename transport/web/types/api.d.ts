@@ -1887,6 +1887,11 @@ export interface components {
             reserved_types?: {
                 [key: string]: components["schemas"]["ReservedType"];
             };
+            /** What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. */
+            ticket_type_info?: {
+                [key: string]: components["schemas"]["TicketTypeInfo"];
+            };
+            checkout?: components["schemas"]["CheckoutSettings"];
             /**
              * After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.
              * @default false
@@ -1964,6 +1969,17 @@ export interface components {
                     [key: string]: unknown;
                 } | null;
             } | null;
+            ticket_type_info?: {
+                [key: string]: {
+                    [key: string]: unknown;
+                } | null;
+            } | null;
+            checkout?: {
+                email?: ("optional" | "required") | null;
+                name?: ("optional" | "required") | null;
+                ticket_names?: ("optional" | "required") | null;
+                terms_url?: string | null;
+            } | null;
             keep_after_decline?: boolean | null;
             cancel_on_dispute?: ("open" | "lost") | null;
             orphans?: ("allow" | "avoid" | "forbid") | null;
@@ -2008,6 +2024,8 @@ export interface components {
             amount?: components["schemas"]["Money"];
             /** A percentage of the discounted price of the places, with at most two decimals. */
             percent?: number;
+            /** What buyers see instead of the fee's name. */
+            display_name?: string;
         };
         /** Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees. */
         Voucher: {
@@ -2051,6 +2069,27 @@ export interface components {
         ReservedType: {
             /** The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may. */
             channels?: string[];
+        };
+        TicketTypeInfo: {
+            /** What buyers see instead of the type's name. Requests and tickets keep using the name. */
+            display_name?: string;
+        };
+        /** What buyers are asked before they pay. They are not asked for what is absent. */
+        CheckoutSettings: {
+            /**
+             * The buyer's e-mail address, stored as `email`.
+             */
+            email?: "optional" | "required";
+            /**
+             * The buyer's name, stored as `buyer_name`.
+             */
+            name?: "optional" | "required";
+            /**
+             * A name for each ticket, stored in `names`.
+             */
+            ticket_names?: "optional" | "required";
+            /** The terms that buyers must accept: an `https://` or `http://` URL, or a path on the origin of the buyer's page. Bookings record it, so give each version of your terms its own address. */
+            terms_url?: string;
         };
         TicketRule: {
             /** The same reservation must include one of these types for the same event. Defaults to any ticket with no type, or with a type that has no rule. */
@@ -2173,6 +2212,10 @@ export interface components {
             reserved_types?: {
                 [key: string]: components["schemas"]["ReservedType"];
             };
+            ticket_type_info?: {
+                [key: string]: components["schemas"]["TicketTypeInfo"];
+            };
+            checkout?: components["schemas"]["CheckoutSettings"];
             keep_after_decline?: boolean;
             cancel_on_dispute?: "open" | "lost";
             strategy: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
@@ -2576,13 +2619,16 @@ export interface components {
             order_reference?: string;
             names?: components["schemas"]["SeatNames"];
             email?: string;
+            buyer_name?: string;
+            /** The addresses of the terms that the buyer has accepted. */
+            accepted_terms?: string[];
             metadata?: components["schemas"]["Metadata"];
         };
         /** Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`. */
         SeatNames: {
             [key: string]: string;
         };
-        /** Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB. */
+        /** Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB. */
         Metadata: {
             [key: string]: unknown;
         };
@@ -2592,6 +2638,7 @@ export interface components {
                 [key: string]: string | null;
             } | null;
             email?: string | null;
+            buyer_name?: string | null;
             metadata?: {
                 [key: string]: unknown;
             } | null;
@@ -2621,6 +2668,9 @@ export interface components {
             order_reference: string;
             names?: components["schemas"]["SeatNames"];
             email?: string;
+            buyer_name?: string;
+            /** The addresses of the terms that the buyer accepted at `booked_at`. */
+            accepted_terms?: string[];
             metadata?: components["schemas"]["Metadata"];
             /** Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee. */
             tickets?: components["schemas"]["ImportTicket"][];
@@ -2739,6 +2789,8 @@ export interface components {
         /** For a multi-event hold, the per-event fields describe the first event. */
         Booking: {
             booking_id: string;
+            /** A short code for people, such as `7K3QM-X9TD4`. Every booking has one. */
+            code?: string;
             /** The hold that became this booking. It changes when the booking is moved. */
             hold_id: string;
             event_id: components["schemas"]["EventID"];
@@ -2787,6 +2839,11 @@ export interface components {
             order_reference?: string;
             names?: components["schemas"]["SeatNames"];
             email?: string;
+            buyer_name?: string;
+            /** The addresses of the terms that the buyer has accepted. */
+            accepted_terms?: string[];
+            /** When the payment with `accepted_terms` began. */
+            terms_accepted_at?: string;
             metadata?: components["schemas"]["Metadata"];
         };
         /** A ticket for one seat or place. */
@@ -2983,6 +3040,8 @@ export interface components {
             checked_in_at?: string;
             /** The signed text to encode in the QR code. */
             ticket: string;
+            /** The booking's short code. */
+            booking_code?: string;
         };
         TicketKey: {
             /** @constant */
@@ -3015,6 +3074,8 @@ export interface components {
             /** The attendee's name, from the booking's `names`. */
             name?: string;
             booking_id: string;
+            /** The booking's short code. */
+            booking_code?: string;
             holder_id: string;
             /** The shop's order number. */
             order_reference?: string;
@@ -4701,9 +4762,11 @@ export interface operations {
                 event_id?: components["schemas"]["EventID"];
                 /** Restricts the request to this holder's bookings. See booking ownership. */
                 holder_id?: components["parameters"]["OfHolder"];
+                /** A booking code, as somebody has typed it. */
+                code?: string;
                 order_reference?: string;
                 email?: string;
-                /** One or more words from one of the `names`, in any order and any spelling. */
+                /** One or more words from the `buyer_name` or from one of the `names`, in any order and any spelling. */
                 name?: string;
                 /** A key and a value, separated by a colon. */
                 metadata?: string;
