@@ -79,6 +79,12 @@
       need([undefined, 'stripe', 'night', 'flat'].includes(options.appearance?.theme), 'there is no such theme');
     }
 
+    update(options) {
+      only(options, 'amount', 'currency');
+      need(Number.isInteger(options.amount) && options.amount > 0, 'amount must be a whole number above 0');
+      window.stripeWasAskedFor = { ...window.stripeWasAskedFor, ...options };
+    }
+
     create(type) {
       need(type === 'payment', 'only a payment element can be made');
       need(!this.element || this.element.destroyed, 'there is a payment element already');

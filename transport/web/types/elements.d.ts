@@ -16,11 +16,14 @@ export type Options = Omit<ClientOptions, 'base' | 'token' | 'onTokenEnd' | 'hol
 /** How a hold is paid. */
 export type Payment = BookRequest['payment'];
 
+/** What is stored with a booking besides its payment. The checkout fills in what the event asks for. */
+export type OrderDetails = Pick<BookRequest, 'email' | 'buyer_name' | 'names' | 'accepted_terms' | 'order_reference' | 'metadata'>;
+
 /**
  * Collects the payment for a hold. It returns how Usher should book the hold, or nothing if the shop's server has booked it. If it
  * throws, the error's message is shown to the buyer.
  */
-export type Pay = (hold: Hold) => Payment | void | Promise<Payment | void>;
+export type Pay = (hold: Hold, details: OrderDetails) => Payment | void | Promise<Payment | void>;
 
 /** The `detail` of each event. */
 export interface Details {
@@ -66,7 +69,7 @@ export interface UsherElement extends HTMLElement {
   /** Releases the held seats. */
   release(): Promise<void>;
   /** Books the held seats. Null if that failed, or if the payment is still in progress; `usher-book` fires when it succeeds. */
-  book(payment: Payment): Promise<Booking | null>;
+  book(payment: Payment, details?: OrderDetails): Promise<Booking | null>;
 }
 
 export interface UsherSeatMap extends UsherElement {

@@ -9,6 +9,7 @@ import { Held } from './held.js';
 import { KeptChoice } from './keptchoice.js';
 import { Memory } from './memory.js';
 import { Paying } from './paying.js';
+import { Details } from '../order/details.js';
 import { Prices } from '../event/prices.js';
 import { Quoting } from './quoting.js';
 import { Recovery } from './recovery.js';
@@ -76,7 +77,7 @@ export class Checkout {
     this.words = o.words;
     this.holderId = o.holderId;
     this.onChange = () => {
-      for (const part of [this.changing, this.quoting, this.keptChoice]) part.sync();
+      for (const part of [this.changing, this.quoting, this.keptChoice, this.details]) part.sync();
       o.onChange();
     };
     this.onDoubt = o.onDoubt ?? (() => {});
@@ -103,6 +104,7 @@ export class Checkout {
     this.quoting = new Quoting(this);
     this.changing = new Changing(this);
     this.voucher = new Voucher(this);
+    this.details = new Details(this, o.session);
     this.keptChoice = new KeptChoice(this, o.session);
     this.keptChoice.restore();
   }
@@ -406,12 +408,13 @@ export class Checkout {
 
   // ---- booking
 
-  /** @param {import('../usher.js').BookRequest['payment']} payment */
-  async book(payment) {
+  /** @param {import('../usher.js').BookRequest['payment']} payment @param {import('../order/details.js').OrderDetails} [given]  by the shop's page, besides what the buyer has typed */
+  async book(payment, given) {
     if (this.changing.pending) await this.changing.settle();
     if (this.phase !== 'held' || this.busy || this.changing.pending) return;
     const { hold_id, fencing_token } = this.held.hold;
-    await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment }));
+    const details = this.details.check(given);
+    if (details) await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment }, details));
   }
 
   /** Leaves a purchase whose money is being refunded, to choose other seats. */
@@ -497,6 +500,7 @@ export class Checkout {
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (this.phase === 'holding' && this.voucher.rejected(error)) return this.onChange();
+    if (this.details.rejected(error)) return undefined;
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
     if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
     this.say(text, 'warn', true);

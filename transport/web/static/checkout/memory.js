@@ -48,7 +48,7 @@ export class Memory {
 
   /** @returns {Pending[]} the unanswered requests of all tabs, the newest first. Those older than a hold lasts are left out, except cancellations */
   get unanswered() {
-    const stored = entries(this.store, this.#pendingKey('')).map(([, pending]) => pending);
+    const stored = entries(this.store, this.#pendingKey('')).map(([, pending]) => this.#withPersonal(pending));
     return [...stored, ...this.unstored.values()].filter((p) => p.kind === 'cancel' || this.isRecent(p)).sort((a, b) => b.at - a.at);
   }
 
@@ -62,21 +62,34 @@ export class Memory {
     return this.#read(this.session, this.#pendingKey(pending.key)) !== null;
   }
 
-  /** Stores a request and its idempotency key before it is sent. The same request again keeps its key. @param {Pending["kind"]} kind @param {object} body @returns {Pending} */
-  record(kind, body) {
+  /** Fills in the personal fields of a stored request, if this tab has them. @param {Pending} pending */
+  #withPersonal(pending) {
+    return { ...pending, body: { ...pending.body, ...this.#read(this.session, this.#pendingKey(pending.key)) } };
+  }
+
+  /**
+   * Stores a request and its idempotency key before it is sent. The same request again keeps its key.
+   *
+   * @param {Pending["kind"]} kind
+   * @param {object} fields
+   * @param {object} [personal]  more fields, which must not outlast this tab, because no erasure reaches the browser. Other tabs read null
+   * @returns {Pending}
+   */
+  record(kind, fields, personal = {}) {
     const { unanswered } = this;
+    const body = { ...fields, ...personal };
     const text = JSON.stringify(body);
     const same = unanswered.find((p) => p.kind === kind && JSON.stringify(p.body) === text);
     const pending = { kind, body, key: same?.key ?? newKey(), at: same?.at ?? Date.now() };
     if (kind === 'reserve') for (const p of unanswered) if (p !== same && p.kind === kind && this.isOwn(p)) this.#keep({ ...p, replaced: true });
-    this.#keep(pending);
-    this.#write(this.session, this.#pendingKey(pending.key), true);
+    this.#keep(pending, { ...fields, ...Object.fromEntries(Object.keys(personal).map((name) => [name, null])) });
+    this.#write(this.session, this.#pendingKey(pending.key), personal);
     return pending;
   }
 
-  /** @param {Pending} pending */
-  #keep(pending) {
-    if (!this.#write(this.store, this.#pendingKey(pending.key), pending)) this.unstored.set(pending.key, pending);
+  /** @param {Pending} pending @param {object} [body]  what all tabs may read of it */
+  #keep(pending, body = pending.body) {
+    if (!this.#write(this.store, this.#pendingKey(pending.key), { ...pending, body })) this.unstored.set(pending.key, pending);
   }
 
   /** Deletes a request that has a response. @param {Pending} pending */
@@ -88,6 +101,7 @@ export class Memory {
   /** Deletes the old requests of all events: a buyer may never open their pages again. Cancellations stay, as tickets do, until the server is asked about them. */
   #dropOld() {
     for (const [name, { kind, at }] of entries(this.store, PENDING)) if (kind !== 'cancel' && !(at > Date.now() - OLD)) this.#write(this.store, name, null);
+    for (const [name] of entries(this.session, PENDING)) if (!this.#read(this.store, name)) this.#write(this.session, name, null);
   }
 
   /** @returns {import('./refund.js').Ticket[]} */

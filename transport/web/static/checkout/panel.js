@@ -1,4 +1,5 @@
 import { h } from '../elements/dom.js';
+import { OrderForm } from '../order/form.js';
 import { payForm, payFormName, questionForm } from '../pay/forms.js';
 import { Sheet } from '../sheet/sheet.js';
 import { Basket } from './basket.js';
@@ -34,6 +35,7 @@ export class CheckoutPanel {
   #open(signal) {
     const { visit } = this;
     const sheet = new Sheet(this.element, this.frame, visit, { rank: () => (this.#waitsForTurn() ? 0 : 2), status: () => this.basket.status(), onDock: () => signal.aborted || this.#render() }, signal);
+    this.order = new OrderForm(visit.checkout);
     this.basket = new Basket(this.box, visit, { element: this.element, payment: this.payment, sheet, signal, book: () => visit.checkout.paying.collect(this.form) });
     for (const topic of ['change', 'tickets']) visit.on(topic, () => this.#render(), signal);
     for (const topic of ['seats', 'areas']) visit.on(topic, () => this.basket.saleChanged(), signal);
@@ -48,7 +50,7 @@ export class CheckoutPanel {
     this.form?.show?.(null);
     this.form = payForm(this.element, this.visit.words);
     this.visit.checkout.paying.question.form = questionForm(this.element, this.visit.words, this.form);
-    this.payment.replaceChildren(this.form.element);
+    this.payment.replaceChildren(this.order.element, this.form.element);
     this.#render();
   }
 
@@ -67,5 +69,6 @@ export class CheckoutPanel {
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
     this.basket.render();
+    this.order.render();
   }
 }

@@ -24,11 +24,13 @@ export class Paying {
     const { checkout: c } = this;
     if (c.phase !== 'held' || c.busy || c.changing.pending) return undefined;
     if (c.voucher.untried) return c.voucher.apply(); // the buyer pays once the total shows it
+    const details = c.details.check();
+    if (!details) return undefined;
     let payment;
     let mistake = '';
     await c.act(null, async () => {
       try {
-        payment = await form.collect(c.held.hold);
+        payment = await form.collect(c.held.hold, details);
       } catch (error) {
         mistake = error.message;
       }

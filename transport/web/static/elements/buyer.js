@@ -79,7 +79,7 @@ function isPartOf(key, name) {
 }
 
 /** Returns the 32 bits of FNV-1a. The holder may be an e-mail address, which must not be stored in the browser. @param {string} text */
-function digest(text) {
+export function digest(text) {
   return String([...text].reduce((hash, letter) => Math.imul(hash ^ letter.codePointAt(0), 0x01000193), 0x811c9dc5) >>> 0);
 }
 

@@ -10,7 +10,7 @@
  */
 
 /** The classes that are also parts, which a page can style with ::part(). docs/reference/components.md lists them. */
-const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box banner status floors filter view view-button tip head details foot toggle queue position basket chosen total voucher finder payment confirmation ticket'.split(' '));
+const PARTS = new Set('frame hint notice countdown actions primary quiet tools legend pane stage zoom heat-box banner status floors filter view view-button tip head details foot toggle queue position basket chosen total voucher finder order payment confirmation ticket'.split(' '));
 
 /**
  * Makes an element. Strings are added as text, never as HTML, because names of sections and events are untrusted input.

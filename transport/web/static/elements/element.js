@@ -169,11 +169,11 @@ export class UsherElement extends Base {
     await (await this.#checkout())?.release();
   }
 
-  /** @param {import('../usher.js').BookRequest['payment']} payment */
-  async book(payment) {
+  /** @param {import('../usher.js').BookRequest['payment']} payment @param {import('../../types/elements').OrderDetails} [details] */
+  async book(payment, details) {
     const checkout = await this.#checkout();
     if (checkout?.phase !== 'held') return null;
-    await checkout.book(payment);
+    await checkout.book(payment, details);
     return checkout.booked;
   }
 

@@ -91,7 +91,7 @@ export class Visit {
     /** Why nothing can be shown; `final` if it is not retried. @type {{title: string, text: string, final: boolean}|null} */
     this.trouble = null;
     // Requests run in parallel where possible, because on a phone each round trip takes half a second.
-    this.whenWorded = loadWords(o.lang, o.texts).then((words) => (this.words = words));
+    this.whenWorded = loadWords(o.lang, o.texts, () => this.event).then((words) => (this.words = words));
     this.whenLoaded = this.#retry(() => this.usher.event(o.eventId, { signal: this.signal }));
     /** Resolves with true once `event`, `holderId` and `room` are available, and with false if they cannot be loaded. */
     this.whenOpen = this.#loadStep(() => this.#open());

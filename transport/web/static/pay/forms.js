@@ -10,7 +10,7 @@ import { StripeForm } from './stripe.js';
  *
  * @typedef {object} PayForm
  * @property {HTMLElement} element
- * @property {(hold: Hold) => Payment|void|Promise<Payment|void>} collect  is called when Book is pressed. It returns nothing if the
+ * @property {Pay} collect  is called when Book is pressed. It returns nothing if the
  *   shop has booked the hold. If it throws an Error, its message is shown to the buyer
  * @property {(hold: Hold|null) => void} [show]  is called at each change, with the hold that can be paid
  * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<boolean>} [next]  lets the buyer do what the
@@ -63,9 +63,9 @@ function sandboxForm(words) {
 function ownForm(element, words) {
   return {
     element: h('slot', { name: 'payment' }),
-    async collect(hold) {
+    async collect(hold, details) {
       try {
-        return await element.pay(structuredClone(hold));
+        return await element.pay(structuredClone(hold), details);
       } catch (error) {
         // Only a plain Error was written for buyers: not a TypeError of fetch, nor a SyntaxError of a malformed response.
         if (error?.name === 'Error' && error.message) throw error;

@@ -6,6 +6,9 @@ const SCRIPT = 'https://js.stripe.com/v3/';
 /** What an amount is multiplied by where Stripe does not count in the minor units of ISO 4217. engine/payment/stripe/units.go does the same. */
 const UNITS = { ISK: 100, UGX: 100, MGA: 0.01 };
 
+/** @param {import('../event/money.js').Money} money */
+const inStripeUnits = ({ amount, currency }) => ({ amount: Math.round(amount * (UNITS[currency] ?? 1)), currency: currency.toLowerCase() });
+
 /** Errors whose messages Stripe writes for buyers, in their language. */
 const FOR_BUYERS = ['card_error', 'validation_error'];
 
@@ -42,19 +45,23 @@ export class StripeForm {
     this.stripe = undefined;
     this.trouble = h('p.notice.warn', { hidden: true }, words.text('payment.not_loaded'));
     this.element = h('div', {}, this.trouble, h('slot', { name: 'stripe' }));
-    /** The form of one hold. @type {{holdId: string, place: HTMLElement, mounted?: Promise<void>, elements?: any, card?: any, failed?: boolean}|null} */
+    /** The form, for as long as a hold can be paid. @type {{due: import('../event/money.js').Money, place: HTMLElement, mounted?: Promise<void>, elements?: any, card?: any, failed?: boolean}|null} */
     this.form = null;
   }
 
-  /** @param {import('../usher.js').Hold|null} hold */
+  /** Shows the form for a hold. When the hold is changed, the card stays as it was typed. @param {import('../usher.js').Hold|null} hold */
   show(hold) {
-    const due = hold?.amount?.amount > 0 ? hold : null;
-    if (due?.hold_id === this.form?.holdId) return;
+    const due = hold?.amount?.amount > 0 ? hold.amount : null;
+    if (due && this.form) {
+      if (due.amount !== this.form.due.amount) this.form.elements?.update(inStripeUnits(due));
+      this.form.due = due;
+      return;
+    }
     this.form?.card?.destroy();
     this.form?.place.remove();
     this.trouble.hidden = true;
-    this.form = due && { holdId: due.hold_id, place: this.host.appendChild(h('div', { slot: 'stripe' })) };
-    if (due) this.form.mounted = this.#mount(this.form, due.amount);
+    this.form = due && { due, place: this.host.appendChild(h('div', { slot: 'stripe' })) };
+    if (due) this.form.mounted = this.#mount(this.form);
   }
 
   async #load() {
@@ -62,7 +69,7 @@ export class StripeForm {
     this.stripe ??= Stripe(this.key, { locale: this.words.lang.split('-')[0] });
   }
 
-  async #mount(form, { amount, currency }) {
+  async #mount(form) {
     const fail = (error) => {
       console.error('usher-checkout: Stripe:', error?.message);
       form.failed = true;
@@ -73,7 +80,7 @@ export class StripeForm {
       if (form !== this.form) return;
       // The capture method and payment method types must match those of the payment that Usher creates.
       form.elements = this.stripe.elements({
-        mode: 'payment', amount: Math.round(amount * (UNITS[currency] ?? 1)), currency: currency.toLowerCase(), captureMethod: 'manual', paymentMethodTypes: ['card'],
+        mode: 'payment', ...inStripeUnits(form.due), captureMethod: 'manual', paymentMethodTypes: ['card'],
         appearance: { theme: this.host.looks.dark ? 'night' : 'stripe' },
       });
       form.card = form.elements.create('payment');

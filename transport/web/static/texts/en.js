@@ -314,6 +314,22 @@ export default {
   'sandbox.card.late': 'Test card that takes its time',
   'sandbox.hint': 'No real money moves here.',
 
+  // the buyer's details
+  'order.title': 'Your details',
+  'order.name': 'Full name',
+  'order.email': 'E-mail address',
+  'order.optional': '{label} (optional)',
+  'order.ticket_name': 'Name on the ticket',
+  'order.ticket_names': 'Names on the tickets',
+  'order.terms': 'I accept the {terms}.',
+  'order.terms_link': 'terms and conditions',
+  'order.name_missing': 'Please enter a name.',
+  'order.email_missing': 'Please enter your e-mail address.',
+  'order.email_wrong': 'Please enter an address like name@example.com.',
+  'order.too_long': 'That is too long. Please shorten it.',
+  'order.terms_missing': 'Please accept the terms to book.',
+  'order.check': 'Please check your details. Nothing was charged.',
+
   // bookings
   'booking.booked': 'Booked: {what}.',
   'booking.enjoy': 'Enjoy the show.',

@@ -9,6 +9,7 @@ import { explain } from './errorwords.js';
  * @typedef {Record<string, string|number|undefined>} Values  `count` chooses the plural form
  * @typedef {string|false|null|undefined} Part  of a list; one that is empty or not a string is left out
  * @typedef {import('../event/chart.js').Chart} Chart
+ * @typedef {() => import('../usher.js').EventInfo|undefined} CurrentEvent
  * @typedef {{section: string, row: string, number: string, kind?: string}} SeatNames  `section` is '' if it has no name for buyers
  */
 
@@ -36,6 +37,7 @@ const ENGLISH_PLURALS = new Intl.PluralRules('en');
 export class Words {
   /** @type {Texts} */
   #texts;
+  #event;
   #locales;
   #plurals;
   #numbers;
@@ -43,13 +45,18 @@ export class Words {
   /** @type {Map<string, Intl.NumberFormat>} by currency */
   #currencies = new Map();
 
-  /** @param {string} [lang]  a well-formed language tag; loadWords takes any @param {Texts} [texts]  those that are missing are English */
-  constructor(lang = 'en', texts = {}) {
+  /**
+   * @param {string} [lang]  a well-formed language tag; loadWords takes any
+   * @param {Texts} [texts]  those that are missing are English
+   * @param {CurrentEvent} [event]  for the display names of its ticket types and fees
+   */
+  constructor(lang = 'en', texts = {}, event = undefined) {
     /** The language with its region, for the attribute `lang`. @readonly */
     this.lang = lang;
     /** @readonly @type {'ltr'|'rtl'} */
     this.dir = RIGHT_TO_LEFT.includes(new Intl.Locale(lang).maximize().script) ? 'rtl' : 'ltr';
     this.#texts = { ...texts };
+    this.#event = event;
     this.#locales = [lang, 'en']; // otherwise Intl falls back to the device's language for one that it does not know
     this.#plurals = new Intl.PluralRules(this.#locales);
     this.#numbers = new Intl.NumberFormat(this.#locales, { maximumFractionDigits: 6 });
@@ -64,9 +71,10 @@ export class Words {
     return Object.hasOwn(ENGLISH, key);
   }
 
-  /** Returns what a shop calls a ticket type or a fee in this language; else the name that the event has for it. @param {"type"|"fee"} kind @param {string} name */
+  /** Returns what a shop calls a ticket type or a fee in this language; else its display name in the event, else its name. @param {"type"|"fee"} kind @param {string} name */
   name(kind, name) {
-    return this.#texts[`${kind}.${name}`] ? this.text(`${kind}.${name}`) : name;
+    if (this.#texts[`${kind}.${name}`]) return this.text(`${kind}.${name}`);
+    return this.#event?.()?.[kind === 'fee' ? 'fees' : 'ticket_type_info']?.[name]?.display_name ?? name;
   }
 
   /** Returns a text with its values filled in; the key itself if there is no such text. @param {string} key @param {Values} [values] @returns {string} */
@@ -290,19 +298,20 @@ function namesOf(chart, i) {
  *
  * @param {string|null|undefined} lang  such as `de`, `de-CH` or `de_AT`
  * @param {Texts|null} [replaced]  errors in it produce a warning in the console
+ * @param {CurrentEvent} [event]
  * @returns {Promise<Words>}
  */
-export async function loadWords(lang, replaced = {}) {
+export async function loadWords(lang, replaced = {}, event = undefined) {
   const locale = localeOf(lang);
   const own = Object.fromEntries(Object.entries(replaced ?? {}).filter(([key, text]) => isUsable(key, text)));
   const load = CATALOGUES[locale.language];
   try {
-    if (load) return new Words(String(locale), { ...(await load()).default, ...own });
-    if (locale.language === 'en' || Object.keys(own).some((key) => Object.hasOwn(ENGLISH, key))) return new Words(String(locale), own);
+    if (load) return new Words(String(locale), { ...(await load()).default, ...own }, event);
+    if (locale.language === 'en' || Object.keys(own).some((key) => Object.hasOwn(ENGLISH, key))) return new Words(String(locale), own, event);
   } catch (error) {
     console.warn(`usher: the texts of "${locale.language}" cannot be loaded, so English is used: ${error.message}`);
   }
-  return new Words(locale.region ? `en-${locale.region}` : 'en', own);
+  return new Words(locale.region ? `en-${locale.region}` : 'en', own, event);
 }
 
 /** Returns the first of a browser's languages that there are texts for. @param {readonly string[]} wanted */
