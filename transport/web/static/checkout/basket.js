@@ -11,8 +11,6 @@ import { Lines } from './lines.js';
 import { problemView } from './problem.js';
 import { VoucherField } from './voucherfield.js';
 
-/** A chart with more seats than this opens with seats that are too small to pick. */
-const LARGE = 400;
 /** How much of the payment form a sheet shows when it opens, in CSS pixels. */
 const GLIMPSE = 120;
 
@@ -166,7 +164,7 @@ export class Basket {
 
   #saleKey() {
     const { checkout: { sale }, finder: { best } } = this;
-    return [sale.state, sale.hint(), best.seatsLeft, best.areas(), this.checkout.seats.known].join();
+    return [sale.state, sale.hint(), best.seatsLeft, best.areas(), this.checkout.seats.known, this.finder.offered && this.visit.showsSections()].join();
   }
 
   /** Reports whether a countdown runs: the time left to book, or for the payment. */
@@ -192,7 +190,7 @@ export class Basket {
   #tick() {
     const { checkout: c } = this;
     this.#countdown?.tick();
-    if (this.saleState && this.saleState !== c.sale.state && (c.sale.over || this.saleState === 'before')) return this.saleChanged();
+    if (this.saleState) this.saleChanged(); // time and the map's zoom change it without a message
     if (!this.#counts()) return;
     const left = c.clock.left(c.held.hold.expires_at);
     if (c.phase === 'held' && left < HURRY && this.warned !== c.held.hold.expires_at) {
@@ -236,11 +234,10 @@ export class Basket {
   }
 
   #howToChoose() {
-    const { words, checkout: { least, most, chart } } = this;
+    const { words, checkout: { least, most } } = this;
     if (!this.visit.has('map') || !this.finder.best.seatsLeft) return '';
     const range = least === most ? 'exactly' : least > 1 ? 'between' : 'up_to';
-    const zooms = chart.n > LARGE && chart.sections.length > 1;
-    return words.sentences(words.text(zooms ? `basket.hint.${range}` : `basket.pick.${range}`, { least, count: most }), words.text('basket.hint.list'));
+    return words.sentences(words.text(this.visit.showsSections() ? `basket.hint.${range}` : `basket.pick.${range}`, { least, count: most }), words.text('basket.hint.list'));
   }
 
   #lost() {

@@ -88,6 +88,8 @@ export class Visit {
     this.delayed = false;
     /** How much of the window's bottom the closed sheet covers, in CSS pixels. */
     this.covered = 0;
+    /** Reports whether the map is so far out that a click picks a section and not a seat. The map sets it. */
+    this.showsSections = () => false;
     /** Why nothing can be shown; `final` if it is not retried. @type {{title: string, text: string, final: boolean}|null} */
     this.trouble = null;
     // Requests run in parallel where possible, because on a phone each round trip takes half a second.

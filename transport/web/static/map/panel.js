@@ -6,6 +6,7 @@ import { AreaList } from './arealist.js';
 import { Focus } from './focus.js';
 import { HeatLayer } from './heatlayer.js';
 import { HeatSwitch } from './heatswitch.js';
+import { CLICKABLE, TOUCHABLE } from './layout/layout.js';
 import { legend } from './legend.js';
 import { floorName, SeatList } from './list.js';
 import { SeatMap } from './map.js';
@@ -94,6 +95,7 @@ export class MapPanel {
       greedy: () => this.element.hasAttribute('greedy'),
     }, signal);
     Object.assign(this.mapBox, { seatMap: this.map }); // for tests and measurements
+    visit.showsSections = () => chart.sections.length > 1 && this.map.view.pitch < (matchMedia('(pointer: coarse)').matches ? TOUCHABLE : CLICKABLE);
     this.areas = new AreaList(this.areaBox, sale, checkout);
     this.tooltip = new Tooltip(this.stage, sale, checkout, this.focus);
     this.view = new SeatView(this.frame, sale);
