@@ -141,6 +141,27 @@ func (e *NotExtendableError) Error() string {
 // Is makes errors.Is(err, ErrNotExtendable) true.
 func (e *NotExtendableError) Is(target error) bool { return target == ErrNotExtendable }
 
+// Errors of ChangeHold: the hold is as it was.
+var (
+	// ErrNotChangeable means that the hold is of a kind that does not allow the change. The error's text says why.
+	ErrNotChangeable = boxoffice.ErrNotChangeable
+	// ErrPricesChanged means that the hold's seats cost more now. *PricesChangedError has the new amount.
+	ErrPricesChanged = errors.New("usher: prices have risen since the hold was made")
+)
+
+// PricesChangedError says what a hold would cost after a change with HoldChange.Reprice.
+type PricesChangedError struct {
+	EventID string
+	Amount  Money
+}
+
+func (e *PricesChangedError) Error() string {
+	return fmt.Sprintf("%v: with reprice, the changed hold would cost %v", ErrPricesChanged, e.Amount)
+}
+
+// Is makes errors.Is(err, ErrPricesChanged) true.
+func (e *PricesChangedError) Is(target error) bool { return target == ErrPricesChanged }
+
 // OrphanError lists the single free seats that the claim would have left between taken ones.
 type OrphanError struct {
 	EventID string

@@ -214,6 +214,26 @@ func (b *itemBuilder) near(out *seating.Best) error {
 	return nil
 }
 
+// resolveOne makes the only part of a request for one event that is not sent as a claim: a quote, or a change of a hold.
+func (c *claim) resolveOne(ref *catalog.Event, r *HoldRequest) (*claimPart, error) {
+	c.firstPart[0] = claimPart{ref: ref, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
+	c.parts = c.firstPart[:]
+	p, b := &c.parts[0], itemBuilder{ref: ref, in: r.items()[0], orphans: r.Orphans}
+	people, err := b.build(&p.item)
+	p.people = int32(people)
+	return p, err
+}
+
+// termsOrUsual returns a copy of the part's terms; if it needs none, terms that name only the event and its settings.
+func (p *claimPart) termsOrUsual() boxoffice.EventTerms {
+	if p.terms == nil {
+		return boxoffice.EventTerms{Event: p.ref.No, Settings: p.ref.Version}
+	}
+	t := *p.terms
+	t.Types = slices.Clone(t.Types)
+	return t
+}
+
 // termsBuilder makes the terms for the places of one item.
 type termsBuilder struct {
 	ref     *catalog.Event

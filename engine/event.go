@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/vouchers"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -113,6 +114,7 @@ type Event struct {
 	HoldSeconds      int                   `json:"hold_seconds"`         // how long a hold without a TTL lasts
 	Prices           map[string]Money      `json:"prices,omitempty"`     // by category name of the chart; a category without a price is free
 	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.Vouchers
+	HasVouchers      bool                  `json:"has_vouchers,omitempty"`       // so a buyer may have a code to enter
 	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
 	CancelOnDispute  payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`  // as in EventSpec
 	Checkout         *Checkout             `json:"checkout,omitempty"`           // nil: buyers are asked nothing
@@ -198,7 +200,7 @@ func eventOf(v txn.View, now time.Time) Event {
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
-		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished,
+		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v),
 		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),

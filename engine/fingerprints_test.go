@@ -32,6 +32,11 @@ func TestOperationFingerprints(t *testing.T) {
 	want(err, "extend", h.HoldID, token, "1m30s")
 	want(e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, IdempotencyKey: "k"}), "release", h.HoldID, token)
 
+	h = hold(t, e, event, "C-1")
+	changed, err := e.ChangeHold(ctx, engine.HoldChange{HoldID: h.HoldID, SeatIDs: &[]string{"C-2"}, Tickets: []engine.TicketRequest{{SeatID: "C-2"}}, IdempotencyKey: "k"})
+	want(err, "change hold", h.HoldID, "0", `[["C-2"],null,[{"Type":"","SeatID":"C-2","AreaID":"","Count":0}],null,false,""]`)
+	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: changed.HoldID}))
+
 	id := book(t, e, hold(t, e, event, "A-1", "A-2", "A-3", "A-4")).BookingID
 	_, err = e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-4", "A-3"}, IdempotencyKey: "k"})
 	want(err, "cancel", id, "2", "3")

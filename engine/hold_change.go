@@ -3,15 +3,21 @@ package engine
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"strconv"
 
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -133,6 +139,127 @@ func (e *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 			return h, err
 		},
 	})
+}
+
+// ChangeHold gives a hold other seats, places, ticket types or another voucher, all or nothing. The result is a new hold, with its
+// own HoldID and FencingToken, the current prices, and the old one's HeldAt and ExpiresAt. The old one is then released, and has
+// ReplacedBy. If the change is rejected, the hold stays as it is. Only a change that adds seats or places needs an admission.
+//
+// Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a multi-event hold, for the seats of a waiting list's offer, and
+// for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being
+// paid; ErrHoldExpired, ErrHoldReleased or ErrStaleFencingToken if it has ended or was replaced; ErrTokenRequired for a lease
+// without its token; ErrAlreadyBooked; ErrUnknownHold.
+func (e *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
+	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID))
+	if err != nil {
+		return Hold{}, err
+	}
+	asked, err := json.Marshal([]any{r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.Reprice, r.ChannelKey})
+	if err != nil {
+		return Hold{}, err
+	}
+	c := &claim{e: e, buyer: limitsCaller(ctx, e.replicas)}
+	return commit(ctx, txn.Op[Hold]{
+		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
+		Fields: []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), string(asked)},
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd := &boxoffice.ChangeHold{Hold: n, Token: r.FencingToken, Buyer: c.buyer, Long: identityFrom(ctx).May(access.Run), Key: key}
+			return cmd, c.prepareChange(ctx, ref, &r, cmd)
+		},
+		ReadBack: func(ref *catalog.Event, res *shard.Result) (Hold, error) {
+			h, _, err := readHoldAfter(ctx, ref, res.Number, res)
+			return h, err
+		},
+	})
+}
+
+// prepareChange completes the command. It takes the steps of a claim for all that the hold is to have.
+func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) error {
+	var old inventory.HoldInfo
+	var wanted HoldRequest
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token); err != nil {
+			return err
+		}
+		old, _ = v.Inventory().HoldInfo(cmd.Hold)
+		terms := v.Office.PriceTerms(v.No, cmd.Hold)
+		sale, err := billing.Compute(v.Event, old.Seats, &terms)
+		wanted = r.applyTo(v.Event, old.Seats, sale.Bill, terms.Voucher)
+		return err
+	}); err != nil {
+		return err
+	}
+	if len(wanted.SeatIDs)+len(wanted.Areas) == 0 {
+		return input.Invalid("seat_ids", "would leave the hold without seats: release it instead")
+	}
+	c.holder = old.Holder
+	p, err := c.resolveOne(ref, &wanted)
+	if err != nil {
+		return err
+	}
+	cmd.Seats = slices.Clone(p.item.Seats)
+	_, added := inventory.Difference(old.Seats, cmd.Seats)
+	if len(added) > 0 {
+		if err := c.checkVisible(ctx); err != nil {
+			return err
+		}
+		if err := c.admit(ctx, ref, &wanted); err != nil {
+			return err
+		}
+		pass := c.admission.passFor(ref.Group)
+		c.approved, cmd.Admitted, cmd.Room, cmd.Ticket = true, c.admission.ok, pass.Room, pass.Ticket
+	}
+	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted); err != nil {
+		return err
+	}
+	p.item.Seats = added // only these need a channel's key
+	if err := c.openChannels(ctx, r.Channels); err != nil {
+		return err
+	}
+	if cmd.Channel, cmd.Terms = p.item.Channel, p.termsOrUsual(); r.Reprice {
+		return nil
+	}
+	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old, cmd) })
+}
+
+// refuseRise returns a *PricesChangedError if a change would make what the hold has already more expensive.
+func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold) error {
+	if risen, err := billing.HasRisen(v, old, &cmd.Terms.HoldTerms); err != nil || !risen {
+		return err
+	}
+	channel := v.Inventory().ChannelWithKey(cmd.Channel)
+	if channel == "" && cmd.Channel != [16]byte{} {
+		return ErrUnknownChannel // the amount would tell a wrong key from a right one, and not count as a guess
+	}
+	sale, err := billing.Quote(v, cmd.Seats, cmd.Terms.HoldTerms, cmp.Or(channel, v.Office.PriceTerms(v.No, old.Number).Channel.Name))
+	return cmp.Or[error](err, &PricesChangedError{EventID: v.ID, Amount: sale.Total()})
+}
+
+// applyTo returns the claim for what a hold has after the change. bill is nil if the hold has neither prices nor ticket types.
+func (r *HoldChange) applyTo(ref *catalog.Event, seats []uint32, bill *pricing.Bill, voucher string) HoldRequest {
+	out := HoldRequest{
+		EventID: ref.ID, Voucher: *cmp.Or(r.Voucher, &voucher), ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken,
+	}
+	ids, areas := placesOf(ref, seats)
+	out.SeatIDs, out.Areas = *cmp.Or(r.SeatIDs, &ids), *cmp.Or(r.Areas, &areas)
+	keepsType := make(map[string]bool, len(out.SeatIDs))
+	for _, id := range out.SeatIDs {
+		keepsType[id] = true
+	}
+	for _, t := range r.Tickets {
+		if delete(keepsType, t.SeatID); t.Type != "" {
+			out.Tickets = append(out.Tickets, t)
+		}
+	}
+	if bill == nil {
+		return out
+	}
+	for _, p := range bill.Places {
+		if p.TicketType != "" && (keepsType[p.SeatID] || p.AreaID != "" && r.Areas == nil) {
+			out.Tickets = append(out.Tickets, TicketRequest{Type: p.TicketType, SeatID: p.SeatID, AreaID: p.AreaID})
+		}
+	}
+	return out
 }
 
 // buyerTTLOfHold returns the shortest buyerTTL of a hold's events, in milliseconds.

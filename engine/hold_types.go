@@ -162,6 +162,7 @@ type Hold struct {
 	Version         uint64         `json:"version"`         // the event's version after this change
 	Amount          Money          `json:"amount,omitzero"` // what booking it costs, in all events; zero if none of them has prices. Price is the breakdown
 	BookingID       string         `json:"booking_id,omitempty"`
+	ReplacedBy      string         `json:"replaced_by,omitempty"` // of a released hold: the hold that ChangeHold has put in its place
 	Payment         *HoldPayment   `json:"payment,omitempty"`     // the latest checkout, until 24 h after its end
 	Mode            Mode           `json:"mode,omitempty"`        // lease, or empty
 	Items           []HoldItem     `json:"items,omitempty"`       // one for each event, if there are several
@@ -170,7 +171,11 @@ type Hold struct {
 	// Warnings names each event that the hold outlasts, if it has more than an hour left.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	parts    holdParts
+	offer    bool
 }
+
+// IsOffer reports whether a waiting list has offered the hold.
+func (h *Hold) IsOffer() bool { return h.offer }
 
 // ExtendRequest sets a hold's end to now + TTL, at most to Hold.ExtendableUntil. The fencing token does not change.
 type ExtendRequest struct {
@@ -179,6 +184,29 @@ type ExtendRequest struct {
 	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	TTL            time.Duration     // as in HoldRequest
 	IdempotencyKey string
+}
+
+// HoldChange says what is to change about a hold. What it leaves nil stays as it is.
+type HoldChange struct {
+	HoldID       string
+	FencingToken uint64 // 0: not checked, unless the hold is a lease
+
+	SeatIDs *[]string      // all seats that the hold is to have
+	Areas   *[]AreaRequest // likewise its places in areas
+	// Tickets are the ticket types of SeatIDs and Areas; each names its seat or its area. A seat that stays and is not named here
+	// keeps its type, and an empty Type takes it away. Places in Areas have only the types that are named here.
+	Tickets []TicketRequest
+	Voucher *string // an empty code removes the voucher
+
+	// Reprice accepts that what the hold has already costs more now than when it was made.
+	Reprice bool
+
+	// The next three are as in HoldRequest. Seats that the hold has already need none of them.
+	ChannelKey     string
+	Channels       []string
+	AdmissionToken string
+
+	IdempotencyKey string // as in HoldRequest
 }
 
 // ReleaseRequest frees a hold's seats. Releasing it again is not an error.

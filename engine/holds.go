@@ -59,9 +59,15 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		if moved := s.PaidFor(v.No, paid.Booking); moved != 0 { // the hold has paid for a move, and its provider names it
 			info.Booking, paid.Booking = moved, moved
 		}
-		h, seats = Hold{HoldID: v.HoldID(n)}, info.Seats
+		record, _ := ev.Hold(n)
+		h, seats = Hold{HoldID: v.HoldID(n), offer: record.Offer()}, info.Seats
 		if h.set(v.Event, &info, ev.Token(n), ev.Version(), v.Now); pays {
 			h.addPayment(v.Event, &paid)
+		}
+		if res == nil && info.State == inventory.HoldReleased {
+			if next := v.Office.ReplacedBy(v.No, n); next != 0 {
+				h.ReplacedBy = v.HoldID(next)
+			}
 		}
 		if res != nil {
 			h.Status, h.BookingID, h.Payment = HoldHeld, "", nil

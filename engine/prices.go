@@ -3,17 +3,22 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/internal/vouchers"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -58,6 +63,150 @@ type (
 	// Discount is the amount deducted by a voucher.
 	Discount = pricing.Discount
 )
+
+// QuoteRequest asks what a hold would cost. Its fields are those of HoldRequest. With nothing but a Voucher, it checks the code.
+type QuoteRequest struct {
+	EventID    string
+	SeatIDs    []string
+	Areas      []AreaRequest
+	Best       *BestRequest
+	Orphans    Orphans
+	Tickets    []TicketRequest
+	Voucher    string
+	ChannelKey string
+	Channels   []string
+
+	HolderID       string // optional; AdmissionToken must then be theirs
+	AdmissionToken string // needed for an event with a waiting room, if NeedsAdmission
+}
+
+// NeedsAdmission reports whether the quote tells more than the event's public prices do: whether a code or a key is right, or
+// which seats are the best.
+func (r *QuoteRequest) NeedsAdmission() bool {
+	return r.Voucher != "" || r.ChannelKey != "" || r.Best != nil
+}
+
+// Quote is what a hold would cost at the moment. It promises neither the seats nor the price.
+type Quote struct {
+	EventID string        `json:"event_id"`
+	SeatIDs []string      `json:"seat_ids"` // in chart order; never nil
+	Areas   []AreaRequest `json:"areas,omitempty"`
+	Amount  Money         `json:"amount,omitzero"` // as in Hold
+	Price   *Price        `json:"price,omitempty"` // as Hold.Price returns it
+}
+
+// Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best,
+// and does not check whether named seats are free. It begins no session in a waiting room. It never asks Config.Admission, which may
+// accept a token only once, so with that a gated event rejects all quotes that need an admission. Read-only.
+//
+// Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
+// a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel, ErrNoPlan, read errors.
+func (e *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err error) {
+	c := &claim{e: e}
+	if r.HolderID != "" {
+		c.holder, err = input.Holder(r.HolderID)
+	}
+	if err == nil && r.Orphans != "" {
+		err = settings.CheckOrphans(r.Orphans)
+	}
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err)
+	if err != nil {
+		return q, err
+	}
+	if err := cmp.Or(e.catalog.CheckVisible(ctx, ref), e.replicas.AwaitFreshness(ctx, ref.Group)); err != nil {
+		return q, err
+	}
+	for range txn.MaxTries {
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
+			q, err = c.quote(ctx, ref, &r)
+			return err
+		})
+		if !errors.Is(err, ErrSettingsChanged) {
+			break
+		}
+		if ref, err = e.catalog.Local(ctx, ref); err != nil {
+			break
+		}
+		err = ErrSettingsChanged
+	}
+	if err != nil {
+		return Quote{}, err
+	}
+	return q, nil
+}
+
+// quote takes the steps of a claim up to the log, and then reads what the log would check about the terms.
+func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
+	wanted := HoldRequest{
+		EventID: ref.ID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
+		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken,
+	}
+	if ref.Gated && r.NeedsAdmission() && c.e.cfg.Admission != nil {
+		return q, fmt.Errorf("%w: %s checks admissions only when seats are held", ErrAdmissionRequired, ref.ID)
+	} else if r.NeedsAdmission() {
+		if err := c.admit(ctx, ref, &wanted); err != nil {
+			return q, err
+		}
+	}
+	if q = (Quote{EventID: ref.ID, SeatIDs: []string{}}); r.Voucher != "" && r.Best == nil && len(r.SeatIDs)+len(r.Areas)+len(r.Tickets) == 0 {
+		return q, checkVoucher(ctx, ref, r.Voucher)
+	}
+	p, err := c.resolveOne(ref, &wanted)
+	if err == nil {
+		err = c.makeTerms(ctx, 0, &wanted.items()[0], &wanted)
+	}
+	if err == nil {
+		err = c.openChannels(ctx, r.Channels)
+	}
+	if err != nil {
+		return q, err
+	}
+	terms, seats := p.termsOrUsual(), p.item.Seats
+	if err := checkTerms(ctx, ref, &terms, p.item.Channel); err != nil {
+		return q, err
+	}
+	if r.Best != nil {
+		best, err := c.findSameSeats(ctx)
+		if err != nil {
+			return q, err
+		}
+		seats = append(best, seats...)
+	}
+	q.SeatIDs, q.Areas = placesOf(ref, seats)
+	return q, txn.Local(ctx, ref, func(v txn.View) error {
+		if v.Version != ref.Version {
+			return ErrSettingsChanged
+		}
+		sale, err := billing.Quote(v, seats, terms.HoldTerms, v.Inventory().ChannelWithKey(p.item.Channel))
+		if sale.Bill != nil {
+			q.Amount, q.Price = sale.Amount, &sale.Price
+		}
+		return err
+	})
+}
+
+// checkVoucher returns an error unless a claim could use the voucher now.
+func checkVoucher(ctx context.Context, ref *catalog.Event, code string) error {
+	terms := boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Voucher: pricing.Code(code)}}
+	if found, err := vouchers.SetTerms(ref, &terms); !found || err != nil {
+		return cmp.Or(err, ErrUnknownVoucher)
+	}
+	return checkTerms(ctx, ref, &terms, [16]byte{})
+}
+
+// checkTerms returns the error that the log would have for a claim's terms, or for the hash of its channel's key.
+func checkTerms(ctx context.Context, ref *catalog.Event, terms *boxoffice.EventTerms, key [16]byte) error {
+	var res shard.Result
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		if !v.Office.Refuses(v.Now, &boxoffice.Terms{Events: []boxoffice.EventTerms{*terms}}, &res) && key != [16]byte{} && v.Inventory().ChannelWithKey(key) == "" {
+			res.Err = ErrUnknownChannel
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	return rejection(ref, &res, nil)
+}
 
 // VoucherUse is an event's voucher with its usage.
 type VoucherUse struct {

@@ -158,6 +158,15 @@ func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *invent
 	return e.RefuseLimit(&inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, more, out)
 }
 
+// RefuseReplacement is inventory.Event.RefuseReplacement with the holder's own limit. Read-only.
+func (s *State) RefuseReplacement(now int64, hold uint32, it *inventory.Item, t *inventory.Terms, out *Result) error {
+	e := s.at(it.Event)
+	t.MaxSeats = s.allowed(e, t.Holder)
+	err := e.RefuseReplacement(now, hold, it, t, &out.Outcome)
+	s.markUndecided(nil, out)
+	return err
+}
+
 // GiveBack puts seats of a booking on sale again, and refunds nothing. left are the seats that the booking keeps.
 func (s *State) GiveBack(now int64, event, booking uint32, seats, left []uint32) {
 	s.beginFeed()

@@ -88,7 +88,12 @@ func TestVerifier(t *testing.T) {
 	hold("s1", CheckHeader+": bot").fails(403, "check_required")
 	hold("s1", CheckHeader+": human at other.example").fails(403, "check_required")
 	pass := passOf(hold("s1", CheckHeader+": human").is(201))
-	hold("s2", pass).is(201)
+	held, best := hold("s2", pass).is(201).location(), selection(`"best":{"quantity":1}`)
+	h.patch(held, `{"seat_ids":["s4"]}`, ann).fails(403, "check_required")
+	h.patch(held, `{"seat_ids":["s4"]}`, ann, pass).is(200)
+	h.post("/v1/quotes", best, ann).fails(403, "check_required")
+	h.post("/v1/quotes", best, ann, pass).is(200)
+	h.post("/v1/quotes", reservation("s3"), ann).is(200)
 	hold("s3", CheckHeader+": human").fails(403, "check_required")
 
 	h.post(queued+"/queue", `{}`, ann, pass).fails(403, "check_required") // that pass is for the other event

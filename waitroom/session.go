@@ -118,6 +118,25 @@ func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
 	r.active.byHold.Set(at.key(), pass.Ticket)
 }
 
+// NoteReplacement gives a hold's place in its session, if it has one, to the hold that has replaced it.
+func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
+	no, ok := rs.byEvent[event]
+	if !ok || rs.list[no] == nil {
+		return
+	}
+	r, from, to := rs.list[no], holdRef{event, old}, holdRef{event, hold}
+	n := r.active.byHold.Get(from.key())
+	if n == 0 {
+		return
+	}
+	r.sum += r.active.change(rs.gen, n, func(a *active) {
+		a.holds = slices.Clone(a.holds)
+		a.holds[slices.Index(a.holds, from)] = to
+	})
+	r.active.byHold.Set(from.key(), 0)
+	r.active.byHold.Set(to.key(), n)
+}
+
 // NoteBooking notes that a hold was booked. Its session is finished if it has no other hold that is still held.
 func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
 	no, ok := rs.byEvent[event]

@@ -44,6 +44,10 @@ func (w *world) wish(o *order, n *night) (tickets []*ticket) {
 			}
 		}
 	}
+	return inPricingOrder(tickets)
+}
+
+func inPricingOrder(tickets []*ticket) []*ticket {
 	order := []string{"", senior, child}
 	slices.SortStableFunc(tickets, func(a, b *ticket) int { return slices.Index(order, a.kind) - slices.Index(order, b.kind) })
 	return inHallOrder(tickets)
@@ -113,6 +117,9 @@ func (w *world) hold() *order {
 	if len(nights) == 1 {
 		it := r.Items[0]
 		r.Items, r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nil, it.EventID, it.SeatIDs, it.Areas, it.Tickets, it.Voucher, it.ChannelKey
+		if len(why) == 0 {
+			w.quote(o, &r)
+		}
 	}
 	h, ok := send(buyer(o.holder), w, "hold", (*engine.Engine).Hold, r, why)
 	if ok {

@@ -13,6 +13,7 @@ var steps = []struct {
 }{
 	{"buy", 8, (*world).buy},
 	{"hold", 1, func(w *world) { w.hold() }},
+	{"change a hold", 3, (*world).changeHold},
 	{"end a hold", 2, (*world).endHold},
 	{"import", 2, (*world).importBooking},
 

@@ -66,6 +66,9 @@ var Numbered = map[uint16]error{
 	315: shard.ErrHasBookings, 316: shard.ErrHasPayments, 317: shard.ErrHasEndings, 318: shard.ErrHasBundles,
 	350: boxoffice.ErrOffering, 351: directory.ErrGroupFull,
 
+	470: boxoffice.ErrNotChangeable, 471: boxoffice.ErrChangeOfBundle, 472: boxoffice.ErrChangeOfOffer, 473: boxoffice.ErrChangeOfExchange,
+	474: boxoffice.ErrChangeOfLongHold, 475: boxoffice.ErrChangeOfChannel, 476: inventory.ErrTwoChannels,
+
 	420: inventory.ErrRemembered, 421: boxoffice.ErrBookingCancelled,
 }
 

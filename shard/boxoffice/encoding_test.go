@@ -48,6 +48,13 @@ var encodings = []struct {
 		Changes: []ticket.Change{{Unused: true, Seat: 8, Type: "b", Amount: 9, Off: 2}}, Resales: []uint32{10}, Refund: 11, Key: inventory.Key{Hash: [16]byte{12}},
 		Override: true, Keep: 13, Payment: Payment{Amount: 14, Seller: "s"},
 	}, "01020203040005" + "0106060601610e020103040a" + "0100010801621204" + "010a" + "16" + "0c" + strings.Repeat("00", 47) + "011a" + "1c000000000000000173"},
+	{&ChangeHold{
+		Hold: 2, Token: 3, Seats: []uint32{4}, Buyer: true, Long: true, Admitted: true, Room: 11, Ticket: 12, Channel: [16]byte{13},
+		Terms: EventTerms{
+			Event: 1, Settings: 5, HoldTerms: HoldTerms{Types: []TicketType{{Name: "c", Count: 6}}, Voucher: "V", Discount: Discount{Listed: true, Percent: 8}},
+			VoucherUses: 7, Limits: VoucherLimits{Until: 1, Tickets: 9, PerUse: 10},
+		},
+	}, "010203" + strings.Repeat("00", 48) + "010405" + "010163060000" + "015607" + "010008" + "02090a" + "0101010b0c0d"},
 	{&LeaveWaitlist{Event: 1, Party: 2}, "0102"},
 	{&GiveBack{Event: 1, Booking: 2, Seats: []uint32{3}, Has: []Place{{Seat: 3, Amount: 4000}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "010201030103c03e00000600000000000000000000000000000007"},
 	{&TakeBack{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 2)}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102020382808080080600000000000000000000000000000007"},

@@ -30,6 +30,7 @@ type termsRecord struct {
 
 	VoucherTickets uint32 // EventTerms.Limits.Tickets
 	Tickets        uint32 // as in EventTerms
+	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0: none
 }
 
 // Fields lists the fields of the record.
@@ -46,6 +47,7 @@ func (r *termsRecord) Fields(f *fields.Fields) {
 	r.Discount.list(f)
 	f.U32(&r.VoucherTickets)
 	f.U32(&r.Tickets)
+	f.U32(&r.ReplacedBy)
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -222,7 +224,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 
 func (t *terms) check(e *inventory.Event) error {
 	for n, r := range t.all() {
-		if r.Hold != 0 && (r.Hold > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n) {
+		if r.Hold != 0 && (max(r.Hold, r.ReplacedBy) > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n) {
 			return fmt.Errorf("terms %d are of hold %d and booking %d", n, r.Hold, r.Booking)
 		}
 	}

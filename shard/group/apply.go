@@ -54,6 +54,8 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 		g.applyToSeats(now, c, &out.Result)
 	case waitroom.Command:
 		g.applyToRooms(now, c, out)
+	case *boxoffice.ChangeHold:
+		g.changeHold(now, c, &out.Result)
 	case boxoffice.Command:
 		g.applyToOffice(now, c, &out.Result)
 	case *apikey.Revoke:

@@ -111,6 +111,23 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 	}
 }
 
+// changeHold checks the admission that a change presents, as for a claim, and keeps the new hold in its session.
+func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result) {
+	event, pass := c.Terms.Event, waitroom.Pass{Room: c.Room, Ticket: c.Ticket}
+	presented := pass != waitroom.Pass{}
+	if presented && !g.State.Replay(now, event, &c.Key, out) {
+		if _, out.Err = g.Rooms.Enter(now, pass, event); out.Err != nil {
+			out.Event = event
+			return
+		}
+	}
+	if g.Office.Apply(now, c, out); isNew(out) {
+		if g.Rooms.NoteReplacement(event, c.Hold, out.Number); presented {
+			g.Rooms.NoteHold(pass, event, out.Number)
+		}
+	}
+}
+
 // firstSale returns when the first sale of some events begins, in unix ms; 0: it has begun when the event was created.
 func (g *Group) firstSale(events []uint32) int64 {
 	first := int64(math.MaxInt64)

@@ -34,6 +34,7 @@ var (
 	ErrOrphanSeats         = errors.New("usher: single seats would be left over")
 	ErrPartOfWhole         = errors.New("usher: a table or box is sold only as a whole")
 	ErrUnknownChannel      = errors.New("usher: no such channel key")
+	ErrTwoChannels         = errors.New("usher: a hold has seats of at most one channel")
 	ErrNoPlan              = errors.New("usher: the event has no seating plan")
 	ErrTokenRequired       = errors.New("usher: the fencing token is required")
 	ErrNotOfBooking        = errors.New("usher: a seat does not belong to the booking")

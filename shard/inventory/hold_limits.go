@@ -76,14 +76,14 @@ func (l Life) Cut(ttl int64) int64 {
 	return min(ttl, 1000*int64(l.Others))
 }
 
-// refuseBuyer returns ErrHeldLimit if a buyer may not hold these seats besides those that it holds. The caller has ended
+// refuseBuyer returns ErrHeldLimit if a buyer may not hold so many seats and places besides those that it holds. The caller has ended
 // expired holds. An event or an invitation that allows a holder more seats than the default also lets a buyer hold them.
-func (e *Event) refuseBuyer(t *Terms, seats []uint32, out *Outcome) error {
+func (e *Event) refuseBuyer(t *Terms, more uint32, out *Outcome) error {
 	limit := max(DefaultBuyerSeats, e.limits.BuyerSeats)
 	if n := e.limitOf(t); n != CountHolders {
 		limit = max(limit, n)
 	}
-	if has := e.buyerSeats[e.holderID(t.Holder)]; has+countPeople(seats) > limit {
+	if has := e.buyerSeats[e.holderID(t.Holder)]; has+more > limit {
 		out.Count, out.Number = has, limit
 		return ErrHeldLimit
 	}

@@ -1,5 +1,11 @@
 package inventory
 
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/seating"
+)
+
 // Rebook gives a booking other seats, under a new hold, so that fencing tokens only grow. It returns the hold's number.
 // The caller has checked that the seats which the booking does not have yet are available, and has ended expired holds
 // on them.
@@ -42,3 +48,134 @@ func (e *Event) HoldsUsedUp() bool { return e.holdsUsedUp() }
 
 // People returns the number of seats and places in a list.
 func People(seats []uint32) uint32 { return countPeople(seats) }
+
+// Difference returns the seats and places that only the first list has, and those that only the second has.
+func Difference(before, after []uint32) (dropped, added []uint32) {
+	return beyond(before, after), beyond(after, before)
+}
+
+// beyond returns what list a has more than list b.
+func beyond(a, b []uint32) (more []uint32) {
+	for _, seat := range a {
+		no, n, places := SplitCode(seat)
+		if !places {
+			if _, both := slices.BinarySearch(b, seat); !both {
+				more = append(more, seat)
+			}
+			continue
+		}
+		if i, _ := slices.BinarySearch(b, AreaCode(no, 0)); i < len(b) {
+			if area, m, _ := SplitCode(b[i]); area == no {
+				n -= min(n, m)
+			}
+		}
+		if n > 0 {
+			more = append(more, AreaCode(no, n))
+		}
+	}
+	return more
+}
+
+// RefuseReplacement returns why hold n, which is held, cannot be replaced by one with the item's seats, or nil. The caller has ended
+// expired holds. A rule rejects only what the change makes worse, so a hold can still get a voucher after a limit was lowered.
+func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *Outcome) error {
+	h, _ := e.Hold(n)
+	has := h.Seats()
+	if err := e.CheckItem(now, it, t); err != nil {
+		return err
+	}
+	dropped, added := Difference(has, it.Seats)
+	if len(dropped)+len(added) == 0 {
+		return nil
+	}
+	if err := e.conflicts(now, added, t.Channel, out); err != nil {
+		countOwnPlaces(out.Conflicts, has)
+		return err
+	}
+	if kept, _ := Without(has, dropped); e.ChannelIn(kept) != 0 && e.ChannelIn(added) != 0 && e.ChannelIn(kept) != e.ChannelIn(added) {
+		return ErrTwoChannels
+	}
+	if err := e.refusePart(it.Seats, out); err != nil {
+		return err
+	}
+	if err := e.refuseGrowth(h, countPeople(it.Seats), t, out); err != nil {
+		return err
+	}
+	return e.refuseNewOrphans(has, it.Seats, t, out)
+}
+
+// countOwnPlaces adds a hold's own places to those that are left in the areas of some conflicts.
+func countOwnPlaces(conflicts []Conflict, own []uint32) {
+	for _, code := range own[len(seatsOnly(own)):] {
+		area, n, _ := SplitCode(code)
+		for i := range conflicts {
+			if no, left, places := SplitCode(conflicts[i].Seat); places && no == area {
+				conflicts[i].Seat = AreaCode(no, left+n)
+			}
+		}
+	}
+}
+
+// refuseGrowth returns an error if a hold's holder may not have so many seats and places in its place.
+func (e *Event) refuseGrowth(h Hold, people uint32, t *Terms, out *Outcome) error {
+	had := countPeople(h.Seats())
+	if people <= had {
+		return nil
+	}
+	if err := e.RefuseLimit(t, people-had, out); err != nil || !t.Buyer {
+		return err
+	}
+	if h.page.flags[h.slot]&HoldBuyer != 0 {
+		people -= had // these are counted already
+	}
+	return e.refuseBuyer(t, people, out)
+}
+
+// refuseNewOrphans judges the wanted seats as a claim would be judged after the release of those that the hold has. It tolerates the
+// orphans that the hold leaves already.
+func (e *Event) refuseNewOrphans(has, wanted []uint32, t *Terms, out *Outcome) (err error) {
+	if e.rules.Orphans == seating.OrphansAllow {
+		return nil
+	}
+	if e.plan == nil {
+		return ErrNoPlan
+	}
+	has = seatsOnly(has)
+	free := func(seat uint32) bool {
+		_, own := slices.BinarySearch(has, seat)
+		return own || e.isFreeFor(seat, t.Channel)
+	}
+	before := e.plan.NewOrphans(free, has, seating.OrphansForbid, nil)
+	for _, seat := range e.plan.NewOrphans(free, seatsOnly(wanted), e.rules.Orphans, nil) {
+		if !slices.Contains(before, seat) {
+			out.Conflicts, err = append(out.Conflicts, Conflict{Seat: seat, Status: Available}), ErrOrphanSeats
+		}
+	}
+	return err
+}
+
+// Replace releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
+// old one's time of grant, expiry and flags, so it gains no time. Seats that are in both holds are never free in between.
+// RefuseReplacement has accepted the change.
+func (e *Event) Replace(now int64, n uint32, seats []uint32, buyer bool, out *Outcome) {
+	old, _ := e.HoldInfo(n)
+	p, i := e.hold(n)
+	flags := p.flags[i]
+	for _, seat := range old.Seats {
+		if seat >= areaBit {
+			e.movePlaces(seat, Held, Available)
+		} else if _, kept := slices.BinarySearch(seats, seat); !kept {
+			e.freeSeat(seat, n)
+		}
+	}
+	e.countFor([]byte(old.Holder), -1, old.Seats)
+	if len(beyond(old.Seats, seats)) > 0 {
+		e.NoteFreed()
+	}
+	e.finishHold(now, n, HoldReleased, now)
+	t := Terms{TTL: old.Expires - old.HeldAt, Holder: []byte(old.Holder), Lease: old.Lease, Buyer: buyer || flags&HoldBuyer != 0}
+	e.Grant(old.HeldAt, seats, &t, 0, out)
+	if flags&HoldOffer != 0 {
+		e.MarkOffer(out.Number)
+	}
+}

@@ -43,7 +43,7 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 		return err
 	}
 	if t.Buyer {
-		if err := e.refuseBuyer(t, seats, out); err != nil {
+		if err := e.refuseBuyer(t, countPeople(seats), out); err != nil {
 			return err
 		}
 	}

@@ -441,6 +441,13 @@ const (
 	ProblemTypeAboutBlank ProblemType = "about:blank"
 )
 
+// Defines values for QuoteRequestOrphans.
+const (
+	QuoteRequestOrphansAllow  QuoteRequestOrphans = "allow"
+	QuoteRequestOrphansAvoid  QuoteRequestOrphans = "avoid"
+	QuoteRequestOrphansForbid QuoteRequestOrphans = "forbid"
+)
+
 // Defines values for ResaleItemStatus.
 const (
 	ResaleItemStatusCancelled ResaleItemStatus = "cancelled"
@@ -1695,10 +1702,13 @@ type Event struct {
 	EventDate string `json:"event_date"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`.
-	EventID          EventID        `json:"event_id"`
-	Fees             map[string]Fee `json:"fees,omitzero"`
-	HoldSeconds      int64          `json:"hold_seconds"`
-	KeepAfterDecline bool           `json:"keep_after_decline,omitzero"`
+	EventID EventID        `json:"event_id"`
+	Fees    map[string]Fee `json:"fees,omitzero"`
+
+	// HasVouchers True if the event has any voucher, so that a page can offer a field for the code.
+	HasVouchers      bool  `json:"has_vouchers,omitzero"`
+	HoldSeconds      int64 `json:"hold_seconds"`
+	KeepAfterDecline bool  `json:"keep_after_decline,omitzero"`
 
 	// Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
 	Limits *Limits `json:"limits,omitempty"`
@@ -2180,6 +2190,9 @@ type Hold struct {
 	// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
 	Price *Price `json:"price,omitempty"`
 
+	// ReplacedBy Of a released hold: the `hold_id` of the hold that a change has put in its place.
+	ReplacedBy string `json:"replaced_by,omitzero"`
+
 	// Routing Only in the response to a reservation with `"mode":"auto"`.
 	Routing *Routing `json:"routing,omitempty"`
 	SeatIDs []string `json:"seat_ids"`
@@ -2203,6 +2216,30 @@ type HoldMode string
 
 // HoldStatus defines model for Hold.Status.
 type HoldStatus string
+
+// HoldChange The hold must keep at least one seat or place.
+type HoldChange struct {
+	// Areas All standing places that the hold is to have, with their ticket types.
+	Areas []AreaRequest `json:"areas,omitzero"`
+
+	// ChannelKey Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.
+	ChannelKey string `json:"channel_key,omitzero"`
+
+	// FencingToken The hold's fencing token. Required only for leases.
+	FencingToken int64 `json:"fencing_token,omitzero"`
+
+	// Reprice Accepts prices that have risen since the hold was made.
+	Reprice bool `json:"reprice,omitzero"`
+
+	// SeatIDs All seats that the hold is to have. Those that stay keep their ticket types.
+	SeatIDs []string `json:"seat_ids,omitzero"`
+
+	// Seats Instead of `seat_ids`: all seats, each with the ticket type that it is to have.
+	Seats []SeatRequest `json:"seats,omitzero"`
+
+	// Voucher The code of a voucher. An empty string removes the hold's voucher.
+	Voucher string `json:"voucher,omitzero"`
+}
 
 // HoldItem One event's part of a multi-event hold or booking.
 type HoldItem struct {
@@ -2972,7 +3009,7 @@ type Problem struct {
 	// Alternatives Groups of the same number of adjacent seats in the same category, nearest first. They are not held for you.
 	Alternatives [][]string `json:"alternatives,omitzero"`
 
-	// Amount With `payment_required`: the price difference.
+	// Amount With `payment_required`: the price difference. With `prices_changed`: what the changed hold would cost.
 	Amount *Money `json:"amount,omitempty"`
 
 	// Areas The conflicting standing areas.
@@ -3055,6 +3092,9 @@ type Problem struct {
 
 	// Paid With `amount_mismatch`: the amount of the payment.
 	Paid *Money `json:"paid,omitempty"`
+
+	// PerNeeded With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit.
+	PerNeeded *int64 `json:"per_needed,omitempty"`
 
 	// Problems With `bad_chart`: the errors, at most 10,000.
 	Problems []ProblemProblems `json:"problems,omitzero"`
@@ -3313,6 +3353,49 @@ type QuotaUse struct {
 	// Used What the venue uses.
 	Used int64 `json:"used"`
 }
+
+// Quote defines model for Quote.
+type Quote struct {
+	// Amount The total, with all fees and the discount. Absent if the event has no prices, or the request no places.
+	Amount *Money        `json:"amount,omitempty"`
+	Areas  []AreaRequest `json:"areas,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
+	Price *Price `json:"price,omitempty"`
+
+	// SeatIDs In the order of the chart.
+	SeatIDs []string `json:"seat_ids"`
+}
+
+// QuoteRequest The fields mean what they do in a reservation.
+type QuoteRequest struct {
+	Areas []AreaRequest `json:"areas,omitzero"`
+	Best  *BestRequest  `json:"best,omitempty"`
+
+	// ChannelKey Without it, seats of a channel are quoted at the general prices.
+	ChannelKey string `json:"channel_key,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// HolderID Optional. The `Admission-Token` must then be this holder's.
+	HolderID string `json:"holder_id,omitzero"`
+
+	// Orphans For `best`.
+	Orphans QuoteRequestOrphans `json:"orphans,omitzero"`
+	SeatIDs []string            `json:"seat_ids,omitzero"`
+	Seats   []SeatRequest       `json:"seats,omitzero"`
+
+	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
+	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
+	Voucher     string       `json:"voucher,omitzero"`
+}
+
+// QuoteRequestOrphans For `best`.
+type QuoteRequestOrphans string
 
 // ReissueRequest defines model for ReissueRequest.
 type ReissueRequest struct {
@@ -5124,6 +5207,11 @@ func (c *Client) Queue(ctx context.Context, ticket string, options ...Option) (*
 
 func (p QueueParams) apply(c *call) error { return c.addQuery(p) }
 
+// Quote calls POST /v1/quotes: price a selection.
+func (c *Client) Quote(ctx context.Context, body QuoteRequest, options ...Option) (*Quote, error) {
+	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/quotes", body: body}, options)
+}
+
 // Holds calls GET /v1/reservations: list a holder's holds.
 // It takes [HoldsParams] as an option.
 func (c *Client) Holds(ctx context.Context, options ...Option) (*HoldPage, error) {
@@ -5152,6 +5240,11 @@ func (c *Client) Reservation(ctx context.Context, holdID string, options ...Opti
 }
 
 func (p ReservationParams) apply(c *call) error { return c.addQuery(p) }
+
+// ChangeHold calls PATCH /v1/reservations/{hold_id}: change a hold.
+func (c *Client) ChangeHold(ctx context.Context, holdID string, body HoldChange, options ...Option) (*Hold, error) {
+	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, keyed: true, body: body}, options)
+}
 
 // Extend calls POST /v1/reservations/{hold_id}/extend: extend a hold.
 func (c *Client) Extend(ctx context.Context, holdID string, body ExtendRequest, options ...Option) (*Hold, error) {

@@ -53,6 +53,16 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	return own, found
 }
 
+// Any reports whether the event has a voucher that was not withdrawn.
+func Any(v txn.View) bool {
+	for code := range v.Settings.Vouchers {
+		if entry, _ := v.Office.Voucher(v.No, code); !entry.Withdrawn {
+			return true
+		}
+	}
+	return v.Office.VoucherEntries(v.No) > len(v.Settings.Vouchers) // the list has an entry for each of those, to withdraw it
+}
+
 func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 	v := pricing.Voucher{
 		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),

@@ -516,6 +516,7 @@ components:
               expires_at: {type: string, format: date-time, description: When the hold expires or ended. Absent once it is booked.}
               server_time: {type: string, format: date-time, description: The log's clock. Base countdowns on it.}
               payment: {$ref: '#/components/schemas/FollowedPayment'}
+              replaced_by: {type: string, description: 'Set if the hold was released by a [change](/docs/api/reservations#change-a-hold). Subscribe to this hold next.'}
       examples: [{name: held, payload: {id: 2, hold: {hold_id: hold_7f3k, status: held, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z'}}}]
     waitlist:
       title: A waiting list entry

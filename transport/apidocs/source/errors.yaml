@@ -299,6 +299,19 @@ not_extendable:
   cause: 'The hold already lasts [as long as it may](/docs/api/reservations#limits-on-holds): `max_hold_seconds` from `held_at`. Without that field, it is a waiting list offer, which a buyer cannot extend.'
   do: 'Pay before `expires_at`. The seats are held until then.'
   fields: {expires_at: '2026-12-24T12:00:00Z', max_hold_seconds: 7200}
+not_changeable:
+  status: 409
+  title: The hold cannot be changed in this way
+  group: Seats
+  cause: 'The hold covers several events or pays for an exchange. Or the [change](/docs/api/reservations#change-a-hold) would alter the seats of a waiting list offer, mix two channels, or add to a long hold without permission to run sales. `detail` says which.'
+  do: 'Pay for the hold as it is, or release it and make a new reservation.'
+prices_changed:
+  status: 409
+  title: Prices have risen since the hold was made
+  group: Seats
+  cause: 'A [changed hold](/docs/api/reservations#change-a-hold) has the event''s current prices, and at those its places cost more. The hold is unchanged.'
+  do: 'Show the buyer `amount`. If they agree, send the change again with `"reprice":true`.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', amount: {amount: 18000, currency: EUR}}
 claim_size:
   status: 409
   title: Too few or too many seats for one claim
@@ -395,8 +408,8 @@ stale_fencing_token:
   status: 409
   title: The fencing token is stale
   group: Holds and bookings
-  cause: 'The seats have since been granted to someone else, or the token belongs to a different hold.'
-  do: 'Stop acting for this holder, who no longer has the seats.'
+  cause: 'The seats have since been granted to someone else, or the token belongs to a different hold. Or the hold was [changed](/docs/api/reservations#change-a-hold).'
+  do: 'Stop acting for this hold, which no longer has the seats. If it has `replaced_by`, continue with that hold.'
 already_booked:
   status: 409
   title: The hold is booked

@@ -332,10 +332,11 @@ components:
         decline_code: {type: string, description: 'With `payment_declined`: the reason, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
         ticket_type: {type: string, description: 'With `tickets_missing`: the ticket type that cannot be sold on its own.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies.'}
+        per_needed: {type: integer, format: int64, description: 'With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit.'}
         reason: {type: string, description: 'With `event_cancelled`: the human-readable reason.'}
         sale_over: {type: boolean, description: 'With `not_on_sale`: true if the sale has ended, absent if it has not begun.'}
         offsale_at: {type: string, format: date-time, description: When the sale ended.}
-        amount: {$ref: '#/components/schemas/Money', description: 'With `payment_required`: the price difference.'}
+        amount: {$ref: '#/components/schemas/Money', description: 'With `payment_required`: the price difference. With `prices_changed`: what the changed hold would cost.'}
         paid: {$ref: '#/components/schemas/Money', description: 'With `amount_mismatch`: the amount of the payment.'}
         due: {$ref: '#/components/schemas/Money', description: The amount due for the seats.}
         checkin_id: {type: string, description: 'With `already_checked_in`: the ticket''s existing check-in.'}

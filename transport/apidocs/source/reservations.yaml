@@ -9,7 +9,7 @@ tags:
     | `held` | are reserved for the holder until `expires_at`. You can extend, release or pay for the hold |
     | `paying` | stay reserved while the payment is [in progress](/docs/api/bookings#track-a-payment) |
     | `booked` | are sold. `booking_id` identifies the [booking](/docs/api/bookings#read-a-booking) |
-    | `released`, `expired` | are back on sale |
+    | `released`, `expired` | are back on sale, except those that a [change](#change-a-hold) has passed to the hold in `replaced_by` |
 
     ## Reservation modes
 
@@ -281,6 +281,41 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/HoldPage'}
       x-errors: [unknown_event]
+  /v1/quotes:
+    post:
+      operationId: quote
+      tags: [Reservations]
+      x-right: buy
+      summary: Price a selection
+      description: |
+        Returns the `amount` and `price` that a [reservation](#hold-seats) of the same places would have now, to the cent. It checks
+        ticket types, their rules, the size of the claim and the voucher as a reservation does. Nothing is held or stored.
+
+        - Named seats are priced whether or not they are free. With `best`, `seat_ids` are the best seats at the moment.
+        - A `voucher` without any places only checks the code.
+        - A quote with `voucher`, `channel_key` or `best` is guarded as a reservation is. It needs the `Admission-Token` of an event with
+          a waiting room, but does not begin the session. It must pass the bot check, and a wrong code or key counts towards
+          [`holder-guesses`](/docs/operations/rate-limits#rate-limits). Other quotes tell only what the event's prices do, and need neither.
+        - A quote covers one event. A gateway forwards it to a node.
+      parameters:
+      - {$ref: '#/components/parameters/AdmissionToken'}
+      - {$ref: '#/components/parameters/CheckAnswer'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QuoteRequest'}
+            example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2]}
+      responses:
+        '200':
+          description: What the places cost now.
+          headers:
+            Usher-Check: {$ref: '#/components/headers/Check'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Quote'}
+              example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], amount: {amount: 9000, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}, {seat_id: west-1-1-2, price: {amount: 4500, currency: EUR}}]}}
+      x-errors: [check_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area]
   /v1/reservations/{hold_id}:
     get:
       operationId: reservation
@@ -301,6 +336,50 @@ paths:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: ada, status: held, fencing_token: 7, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:03:20Z', version: 48}
       x-errors: [unknown_hold]
+    patch:
+      operationId: changeHold
+      tags: [Reservations]
+      x-right: buy
+      summary: Change a hold
+      description: |
+        Changes a hold's seats, standing places, ticket types or voucher, atomically. Fields that you omit stay as they are. If the
+        change is rejected, the hold is unchanged, and seats that it keeps are never on sale in between.
+
+        **The response is a new hold**, with its own `hold_id` and a higher `fencing_token`: use these from now on. It has the old hold's
+        `held_at` and `expires_at`, so a change gains no time. The old hold is `released`, and its `replaced_by` names the new one. Paying
+        for the old hold fails, and releasing it has no effect.
+
+        | | |
+        |---|---|
+        | Prices | The new hold has the event's current prices. If the old hold's places would cost more at those, the change gets 409 [`prices_changed`](/docs/api/errors#prices_changed) unless it has `reprice` |
+        | Rules | Ticket rules, whole tables and the size of a claim apply to the result. Limits per holder reject only growth, and the orphan rule only new orphans |
+        | Voucher | It must be valid now, even if the hold has it already. The old hold's use does not count against it |
+        | More seats | Only seats and places that are added need a channel's key and, behind a waiting room, an `Admission-Token`. The waiting list gets free seats first, and is offered those that the change drops |
+        | Payment | A hold cannot be changed while it is being paid for |
+        | Waiting list offer | Its ticket types and voucher can change, but not its seats. The entry gets the new `hold_id`, and the feed another `waitlist.offered`. So the change counts as a [join](/docs/operations/rate-limits#rate-limits). Other holds are not in the feed |
+        | Long hold | Adding to a hold with more than an hour left requires permission to run sales |
+        | Several events | A multi-event hold cannot be changed |
+      parameters:
+      - {$ref: '#/components/parameters/HoldID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/AdmissionToken'}
+      - {$ref: '#/components/parameters/CheckAnswer'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HoldChange'}
+            example: {seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3]}
+      responses:
+        '200':
+          description: The hold that replaces the old one.
+          headers:
+            Usher-Check: {$ref: '#/components/headers/Check'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Hold'}
+              example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
+      x-errors: [check_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
     delete:
       operationId: release
       tags: [Reservations]
@@ -530,6 +609,43 @@ components:
               event_id: {$ref: '#/components/schemas/EventID'}
               voucher: {type: string}
               amount: {$ref: '#/components/schemas/Money'}
+    QuoteRequest:
+      type: object
+      description: 'The fields mean what they do in a [reservation](#hold-seats).'
+      additionalProperties: false
+      required: [event_id]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
+        seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000}
+        ticket_types: {$ref: '#/components/schemas/TicketCounts'}
+        voucher: {type: string, minLength: 1, maxLength: 128}
+        best: {$ref: '#/components/schemas/BestRequest'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
+        orphans: {type: string, enum: [allow, avoid, forbid], description: 'For `best`.'}
+        channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Without it, seats of a channel are quoted at the general prices.'}
+        holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Optional. The `Admission-Token` must then be this holder''s.'}
+    Quote:
+      type: object
+      required: [event_id, seat_ids]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        seat_ids: {type: array, items: {type: string}, description: In the order of the chart.}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
+        amount: {$ref: '#/components/schemas/Money', description: 'The total, with all fees and the discount. Absent if the event has no prices, or the request no places.'}
+        price: {$ref: '#/components/schemas/Price'}
+    HoldChange:
+      type: object
+      description: 'The hold must keep at least one seat or place.'
+      additionalProperties: false
+      properties:
+        seat_ids: {type: array, items: {type: string}, maxItems: 1000, description: 'All seats that the hold is to have. Those that stay keep their ticket types.'}
+        seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, maxItems: 1000, description: 'Instead of `seat_ids`: all seats, each with the ticket type that it is to have.'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have, with their ticket types.'}
+        voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
+        reprice: {type: boolean, default: false, description: 'Accepts prices that have risen since the hold was made.'}
+        channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.'}
+        fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token. Required only for leases.'}
     ExtendRequest:
       type: object
       additionalProperties: false
@@ -564,6 +680,7 @@ components:
         version: {type: integer, format: int64, description: 'The event''s version after this change.'}
         mode: {type: string, const: lease, description: 'Set only for a lease, which requires the `fencing_token` at every later step.'}
         booking_id: {type: string, description: Set once the hold is booked.}
+        replaced_by: {type: string, description: 'Of a released hold: the `hold_id` of the hold that a [change](#change-a-hold) has put in its place.'}
         payment: {$ref: '#/components/schemas/HoldPayment', description: 'The hold''s [latest payment](/docs/api/bookings#track-a-payment), included until 24 hours after that payment ended.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`.'}
         substituted: {type: array, items: {$ref: '#/components/schemas/Substitution'}, description: Substitutes for seats that were unavailable. Only in the response to a reservation.}

@@ -35,7 +35,7 @@ type granted struct {
 }
 
 // notGranted are the fields of a hold that the response to a claim does not have.
-var notGranted = []string{"HeldAt", "BookingID", "Payment"}
+var notGranted = []string{"HeldAt", "BookingID", "ReplacedBy", "Payment"}
 
 // FuzzGranted fills every field of a hold and its price at random, including fields that are added later. The response must be
 // what encoding/json writes.

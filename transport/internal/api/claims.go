@@ -43,9 +43,7 @@ func readClaim(c *Request) engine.HoldRequest {
 	body.Share()
 	r := bodies.Reservation(body, c.Claimant)
 	r.IdempotencyKey = c.IdempotencyKey()
-	var err error
-	r.AdmissionToken, err = request.HeaderText(c.Header, admissionHeader, maxAdmission)
-	c.Reject(err)
+	r.AdmissionToken = admissionToken(c)
 	auditLongHold(c, r.TTL)
 	auditReservedTypes(c, r.EventID, r.Tickets)
 	for i := range r.Items {
@@ -55,6 +53,12 @@ func readClaim(c *Request) engine.HoldRequest {
 		r.Channels, r.Tier = i.Channels, scope.Tier(i, r.Tier)
 	}
 	return r
+}
+
+func admissionToken(c *Request) string {
+	token, err := request.HeaderText(c.Header, admissionHeader, maxAdmission)
+	c.Reject(err)
+	return token
 }
 
 // auditLongHold has a request recorded in the audit log if only operators may hold seats for so long.

@@ -82,6 +82,9 @@ func settledName(e *engine.Event) string {
 	if e.Status != engine.EventOpen && e.Status != "" {
 		name += "." + string(e.Status)
 	}
+	if e.HasVouchers { // adding vouchers is no change of the settings
+		name += ".v"
+	}
 	if r := e.Refunds; r != nil {
 		name += fmt.Sprintf(".%d.%d.%d", r.Total, r.Done, r.Failed)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -18,9 +19,13 @@ import (
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
 	holds := holdLister(backend.Method(a.Engine, "Holds", a.Engine.Core.Holds))
+	quote := backend.Method(a.Engine, "Quote", a.Engine.Core.Quote)
+	change := backend.Method(a.Engine, "ChangeHold", a.Engine.Core.ChangeHold)
 	return []Route{
+		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), ok).If(quote != nil),
 		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, ok).Costly().If(holds != nil),
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, readID("hold_id"), a.holdByID, holdReply),
+		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.guardHoldChange(change), holdReply).If(change != nil),
 		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, withoutResult(a.Engine.Release), noContent),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
 		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, ok),
@@ -86,6 +91,97 @@ func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) 
 		a.Limiter.Booked(h.HoldID) // a payment can end without a call
 	}
 	return h, err
+}
+
+func readQuote(c *Request) engine.QuoteRequest {
+	r := bodies.Quote(c.Body())
+	if c.Caller.Holder != "" || c.Body().Has("holder_id") {
+		r.HolderID = c.Claimant()
+	}
+	if i := c.Caller.Identity; i != nil {
+		r.Channels = i.Channels
+	}
+	if r.AdmissionToken = admissionToken(c); r.Best != nil {
+		c.Costly()
+	}
+	return r
+}
+
+func quoteInScope(c *Request, r engine.QuoteRequest) error {
+	if r.HolderID == "" {
+		return scope.CheckEvents(c.Caller.Identity, r.EventID)
+	}
+	return claimInScope(c, engine.HoldRequest{EventID: r.EventID, HolderID: r.HolderID})
+}
+
+// guardQuote gives a quote a claim's bot check and limit on guesses, so that it is no cheaper way to try vouchers and keys.
+func (a *API) guardQuote(quote func(context.Context, engine.QuoteRequest) (engine.Quote, error)) func(context.Context, engine.QuoteRequest) (engine.Quote, error) {
+	return func(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
+		if r.NeedsAdmission() {
+			if err := a.People.Check(ctx, people.Hold, r.HolderID, r.EventID); err != nil {
+				return q, err
+			}
+		}
+		err = a.countGuess(ctx, r.Voucher, r.ChannelKey, func() (err error) {
+			q, err = quote(ctx, r)
+			return err
+		})
+		return q, err
+	}
+}
+
+// countGuess runs a call under a claim's limit on wrong vouchers and channel keys.
+func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call func() error) error {
+	decided, err := a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: voucher, ChannelKey: channelKey})
+	if err != nil {
+		return err
+	}
+	if err = call(); decided != nil {
+		decided(err)
+	}
+	return err
+}
+
+func readHoldChange(c *Request) engine.HoldChange {
+	r := bodies.HoldChange(c.Body())
+	r.HoldID, r.IdempotencyKey, r.AdmissionToken = c.Path("hold_id"), c.IdempotencyKey(), admissionToken(c)
+	i := c.Caller.Identity
+	if i != nil {
+		r.Channels = i.Channels
+	}
+	if i != nil && i.Role == access.Buyer {
+		return r // a buyer can do nothing that is audited
+	}
+	if h, err := c.Engine.HoldByID(c.Context(), r.HoldID); err == nil {
+		auditReservedTypes(c, h.EventID, r.Tickets)
+		if i.May(access.Run) {
+			auditLongHold(c, h.ExpiresAt.Sub(h.ServerTime))
+		}
+	}
+	return r
+}
+
+// guardHoldChange gives a change a claim's bot check and limit on guesses. The new hold counts as the old one did.
+func (a *API) guardHoldChange(change func(context.Context, engine.HoldChange) (engine.Hold, error)) func(context.Context, engine.HoldChange) (engine.Hold, error) {
+	return func(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
+		if h, err = a.Engine.HoldByID(ctx, r.HoldID); err == nil {
+			err = a.People.Check(ctx, people.Hold, h.HolderID, h.EventID)
+		}
+		if err == nil && h.IsOffer() { // as in guardChange: the shop gets a message
+			err = a.Limiter.Join(engine.CallerFrom(ctx))
+		}
+		if err != nil {
+			return engine.Hold{}, err
+		}
+		err = a.countGuess(ctx, *cmp.Or(r.Voucher, new("")), r.ChannelKey, func() (err error) {
+			h, err = change(ctx, r)
+			return err
+		})
+		if err == nil {
+			a.Limiter.Replaced(r.HoldID, h.HoldID)
+		}
+		return h, err
+	}
 }
 
 func readExtend(c *Request) engine.ExtendRequest {

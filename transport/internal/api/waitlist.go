@@ -96,15 +96,10 @@ func (a *API) guardChange(change changeEntry) changeEntry {
 
 // guessOffer applies a claim's limit on wrong vouchers to a call with these tickets, which may be nil.
 func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func() (engine.WaitlistEntry, error)) (w engine.WaitlistEntry, err error) {
-	var decided func(error)
-	if t != nil {
-		if decided, err = a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: t.Voucher}); err != nil {
-			return w, err
-		}
-	}
-	if w, err = call(); decided != nil {
-		decided(err)
-	}
+	err = a.countGuess(ctx, cmp.Or(t, &engine.OfferTickets{}).Voucher, "", func() (err error) {
+		w, err = call()
+		return err
+	})
 	return w, err
 }
 

@@ -113,9 +113,7 @@ func readReservedType(body *request.Fields) (r engine.ReservedType) {
 
 // readSeats reads seats with their ticket types.
 func readSeats(body *request.Fields, it *engine.ItemRequest) {
-	seats := request.Objects(body, "seats", func(seat *request.Fields) engine.TicketRequest {
-		return engine.TicketRequest{SeatID: seat.Text("seat_id"), Type: seat.OptionalText("ticket_type")}
-	})
+	seats := request.Objects(body, "seats", readSeat)
 	it.SeatIDs = make([]string, len(seats))
 	for i := range seats {
 		it.SeatIDs[i] = seats[i].SeatID
@@ -123,6 +121,10 @@ func readSeats(body *request.Fields, it *engine.ItemRequest) {
 	if seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" }); len(seats) > 0 {
 		it.Tickets = seats
 	}
+}
+
+func readSeat(seat *request.Fields) engine.TicketRequest {
+	return engine.TicketRequest{SeatID: seat.Text("seat_id"), Type: seat.OptionalText("ticket_type")}
 }
 
 // OfferTickets reads the ticket types and the voucher of a party of a waiting list.

@@ -1,6 +1,7 @@
 package bodies
 
 import (
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -42,6 +43,60 @@ func Reservation(body *request.Fields, claimant func() string) engine.HoldReques
 	req.Orphans = request.Choice(body, "orphans", orphanPolicies...)
 	req.Tier = body.OptionalText("tier")
 	return req
+}
+
+// Quote reads a claim for one event that is only to be priced. A voucher may come alone.
+func Quote(body *request.Fields) engine.QuoteRequest {
+	body.Forbid("is not for a quote, which prices the places of one event", "items", "expected", "if_version")
+	var it engine.ItemRequest
+	if body.Has("voucher") && !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas"}, body.Has) {
+		it.EventID, it.Voucher = body.Text("event_id"), body.Text("voucher")
+	} else {
+		it = readItem(body)
+	}
+	return engine.QuoteRequest{
+		EventID: it.EventID, SeatIDs: it.SeatIDs, Areas: it.Areas, Best: it.Best, Tickets: it.Tickets, Voucher: it.Voucher, ChannelKey: it.ChannelKey,
+		Orphans: request.Choice(body, "orphans", orphanPolicies...),
+	}
+}
+
+// HoldChange reads a change of a hold. An empty list or code removes what the hold has.
+func HoldChange(body *request.Fields) (r engine.HoldChange) {
+	if !slices.ContainsFunc([]string{"seat_ids", "seats", "areas", "voucher", "reprice"}, body.Has) {
+		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, areas, voucher or reprice")
+	}
+	switch {
+	case body.Has("seats"):
+		body.Forbid("cannot be combined with seats", "seat_ids")
+		r.Tickets = objectsOrNone(body, "seats", readSeat)
+		r.SeatIDs = new(make([]string, len(r.Tickets)))
+		for i, seat := range r.Tickets {
+			(*r.SeatIDs)[i] = seat.SeatID
+		}
+	case body.Has("seat_ids"):
+		r.SeatIDs = new(body.Texts("seat_ids"))
+	}
+	if body.Has("areas") {
+		r.Areas = new(objectsOrNone(body, "areas", func(area *request.Fields) engine.AreaRequest {
+			a := Area(area)
+			r.Tickets = append(r.Tickets, readTicketTypes(area, a.AreaID)...)
+			return a
+		}))
+	}
+	if body.Has("voucher") {
+		r.Voucher = new(body.TextOrEmpty("voucher"))
+	}
+	r.Reprice, r.ChannelKey = body.Flag("reprice", false), body.OptionalText("channel_key")
+	r.FencingToken = uint64(body.OptionalInteger("fencing_token", 1, request.MaxExact))
+	return r
+}
+
+// objectsOrNone is request.Objects for a list that may be empty.
+func objectsOrNone[T any](body *request.Fields, name string, read func(*request.Fields) T) []T {
+	if body.TakeEmptyList(name) {
+		return []T{}
+	}
+	return request.Objects(body, name, read)
 }
 
 // readItem reads what is wanted of one event: seats by id or the best free ones, with or without places in areas, or

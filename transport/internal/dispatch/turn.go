@@ -139,6 +139,9 @@ func (r *Request) endParsing() {
 	}
 }
 
+// Costly is Route.Costly for a POST of which only some requests are costly. A route calls it when it has read such a body.
+func (r *Request) Costly() { r.costlyWrite = true }
+
 // turnForCall gives a costly write a turn until the engine first waits for the log.
 func (r *Request) turnForCall() error {
 	if !r.costlyWrite {

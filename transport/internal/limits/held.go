@@ -40,6 +40,16 @@ func (l *Limiter) Booked(holdID string) {
 	}
 }
 
+// Replaced passes what a hold has cost on to the hold that a change has put in its place. A change abandons nothing.
+func (l *Limiter) Replaced(holdID, by string) {
+	if l == nil {
+		return
+	}
+	if s := l.held.remove(maphash.String(l.seed, holdID)); s != (spent{}) {
+		l.held.put(maphash.String(l.seed, by), s)
+	}
+}
+
 // put remembers what a hold has cost. It returns false if that is known: then the claim was a retry of an earlier one.
 func (h *held) put(hold uint64, s spent) bool {
 	h.mu.Lock()

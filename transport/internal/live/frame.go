@@ -114,7 +114,8 @@ type (
 		ExpiresAt  time.Time         `json:"expires_at,omitzero"`
 		ServerTime time.Time         `json:"server_time"`
 		// Payment is the hold's newest checkout; nil if there was none.
-		Payment *engine.HoldPayment `json:"payment,omitempty"`
+		Payment    *engine.HoldPayment `json:"payment,omitempty"`
+		ReplacedBy string              `json:"replaced_by,omitempty"`
 	}
 )
 
@@ -130,5 +131,5 @@ func errorBody(err error) ErrorBody {
 func authFrame(a AuthBody) frame { return jsonFrame("auth", authMessage{a}) }
 
 func holdFrame(id *uint64, h engine.Hold) frame {
-	return jsonFrame("hold", holdMessage{id, HoldBody{h.HoldID, h.Status, h.ExpiresAt.UTC(), h.ServerTime.UTC(), answer.Payment(h.Payment, nil)}})
+	return jsonFrame("hold", holdMessage{id, HoldBody{h.HoldID, h.Status, h.ExpiresAt.UTC(), h.ServerTime.UTC(), answer.Payment(h.Payment, nil), h.ReplacedBy}})
 }

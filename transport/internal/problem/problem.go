@@ -83,6 +83,8 @@ var kinds = []struct {
 	{engine.ErrVersionConflict, Kind{409, "version_conflict", "The seats have changed since they were read", false}},
 	{engine.ErrLimitExceeded, Kind{409, "limit_exceeded", "The holder would exceed the limit", false}},
 	{engine.ErrNotExtendable, Kind{409, "not_extendable", "The hold cannot be extended any further", false}},
+	{engine.ErrNotChangeable, Kind{409, "not_changeable", "The hold cannot be changed in this way", false}},
+	{engine.ErrPricesChanged, Kind{409, "prices_changed", "Prices have risen since the hold was made", false}},
 	{engine.ErrClaimSize, Kind{409, "claim_size", "Too few or too many seats for one claim", false}},
 	{engine.ErrPartOfWhole, Kind{409, "sold_whole", "The table or box is only sold as a whole", false}},
 	{engine.ErrOrphanSeats, Kind{409, "orphan_seats", "Single seats would be left isolated", false}},

@@ -16,6 +16,7 @@ func withExtra(p *Problem) *Problem {
 	var changed *engine.VersionConflictError
 	var limit *engine.LimitError
 	var life *engine.NotExtendableError
+	var risen *engine.PricesChangedError
 	var size *engine.ClaimSizeError
 	var part *engine.PartOfWholeError
 	var orphans *engine.OrphanError
@@ -48,6 +49,8 @@ func withExtra(p *Problem) *Problem {
 		if life.MaxHoldSeconds > 0 {
 			p.Extra["max_hold_seconds"] = life.MaxHoldSeconds
 		}
+	case errors.As(err, &risen):
+		p.Extra = map[string]any{"event_id": risen.EventID, "amount": risen.Amount}
 	case errors.As(err, &size):
 		p.Extra = map[string]any{"event_id": size.EventID, "quantity": size.Quantity, "min_per_claim": size.Min, "max_per_claim": size.Max}
 	case errors.As(err, &part):
@@ -76,6 +79,9 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"event_id": missing.EventID, "ticket_type": missing.TicketType}
 		if len(missing.Rule.Needs) > 0 {
 			p.Extra["needs"] = missing.Rule.Needs
+		}
+		if missing.Rule.PerNeeded > 0 {
+			p.Extra["per_needed"] = missing.Rule.PerNeeded
 		}
 	case errors.As(err, &exceeded):
 		p.Extra = map[string]any{"quota": exceeded.Quota, "limit": exceeded.Limit, "total": exceeded.Total}

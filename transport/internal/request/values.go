@@ -64,6 +64,16 @@ func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
 	return list
 }
 
+// TakeEmptyList reports whether a field is a list without elements, and then reads it.
+func (f *Fields) TakeEmptyList(name string) bool {
+	m := f.find(name)
+	if m == nil || m.raw[0] != '[' {
+		return false
+	}
+	_, more := scan.First(m.raw, 0, ']')
+	return !more && f.take(name, true) != ""
+}
+
 // OptionalObjects is like Objects, but returns nil if the list is not given.
 func OptionalObjects[T any](f *Fields, name string, read func(*Fields) T) []T {
 	if !f.Has(name) {

@@ -23,7 +23,9 @@ export class Backend extends Connection {
   async heat(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/heat`, o); }
   async reserve(body, o) { return this.call('POST', '/v1/reservations', o, { body, keyed: true }); }
   async holds(o) { return this.call('GET', '/v1/reservations', o); }
+  async quote(body, o) { return this.call('POST', '/v1/quotes', o, { body }); }
   async reservation(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}`, o); }
+  async changeHold(hold_id, body, o) { return this.call('PATCH', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true }); }
   async release(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { keyed: true }); }
   async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true }); }
   async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o); }

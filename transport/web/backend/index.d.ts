@@ -133,8 +133,12 @@ export class Backend extends Connection {
     reserve(body: HoldRequest, o?: WriteOptions): Promise<Hold>;
     /** List a holder's holds: `GET /v1/reservations` */
     holds(o?: CallOptions & Query<"holds">): Promise<HoldPage>;
+    /** Price a selection: `POST /v1/quotes` */
+    quote(body: QuoteRequest, o?: CallOptions): Promise<Quote>;
     /** Read a hold: `GET /v1/reservations/{hold_id}` */
     reservation(hold_id: string, o?: CallOptions & Query<"reservation">): Promise<Hold>;
+    /** Change a hold: `PATCH /v1/reservations/{hold_id}` */
+    changeHold(hold_id: string, body: HoldChange, o?: WriteOptions): Promise<Hold>;
     /** Release a hold: `DELETE /v1/reservations/{hold_id}` */
     release(hold_id: string, o?: WriteOptions & Query<"release">): Promise<void>;
     /** Extend a hold: `POST /v1/reservations/{hold_id}/extend` */
@@ -334,6 +338,7 @@ export type FileColumn = Api["FileColumn"];
 export type Guest = Api["Guest"];
 export type HeatReport = Api["HeatReport"];
 export type Hold = Api["Hold"];
+export type HoldChange = Api["HoldChange"];
 export type HoldItem = Api["HoldItem"];
 export type HoldPage = Api["HoldPage"];
 export type HoldPayment = Api["HoldPayment"];
@@ -380,6 +385,8 @@ export type ProgressNight = Api["ProgressNight"];
 export type ProgressPace = Api["ProgressPace"];
 export type QuotaChange = Api["QuotaChange"];
 export type QuotaUse = Api["QuotaUse"];
+export type Quote = Api["Quote"];
+export type QuoteRequest = Api["QuoteRequest"];
 export type ReissueRequest = Api["ReissueRequest"];
 export type Resale = Api["Resale"];
 export type ResaleItem = Api["ResaleItem"];

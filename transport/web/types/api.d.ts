@@ -225,6 +225,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/quotes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["quote"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/reservations/{hold_id}": {
         parameters: {
             query?: never;
@@ -238,7 +254,7 @@ export interface paths {
         delete: operations["release"];
         options?: never;
         head?: never;
-        patch?: never;
+        patch: operations["changeHold"];
         trace?: never;
     };
     "/v1/reservations/{hold_id}/extend": {
@@ -1496,13 +1512,15 @@ export interface components {
             ticket_type?: string;
             /** With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies. */
             needs?: string[];
+            /** With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit. */
+            per_needed?: number;
             /** With `event_cancelled`: the human-readable reason. */
             reason?: string;
             /** With `not_on_sale`: true if the sale has ended, absent if it has not begun. */
             sale_over?: boolean;
             /** When the sale ended. */
             offsale_at?: string;
-            /** With `payment_required`: the price difference. */
+            /** With `payment_required`: the price difference. With `prices_changed`: what the changed hold would cost. */
             amount?: components["schemas"]["Money"];
             /** With `amount_mismatch`: the amount of the payment. */
             paid?: components["schemas"]["Money"];
@@ -2216,6 +2234,8 @@ export interface components {
                 [key: string]: components["schemas"]["TicketTypeInfo"];
             };
             checkout?: components["schemas"]["CheckoutSettings"];
+            /** True if the event has any voucher, so that a page can offer a field for the code. */
+            has_vouchers?: boolean;
             keep_after_decline?: boolean;
             cancel_on_dispute?: "open" | "lost";
             strategy: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
@@ -2517,6 +2537,53 @@ export interface components {
                 amount: components["schemas"]["Money"];
             }[];
         };
+        /** The fields mean what they do in a reservation. */
+        QuoteRequest: {
+            event_id: components["schemas"]["EventID"];
+            seat_ids?: string[];
+            seats?: components["schemas"]["SeatRequest"][];
+            ticket_types?: components["schemas"]["TicketCounts"];
+            voucher?: string;
+            best?: components["schemas"]["BestRequest"];
+            areas?: components["schemas"]["AreaRequest"][];
+            /**
+             * For `best`.
+             */
+            orphans?: "allow" | "avoid" | "forbid";
+            /** Without it, seats of a channel are quoted at the general prices. */
+            channel_key?: string;
+            /** Optional. The `Admission-Token` must then be this holder's. */
+            holder_id?: string;
+        };
+        Quote: {
+            event_id: components["schemas"]["EventID"];
+            /** In the order of the chart. */
+            seat_ids: string[];
+            areas?: components["schemas"]["AreaRequest"][];
+            /** The total, with all fees and the discount. Absent if the event has no prices, or the request no places. */
+            amount?: components["schemas"]["Money"];
+            price?: components["schemas"]["Price"];
+        };
+        /** The hold must keep at least one seat or place. */
+        HoldChange: {
+            /** All seats that the hold is to have. Those that stay keep their ticket types. */
+            seat_ids?: string[];
+            /** Instead of `seat_ids`: all seats, each with the ticket type that it is to have. */
+            seats?: components["schemas"]["SeatRequest"][];
+            /** All standing places that the hold is to have, with their ticket types. */
+            areas?: components["schemas"]["AreaRequest"][];
+            /** The code of a voucher. An empty string removes the hold's voucher. */
+            voucher?: string;
+            /**
+             * Accepts prices that have risen since the hold was made.
+             * @default false
+             */
+            reprice?: boolean;
+            /** Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel. */
+            channel_key?: string;
+            /** The hold's fencing token. Required only for leases. */
+            fencing_token?: number;
+        };
         ExtendRequest: {
             /** Values above 3,600 require permission to run sales. */
             ttl_seconds: number;
@@ -2561,6 +2628,8 @@ export interface components {
             mode?: "lease";
             /** Set once the hold is booked. */
             booking_id?: string;
+            /** Of a released hold: the `hold_id` of the hold that a change has put in its place. */
+            replaced_by?: string;
             /** The hold's latest payment, included until 24 hours after that payment ended. */
             payment?: components["schemas"]["HoldPayment"];
             /** The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`. */
@@ -4689,6 +4758,21 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    quote: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** The token from the waiting room, if the event has one. */
+                "Admission-Token"?: components["parameters"]["AdmissionToken"];
+                /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+                "Usher-Check"?: components["parameters"]["CheckAnswer"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     reservation: {
         parameters: {
             query?: {
@@ -4717,6 +4801,25 @@ export interface operations {
             header?: {
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                hold_id: components["parameters"]["HoldID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    changeHold: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+                /** The token from the waiting room, if the event has one. */
+                "Admission-Token"?: components["parameters"]["AdmissionToken"];
+                /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+                "Usher-Check"?: components["parameters"]["CheckAnswer"];
             };
             path: {
                 hold_id: components["parameters"]["HoldID"];

@@ -15,22 +15,29 @@ import (
 // HoldsCmd groups the commands for seats that are kept for somebody, and not yet paid.
 type HoldsCmd struct {
 	Create  holdsCreateCmd  `cmd:"" help:"Hold seats: for minutes, or for days until an invoice is paid."`
+	Quote   holdsQuoteCmd   `cmd:"" help:"Print what a hold would cost, without holding anything."`
 	List    holdsListCmd    `cmd:"" help:"List a holder's active holds."`
+	Change  holdsChangeCmd  `cmd:"" help:"Change a hold's seats, ticket types or voucher. It gets a new id, and keeps its expiry."`
 	Extend  holdsExtendCmd  `cmd:"" help:"Extend a hold."`
 	Release holdsReleaseCmd `cmd:"" help:"Release a hold, which puts its seats back on sale."`
 }
 
-type holdsCreateCmd struct {
+// selectionFlags say which places of an event are wanted, and on which terms.
+type selectionFlags struct {
 	Event    string   `arg:"" placeholder:"ID" help:"The event."`
 	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"The seats, each with its ticket type if it has one, e.g. A-1 A-2=child."`
-	Holder   string   `required:"" placeholder:"ID" help:"Whom the seats are for."`
-	Best     int      `placeholder:"N" help:"Hold the N best available seats instead of named ones."`
+	Best     int      `placeholder:"N" help:"Take the N best available seats instead of named ones."`
 	Category string   `placeholder:"NAME" help:"The category of the best seats. Default: any."`
 	areaFlag
-	TicketType []string      `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or of the places in one area, are of a ticket type, e.g. child=1. Repeatable."`
-	Voucher    string        `placeholder:"CODE" help:"The code of a voucher."`
-	ChannelKey string        `placeholder:"KEY" help:"The key of a channel, for its seats."`
-	For        values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
+	TicketType []string `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or of the places in one area, are of a ticket type, e.g. child=1. Repeatable."`
+	Voucher    string   `placeholder:"CODE" help:"The code of a voucher."`
+	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for its seats."`
+}
+
+type holdsCreateCmd struct {
+	selectionFlags
+	Holder string        `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	For    values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
 	client.WriteFlags
 }
 
@@ -44,10 +51,10 @@ type bestRequest struct {
 	Category string `json:"category,omitempty"`
 }
 
-// holdRequest is the body of POST /v1/reservations.
+// holdRequest is the body of POST /v1/reservations and, without holder and TTL, of POST /v1/quotes.
 type holdRequest struct {
 	EventID     string               `json:"event_id"`
-	HolderID    string               `json:"holder_id"`
+	HolderID    string               `json:"holder_id,omitempty"`
 	Seats       []seatRequest        `json:"seats,omitempty"`
 	Best        bestRequest          `json:"best,omitzero"`
 	Areas       []engine.AreaRequest `json:"areas,omitempty"`
@@ -63,24 +70,22 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	raw, err := client.Send(ctx, c, client.Post("/v1/reservations", body), nil)
-	if err != nil {
-		return err
-	}
-	if c.JSON {
-		return t.RawJSON(raw)
-	}
-	var h engine.Hold
-	var parts struct{ Price engine.Price }
-	if err := errors.Join(client.Decode(raw, &h), client.Decode(raw, &parts)); err != nil {
-		return err
-	}
-	printHold(t, &h)
-	printBill(t, &parts.Price, h.Amount)
-	return nil
+	body.HolderID, body.TTLSeconds = c.Holder, c.For.Seconds()
+	return client.Show(ctx, t, c, client.Post("/v1/reservations", body), printPricedHold)
 }
 
-func (c *holdsCreateCmd) request() (r holdRequest, err error) {
+// pricedHold is a hold with the parts of its amount.
+type pricedHold struct {
+	engine.Hold
+	Parts engine.Price `json:"price"`
+}
+
+func printPricedHold(t *term.Term, h *pricedHold) {
+	printHold(t, &h.Hold)
+	printBill(t, &h.Parts, h.Amount)
+}
+
+func (c *selectionFlags) request() (r holdRequest, err error) {
 	switch {
 	case len(c.Seats) == 0 && c.Best == 0 && len(c.Area) == 0:
 		return r, errors.New("no seats given: name them, or use --best or --area")
@@ -89,18 +94,104 @@ func (c *holdsCreateCmd) request() (r holdRequest, err error) {
 	case c.Category != "" && c.Best == 0:
 		return r, errors.New("--category needs --best")
 	}
-	r = holdRequest{
-		EventID: c.Event, HolderID: c.Holder, Best: bestRequest{c.Best, c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey, TTLSeconds: c.For.Seconds(),
-	}
-	for _, text := range c.Seats {
-		seat, ticketType, _ := strings.Cut(text, "=")
-		r.Seats = append(r.Seats, seatRequest{seat, ticketType})
-	}
+	r = holdRequest{EventID: c.Event, Seats: seatRequests(c.Seats), Best: bestRequest{c.Best, c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
 	if r.Areas, err = c.areas(); err != nil {
 		return r, err
 	}
 	r.TicketTypes, err = values.Counts(c.TicketType, "--ticket-type TYPE=N, e.g. child=1")
 	return r, err
+}
+
+// seatRequests reads seats of the form SEAT[=TYPE].
+func seatRequests(texts []string) (seats []seatRequest) {
+	for _, text := range texts {
+		seat, ticketType, _ := strings.Cut(text, "=")
+		seats = append(seats, seatRequest{seat, ticketType})
+	}
+	return seats
+}
+
+type holdsQuoteCmd struct {
+	selectionFlags
+	client.ReadFlags
+}
+
+// Run prints the places and what they cost.
+func (c *holdsQuoteCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.request()
+	if err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post("/v1/quotes", body), func(t *term.Term, q *engine.Quote) {
+		t.Line("a quote for %s; nothing is held", placesText(q.SeatIDs, q.Areas))
+		printBill(t, q.Price, q.Amount)
+	})
+}
+
+type holdsChangeCmd struct {
+	Hold    string   `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
+	Seats   []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"All seats that the hold is to have, each with its ticket type if it has one. Default: it keeps its seats."`
+	NoSeats bool     `help:"Drop all seats, and keep only places in areas."`
+	areaFlag
+	TicketType []string `sep:"none" placeholder:"TYPE=N" help:"How many of the places of the only --area are of a ticket type, e.g. child=1. Repeatable."`
+	NoAreas    bool     `help:"Drop all places in areas. With --area, the hold has only the places that it names."`
+	Voucher    string   `xor:"voucher" placeholder:"CODE" help:"The code of a voucher."`
+	NoVoucher  bool     `xor:"voucher" help:"Remove the voucher."`
+	Reprice    bool     `help:"Accept prices that have risen since the hold was made."`
+	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for the seats that are added."`
+	client.WriteFlags
+}
+
+// Run replaces the hold, and prints the new one. It looks up the fencing token, as holdsExtendCmd does.
+func (c *holdsChangeCmd) Run(ctx context.Context, t *term.Term) error {
+	body, err := c.request()
+	if err != nil {
+		return err
+	}
+	var h engine.Hold
+	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
+		return err
+	}
+	body["fencing_token"] = h.FencingToken
+	return client.Show(ctx, t, c, client.Patch(client.HoldPath(c.Hold), body), printPricedHold)
+}
+
+func (c *holdsChangeCmd) request() (map[string]any, error) {
+	areas, err := c.areas()
+	if err != nil {
+		return nil, err
+	}
+	types, err := values.Counts(c.TicketType, "--ticket-type TYPE=N, e.g. child=1")
+	switch {
+	case err != nil:
+		return nil, err
+	case len(types) > 0 && len(areas) != 1:
+		return nil, errors.New("--ticket-type needs exactly one --area: give a seat its type as SEAT=TYPE")
+	case c.NoSeats && len(c.Seats) > 0:
+		return nil, errors.New("name seats or give --no-seats, not both")
+	}
+	body := map[string]any{}
+	if len(c.Seats) > 0 || c.NoSeats {
+		body["seats"] = append([]seatRequest{}, seatRequests(c.Seats)...)
+	}
+	if len(types) > 0 {
+		body["areas"] = []map[string]any{{"area_id": areas[0].AreaID, "quantity": areas[0].Quantity, "ticket_types": types}}
+	} else if len(areas) > 0 || c.NoAreas {
+		body["areas"] = append([]engine.AreaRequest{}, areas...)
+	}
+	if c.Voucher != "" || c.NoVoucher {
+		body["voucher"] = c.Voucher
+	}
+	if c.Reprice {
+		body["reprice"] = true
+	}
+	if len(body) == 0 {
+		return nil, errors.New("nothing to change: name the seats, or use --area or --voucher")
+	}
+	if c.ChannelKey != "" {
+		body["channel_key"] = c.ChannelKey
+	}
+	return body, nil
 }
 
 func printHold(t *term.Term, h *engine.Hold) {

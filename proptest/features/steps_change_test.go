@@ -1,0 +1,138 @@
+package features
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/chance"
+)
+
+// quote asks for the price of a claim for one night, which the engine is about to grant.
+func (w *world) quote(o *order, r *engine.HoldRequest) {
+	q := must(w.e.Quote(buyer(o.holder), engine.QuoteRequest{
+		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Tickets: r.Tickets, Voucher: r.Voucher, ChannelKey: r.ChannelKey,
+		HolderID: r.HolderID, AdmissionToken: r.AdmissionToken,
+	}))
+	same(q.Amount.Amount, o.due(), "the quote for", r.SeatIDs, r.Areas)
+}
+
+// changeHold gives a hold other places, ticket types or another voucher. Mostly it makes the hold first, since few are left unpaid.
+func (w *world) changeHold() {
+	isHeld := func(o *order) bool { return o.hold == engine.HoldHeld }
+	if !slices.ContainsFunc(w.orders, isHeld) {
+		w.hold()
+	}
+	old, ok := pick(w, where(w.orders, isHeld))
+	if !ok {
+		return
+	}
+	if chance.OneIn(w, 4) {
+		w.changeSettings()
+	}
+	var admission engine.Place
+	if !chance.OneIn(w, 5) {
+		admission = w.admit(old.night(), old.holder)
+	}
+	if isHeld(old) { // time may have passed in the waiting room
+		w.replaceHold(old, admission.AdmissionToken)
+	}
+	if admission.Ticket != "" {
+		check(w.e.LeaveQueue(buyer(old.holder), admission.Ticket))
+		w.catchUp()
+	}
+	if o := w.orders[len(w.orders)-1]; isHeld(o) && chance.OneIn(w, 2) {
+		w.book(o)
+	}
+}
+
+// replaceHold sends the change of a hold. If it succeeds, the model has a new order in place of the old one.
+func (w *world) replaceHold(old *order, admission string) {
+	n, next := old.night(), &order{holder: old.holder, terms: make(map[*night]terms)}
+	has := where(old.tickets, func(t *ticket) bool { return t.night == n })
+	tickets, bought := w.changedTickets(next, n, has), terms{prices: n.prices, voucher: old.terms[n].voucher}
+	r := engine.HoldChange{HoldID: old.holdID, AdmissionToken: admission, Reprice: chance.OneIn(w, 2), IdempotencyKey: w.unique("key")}
+	seats, areas := n.layout.request(tickets)
+	r.SeatIDs, r.Areas, r.Tickets = &seats, &areas, typesOf(tickets)
+	for _, t := range where(tickets, func(t *ticket) bool { return t.kind == "" && !t.place.isArea() }) {
+		r.Tickets = append(r.Tickets, engine.TicketRequest{SeatID: n.layout[t.place]})
+	}
+	switch w.Roll(4) {
+	case 0:
+		bought.voucher = chance.Pick(w, vouchers...)
+		r.Voucher = &bought.voucher.code
+	case 1:
+		bought.voucher, r.Voucher = nil, new("")
+	}
+	before, after := countPlaces(has), countPlaces(tickets)
+	added := where(tickets, func(t *ticket) bool { return after[t.place] > before[t.place] })
+	offered, _ := pick(w, where(n.parties, func(p *party) bool { return p.offer == old }))
+
+	why := w.closed(n)
+	why.add(len(old.terms) > 1, "two nights", engine.ErrNotChangeable)
+	why.add(offered != nil && (len(added) > 0 || len(tickets) != len(has)), "offer", engine.ErrNotChangeable)
+	why.add(len(added) > 0 && n.room != nil && admission == "", "no admission", engine.ErrAdmissionRequired)
+	why.add(n.lacks(tickets, has), "taken", engine.ErrSeatsUnavailable)
+	why.add(restOfTables(tickets) != nil, "table", engine.ErrPartOfWhole)
+	why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
+	why.add(!r.Reprice && hasRisen(old, n, bought.voucher), "prices", engine.ErrPricesChanged)
+	if len(tickets) > len(has) {
+		why = append(why, n.limits(old.holder, len(tickets)-len(has))...)
+	}
+	if slices.ContainsFunc(added, func(t *ticket) bool { return t.place.channel != "" }) {
+		r.ChannelKey = chance.Pick(w, fanClubKey, fanClubKey, "")
+		why.add(r.ChannelKey == "", "channel", engine.ErrSeatsUnavailable)
+	}
+	expires := old.expires
+	old.endHold(engine.HoldReleased, w.clock.Now()) // so that its use of the voucher does not count
+	why = append(why, w.unusable(n, bought.voucher, len(tickets), w.clock.Now())...)
+
+	h, ok := send(buyer(old.holder), w, "change of hold", (*engine.Engine).ChangeHold, r, why)
+	if !ok {
+		old.hold, old.expires = engine.HoldHeld, expires
+		for _, t := range old.tickets {
+			t.state = held
+		}
+		return
+	}
+	was := must(w.e.HoldByID(staff, old.holdID))
+	same(was.ReplacedBy, h.HoldID, "what has replaced", old.holdID)
+	need(h.ExpiresAt.Equal(expires) && h.HeldAt.Equal(was.HeldAt) && h.FencingToken > was.FencingToken, "%+v is replaced by %+v", was, h)
+	next.add(n, bought, tickets)
+	if w.noteHold(next, &h); offered != nil {
+		offered.offer, offered.voucher = next, bought.voucher
+	}
+	w.saw("change of hold", next, tickets...)
+	w.catchUp()
+}
+
+// changedTickets keeps some of a hold's places, and may add others. All get new ticket types.
+func (w *world) changedTickets(o *order, n *night, has []*ticket) (tickets []*ticket) {
+	keepsAll := chance.OneIn(w, 2)
+	for _, t := range has {
+		if keepsAll || chance.OneIn(w, 2) {
+			tickets = append(tickets, &ticket{order: o, night: n, state: held, place: t.place, kind: w.pickKind()})
+		}
+	}
+	if len(tickets) == 0 || chance.OneIn(w, 2) {
+		kept := countPlaces(tickets)
+		tickets = append(tickets, where(w.wish(o, n), func(t *ticket) bool { return t.place.isArea() || kept[t.place] == 0 })...)
+	}
+	return inPricingOrder(tickets)
+}
+
+// hasRisen reports whether a hold's tickets for a night cost more at its current prices. The voucher counts if it stays.
+func hasRisen(o *order, n *night, next *voucher) bool {
+	if next != o.terms[n].voucher {
+		next = nil
+	}
+	dueAt := func(prices *priceList) int64 {
+		var copies []*ticket
+		for _, t := range where(o.tickets, func(t *ticket) bool { return t.night == n }) {
+			copies = append(copies, new(*t))
+		}
+		priced := &order{terms: make(map[*night]terms)}
+		priced.add(n, terms{prices, next}, copies)
+		return priced.due()
+	}
+	return dueAt(n.prices) > dueAt(o.terms[n].prices)
+}

@@ -1,0 +1,163 @@
+package boxoffice
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// A hold's seats and terms never change: a payment may have been computed from them, and a fencing token vouches for them. So a
+// change replaces the hold by a new one in one step. Whatever still names the old hold, such as a payment in flight, is rejected.
+
+// ErrNotChangeable means that a hold is of a kind that does not allow the change. The errors that wrap it say why.
+var ErrNotChangeable = errors.New("usher: the hold cannot be changed in this way")
+
+// The reasons for ErrNotChangeable.
+var (
+	ErrChangeOfBundle   = fmt.Errorf("%w: it has seats of several events", ErrNotChangeable)
+	ErrChangeOfOffer    = fmt.Errorf("%w: an offer of the waiting list keeps its seats", ErrNotChangeable)
+	ErrChangeOfExchange = fmt.Errorf("%w: it pays for an exchange of tickets", ErrNotChangeable)
+	ErrChangeOfLongHold = fmt.Errorf("%w: adding seats to a hold with more than an hour left needs the permission to run sales", ErrNotChangeable)
+	ErrChangeOfChannel  = fmt.Errorf("%w: it would have seats of two channels", ErrNotChangeable)
+)
+
+// ChangeHold replaces a hold by one with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
+type ChangeHold struct {
+	Hold    uint32
+	Token   uint64   // 0: not checked, unless the hold is a lease
+	Seats   []uint32 // all that the new hold has, as in shard.Hold
+	Channel [16]byte // as in inventory.Item; only seats that are added need it
+	Terms   EventTerms
+	Buyer   bool // as in shard.Hold
+	Long    bool // the caller may hold seats for longer than inventory.MaxTTL
+	// Admitted is as in shard.Hold, and needed only if seats are added. Room and Ticket are the admission's waitroom.Pass, if an
+	// event's own waiting room has given it.
+	Admitted     bool
+	Room, Ticket uint32
+	Key          inventory.Key
+}
+
+var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard.CheckoutVersion, Office: true})
+
+func (*ChangeHold) Op() *opcode.Op { return opChangeHold }
+
+func (c *ChangeHold) Fields(f *fields.Fields) {
+	f.U32(&c.Terms.Event)
+	f.U32(&c.Hold)
+	f.U64(&c.Token)
+	key(f, &c.Key)
+	f.U32s(&c.Seats, seating.MaxSeatsPerHold)
+	f.U32(&c.Terms.Settings)
+	c.Terms.HoldTerms.list(f)
+	f.U32(&c.Terms.VoucherUses)
+	c.Terms.Discount.list(f)
+	c.Terms.Limits.list(f)
+	f.Bool(&c.Buyer)
+	f.Bool(&c.Long)
+	f.Bool(&c.Admitted)
+	f.U32(&c.Room)
+	f.U32(&c.Ticket)
+	f.Raw(c.Channel[:])
+}
+
+// apply sets out as a shard.Hold does. The errors are those of a claim and of an extension, and ErrNotChangeable.
+func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
+	event := c.Terms.Event
+	o.seats.Once(now, event, &c.Key, out, func(*inventory.Event) {
+		o.seats.EndExpired(now, event)
+		t := c.Terms
+		t.Instead = 0
+		t.SetTickets(inventory.People(c.Seats))
+		if out.Err = c.refuse(o, now, &t, out); out.Err != nil {
+			return
+		}
+		party := o.read(event).waitlist.byHold[c.Hold]
+		o.seats.Own(event).Replace(now, c.Hold, c.Seats, c.Buyer, &out.Outcome)
+		f := o.write(event)
+		f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
+		if party == 0 {
+			o.storeTerms(now, out.Number, &t)
+			return
+		}
+		p := *f.waitlist.get(party)
+		delete(f.waitlist.byHold, p.Hold)
+		p.Hold, p.Terms, p.VoucherLost = out.Number, Terms{Events: []EventTerms{t}}, false
+		o.noteOffer(now, f, party, p)
+	})
+}
+
+// refuse returns why the change cannot be made, or nil.
+func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Result) (err error) {
+	if err := cmp.Or(o.RefuseHoldChange(now, t.Event, c.Hold, c.Token), o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold)); err != nil {
+		return err
+	}
+	h, _ := o.seats.Event(t.Event).HoldInfo(c.Hold)
+	_, added := inventory.Difference(h.Seats, c.Seats)
+	switch {
+	case o.read(t.Event).waitlist.byHold[c.Hold] != 0 && !slices.Equal(h.Seats, c.Seats):
+		return ErrChangeOfOffer
+	case len(added) == 0:
+	case inventory.IsLong(h.Expires-now) && !c.Long:
+		return ErrChangeOfLongHold
+	default:
+		if err := o.BeforeClaim(now, t.Event); err != nil {
+			return err
+		}
+	}
+	if out.Count, err = o.refuseTerms(now, t, c.Hold); err != nil {
+		return err
+	}
+	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(h.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer}
+	err = o.seats.RefuseReplacement(now, c.Hold, &inventory.Item{Event: t.Event, Seats: c.Seats, Channel: c.Channel}, &terms, out)
+	if err == inventory.ErrTwoChannels {
+		return ErrChangeOfChannel
+	}
+	return err
+}
+
+// RefuseHoldChange returns why a hold allows no change at all at now, or nil. Read-only.
+func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64) error {
+	if err := o.seats.CheckUsable(now, event, hold, token); err != nil {
+		return err
+	}
+	h, _ := o.seats.Event(event).Hold(hold)
+	paid, _ := o.seats.CheckoutOf(event, hold)
+	switch {
+	case token == 0 && h.Lease():
+		return inventory.ErrTokenRequired
+	case h.Bundle() != 0:
+		return ErrChangeOfBundle
+	case o.moves.byCheckout[paid.Number] != 0:
+		return ErrChangeOfExchange
+	case h.Paying():
+		return shard.ErrPaymentOpen
+	}
+	return nil
+}
+
+// noteReplacement stores which hold has replaced another, for as long as the old one can be read.
+func (t *terms) noteReplacement(gen uint64, now int64, old, by uint32) {
+	n := t.byHold.Get(uint64(old))
+	if n == 0 {
+		t.add(gen, termsRecord{Hold: old, RecheckAt: now + recheckDelay, ReplacedBy: by})
+		return
+	}
+	r := *t.get(n)
+	r.RecheckAt, r.ReplacedBy = now+recheckDelay, by
+	t.put(gen, n, r)
+}
+
+// ReplacedBy returns the hold that a ChangeHold has put in place of this one; 0: none. Read-only.
+func (o *Office) ReplacedBy(event, hold uint32) uint32 {
+	if r := o.read(event).terms.of(hold); r != nil {
+		return r.ReplacedBy
+	}
+	return 0
+}
