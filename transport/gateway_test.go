@@ -310,6 +310,20 @@ func TestGatewayFollowsHolds(t *testing.T) {
 	})
 }
 
+// An event that is on sale moves to its chart with drawings. A gateway must then read that chart to follow the seats.
+func TestGatewayFollowsAnEventToAChartWithDrawings(t *testing.T) {
+	atEachDepth(t, func(n *keyedNode, g *testServer) {
+		g.post("/v1/reservations", reservation("s1"), n.shop).is(201)
+		const drawings = `"drawings":[{"kind":"text","x":1,"y":2,"text":"Bar"}]`
+		plain := strings.TrimSpace(string(n.get("/v1/charts/hall", "Accept-Encoding: identity").body))
+		sum := n.put("/v1/charts/hall", strings.TrimSuffix(plain, "}")+","+drawings+"}", n.shop).is(201).str("sha256")
+		g.post(testEvent+"/chart", `{"chart_id":"hall"}`, n.shop).is(200)
+		g.get(testEvent).field("chart_sha256", sum)
+		g.get(testSeats).occurs(`"held"`, 1)
+		g.get("/v1/charts/hall?format=compact&sha256="+sum, "Accept-Encoding: identity").has(drawings)
+	})
+}
+
 func TestGatewayPassesLongBodies(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
 		chart := g.get("/v1/charts/hall", "Accept-Encoding: identity").is(200)
