@@ -102,16 +102,17 @@ export class SeatMap {
     const { clientWidth: width, clientHeight: height } = this.host;
     this.hidden = width === 0 || height === 0;
     if (this.hidden) return;
-    const flying = Boolean(this.move);
-    const from = this.view.copy();
-    if (flying) this.view.set(this.move.next ?? this.move.goal); // its middle is that of the former size
-    this.move = null;
+    const { view } = this;
     const { paddingTop, paddingLeft, paddingBottom } = getComputedStyle(this.host);
-    this.view.resize(width, height, { top: parseFloat(paddingTop), side: parseFloat(paddingLeft), bottom: parseFloat(paddingBottom) }, this.#covered());
-    if (flying && !reducedMotion()) { // as when the sheet changes its height for the seats that the map is on its way to
-      const goal = this.view.copy();
-      this.view.set(from);
-      this.moveTo(goal);
+    const margins = { top: parseFloat(paddingTop), side: parseFloat(paddingLeft), bottom: parseFloat(paddingBottom) };
+    if (width === view.width && this.#watched.length > 0) {
+      // The sheet has grown with the buyer's choice. The chart stays where it is, because a finger may be on its way to the next seat.
+      Object.assign(view, { height, margins, covered: this.#covered() });
+      this.#keepWatched();
+    } else {
+      if (this.move) view.set(this.move.next ?? this.move.goal); // its middle is that of the former size
+      this.move = null;
+      view.resize(width, height, margins, this.#covered());
     }
     this.inset.spoil();
     this.steering.follow();
@@ -124,10 +125,18 @@ export class SeatMap {
 
   /** Keeps what is shown in sight after something has begun to cover the map's bottom, or has changed its height. */
   uncover() {
-    if (this.hidden || this.#covered() === this.view.covered) return;
-    if (this.view.whole && this.#watched.length === 0 && !this.move) return this.#resize();
-    this.view.covered = this.#covered(); // the chart stays where it is: a finger may be on its way to the next seat
-    if (this.#watched.length > 0) this.showSeats(this.#watched);
+    if (this.#covered() !== this.view.covered) this.#resize();
+  }
+
+  /** Aims again at the seats that the map is flying to, or moves up just enough to keep them above the buttons. */
+  #keepWatched() {
+    const { view, chart } = this;
+    const seats = this.#watched;
+    const lowest = view.toScreen(0, Math.max(...seats.map((i) => chart.y[i]))).y;
+    const edge = view.height - view.covered;
+    if (this.move) this.showSeats(seats);
+    else if (lowest > edge - view.pitch) this.moveTo({ scale: view.scale, tx: view.tx, ty: view.ty + edge - view.margins.bottom - view.pitch - lowest });
+    this.#watched = seats;
   }
 
   /** A window that is dragged to another monitor keeps its size, but may get another density. */
@@ -233,7 +242,8 @@ export class SeatMap {
     const { view, chart } = this;
     this.showFloor(chart.sections[chart.section[seats[0]]].floor);
     view.covered = this.#covered();
-    const box = seats.filter((i) => this.floor.has(i)).map((i) => this.floor.boxOf(i)).reduce(union, null);
+    const here = seats.filter((i) => this.floor.has(i));
+    const box = here.map((i) => this.floor.boxOf(i)).reduce(union, null);
     if (this.move || !this.#inSight(box)) {
       const { x, y } = middleOf(box);
       const goal = view.around(x, y, Math.min(view.fitScale(box), Math.max(view.scale, COMFORTABLE / SEAT_PITCH)));
@@ -242,7 +252,7 @@ export class SeatMap {
       if (view.fitScale(both) < view.scale / 3 && !reducedMotion()) this.moveTo(view.fitted(both), FLIGHT, goal);
       else this.moveTo(goal);
     }
-    this.#watched = seats;
+    this.#watched = here;
   }
 
   /** Reports whether the seats in a box can be told apart, and are clear of the buttons, the inset and what covers the map. */

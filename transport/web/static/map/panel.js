@@ -5,7 +5,7 @@ import { ACCESSIBLE } from '../event/chart.js';
 import { AreaList } from './arealist.js';
 import { Focus } from './focus.js';
 import { HeatLayer } from './heatlayer.js';
-import { HeatSwitch } from './heatswitch.js';
+import { connectHeat } from './heatlink.js';
 import { CLICKABLE, TOUCHABLE } from './layout/layout.js';
 import { legend } from './legend.js';
 import { floorName, SeatList } from './list.js';
@@ -114,7 +114,7 @@ export class MapPanel {
     this.element.looks.addEventListener('change', () => this.map.readLook(), { signal });
     this.#showList(chart.n === 0); // standing places are counted there
     this.#foldWhenLeft();
-    this.#connectHeat();
+    this.followHeat = connectHeat(this.heatBox, { visit, map: this.map, focus: this.focus, signal, offered: () => this.#shows('heat') && !sale.cancelled, onLook: (look) => this.#showLook(look) });
     this.readSwitches();
     this.#showChoice();
     this.#showLink();
@@ -135,39 +135,6 @@ export class MapPanel {
       box.open = false;
       box.querySelector('summary').focus();
     }, { signal });
-  }
-
-  /** The heat is subscribed to only while it is shown. */
-  #connectHeat() {
-    const { visit, words, map, focus, signal } = this;
-    let watch = null;
-    const onHeat = (news) => {
-      map.showHeatOf(this.heat.update(news));
-      toggle.show(news.viewers);
-      focus.told(news.focus);
-      this.tooltip.refresh();
-      if (focus.sent.seat >= 0) this.list?.describe(focus.sent.seat, words.look(news.focus));
-    };
-    const follow = () => {
-      const offered = this.#shows('heat') && !this.sale.cancelled && visit.live.state !== 'idle'; // the crowd in a waiting room has no connection to get the heat from
-      const on = offered && toggle.on;
-      this.heatBox.hidden = !offered;
-      focus.away(document.visibilityState === 'hidden' || !this.#shows('heat')); // a buyer who has turned to another tab does not count as a viewer
-      if (on === Boolean(watch)) return;
-      map.showHeat(on);
-      watch?.close();
-      watch = on ? visit.live.watchEvent(visit.event.event_id, { heat: true, onHeat }) : null;
-      if (!on) focus.told(null);
-    };
-    const toggle = new HeatSwitch(this.heatBox, { words, store: visit.store, onSwitch: follow });
-    this.followHeat = follow;
-    document.addEventListener('visibilitychange', follow, { signal });
-    signal.addEventListener('abort', () => {
-      watch?.close();
-      focus.away(true);
-    });
-    toggle.restore();
-    signal.addEventListener('abort', visit.live.onState(follow));
   }
 
   /** Reports whether the page has left a feature on. @param {'heat'|'counters'} name  of its attribute */
@@ -322,6 +289,13 @@ export class MapPanel {
     this.tooltip.refresh();
     this.status.show();
     if (first) this.#showLink();
+  }
+
+  /** Says how many others look at the buyer's seat. @param {{viewers: number, chance: number}|null} look */
+  #showLook(look) {
+    const { seat } = this.focus.sent;
+    this.tooltip.refresh();
+    if (seat >= 0) this.list?.describe(seat, this.words.look(look));
   }
 
   #areasChanged() {

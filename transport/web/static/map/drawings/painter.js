@@ -97,6 +97,7 @@ export class Painter {
     const { url, width, height } = d;
     const picture = this.pictures.get(url);
     if (isDark(theme)) g.globalAlpha *= DIMMED;
+    g.imageSmoothingQuality = 'medium'; // else the thin lines of a plan break up from afar
     if (picture) g.drawImage(picture, -width / 2, -height / 2, width, height);
   }
 
