@@ -133,8 +133,10 @@ func (p *browserPage) enterTheatre(query string) {
 	p.enterEvent(theatreID + query)
 }
 
+// enterEvent opens an event's page, without the selection that an earlier step has left in the tab.
 func (p *browserPage) enterEvent(id string) {
 	p.t.Helper()
+	evaluate[bool](p, `location.protocol === 'about:' || (sessionStorage.clear(), true)`)
 	p.navigate("/?event=" + id)
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
 	p.awaitStillMap()
