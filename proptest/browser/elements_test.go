@@ -266,7 +266,7 @@ func followsTokens(p *ownPage) {
 		p.until(fmt.Sprintf(`$('#basket-title').textContent === %q`, title))
 	}
 	p.show(event, "seat-map", "checkout")
-	titled("Tickets are sold in the shop")
+	titled("Sign in to buy tickets")
 	logIn("ada", -time.Hour)
 	titled("Your visit has timed out")
 	logIn("ada", time.Hour)
@@ -287,7 +287,7 @@ func followsTokens(p *ownPage) {
 	p.want(`[$('.tickets'), JSON.stringify(localStorage).includes(details('book')[0].booking_id)]`, `[null,false]`)
 
 	p.run(`$('usher-seat-map').token = null`) // the attribute has set it
-	titled("Tickets are sold in the shop")
+	titled("Sign in to buy tickets")
 	p.run(fmt.Sprintf(`$('usher-seat-map').token = %q`, buyerToken(p.t, key, "hall", "bob", time.Hour)))
 	titled("Choose your seats")
 	logIn("eve", -time.Hour) // the property has set it

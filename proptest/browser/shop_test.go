@@ -81,7 +81,7 @@ func TestShopOfAnotherOrigin(t *testing.T) {
 	p.url = usher
 	p.navigate("/")
 	p.until(`$('usher-seat-map').dataset.live === 'live' && $('#curtain').hidden`)
-	if got := p.text("#basket"); !strings.Contains(got, "Tickets are sold in the shop") || strings.Contains(got, "Best available") {
+	if got := p.text("#basket"); !strings.Contains(got, "Sign in to buy tickets") || strings.Contains(got, "Best available") {
 		t.Errorf("without a token the basket says %q", got)
 	}
 	p.shot("shop-guest")

@@ -8,7 +8,7 @@ const EVENTS = { onEvent: 'event', onSelect: 'select', onHold: 'hold', onRelease
 const PROPERTIES = ['token', 'texts', 'options', 'pay'];
 
 /** Props whose attribute has another name. React 18 does not know `className` of custom elements. */
-const ATTRIBUTES = { className: 'class', stripeKey: 'stripe-key', returnUrl: 'return-url', tabTitle: 'tab-title' };
+const ATTRIBUTES = { className: 'class', stripeKey: 'stripe-key', returnUrl: 'return-url', loginUrl: 'login-url', tabTitle: 'tab-title' };
 
 // Before the browser paints, so that an element never begins without its token. React 18 warns of that on a server.
 const useCommitted = globalThis.document ? useLayoutEffect : useEffect;

@@ -87,6 +87,8 @@ export { newKey } from './client/backoff.js';
  * @property {string|(() => string|Promise<string>)} [token]  a buyer's token, or a function that returns a fresh one. The function is
  *   called again before the token expires, and after a rejection. The token determines the holder
  * @property {(error: UsherError) => void} [onTokenEnd]  called when the token has expired and `token` returns no fresh one
+ * @property {(method: string, path: string) => Promise<void>} [beforeWrite]  is awaited before a call other than a GET is sent. If it
+ *   rejects, so does the call
  * @property {() => Record<string, string>} [headers]  returns headers for every call, such as `Authorization`. All calls then go over HTTP
  * @property {string} [reads]      where charts, events and seats are read: the origin of `--api-listen`, or of a cache in front of it; default: `base`
  * @property {number} [attempts]   the maximum number of attempts per call, including the first; default 5
@@ -102,6 +104,7 @@ export { newKey } from './client/backoff.js';
  * @typedef {object} ReadOptions
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason
  * @property {number} [attempts]     overrides the client's setting
+ * @property {"stale"|"leader"|"linearizable"} [consistency]  for the reads that have a consistency level; default `stale`
  *
  * @typedef {object} WriteOptions
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason. It may have taken effect
@@ -161,6 +164,7 @@ export class Usher {
       headers: () => withHolder(o.headers?.() ?? {}, o.holderId),
       backoff: o.backoff ?? {},
       check: o.check,
+      beforeWrite: o.beforeWrite,
       // A proxy that needs the application's own headers, such as Authorization, cannot see calls on the websocket.
       calls: () => (o.headers ? undefined : this.#live?.calls),
     });

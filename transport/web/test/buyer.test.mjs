@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { followBuyer, forgetOtherBuyer, holderIn } from '../static/elements/buyer.js';
+import { forgetOtherBuyer, holderIn } from '../static/elements/buyer.js';
 import { EVENT, Store, hold, newBuyer } from './purchase.mjs';
 
 const token = (claims) => `head.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.signature`;
@@ -11,13 +11,13 @@ test('another buyer finds nothing of the one before, and other events keep their
   for (const [event, holder] of [[night, 'ada@example.org'], [matinee, 'guest-7']]) {
     forgetOtherBuyer(store, event, holder);
     const { c } = newBuyer({ reserve: hold }, { event, store });
-    c.bookings.add({ booking_id: 'book_1', seat_ids: ['s5'] });
+    c.bookings.add({ booking_id: 'book_1', seat_ids: ['s5'], status: 'booked' });
     c.choosing.toggle(0);
     await c.holdSeats();
   }
   const kept = (event) => {
     const { memory } = newBuyer({}, { event, store }).c;
-    return [memory.holds.list().length, memory.tickets.length];
+    return [memory.holds.list().length, Number(store.has(`usher.has.${event.event_id}`))];
   };
   forgetOtherBuyer(store, night, 'ada@example.org');
   assert.deepEqual([kept(night), kept(matinee), store.has('usher.queue.series/tour')], [[1, 1], [1, 1], true]);
@@ -37,21 +37,4 @@ test('an event whose name ends like another one’s keeps its holds', () => {
   const store = new Store([['usher.hold.townhall:2030-01-01/hold_1', '{}'], ['usher.queue.event/townhall:2030-01-01', '{}']]);
   for (const holder of ['ada', 'bob']) forgetOtherBuyer(store, { event_id: 'hall:2030-01-01' }, holder);
   assert.equal([...store.keys()].filter((key) => key.includes('townhall')).length, 2);
-});
-
-test('a function that gives another buyer’s token is noticed', async () => {
-  const given = [token({ sub: 'ada', exp: 1 }), token({ sub: 'ada', exp: 2 }), 'Please log in.', token({ sub: 'bob' })];
-  let others = 0;
-  const ask = followBuyer(() => given.shift(), () => others++);
-  for (const want of [0, 0, 0, 1]) assert.deepEqual([typeof (await ask()), others], ['string', want]);
-});
-
-test('a function that could not reach the shop is asked again', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  let source = () => Promise.reject(new TypeError('Failed to fetch'));
-  const found = new Promise((resolve) => assert.rejects(followBuyer(() => source(), () => resolve('ada'))(), TypeError).then(() => {
-    source = () => token({ sub: 'ada' });
-    t.mock.timers.tick(3000);
-  }));
-  assert.equal(await found, 'ada');
 });

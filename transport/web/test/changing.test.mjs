@@ -33,7 +33,7 @@ async function holding(event = { ...EVENT, has_vouchers: true, ticket_types: { c
       if (server.rejects) throw server.rejects;
       return server.change(change);
     },
-    book: ({ hold_id }) => ({ booking_id: `of_${hold_id}`, seat_ids: [], status: 'booked' }),
+    book: ({ hold_id }) => ({ booking_id: `of_${hold_id}`, seat_ids: ['s1'], status: 'booked' }),
   }, { event, areas: PIT });
   for (const i of [0, 1]) buyer.c.choosing.toggle(i);
   await buyer.c.holdSeats();

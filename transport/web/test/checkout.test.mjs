@@ -212,7 +212,7 @@ test('a storage that is forbidden costs nothing but the memory', async () => {
 const AREAS = [{ area_id: 'pit', name: 'Pit', capacity: 100, category: 'Gold' }, { area_id: 'hill', name: 'Hill', capacity: 3, category: 'Gold' }];
 
 test('places in standing areas, with seats and without', async () => {
-  const { c, calls, store } = newBuyer({ reserve: (b) => hold({ seat_ids: b.seat_ids ?? [] }, { areas: b.areas }), release: () => null, book: () => ({ booking_id: 'book_1', seat_ids: [], areas: [{ area_id: 'hill', quantity: 3 }], status: 'booked' }) }, { areas: AREAS });
+  const { c, calls } = newBuyer({ reserve: (b) => hold({ seat_ids: b.seat_ids ?? [] }, { areas: b.areas }), release: () => null, book: () => ({ booking_id: 'book_1', seat_ids: [], areas: [{ area_id: 'hill', quantity: 3 }], status: 'booked' }) }, { areas: AREAS });
   c.choosing.toggle(0);
   for (let k = 0; k < 5; k++) c.choosing.addPlaces(1, 1);
   assert.deepEqual([...c.choice.standing.chosen], [[1, 3]]); // the area is full
@@ -230,7 +230,7 @@ test('places in standing areas, with seats and without', async () => {
   await c.holdSeats();
   assert.deepEqual(calls[2][1], { event_id: EVENT.event_id, holder_id: 'me', areas: [{ area_id: 'hill', quantity: 1 }] });
   await c.book({ method: 'sandbox' });
-  assert.deepEqual([c.phase, c.tickets.at(-1).areas, store.size], ['booked', [{ area_id: 'hill', quantity: 3 }], 1]);
+  assert.deepEqual([c.phase, c.tickets.at(-1).areas], ['booked', [{ area_id: 'hill', quantity: 3 }]]);
 });
 
 test('an area that others fill leaves fewer chosen, and says so', async () => {

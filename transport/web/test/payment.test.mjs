@@ -101,7 +101,7 @@ test('a late payment that could still be booked', async () => {
   watches[0](told('expired', { status: 'succeeded', late: true, booking_id: 'book_7', amount: EUR(100) }));
   assert.deepEqual([c.phase, c.booking.booking_id, c.notice.kind], ['booked', 'book_7', 'info']);
   await until(() => c.booking.tickets);
-  assert.deepEqual(c.tickets, [{ booking_id: 'book_7', seats: ['s0'], amount: EUR(100) }]);
+  assert.deepEqual(c.tickets, [{ booking_id: 'book_7', seats: ['s0'], areas: [] }]);
 });
 
 test('a late payment that is refunded', async () => {
@@ -156,102 +156,6 @@ test('the end of the time for a payment asks the server', async () => {
   const { c } = await paying({ reservation: () => hold({ seat_ids: ['s0'] }, told('expired', { status: 'late' })) });
   await c.ranOut();
   assert.equal(c.phase, 'late');
-});
-
-const AREAS = [{ area_id: 'pit', name: 'Pit', capacity: 100, category: 'Gold' }];
-
-/** Returns a buyer with a booking of seats 0 and 1 and three places, for 500. */
-async function booked(cancel, stores = { areas: AREAS }) {
-  const s = newBuyer({ reserve: (b) => hold(b, { areas: b.areas }), book: () => ({ booking_id: 'book_1', seat_ids: ['s0', 's1'], areas: [{ area_id: 'pit', quantity: 3 }], amount: EUR(500), status: 'booked' }), cancel }, stores);
-  s.c.choosing.toggle(0);
-  await s.c.holdSeats();
-  await s.c.book({ method: 'sandbox' });
-  return s;
-}
-
-test('some seats are cancelled, and what goes back is said', async () => {
-  const asked = [];
-  let left = { booking_id: 'book_1', seat_ids: ['s1'], areas: [{ area_id: 'pit', quantity: 1 }], amount: EUR(500), status: 'booked', payment_status: 'refunding' };
-  const { c } = await booked((id, o) => (asked.push([id, o.seatIds, o.areas, o.holderId]), left));
-  assert.equal(await c.cancel(c.tickets[0], { seatIds: ['s0'], areas: [{ area_id: 'pit', quantity: 2 }] }), true);
-  assert.deepEqual(asked, [['book_1', ['s0'], [{ area_id: 'pit', quantity: 2 }], 'me']]);
-  assert.deepEqual(c.tickets, [{ booking_id: 'book_1', seats: ['s1'], amount: EUR(200), areas: [{ area_id: 'pit', quantity: 1 }] }]);
-  assert.deepEqual([c.phase, c.booking.seat_ids], ['booked', ['s1']]);
-  assert.match(c.notice.text, /Cancelled: one seat and 2 places. €3.00 is on its way back/);
-  left = { booking_id: 'book_1', seat_ids: [], amount: EUR(500), status: 'cancelled', payment_status: 'refunded' };
-  await c.cancel(c.tickets[0]);
-  assert.deepEqual(asked[1], ['book_1', undefined, undefined, 'me']); // all that is left: the whole booking is cancelled
-  assert.deepEqual([c.phase, c.tickets, c.booking], ['choosing', [], null]);
-  assert.match(c.notice.text, /€2.00 has been refunded/);
-});
-
-test('a cancellation of unknown end is repeated with its key', async () => {
-  let answer = () => { throw new UsherError({ code: 'no_quorum', outcome: 'unknown' }); };
-  const keys = [];
-  const { c } = await booked((id, o) => (keys.push(o.idempotencyKey), answer()));
-  const part = { seatIds: ['s0'], areas: [] };
-  assert.equal(await c.cancel(c.tickets[0], part), false);
-  assert.equal(c.tickets[0].seats.length, 2);
-  answer = () => ({ booking_id: 'book_1', seat_ids: ['s1'], status: 'booked' });
-  assert.equal(await c.cancel(c.tickets[0], part), true);
-  assert.equal(keys[0], keys[1]);
-});
-
-/** Returns a buyer who has cancelled seat 0 and two places, without an answer, and the storage. */
-async function cancelling() {
-  const stores = { session: new Store(), store: new Store(), areas: AREAS };
-  const s = await booked(() => new Promise(() => {}), stores);
-  s.c.cancel(s.c.tickets[0], { seatIds: ['s0'], areas: [{ area_id: 'pit', quantity: 2 }] });
-  return { stores, key: s.calls.at(-1)[2] };
-}
-const LEFT = { booking_id: 'book_1', seat_ids: ['s1'], areas: [{ area_id: 'pit', quantity: 1 }], amount: EUR(500), status: 'booked', payment_status: 'refunding' };
-const KEPT = [{ booking_id: 'book_1', seats: ['s1'], amount: EUR(200), areas: [{ area_id: 'pit', quantity: 1 }] }];
-
-test('a reload repeats a cancellation whose answer was lost', async () => {
-  const { stores, key } = await cancelling();
-  const { c, calls } = newBuyer({ cancel: () => LEFT }, stores);
-  await c.restore();
-  assert.deepEqual(calls.map(([m, , k]) => [m, k]), [['cancel', key]]);
-  assert.deepEqual(c.tickets, KEPT);
-  assert.match(c.notice.text, /Cancelled: one seat and 2 places. €3.00 is on its way back/);
-  assert.deepEqual([stores.session.size, stores.store.size], [0, 1]); // the tickets
-});
-
-test('another tab only asks what a cancellation has left', async () => {
-  const { stores, key } = await cancelling();
-  const before = { ...LEFT, seat_ids: ['s0', 's1'], areas: [{ area_id: 'pit', quantity: 3 }] };
-  const second = newBuyer({ booking: () => before, cancel: () => new Promise(() => {}) }, { ...stores, session: new Store() });
-  await second.c.restore();
-  assert.deepEqual([second.calls.map(([m]) => m), second.c.tickets[0].seats.length], [['booking'], 2]); // the server has not had it, or not yet
-  second.c.cancel(second.c.tickets[0], { seatIds: ['s0'], areas: [{ area_id: 'pit', quantity: 2 }] });
-  assert.equal(second.calls[1][2], key); // pressed again, it is the same request
-  const third = newBuyer({ booking: () => LEFT }, { ...stores, session: new Store() });
-  await third.c.restore();
-  assert.deepEqual([third.c.tickets, third.c.notice, third.c.memory.unanswered], [KEPT, null, []]);
-});
-
-for (const [what, booking, left] of [['gone', { ...LEFT, status: 'cancelled' }, 0], ['as it was', { ...LEFT, seat_ids: ['s0', 's1'], areas: [{ area_id: 'pit', quantity: 3 }] }, 1]]) {
-  test(`a cancellation of long ago is not made by itself: the booking is ${what}`, async (t) => {
-    const { stores } = await cancelling();
-    t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 48 * 3_600_000 });
-    const { c, calls } = newBuyer({ booking: () => booking }, stores);
-    await c.restore();
-    assert.deepEqual([calls.map(([m]) => m), c.tickets.length, c.memory.unanswered], [['booking'], left, []]);
-  });
-}
-
-test('a cancellation that nobody can be asked about stays for the next time', async () => {
-  const { stores } = await cancelling();
-  const { c } = newBuyer({ booking: fails({ code: 'network', retryable: true }) }, { ...stores, session: new Store() });
-  await c.restore();
-  assert.deepEqual([c.tickets[0].seats.length, c.memory.unanswered.length], [2, 1]);
-});
-
-test('a cancellation that was pressed during another request is neither sent nor stored', async () => {
-  const { c, calls } = await booked(() => new Promise(() => {}));
-  c.cancel(c.tickets[0], { seatIds: ['s0'], areas: [] });
-  assert.equal(await c.cancel(c.tickets[0], { seatIds: ['s1'], areas: [] }), false);
-  assert.deepEqual([calls.filter(([m]) => m === 'cancel').length, c.memory.unanswered.length], [1, 1]);
 });
 
 test('a decline is told once, also when the live connection reports it after the answer', async () => {

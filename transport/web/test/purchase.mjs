@@ -4,6 +4,7 @@ import { PackedMap } from '../static/client/packed.js';
 import { readChart } from '../static/event/chart.js';
 import { Checkout } from '../static/checkout/checkout.js';
 import { ServerClock } from '../static/event/clock.js';
+import { Mine } from '../static/event/mine.js';
 import { Seats } from '../static/event/seats.js';
 import { Words } from '../static/texts/words.js';
 
@@ -49,7 +50,8 @@ export function newBuyer(answers = {}, { session = new Store(), store = new Stor
   const watches = [];
   const live = { watchHold: (id, fn) => { watches.push(fn); return { close: () => {} }; } };
   const said = [];
-  const c = new Checkout({ words: new Words(), usher, live, event, chart, seats, clock: new ServerClock(), holderId: 'me', session, store, onChange: () => {}, announce: (t) => said.push(t) });
+  const mine = new Mine({ usher, live, event, holderId: 'me', store, onChange: () => c.mineChanged() });
+  const c = new Checkout({ mine, words: new Words(), usher, live, event, chart, seats, clock: new ServerClock(), holderId: 'me', session, store, onChange: () => {}, announce: (t) => said.push(t) });
   made.push(c);
   return { c, seats, calls, watches, said, session, store };
 }

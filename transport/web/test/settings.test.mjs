@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { expandChart } from '../static/client/chart.js';
 import { stageOf } from '../static/client/stage.js';
-import { refundOf } from '../static/checkout/refund.js';
 import { Settings, fateWords } from '../static/event/settings.js';
+import { Live } from '../static/usher.js';
+import { Socket } from './encode.mjs';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });
@@ -21,19 +22,61 @@ test('new prices count for the choice, and not for the hold', async () => {
   const { c, change } = visit({ reserve: (body) => hold(body, { amount: EUR(130), price: { places: [{ seat_id: 's0', price: EUR(100) }], fees: [{ name: 'service', amount: EUR(30) }] } }) });
   c.choosing.toggle(0);
   await c.holdSeats();
+  c.rise.accept(); // the fee
   await change({ prices: { Gold: EUR(900) }, seat_prices: { s2: EUR(50) } });
   assert.deepEqual([0, 1, 2].map((i) => c.priceOf(i).amount), [100, 900, 50]);
   assert.match(c.notice.text, /Prices have changed.*has not changed/);
 });
 
-test('a refund is what was paid for the seat', async () => {
-  const booking = { booking_id: 'book_1', status: 'booked', seat_ids: ['s0', 's1'], amount: EUR(180), tickets: [{ seat_id: 's0', price: EUR(110) }, { seat_id: 's1', price: EUR(70) }] };
-  const { c, change } = visit({ reserve: hold, book: () => booking });
-  c.choosing.choose([0, 1]);
-  await c.holdSeats();
-  await c.book({ method: 'sandbox' });
-  await change({ prices: { Gold: EUR(900) } });
-  assert.deepEqual(refundOf(c.prices, c.tickets[0], { seatIds: ['s1'], areas: [] }), EUR(70));
+/** Returns a page that follows the event over a websocket, in simulated time. `server.event` is what a read returns. */
+function following(t) {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const [event, server] = [{ ...FIRST }, { event: FIRST, reads: 0, epochs: 0 }];
+  const live = new Live({ url: 'ws://x', WebSocket: Socket, idleMs: 1e9 });
+  new Settings({ usher: { event: async () => (server.reads++, server.event) }, event, onChange: () => {}, onEpoch: () => server.epochs++ }).follow(live, () => true);
+  const socket = Socket.all.at(-1);
+  socket.open();
+  const say = (settings) => socket.say({ settings: { event_id: event.event_id, epoch: 'a', settings_version: 1, ...settings } });
+  const pass = async (seconds) => {
+    for (let i = 0; i < seconds; i++) await new Promise(setImmediate).then(() => t.mock.timers.tick(1000));
+    await new Promise(setImmediate);
+  };
+  return { event, server, socket, say, pass };
+}
+
+test('changes that the websocket brings need no request', async (t) => {
+  const { event, server, socket, say, pass } = following(t);
+  assert.deepEqual(socket.sent[0].subscribe, { event_id: event.event_id, topic: 'settings' });
+  say({});
+  say({ settings_version: 3, event: { ...FIRST, settings_version: 3, prices: { Gold: EUR(900) } } });
+  say({ settings_version: 2, event: { ...FIRST, settings_version: 2 } }); // from a node that is behind
+  assert.equal(event.prices.Gold.amount, 900);
+  say({ settings_version: 3, cancelled: true, event: { ...FIRST, settings_version: 3, status: 'cancelled' } });
+  await pass(120);
+  assert.deepEqual([event.status, server.reads], ['cancelled', 0]);
+  say({ epoch: 'b' });
+  assert.equal(server.epochs, 1);
+});
+
+test('a version without its event is read at a random time, and again if a cache had an older one', async (t) => {
+  t.mock.method(Math, 'random', () => 0.5);
+  const { event, server, say, pass } = following(t);
+  say({ settings_version: 2, spread_seconds: 20 });
+  await pass(9);
+  assert.equal(server.reads, 0);
+  await pass(1);
+  server.event = { ...FIRST, settings_version: 2 };
+  await pass(60);
+  assert.deepEqual([event.settings_version, server.reads], [2, 2]);
+});
+
+test('an older server is polled, and not asked for the topic again', async (t) => {
+  const { event, server, socket, say, pass } = following(t);
+  say({});
+  socket.say({ id: socket.sent[0].id, error: { code: 'bad_request', message: 'topic: unknown field' } });
+  server.event = { ...FIRST, settings_version: 2 };
+  await pass(61);
+  assert.deepEqual([event.settings_version, socket.sent.length], [2, 1]);
 });
 
 test('a postponed event says from when, and an old answer changes nothing', async () => {

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { KeptHolds, browserStorage } from '../static/client/kept.js';
 import { later, until } from './encode.mjs';
-import { EVENT, Store, fails, hold, newBuyer } from './purchase.mjs';
+import { Store, fails, hold, newBuyer } from './purchase.mjs';
 
 const gone = fails({ code: 'unknown_hold', status: 404 });
 
@@ -11,7 +11,6 @@ const gone = fails({ code: 'unknown_hold', status: 404 });
 const hears = ({ c }) => {
   const { onStorage, prefix } = c.memory.holds;
   onStorage({ key: prefix });
-  c.bookings.reload();
 };
 
 /** Returns one server for several tabs, their shared storage, and a function that opens a tab. */
@@ -119,18 +118,12 @@ test('a retry keeps its key, whatever the other tabs send meanwhile', async () =
 });
 
 test('a retry keeps its key, whatever the same tab sends meanwhile', async () => {
-  const { tab, store } = browser({ cancel: lost, reserve: lost });
-  store.setItem(`usher.tickets.${EVENT.event_id}`, JSON.stringify([{ booking_id: 'book_1', seats: ['s8', 's9'], amount: null }]));
-  const { c, calls } = tab();
-  const part = { seatIds: ['s8'], areas: [] };
-  await c.cancel(c.tickets[0], part);
+  const { c, calls } = browser({ reserve: lost }).tab();
   for (const i of [1, 2, 2]) {
     c.choosing.toggle(i);
     await c.holdSeats(); // 1, then 1 and 2, then 1 again
   }
-  await c.cancel(c.tickets[0], part);
-  const [cancels, reserves] = ['cancel', 'reserve'].map((m) => keysOf({ calls }, m));
-  assert.equal(cancels[0], cancels[1]);
+  const reserves = keysOf({ calls }, 'reserve');
   assert.deepEqual([reserves[0] === reserves[1], reserves[0] === reserves[2]], [false, true]);
 });
 
@@ -157,11 +150,11 @@ test('a reload repeats the last choice, not one that the buyer gave up', async (
   assert.deepEqual(second.calls.map(([m, body]) => [m, body.seat_ids]), [['reserve', ['s1', 's2']]]);
 });
 
-test('old requests go, of all events, but cancellations stay', () => {
+test('old requests go, of all events', () => {
   const at = Date.now() - 48 * 3_600_000;
   const store = new Store(['reserve', 'book', 'cancel'].map((kind) => [`usher.pending.e/${kind}`, JSON.stringify({ kind, at, key: kind })]));
   newBuyer({}, { store });
-  assert.deepEqual([...store.keys()], ['usher.pending.e/cancel']);
+  assert.deepEqual([...store.keys()], []);
 });
 
 test('a hold that ended long ago is forgotten without a word', async () => {

@@ -11,7 +11,7 @@ export type Text = string | ({ other: string } & Partial<Record<Intl.LDMLPluralR
 export type Texts = Partial<Record<TextKey, Text> & Record<`${'type' | 'fee'}.${string}`, string>>;
 
 /** Options of the elements' client. */
-export type Options = Omit<ClientOptions, 'base' | 'token' | 'onTokenEnd' | 'holderId'>;
+export type Options = Omit<ClientOptions, 'base' | 'token' | 'onTokenEnd' | 'beforeWrite' | 'holderId'>;
 
 /** How a hold is paid. */
 export type Payment = BookRequest['payment'];
@@ -64,11 +64,13 @@ export interface UsherElement extends HTMLElement {
   texts: Texts | undefined;
   /** Read once, when the elements start loading. */
   options: Options | undefined;
+  /** Starts again with a fresh token from the `token` function, as after a login. The same buyer keeps their selection. */
+  refreshToken(): Promise<void>;
   /** Holds the selected seats. Null if that failed or nothing is selected. */
   hold(): Promise<Hold | null>;
   /** Releases the held seats. */
   release(): Promise<void>;
-  /** Books the held seats. Null if that failed, or if the payment is still in progress; `usher-book` fires when it succeeds. */
+  /** Books the held seats. Null if that failed, if the buyer has yet to accept a higher price, or if the payment is still in progress; `usher-book` fires when it succeeds. */
   book(payment: Payment, details?: OrderDetails): Promise<Booking | null>;
 }
 

@@ -10,6 +10,8 @@ export type Handlers = {
 export interface UsherProps extends Omit<HTMLAttributes<HTMLElement>, keyof Handlers>, Handlers, Partial<Pick<UsherElement, 'server' | 'token' | 'theme' | 'texts' | 'options'>> {
   /** The `event_id`. */
   event: string;
+  /** Where a visitor without a valid token can sign in. */
+  loginUrl?: string;
 }
 
 export interface SeatMapProps extends UsherProps, Partial<Pick<UsherSeatMap, 'heat' | 'counters'>> {

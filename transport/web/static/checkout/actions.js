@@ -1,5 +1,6 @@
 import { button } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
+import { signIn } from '../elements/signin.js';
 
 /**
  * Returns the basket's buttons; null if it has none. A closed sheet shows one primary button and no other. Where that button would act on
@@ -8,18 +9,19 @@ import { h } from '../elements/dom.js';
  * @param {import('./basket.js').Basket} basket
  */
 export function actions(basket) {
-  const { checkout: c, words, sheet, finder, book, tickets, waitlist } = basket;
-  if (!c.visitor.mayBuy) return null;
+  const { checkout: c, words, sheet, finder, book, tickets, waitlist, visit } = basket;
   const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy });
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
   const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()));
   const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
+  if (!c.visitor.mayBuy) return row(!c.sale.over && signIn(visit));
   switch (c.phase) {
     case 'holding': return row(waiting('basket.holding'));
     case 'held': {
       const { amount, price } = c.held.hold;
       const text = price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
-      return row(opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book()), c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
+      const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), () => c.rise.accept())] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
+      return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
     case 'paying': return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
     case 'late': return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));

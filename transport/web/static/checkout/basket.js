@@ -76,7 +76,7 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), problemView(c));
+    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
     fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.tickets.earlier(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.details(), this.#hasTurn() && this.endTurn.render());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));

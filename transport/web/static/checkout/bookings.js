@@ -1,50 +1,61 @@
-import { leftOf, paidOf } from './refund.js';
+/**
+ * A booking's seats and places at this event, without those that were cancelled or given back.
+ *
+ * @typedef {{booking_id: string, seats: string[], areas: {area_id: string, quantity: number}[]}} Owned
+ */
 
-/** What the buyer has bought here: the stored tickets, and the last booking while it is shown. */
+/** What the buyer has bought here: the server's bookings, and the last one while it is confirmed. */
 export class Bookings {
-  /** @param {import('./memory.js').Memory} memory */
-  constructor(memory) {
-    this.memory = memory;
-    /** @type {import('./refund.js').Ticket[]} */
-    this.tickets = memory.tickets;
-    /** @type {import('../usher.js').Booking|null} */
+  /** @type {{of: unknown[], tickets: Owned[]}} */
+  #cached = { of: [], tickets: [] };
+
+  /** @param {import('../event/mine.js').Mine} mine @param {string} eventId */
+  constructor(mine, eventId) {
+    this.mine = mine;
+    this.eventId = eventId;
+    /** Until it has been read, it may have only what its hold says. @type {import('../usher.js').Booking|null} */
     this.last = null;
+    /** Whether the server has listed `last`. */
+    this.listed = false;
   }
 
-  /** Reads what other tabs have bought or cancelled. */
-  reload() {
-    this.tickets = this.memory.tickets;
+  /** The map asks for these with each seat that changes. @returns {Owned[]} */
+  get tickets() {
+    const { last, mine: { bookings } } = this;
+    if (this.#cached.of[0] !== bookings || this.#cached.of[1] !== last) {
+      const all = last && !this.#find(last.booking_id) ? [...bookings, last] : bookings;
+      this.#cached = { of: [bookings, last], tickets: all.map((b) => this.#owned(b)).filter(Boolean) };
+    }
+    return this.#cached.tickets;
   }
 
-  /** Adds a booking. Another tab may have stored it already. @param {import('../usher.js').Booking} booking */
+  /** Takes a new booking. @param {import('../usher.js').Booking} booking */
   add(booking) {
-    this.last = booking;
-    this.reload();
-    const others = this.tickets.filter((t) => !booking.booking_id || t.booking_id !== booking.booking_id);
-    this.#keep([...others, ticketOf(booking)]);
+    Object.assign(this, { last: booking, listed: false });
+    if (booking.status) this.mine.note('bookings', booking);
   }
 
-  /** Updates a known booking with more fields. @param {import('../usher.js').Booking} booking */
+  /** Takes a response about a booking. @param {import('../usher.js').Booking} booking */
   update(booking) {
-    if (this.last?.booking_id === booking.booking_id) this.last = booking;
-    this.#keep(this.tickets.map((t) => (t.booking_id === booking.booking_id ? ticketOf(booking) : t)));
+    this.mine.note('bookings', booking);
   }
 
-  /** Reduces a ticket to what the server left of it after a cancellation. @param {import('./refund.js').Ticket} ticket @param {import('../usher.js').Booking} booking @param {import('../event/money.js').Money|null} back */
-  applyCancellation(ticket, booking, back) {
-    const left = booking?.status === 'booked' ? [leftOf(ticket, booking, back)] : [];
-    this.#keep(this.tickets.flatMap((t) => (t.booking_id === ticket.booking_id ? left : [t])));
-    if (this.last?.booking_id === ticket.booking_id) this.last = left.length ? booking : null;
+  /** Brings `last` up to date. It becomes null when it has no tickets any more, or was erased. */
+  sync() {
+    const now = this.last && this.#find(this.last.booking_id);
+    if (now) Object.assign(this, { last: this.#owned(now) && now, listed: true });
+    else if (this.listed) this.last = null;
   }
 
-  #keep(tickets) {
-    this.tickets = tickets;
-    this.memory.tickets = tickets;
+  /** @param {string} id */
+  #find(id) {
+    return this.mine.bookings.find((b) => b.booking_id === id);
   }
-}
 
-/** @param {import('../usher.js').Booking} booking @returns {import('./refund.js').Ticket} */
-function ticketOf(booking) {
-  const { booking_id = '', seat_ids, amount, areas } = booking;
-  return { booking_id, seats: seat_ids, amount: amount ?? null, ...paidOf(booking), ...(areas ? { areas } : {}) };
+  /** @param {import('../usher.js').Booking} booking @returns {Owned|null} */
+  #owned(booking) {
+    const { seat_ids, areas } = booking.items?.find((item) => item.event_id === this.eventId) ?? booking;
+    const owned = { booking_id: booking.booking_id, seats: seat_ids ?? [], areas: areas ?? [] };
+    return booking.status !== 'cancelled' && owned.seats.length + owned.areas.length > 0 ? owned : null;
+  }
 }

@@ -1,7 +1,6 @@
 import { UsherError } from '../client/errors.js';
 import { currentHold } from '../client/kept.js';
 import { Bookings } from './bookings.js';
-import { Cancelling } from './cancelling.js';
 import { Changing } from './changing.js';
 import { Choice } from './choice.js';
 import { Choosing } from './choosing.js';
@@ -13,11 +12,11 @@ import { Details } from '../order/details.js';
 import { Prices } from '../event/prices.js';
 import { Quoting } from './quoting.js';
 import { Recovery } from './recovery.js';
+import { Rise } from './rise.js';
 import { Sale } from '../event/sale.js';
 import { Voucher } from './voucher.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
-import { wholeOf } from './refund.js';
 
 /** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
 const MOST = 8;
@@ -36,12 +35,12 @@ const BY_SETTINGS = new Set(['event_cancelled', 'not_on_sale', 'claim_size', 'li
  *        ↑___________________|_______|        ↑          (released, expired, declined)
  *        ↑__________________________late______|          (the hold ran out before the payment was decided; or the payment is refunded)
  *
- * Reservations, payments and cancellations are stored in the browser with their idempotency key before they are sent. If a response is
+ * Reservations and payments are stored in the browser with their idempotency key before they are sent. If a response is
  * lost, the retry sends the same key; after a reload, the page retries the request automatically. So nothing is done twice, and no hold
  * is lost. All tabs show the same hold.
  *
- * `choice` has what the buyer wants (`choosing` changes it), `quoting` prices it, `held` has the hold, `changing` changes that, `paying` pays for it, and `cancelling`
- * cancels what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
+ * `choice` has what the buyer wants (`choosing` changes it), `quoting` prices it, `held` has the hold, `changing` changes that, `paying` pays for it, and `bookings`
+ * has what was booked. Invariant: nothing is chosen in the phases held, paying, late and booked.
  */
 export class Checkout {
   /** Whether the hold may have changed during the current request, so that the server must be asked afterwards. */
@@ -57,6 +56,9 @@ export class Checkout {
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('../texts/words.js').Words} o.words
    * @param {string} o.holderId
+   * @param {import('../event/mine.js').Mine} o.mine
+   * @param {() => boolean} [o.asks]  whether the page shows the checkout, which asks the buyer to accept a higher price. Default: yes
+   * @param {() => Promise<void>|undefined} [o.confirmBuyer]  rejects if another user has logged in
    * @param {Visitor} [o.visitor]  default: one who may do everything
    * @param {Storage} o.session  storage of this tab
    * @param {Storage} o.store    storage of all tabs, which outlasts them
@@ -76,8 +78,10 @@ export class Checkout {
     this.clock = o.clock;
     this.words = o.words;
     this.holderId = o.holderId;
+    this.mine = o.mine;
+    this.confirmBuyer = o.confirmBuyer;
     this.onChange = () => {
-      for (const part of [this.changing, this.quoting, this.keptChoice, this.details]) part.sync();
+      for (const part of [this.changing, this.quoting, this.keptChoice, this.details, this.rise]) part.sync();
       o.onChange();
     };
     this.onDoubt = o.onDoubt ?? (() => {});
@@ -89,15 +93,15 @@ export class Checkout {
     this.phase = 'choosing';
     this.busy = false;
     this.recovery = new Recovery(this);
-    this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, signal: o.signal, onHolds: () => this.recovery.look(), onTickets: () => this.#ticketsChanged() });
+    this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, signal: o.signal, onHolds: () => this.recovery.look() });
     this.choice = new Choice(o.chart, o.seats, this.most);
     this.choosing = new Choosing(this);
     this.held = new Held({ chart: o.chart, event: o.event, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
     this.notice = null;
     this.paying = new Paying(this);
-    this.bookings = new Bookings(this.memory);
+    this.bookings = new Bookings(o.mine, o.event.event_id);
     this.prices = new Prices(o.event, o.chart);
-    this.cancelling = new Cancelling(this);
+    this.rise = new Rise(this, o.asks ?? (() => true));
     this.visitor = o.visitor ?? new Visitor();
     this.visitor.onEnd = () => this.#tokenEnded();
     this.sale = new Sale({ ...o, visitor: this.visitor });
@@ -190,9 +194,26 @@ export class Checkout {
       if (this.phase === 'booked') this.phase = 'choosing';
       return this.changed(this.words.sentences(this.sale.title(), this.sale.hint()), true);
     }
-    const text = changeWords(this.words, before, this.event, Boolean(this.held.hold));
+    this.rise.sync();
+    const text = changeWords(this.words, before, this.event, { keeps: this.differsFromPrices(this.held.hold ?? {}), warned: Boolean(this.rise.text) });
     if (text) this.say(text, 'info');
     else this.onChange();
+  }
+
+  /** Follows what the server says that the buyer has: it may have changed on another device, or at the box office. */
+  mineChanged() {
+    this.bookings.sync();
+    if (this.phase === 'booked' && !this.booking) {
+      this.phase = 'choosing';
+      this.notice = null;
+    }
+    this.recovery.look();
+    this.onChange();
+  }
+
+  /** The waiting list entry whose offer is the hold; null for another hold. */
+  get offer() {
+    return this.mine.entries.find((e) => e.hold_id && e.hold_id === this.held.hold?.hold_id) ?? null;
   }
 
   get tickets() {
@@ -212,8 +233,9 @@ export class Checkout {
   /** Carries over the selection and the booking from the previous visit, as after a language change. */
   resume(choice, booking) {
     this.choice.restore(choice);
+    if (!booking) return;
     this.bookings.last = booking;
-    if (booking) this.phase = 'booked';
+    this.phase = 'booked';
   }
 
   /** Reports whether this buyer may hold seats now. */
@@ -272,17 +294,12 @@ export class Checkout {
     this.recovery.look();
   }
 
-  /** Shows a hold that this browser already had. @param {import('../usher.js').Hold} hold @param {boolean} open  whether the hold or its payment can still change */
+  /** Shows a hold that the buyer already had, here or elsewhere. @param {import('../usher.js').Hold} hold @param {boolean} open  whether the hold or its payment can still change */
   adopt(hold, open) {
     if (open) this.#take(hold);
     else this.held.show(hold);
     if (hold.status === 'held' && !hold.payment) this.announce(this.words.sentences(this.words.text('basket.title.held', { what: this.held.word() }), this.held.minutes()));
     else this.#applyHold(hold);
-    this.onChange();
-  }
-
-  #ticketsChanged() {
-    this.bookings.reload();
     this.onChange();
   }
 
@@ -411,7 +428,7 @@ export class Checkout {
   /** @param {import('../usher.js').BookRequest['payment']} payment @param {import('../order/details.js').OrderDetails} [given]  by the shop's page, besides what the buyer has typed */
   async book(payment, given) {
     if (this.changing.pending) await this.changing.settle();
-    if (this.phase !== 'held' || this.busy || this.changing.pending) return;
+    if (this.phase !== 'held' || this.busy || this.changing.pending || this.rise.blocks()) return;
     const { hold_id, fencing_token } = this.held.hold;
     const details = this.details.check(given);
     if (details) await this.paying.pay(this.memory.record('book', { hold_id, fencing_token, payment }, details));
@@ -430,11 +447,6 @@ export class Checkout {
   chooseMore() {
     this.#backToChoosing();
     this.choosing.clear();
-  }
-
-  /** Cancels a part of a booking. @param {import('./refund.js').Ticket} ticket @param {import('./refund.js').Part} [part]  all of it if absent @returns {Promise<boolean>} whether the server has cancelled it */
-  cancel(ticket, part = wholeOf(ticket)) {
-    return this.cancelling.cancel(ticket, part);
   }
 
   // ---- after a reload
@@ -475,6 +487,7 @@ export class Checkout {
       this.busy = false;
       if (this.#holdInDoubt) this.ask();
       this.#holdInDoubt = false;
+      if (this.recovery.due) this.recovery.look();
       this.onChange();
     }
   }

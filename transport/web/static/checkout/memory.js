@@ -5,7 +5,7 @@ import { KeptHolds, entries } from '../client/kept.js';
  * A write that may not have a response yet.
  *
  * @typedef {object} Pending
- * @property {"reserve"|"book"|"cancel"} kind
+ * @property {"reserve"|"book"} kind
  * @property {any} body
  * @property {string} key  its idempotency key
  * @property {number} at   when it was first sent, unix milliseconds
@@ -19,8 +19,8 @@ const OLD = 24 * 3_600_000;
 const PENDING = 'usher.pending.';
 
 /**
- * What the browser stores for the buyer, so that a closed tab or a reload loses nothing: holds, requests without a response, and
- * tickets. All tabs share these; each tab knows which requests are its own. Each request is an entry of its own, so no tab overwrites
+ * What the browser stores for the buyer, so that a closed tab or a reload loses nothing: holds, and requests without a
+ * response. All tabs share these; each tab knows which requests are its own. Each request is an entry of its own, so no tab overwrites
  * the key that another one needs for its retry.
  */
 export class Memory {
@@ -32,24 +32,22 @@ export class Memory {
    * @param {Storage} o.store    storage of all tabs, which outlasts them
    * @param {AbortSignal} [o.signal]    ends the listening to other tabs
    * @param {() => void} [o.onHolds]    called when another tab has taken or ended a hold
-   * @param {() => void} [o.onTickets]  called when another tab has bought or cancelled tickets
    */
-  constructor({ usher, event, session, store, signal, onHolds = () => {}, onTickets = () => {} }) {
+  constructor({ usher, event, session, store, signal, onHolds = () => {} }) {
     this.event = event;
     this.session = session;
     this.store = store;
     /** @type {Map<string, Pending>} requests for which the storage had no room, by their keys */
     this.unstored = new Map();
     this.holds = new KeptHolds({ usher, eventId: event.event_id, store, onChange: onHolds });
-    globalThis.addEventListener?.('storage', (e) => e.key === this.#key('tickets') && onTickets(), { signal });
     signal?.addEventListener('abort', () => this.holds.close());
     this.#dropOld();
   }
 
-  /** @returns {Pending[]} the unanswered requests of all tabs, the newest first. Those older than a hold lasts are left out, except cancellations */
+  /** @returns {Pending[]} the unanswered requests of all tabs, the newest first. Those older than a hold lasts are left out */
   get unanswered() {
     const stored = entries(this.store, this.#pendingKey('')).map(([, pending]) => this.#withPersonal(pending));
-    return [...stored, ...this.unstored.values()].filter((p) => p.kind === 'cancel' || this.isRecent(p)).sort((a, b) => b.at - a.at);
+    return [...stored, ...this.unstored.values()].filter((p) => this.isRecent(p)).sort((a, b) => b.at - a.at);
   }
 
   /** Reports whether the request is younger than a hold lasts. @param {Pending} pending */
@@ -98,22 +96,22 @@ export class Memory {
     for (const storage of [this.store, this.session]) this.#write(storage, this.#pendingKey(key), null);
   }
 
-  /** Deletes the old requests of all events: a buyer may never open their pages again. Cancellations stay, as tickets do, until the server is asked about them. */
+  /** Deletes the old requests of all events: a buyer may never open their pages again. */
   #dropOld() {
-    for (const [name, { kind, at }] of entries(this.store, PENDING)) if (kind !== 'cancel' && !(at > Date.now() - OLD)) this.#write(this.store, name, null);
+    for (const [name, { at }] of entries(this.store, PENDING)) if (!(at > Date.now() - OLD)) this.#write(this.store, name, null);
     for (const [name] of entries(this.session, PENDING)) if (!this.#read(this.store, name)) this.#write(this.session, name, null);
   }
 
-  /** @returns {import('./refund.js').Ticket[]} */
-  get tickets() {
-    return this.#read(this.store, this.#key('tickets')) ?? [];
+  /** What the buyer was shown for a hold that costs more, until they accept that. @returns {import('./bill.js').Bill|null} */
+  get agreed() {
+    return this.#read(this.store, this.#key('agreed'));
   }
 
-  set tickets(tickets) {
-    this.#write(this.store, this.#key('tickets'), tickets.length ? tickets : null);
+  set agreed(bill) {
+    this.#write(this.store, this.#key('agreed'), bill);
   }
 
-  /** Returns a storage key. It has the event's creation time in it, because a new event of the same name (a demo's second run) must not show old tickets. @param {string} what */
+  /** Returns a storage key. It has the event's creation time in it, because a new event of the same name (a demo's second run) must not retry old requests. @param {string} what */
   #key(what) {
     return ['usher', what, this.event.event_id, this.event.created_at].filter(Boolean).join('.');
   }

@@ -22,13 +22,14 @@ export class Paying {
   /** Asks the form how the buyer pays, and books that way. @param {import('../pay/forms.js').PayForm} form */
   async collect(form) {
     const { checkout: c } = this;
-    if (c.phase !== 'held' || c.busy || c.changing.pending) return undefined;
+    if (c.phase !== 'held' || c.busy || c.changing.pending || c.rise.blocks()) return undefined;
     if (c.voucher.untried) return c.voucher.apply(); // the buyer pays once the total shows it
     const details = c.details.check();
     if (!details) return undefined;
     let payment;
     let mistake = '';
     await c.act(null, async () => {
+      if (form.mayBook) await c.confirmBuyer?.();
       try {
         payment = await form.collect(c.held.hold, details);
       } catch (error) {
@@ -136,7 +137,6 @@ export class Paying {
     try {
       booking = await c.usher.booking(id, { holderId: c.holderId });
       c.bookings.update(booking);
-      c.onChange();
     } catch (error) {
       if (!(error instanceof UsherError)) throw error; // what is shown is correct, but incomplete
     }

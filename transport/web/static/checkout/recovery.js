@@ -8,21 +8,26 @@ const OLD_NEWS = 10 * 60_000;
 /** The delay before retrying after an error, in milliseconds. */
 const AGAIN = 3000;
 
-/** Finds what this buyer already has: after a reload, or in another tab. */
+/** Finds what this buyer already has: after a reload, in another tab, on another device, or from the waiting list. */
 export class Recovery {
   /** @param {import('./checkout.js').Checkout} checkout */
   constructor(checkout) {
     this.checkout = checkout;
     this.looking = false;
+    /** Whether there has been another reason to look since the last look began. */
+    this.due = false;
+    /** Until then the server's holds wait: one may be the result of a request that is about to be retried. */
+    this.restored = false;
   }
 
-  /** When the page opens: restores the hold, then retries the newest reservation or payment that had no response, and the cancellations. */
+  /** When the page opens: restores the hold, then retries the newest reservation or payment that had no response. */
   async restore() {
     const { checkout: c } = this;
     await this.look();
     const { unanswered } = c.memory;
     for (const pending of unanswered) if (c.busy || await this.#repeat(pending)) break;
-    for (const pending of unanswered) if (pending.kind === 'cancel') await c.cancelling.recover(pending);
+    this.restored = true;
+    if (c.mine.holds.length > 0) await this.look();
     c.onChange();
   }
 
@@ -45,12 +50,13 @@ export class Recovery {
     return false;
   }
 
-  /** Looks for stored holds: when another tab has taken or ended one, and whenever this tab has none any more. */
+  /** Looks for holds: when another tab has taken or ended one, when the server names others, and whenever this tab has none any more. */
   async look() {
     const { checkout: c } = this;
     const { hold } = c.held;
     const kept = c.memory.holds.list();
-    if (c.busy || this.looking) return;
+    this.due = c.busy || this.looking;
+    if (this.due) return;
     if (hold) return kept.some((k) => k.hold_id === hold.hold_id) ? undefined : c.ask();
     this.looking = true;
     try {
@@ -58,22 +64,42 @@ export class Recovery {
         if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
         await this.#find(each);
       }
+      for (const each of this.restored ? [...c.mine.holds].reverse() : []) {
+        if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
+        if (!(each.items?.length > 1)) await this.#takeOver(each.hold_id); // the basket could not show the other events' seats
+      }
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
       c.say(c.words.explain(error), 'warn');
       if (error.retryable) later(() => this.look(), AGAIN, c.signal);
     } finally {
       this.looking = false;
+      if (this.due && !c.busy) this.look();
     }
+  }
+
+  /** Adopts a hold that this browser has not stored, unless it has just ended. @param {string} id */
+  async #takeOver(id) {
+    const { checkout: c } = this;
+    const hold = await this.#read(id);
+    if (!hold || (hold.status !== 'held' && hold.status !== 'paying') || c.phase !== 'choosing' || c.busy) return;
+    // It may be what a claim without a response has got. That key must not bring it back once it has ended.
+    for (const pending of c.memory.unanswered) if (pending.kind === 'reserve' && c.memory.isOwn(pending)) c.memory.deleteRequest(pending);
+    c.adopt(hold, true);
+  }
+
+  /** @param {string} id */
+  #read(id) {
+    return this.checkout.usher.reservation(id).catch((error) => {
+      if (error.status === 404) return null;
+      throw error;
+    });
   }
 
   /** @param {import('../client/kept.js').KeptHold} kept */
   async #find(kept) {
     const { checkout: c } = this;
-    const hold = await c.usher.reservation(kept.hold_id).catch((error) => {
-      if (error.status === 404) return null;
-      throw error;
-    });
+    const hold = await this.#read(kept.hold_id);
     if (hold && (c.phase !== 'choosing' || c.busy)) return; // the buyer did something else meanwhile
     const over = hold ? Date.parse(hold.server_time) - Date.parse(hold.expires_at) : Infinity;
     const stage = hold && stageOf(hold);

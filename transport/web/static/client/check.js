@@ -43,8 +43,8 @@ export const HANDLERS = {
   is: (/** @type {unknown} */ v) => isObject(v) && Object.entries(v).every(([name, fn]) => !name.startsWith('on') || maybe(FUNCTION).is(fn)),
 };
 export const CLIENT = {
-  wants: 'an object such as { base: "https://tickets.example.com" }; of its fields base, reads and holderId are strings, fetch, WebSocket, headers, check and onTokenEnd functions, token a string or a function',
-  is: (/** @type {unknown} */ v) => isObject(v) && ['base', 'reads', 'holderId'].every((name) => maybe(TEXT).is(v[name])) && ['fetch', 'WebSocket', 'headers', 'check', 'onTokenEnd'].every((name) => maybe(FUNCTION).is(v[name])) && (isFunction(v.token) || maybe({ wants: '', is: isText }).is(v.token)),
+  wants: 'an object such as { base: "https://tickets.example.com" }; of its fields base, reads and holderId are strings, fetch, WebSocket, headers, check, beforeWrite and onTokenEnd functions, token a string or a function',
+  is: (/** @type {unknown} */ v) => isObject(v) && ['base', 'reads', 'holderId'].every((name) => maybe(TEXT).is(v[name])) && ['fetch', 'WebSocket', 'headers', 'check', 'beforeWrite', 'onTokenEnd'].every((name) => maybe(FUNCTION).is(v[name])) && (isFunction(v.token) || maybe({ wants: '', is: isText }).is(v.token)),
 };
 export const OPTIONS = {
   wants: 'an object of options, such as { signal, attempts, idempotencyKey }',

@@ -8,6 +8,7 @@ import { Checks } from './solve.js';
  * @property {Record<string, string>} [headers]
  * @property {Record<string, string|number|boolean|undefined|null>} [query]
  * @property {string} [idempotencyKey]   for writes only; a new one if absent
+ * @property {string} [consistency]      for reads only
  * @property {AbortSignal} [signal]
  * @property {number} [attempts]         the maximum number of attempts, including the first
  * @property {(error: UsherError) => boolean} [again]  whether the call may be retried after this error; default: yes
@@ -48,6 +49,7 @@ export class Http {
    * @param {() => import('./calls.js').Calls|undefined} [o.calls]  those of the live connection
    * @param {import('./token.js').Token} [o.token]  authenticates the calls
    * @param {(check: import('./solve.js').Check) => Promise<string>} [o.check]  shows the widget of a bot protection service
+   * @param {(method: string, path: string) => Promise<void>} [o.beforeWrite]
    */
   constructor(o) {
     this.o = o;
@@ -67,7 +69,8 @@ export class Http {
     const isWrite = method !== 'GET' && method !== 'HEAD';
     const key = isWrite ? call.idempotencyKey ?? newKey() : '';
     const request = this.#request(method, call, key);
-    const target = path + queryString(call.query);
+    const target = path + queryString({ consistency: isWrite ? undefined : call.consistency, ...call.query });
+    if (isWrite && this.o.beforeWrite) await this.o.beforeWrite(method, path);
     const attempts = call.attempts ?? this.o.attempts;
     const proves = !call.shared && !call.anonymous;
     let renewed = false;

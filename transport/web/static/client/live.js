@@ -1,11 +1,11 @@
 import { jitter } from './backoff.js';
 import { Calls } from './calls.js';
-import { ENTRY_ID, EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, TICKET, check, maybe } from './check.js';
+import { ENTRY_ID, EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, TEXT, TICKET, check, maybe } from './check.js';
 import { decodeFrame } from './frames.js';
 import { PackedMap } from './packed.js';
 import { Standby } from './standby.js';
 import { UsherError } from './errors.js';
-import { EventTopic, TicketTopic, Topic } from './topic.js';
+import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
 
 /**
  * The callbacks of `watchEvent`. All are optional.
@@ -56,6 +56,22 @@ import { EventTopic, TicketTopic, Topic } from './topic.js';
  *
  * @typedef {Pick<import('../usher.js').Hold, 'hold_id'|'status'|'server_time'> & {expires_at?: string, payment?: import('../usher.js').HoldPayment}} HoldNews
  * @typedef {Omit<import('./queue.js').Place, 'ticket'|'entrant'> & {ticket?: string, entrant?: string}} PlaceNews
+ *
+ * @typedef {object} SettingsNews
+ * @property {string} event_id
+ * @property {string} epoch
+ * @property {number} settings_version
+ * @property {boolean} [cancelled]
+ * @property {import('../usher.js').EventInfo} [event]  absent in the first message, and if the event is long or differs between callers
+ * @property {number} [spread_seconds]  without `event`: if you lack this version, read the event at a random time within so many seconds
+ *
+ * @typedef {object} HolderNews  revisions by id. Read what has a new revision, and what you know but is missing here
+ * @property {string} event_id
+ * @property {string} holder_id
+ * @property {Record<string, string>} holds     the active ones
+ * @property {Record<string, string>} bookings  including cancelled ones
+ * @property {Record<string, string>} entries   the newest entry of the waiting list
+ * @property {boolean} [truncated]              there were more than 100 of a kind, and older ones are missing
  *
  * @typedef {import('./topic.js').Interruption} Interruption  `reason` is for developers. With `final` the client does not reconnect
  * @typedef {import('./topic.js').Refusal} Refusal            `code` is an API error code, and `message` is for developers
@@ -227,6 +243,40 @@ export class Live {
   }
 
   /**
+   * Subscribes to an event's settings: its prices, date and rules, and its cancellation.
+   *
+   * @param {string} eventId
+   * @param {(settings: SettingsNews) => void} onSettings  called immediately, after each reconnect, and at each change
+   * @param {(error: Refusal) => void} [onError]  called if the event does not exist, or with `bad_request` by an older server
+   * @returns {Watch}
+   */
+  watchSettings(eventId, onSettings, onError) {
+    check('watchSettings(eventId, onSettings, onError)', [eventId, EVENT_ID], [onSettings, FUNCTION], [onError, maybe(FUNCTION)]);
+    return this.#watchSide(new SideTopic(eventId, { topic: 'settings' }), onSettings, onError);
+  }
+
+  /**
+   * Subscribes to a holder's holds, bookings and waiting list entry at an event.
+   *
+   * @param {string} eventId
+   * @param {string} holderId  with a buyer's token, the holder whom it names
+   * @param {(holder: HolderNews) => void} onHolder  called immediately, after each reconnect, and at each change
+   * @param {(error: Refusal) => void} [onError]  called if the holder is not the caller's, or with `bad_request` by an older server
+   * @returns {Watch}
+   */
+  watchHolder(eventId, holderId, onHolder, onError) {
+    check('watchHolder(eventId, holderId, onHolder, onError)', [eventId, EVENT_ID], [holderId, TEXT], [onHolder, FUNCTION], [onError, maybe(FUNCTION)]);
+    return this.#watchSide(new SideTopic(eventId, { topic: 'holder', holder_id: holderId }), onHolder, onError);
+  }
+
+  /** @param {SideTopic} wanted @param {(body: any) => void} onMessage @param {(error: Refusal) => void} [onError] */
+  #watchSide(wanted, onMessage, onError) {
+    const topic = this.#topic(wanted.name, () => wanted);
+    if (topic.last) onMessage(topic.last);
+    return this.#watch(topic, { onMessage, onError });
+  }
+
+  /**
    * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
    * the place for the next visit, and polls over HTTP while there is no websocket. Far back in a queue, and in a large lobby, the place is
    * computed from the waiting room's progress document, and needs no websocket.
@@ -270,7 +320,7 @@ export class Live {
 
   // ---- waiting without a websocket
 
-  /** @internal While `on`, maps use the websocket only if something else needs it. Their watchers poll while it is `idle`. @param {boolean} on */
+  /** @internal While `on`, maps, settings and holders use the websocket only if something else needs it. Their watchers poll while it is `idle`. @param {boolean} on */
   letMapsWait(on) {
     this.#mapsCanWait = on;
     this.#settle();
@@ -303,7 +353,7 @@ export class Live {
 
   /** The topics that a websocket is kept for, unless the only one is a ticket far back. */
   get #essential() {
-    return [...this.topics.values()].filter((t) => !(this.#mapsCanWait && t instanceof EventTopic));
+    return [...this.topics.values()].filter((t) => !(this.#mapsCanWait && t.field === 'event_id'));
   }
 
   /** @param {TicketTopic} topic */
@@ -365,7 +415,7 @@ export class Live {
           return;
         }
         this.topics.delete(topic.name);
-        this.foci.delete(topic.value); // unsubscribing ends the focus at the server too
+        if (topic instanceof EventTopic) this.foci.delete(topic.value); // unsubscribing ends the focus at the server too
         this.byId.delete(topic.id);
         this.#send({ id: topic.id, unsubscribe: topic.subject() });
         topic.standby?.close();
@@ -432,7 +482,7 @@ export class Live {
     this.timers.good = setTimeout(() => (this.failures = 0), GOOD_MS);
     this.#setState('live');
     const proven = this.#greet();
-    for (const topic of this.topics.values()) if (proven || topic instanceof EventTopic) this.#subscribe(topic);
+    for (const topic of this.topics.values()) if (proven || topic.public) this.#subscribe(topic);
     for (const [eventId, { body }] of [...this.foci]) this.focus(eventId, body);
     if (proven) this.calls.opened();
     this.#heard();
@@ -461,7 +511,7 @@ export class Live {
     if (this.socket?.readyState !== 1) return;
     this.proof = { id: this.nextId++, token };
     this.#send({ id: this.proof.id, auth: { token } });
-    for (const topic of this.topics.values()) if (topic.awaiting && !(topic instanceof EventTopic)) this.#subscribe(topic);
+    for (const topic of this.topics.values()) if (topic.awaiting && !topic.public) this.#subscribe(topic);
     if (!this.calls.open) this.calls.opened();
   }
 
@@ -472,7 +522,7 @@ export class Live {
     const error = refusal && new UsherError({ code: refusal.code, status: 401, detail: refusal.message });
     if (await this.token?.renew(token, error)) return;
     if (!refusal || this.socket !== socket || this.proof.token !== token) return;
-    for (const topic of this.topics.values()) if (topic.awaiting && !(topic instanceof EventTopic)) topic.refused(refusal);
+    for (const topic of this.topics.values()) if (topic.awaiting && !topic.public) topic.refused(refusal);
   }
 
   /** Handles the server's warning that the token is expiring or has expired. Renewal is jittered, since many tokens may expire together. @param {{status: string, ends_in?: number, reason?: string}} auth */
@@ -599,7 +649,7 @@ export class Live {
   /** @param {any} message */
   #text(message) {
     if (this.calls.take(message)) return;
-    const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, queue, stale, fresh, error, ok, auth } = message;
+    const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, settings, holder, queue, stale, fresh, error, ok, auth } = message;
     if (snapshot) this.#event(id, snapshot)?.resetFrom(snapshot);
     else if (recovered) this.#event(id, recovered)?.resume(recovered);
     else if (delta) this.#delta(this.#event(id, delta), delta);
@@ -607,6 +657,8 @@ export class Live {
     else if (heat) this.#heat(this.#event(id, heat), heat);
     else if (hold) (this.byId.get(id) ?? this.topics.get(`hold ${hold.hold_id}`))?.handle(hold);
     else if (waitlist) (this.byId.get(id) ?? this.topics.get(`entry ${waitlist.entry_id}`))?.handle(waitlist);
+    else if (settings) this.topics.get(`settings ${settings.event_id}`)?.handle(settings);
+    else if (holder) this.byId.get(id)?.handle(holder);
     else if (queue) for (const topic of this.#tickets(id, queue)) topic.handle(queue);
     else if (stale) this.#event(id, stale)?.lag(true, stale.seconds);
     else if (fresh) this.#event(id, fresh)?.lag(false);
@@ -622,11 +674,12 @@ export class Live {
     // The token has expired, or a new one is being fetched. The subscription is retried with the fresh one.
     if (error.code === 'unauthenticated' && this.token) return void (topic.awaiting = true);
     // An event or hold that was served before exists. A node that has just restarted may not know it yet, but soon will.
-    if (!PASSING.has(error.code) && !(topic.served && topic.lasts)) return topic.refused(error);
+    // An older node does not know some topics, and closes a websocket that keeps asking for them.
+    if (!PASSING.has(error.code) && !(topic.served && topic.lasts && error.code !== 'bad_request')) return topic.refused(error);
     const { socket } = this;
     setTimeout(() => {
       if (this.socket === socket && this.byId.get(topic.id) === topic) this.#subscribe(topic);
-    }, 200 + jitter(2 + topic.refusals++, this.o.backoff));
+    }, 200 + jitter((topic instanceof SideTopic ? 4 : 2) + topic.refusals++, this.o.backoff)); // a gateway ends those of all its pages at once
   }
 
   /** Applies area counts that follow a binary frame. They belong to the version that the frame brought. @param {EventTopic|undefined} topic @param {any} body */

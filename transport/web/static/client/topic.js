@@ -23,6 +23,8 @@ export class Topic {
      * they end.
      */
     this.lasts = field !== 'ticket';
+    /** Whether it needs no token. */
+    this.public = false;
     /** Whether the server has ever answered this subscription. */
     this.served = false;
     /** Rejections since the last successful response. */
@@ -73,6 +75,29 @@ export class Topic {
         (globalThis.reportError ?? console.error)(error);
       }
     }
+  }
+}
+
+/** An event's settings, or what a holder has there. */
+export class SideTopic extends Topic {
+  /** @param {string} eventId @param {{topic: "settings"|"holder", holder_id?: string}} about */
+  constructor(eventId, about) {
+    super('event_id', eventId);
+    this.about = about;
+    this.name = [about.topic, eventId, about.holder_id].filter(Boolean).join(' ');
+    this.public = about.topic === 'settings';
+    /** The last message, for later watchers. @type {any} */
+    this.last = null;
+  }
+
+  subject() {
+    return { event_id: this.value, ...this.about };
+  }
+
+  /** @param {any} body */
+  handle(body) {
+    this.last = body;
+    super.handle(body);
   }
 }
 
@@ -132,6 +157,7 @@ export class EventTopic extends Topic {
   /** @param {string} eventId */
   constructor(eventId) {
     super('event_id', eventId);
+    this.public = true;
     this.epoch = '';
     this.version = 0;
     this.current = false;

@@ -1,5 +1,4 @@
 import { newKey } from '../client/backoff.js';
-import { later } from './dom.js';
 
 /** @typedef {string|(() => string|Promise<string>)} TokenSource */
 
@@ -12,39 +11,6 @@ export function holderIn(token) {
   }
 }
 
-/** The initial backoff before retrying a token function that could not reach the shop, in milliseconds. It doubles each time. */
-const ASK_AGAIN = 3000;
-
-/**
- * Returns a function that gets tokens from `source`, and calls `onOther` if one names a different holder than the first did. Until the
- * first token arrives, network errors are retried; otherwise one lost request would turn a buyer into a guest.
- *
- * @param {() => string|Promise<string>} source @param {() => void} onOther @param {AbortSignal} [signal]  ends the asking
- * @returns {() => Promise<string>}
- */
-export function followBuyer(source, onOther, signal) {
-  /** '' if the first token named nobody. @type {string|undefined} */
-  let first;
-  let wait = ASK_AGAIN;
-  const ask = async () => {
-    try {
-      const token = await source();
-      const holder = holderIn(token) === token ? '' : holderIn(token);
-      first ??= holder;
-      if (holder && holder !== first) onOther();
-      return token;
-    } catch (error) {
-      first ??= '';
-      if (!first && error instanceof TypeError) {
-        later(() => ask().catch(() => {}), wait, signal);
-        wait *= 2;
-      }
-      throw error;
-    }
-  };
-  return ask;
-}
-
 /** Returns a random name that the browser keeps, so that without keys everyone who uses this browser is one buyer. @param {Storage} store */
 export function browserHolder(store) {
   const kept = store.getItem('usher.holder');
@@ -55,7 +21,7 @@ export function browserHolder(store) {
 }
 
 /**
- * Forgets an event's holds, tickets, requests and place in the queue when another buyer has logged in: they are not theirs to see. Other
+ * Forgets an event's holds, requests and place in the queue when another buyer has logged in: they are not theirs to see. Other
  * events are left alone, because a shop may give one person another holder for each.
  *
  * @param {Storage} store @param {import('../usher.js').EventInfo} event @param {string} holderId  as the token names them

@@ -5,6 +5,9 @@ import { Looks } from './looks.js';
 /** A server that renders pages has no HTMLElement, and must be able to import this module. */
 const Base = globalThis.HTMLElement ?? /** @type {typeof HTMLElement} */ (/** @type {unknown} */ (class {}));
 
+/** Counts the tokens that have been set, on all elements. */
+let tokensSet = 0;
+
 /** A double click on Hold must not press Book, which has taken its place by the second click. @param {MouseEvent} click */
 function ignoreSecondClick(click) {
   const button = /** @type {Element} */ (click.target).closest('.primary, .quiet');
@@ -15,7 +18,7 @@ function ignoreSecondClick(click) {
 
 /** What all elements have: their settings, their shadow root, and their place in a Group. */
 export class UsherElement extends Base {
-  static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url'];
+  static observedAttributes = ['server', 'event', 'token', 'lang', 'theme', 'return-url', 'login-url'];
 
   /** @type {Group|undefined} */
   #group;
@@ -76,8 +79,15 @@ export class UsherElement extends Base {
 
   set token(token) {
     this.removeAttribute('token');
-    this.#token = token || undefined;
+    this.#setToken(token);
     this.#group?.update();
+  }
+
+  /** @param {import('./buyer.js').TokenSource|null|undefined} token */
+  #setToken(token) {
+    this.#token = token || undefined;
+    /** Of the elements of a group, the one that was given a token last counts. */
+    this.tokenNumber = ++tokensSet;
   }
 
   get texts() {
@@ -126,7 +136,7 @@ export class UsherElement extends Base {
 
   /** @param {string} name */
   attributeChangedCallback(name) {
-    if (name === 'token') this.#token = this.getAttribute('token') || undefined;
+    if (name === 'token') this.#setToken(this.getAttribute('token'));
     this.#regroup();
   }
 
@@ -175,6 +185,12 @@ export class UsherElement extends Base {
     if (checkout?.phase !== 'held') return null;
     await checkout.book(payment, details);
     return checkout.booked;
+  }
+
+  /** Starts again with a fresh token from the `token` function. The same buyer keeps their selection. */
+  async refreshToken() {
+    await null; // an element joins its group after the page's script
+    await this.#group?.refresh();
   }
 
   async #checkout() {

@@ -1,5 +1,6 @@
 import { holderIn } from './buyer.js';
 import { later } from './dom.js';
+import { Pace } from './identity.js';
 import { Visit } from './visit.js';
 
 /** @typedef {import('./element.js').UsherElement} UsherElement */
@@ -11,10 +12,16 @@ const groups = new Map();
 const SOURCE = { select: 'map', admit: 'queue', tickets: 'tickets' };
 
 /**
- * The elements of a page that have the same server and event. They share one Visit. Another buyer, language, text or return URL
+ * The elements of a page that have the same server and event. They share one Visit. Another buyer, language, text or URL
  * begins a new one. Invariant: a group without elements has no visit, and so no connection and no timer.
  */
 export class Group {
+  #pace = new Pace();
+  /** Whether the token function that waits for its check came with a remount. */
+  #mounted = false;
+  /** The element whose token was applied last, and its `tokenNumber` then. @type {{element?: UsherElement, number?: number}} */
+  #applied = {};
+
   /** @param {string} server @param {string} eventId */
   static of(server, eventId) {
     const [base, event] = [server.trim().replace(/\/+$/, ''), eventId.trim()];
@@ -72,19 +79,54 @@ export class Group {
     this.update();
   }
 
+  /** Begins a new visit, and waits until it knows its buyer. */
+  async refresh() {
+    const { visit } = this;
+    if (visit) {
+      this.#renew(visit);
+      await new Promise((resolve) => visit.signal.addEventListener('abort', resolve));
+    }
+    await this.visit?.whenOpen;
+  }
+
+  /** The element whose token counts. */
+  get #tokenElement() {
+    return this.elements.filter((e) => e.token).sort((a, b) => b.tokenNumber - a.tokenNumber)[0];
+  }
+
+  /** Has the visit check a token function that is new, or that a new element has brought: it may be for another user. */
+  #checkFunction() {
+    const { visit } = this;
+    const [before, element] = [this.#applied, this.#tokenElement];
+    this.#applied = { element, number: element?.tokenNumber };
+    if (!visit || typeof element?.token !== 'function' || element.tokenNumber === before.number) return;
+    const mounted = element !== before.element && !before.element?.isConnected;
+    visit.identity.replaced();
+    this.#mounted ||= mounted;
+    this.#pace.run(async () => {
+      const anew = this.#mounted;
+      this.#mounted = false;
+      const found = await visit.identity.check();
+      // The page has said that something is new, and the token does not show that the user is the same.
+      if (anew && (found === 'unknown' || visit.identity.holder === '' || visit.visitor.state === 'ended')) this.#renew(visit);
+    }, this.#mounted, visit.signal);
+  }
+
   #apply() {
     if (this.elements.length === 0) return this.#end();
     for (const element of this.elements) element.looks.use(this.#setting((e) => e.theme));
-    const token = this.#setting((e) => e.token);
+    const token = this.#tokenElement?.token;
     const settings = {
       lang: this.#setting((e) => e.lang) || this.elements[0].closest('[lang]')?.getAttribute('lang') || document.documentElement.lang || navigator.language,
       texts: this.#setting((e) => e.texts),
       returnUrl: this.#setting((e) => e.getAttribute('return-url')),
+      loginUrl: this.#setting((e) => e.getAttribute('login-url')),
     };
     // A fresh token of the same buyer is applied without a new visit, unless the old one has already expired.
     const buyer = typeof token === 'string' ? holderIn(token) : typeof token;
     const madeWith = JSON.stringify([settings, buyer]);
     const replacesEnded = this.visit?.visitor.state === 'ended' && typeof token === 'string' && token !== this.token;
+    if (madeWith === this.madeWith) this.#checkFunction();
     if (this.visit?.checkout?.busy && madeWith !== this.madeWith) return void later(() => this.update(), 100, this.visit.signal); // a request is in flight, and its result must be shown
     this.token = token;
     if (madeWith === this.madeWith && !replacesEnded) return;
@@ -100,10 +142,11 @@ export class Group {
   #begin(settings) {
     const before = this.visit?.progress();
     this.visit?.close();
+    this.#applied = { element: this.#tokenElement, number: this.#tokenElement?.tokenNumber };
     const visit = new Visit({
       ...settings, base: this.base, eventId: this.eventId, before,
       options: this.#setting((e) => e.options),
-      token: this.token && (() => (typeof this.token === 'function' ? this.token() : this.token)),
+      token: this.token && (() => this.#tokenElement?.token),
       announce: (text, urgent) => (this.elements.find((e) => e.offsetHeight > 0) ?? this.elements[0])?.announce(text, urgent),
       report: (name, detail, identity) => this.#report(name, detail, identity),
       has: (kind) => this.elements.some((e) => e.kind === kind),

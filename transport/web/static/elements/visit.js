@@ -12,8 +12,9 @@ import { Crowd } from '../queue/crowd.js';
 import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
 import { PackedMap, Usher, UsherError } from '../usher.js';
-import { browserHolder, followBuyer, forgetOtherBuyer } from './buyer.js';
+import { browserHolder, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
+import { Identity } from './identity.js';
 
 /** @typedef {{holderId: string, choice: import('../usher.js').HoldRequest, booking: import('../usher.js').Booking|null}} Progress */
 
@@ -63,8 +64,9 @@ export class Visit {
    * @param {string} o.lang
    * @param {import('../../types/elements').Texts} [o.texts]
    * @param {import('../../types/elements').Options} [o.options]
-   * @param {() => string|Promise<string>} [o.token]
+   * @param {() => import('./buyer.js').TokenSource|undefined} [o.token]  returns the page's setting as it is now; absent without a token
    * @param {string} [o.returnUrl]
+   * @param {string} [o.loginUrl]
    * @param {Progress} [o.before]  of the visit that this one replaces
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {(name: string, detail: unknown, identity?: string) => void} o.report  tells the page
@@ -80,8 +82,10 @@ export class Visit {
     this.store = pageStorage('localStorage');
     this.clock = new ServerClock();
     this.visitor = new Visitor();
-    const token = o.token && followBuyer(o.token, () => this.#buyerChanged(), this.signal);
-    this.usher = new Usher({ ...o.options, base: o.base, token, onTokenEnd: () => this.visitor.end() });
+    this.identity = o.token && new Identity({ source: o.token, onOther: (asked) => (asked ? o.renew() : this.#buyerChanged()), signal: this.signal });
+    const token = o.token && (() => this.identity.token());
+    const beforeWrite = o.token && ((method, path) => this.identity.beforeWrite(method, path));
+    this.usher = new Usher({ ...o.options, base: o.base, token, beforeWrite, onTokenEnd: () => this.visitor.end() });
     /** @type {import('../event/feed.js').Link} */
     this.link = 'connecting';
     /** Whether the server has no contact with the cluster's leader. */
@@ -152,7 +156,7 @@ export class Visit {
 
   async #open() {
     const { usher, visitor, store, o, signal } = this;
-    const [event] = await Promise.all([this.whenLoaded, this.#retry(() => visitor.learn(usher, o.eventId)), this.whenWorded]);
+    const [event] = await Promise.all([this.whenLoaded, this.#retry(() => visitor.learn(usher, o.eventId, () => Boolean(this.identity?.holder))), this.whenWorded]);
     const series = event.waiting_room?.scope === 'series' && event.series;
     const others = series ? (await this.#retry(() => usher.events({ series, limit: 100 }, { signal }))).items : [];
     signal.throwIfAborted();
@@ -165,14 +169,37 @@ export class Visit {
       ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
     this.roomStarted = this.room?.start();
+    // The user may have logged in or out in another tab.
+    document.addEventListener('visibilitychange', () => this.#isLookedAt() && this.identity?.check(), { signal });
     return true;
   }
 
   async #openMine() {
     if (!(await this.whenOpen)) return false;
-    this.mine = new Mine({ ...this.#shared(), onChange: () => this.tell('mine') });
-    if (this.visitor.mayBuy) this.mine.refresh();
+    const { usher, live, event, visitor, signal, o } = this;
+    signal.throwIfAborted();
+    if (event.waiting_room) this.crowd = new Crowd({ live, eventId: o.eventId, queue: this.room?.queue, signal });
+    this.settings = new Settings({ usher, event, signal, onChange: (before) => this.#eventChanged(before), onEpoch: () => this.#loadAnew() });
+    this.settings.follow(live, () => this.#isLookedAt());
+    this.mine = new Mine({ ...this.#shared(), onChange: () => this.#mineChanged() });
+    if (!visitor.mayBuy) return true;
+    this.mine.follow(() => visitor.mayBuy);
+    if (!['map', 'queue', 'checkout'].some(o.has)) this.mine.refresh(); // the page is about the tickets, so it must not wait for a websocket
     return true;
+  }
+
+  /** Reports whether somebody looks at the page who is not in the crowd of a queue. */
+  #isLookedAt() {
+    return document.visibilityState === 'visible' && (!this.room || this.room.isOpen());
+  }
+
+  #mineChanged() {
+    this.checkout?.mineChanged();
+    this.tell('mine');
+  }
+
+  #loadAnew() {
+    later(this.o.renew, Math.random() * LOAD_ANEW, this.signal);
   }
 
   async #openSale() {
@@ -182,13 +209,8 @@ export class Visit {
     if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
-    const settings = new Settings({ usher, event: this.event, onChange: (before) => this.#eventChanged(before) });
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: pageStorage('sessionStorage'), admission: this.room, visitor: this.visitor, onDoubt: () => settings.ask() });
+    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: pageStorage('sessionStorage'), admission: this.room, visitor: this.visitor, mine: this.mine, onDoubt: () => this.settings.ask(), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
-    const looked = () => document.visibilityState === 'visible' && this.checkout.isOpen(); // not the crowd in a queue
-    settings.follow(looked, signal);
-    document.addEventListener('visibilitychange', () => looked() && settings.ask(), { signal });
-    if (this.event.waiting_room) this.crowd = new Crowd({ live: this.live, eventId: o.eventId, queue: this.room?.queue, signal });
     this.#followSeats(first);
     this.#changed();
     Promise.resolve(this.roomStarted).then(() => (signal.aborted ? undefined : this.checkout.restore())); // the request for a hold may need the admission
@@ -215,7 +237,7 @@ export class Visit {
   #eventChanged(before) {
     this.#reportEvent();
     this.tell('event');
-    this.checkout.eventChanged(before);
+    this.checkout?.eventChanged(before);
   }
 
   #reportEvent() {
@@ -236,7 +258,7 @@ export class Visit {
         const moved = seats.replace(new PackedMap(chart.n, packed.slice(0, Math.ceil(chart.n / 4))), version);
         changed(isFirst ? Array.from(seats.state.keys()) : moved, isFirst);
       },
-      onEpoch: () => later(this.o.renew, Math.random() * LOAD_ANEW, signal),
+      onEpoch: () => this.#loadAnew(),
       onDelta: (changes, version) => changed(seats.apply(changes, version), false),
       onAreas: (left) => {
         choosing.areasChanged(left);

@@ -2,14 +2,33 @@ import { pollDelay } from '../client/backoff.js';
 import { UsherError } from '../client/errors.js';
 import { later } from '../elements/dom.js';
 
-/** @typedef {{holds: import('../usher.js').Hold, bookings: import('../usher.js').Booking, entries: import('../usher.js').WaitlistEntry}} Items */
+/**
+ * @typedef {{holds: import('../usher.js').Hold, bookings: import('../usher.js').Booking, entries: import('../usher.js').WaitlistEntry}} Items
+ * @typedef {keyof Items} Kind
+ */
 
-/** The field that identifies an item of each kind. @type {Record<string, string>} */
-const ID = { holds: 'hold_id', bookings: 'booking_id', entries: 'entry_id' };
-/** The delay before a failed read is retried, in milliseconds. */
-const AGAIN = 3000;
+/** For each kind: the field that identifies an item, the client's methods for one and for the list, and the field that orders them. */
+const KINDS = {
+  holds: { id: 'hold_id', one: 'reservation', all: 'holds', since: 'held_at' },
+  bookings: { id: 'booking_id', one: 'booking', all: 'bookings', since: 'booked_at' },
+  entries: { id: 'entry_id', one: 'waitlistEntry', all: 'waitlistEntries', since: 'joined_at' },
+};
+const ALL = /** @type {Kind[]} */ (Object.keys(KINDS));
 
-/** What one buyer has at one event, as the server has it. An item keeps its identity until it changes. */
+/** How long the first message is waited for before the lists are read, and the delay before a failed read is retried, in milliseconds. */
+const PATIENCE = 3000;
+/** The polling interval without a subscription, in milliseconds. */
+const POLL_EVERY = 45_000;
+/** Up to so many changed items of a kind are read one by one. A list makes the server scan the event. */
+const BY_ID = 5;
+
+/**
+ * What one buyer has at one event, as the server has it. The websocket says which items there are and when one has changed, and only
+ * those are read: so a buyer who has nothing makes no request. Without the websocket the lists are polled, but only for a buyer who has
+ * something, and the crowd in a waiting room reads nothing unasked.
+ *
+ * An item keeps its identity until it changes. Only a read removes one, because a message may come from a node that is behind.
+ */
 export class Mine {
   /** The running holds. @type {Items["holds"][]} */
   holds = [];
@@ -24,38 +43,184 @@ export class Mine {
   /** Why the last read failed. @type {UsherError|null} */
   error = null;
 
+  /** The last message, while the subscription stands. @type {import('../client/live.js').HolderNews|null} */
+  #news = null;
+  /** By id: the revision that an item was read for. @type {Map<string, string>} */
+  #revisions = new Map();
+  #listsDue = false;
+  #due = false;
+  /** Counts the calls of note(). A read that began before one may be older than it. */
+  #notes = 0;
+  /** @type {Promise<void>|null} */
+  #reading = null;
+  #retry;
+
   /**
    * @param {object} o
    * @param {import('../usher.js').Usher} o.usher
+   * @param {import('../client/live.js').Live} o.live
    * @param {import('../usher.js').EventInfo} o.event
    * @param {string} o.holderId
+   * @param {Storage} o.store
    * @param {AbortSignal} [o.signal]
    * @param {() => void} o.onChange
    */
   constructor(o) {
     this.o = o;
+    /** Set while the buyer has something, so that they see it even in a crowd. It says nothing about what that is. */
+    this.hint = `usher.has.${o.event.event_id}`;
   }
 
-  /** Reads everything again. It never rejects: see `error`. */
-  async refresh() {
-    const { usher, event, holderId, signal, onChange } = this.o;
-    const query = { event_id: event.event_id, holder_id: holderId };
+  /** Begins to follow the server. @param {() => boolean} mayRead  false once the token has ended */
+  follow(mayRead) {
+    const { live, event, holderId, store, signal, onChange } = this.o;
+    const released = `usher.tickets.${event.event_id}.${event.created_at}`; // earlier releases stored the tickets
+    if (store.getItem(released)) this.#remember(true);
+    store.removeItem(released);
+    const inCrowd = () => live.state === 'idle';
+    const poll = () => {
+      if (this.#news || !mayRead() || globalThis.document?.visibilityState === 'hidden') return;
+      const waits = this.entries.some((e) => e.status === 'waiting');
+      if (inCrowd() ? waits || (!this.known && store.getItem(this.hint)) : !this.known || this.#hasAny) this.refresh();
+      else if (!this.known && !this.paused && !this.#reading) {
+        this.paused = true;
+        onChange();
+      }
+    };
+    let timer;
+    const pollIn = (ms) => {
+      clearTimeout(timer);
+      timer = later(() => {
+        poll();
+        pollIn(POLL_EVERY);
+      }, pollDelay(ms), signal);
+    };
+    live.onState((state) => {
+      if (state === 'live') return;
+      if (this.#news) pollIn(POLL_EVERY); // a server's clients lose it together, and most are back by then
+      else if (state === 'connecting' && this.paused) pollIn(PATIENCE);
+      this.#news = null;
+    });
+    live.watchHolder(event.event_id, holderId, (news) => {
+      this.#news = news;
+      this.#sync();
+    }, () => {
+      this.#news = null;
+      poll();
+    });
+    pollIn(PATIENCE);
+    globalThis.document?.addEventListener('visibilitychange', poll, { signal });
+  }
+
+  /** Reads everything again. It does not reject: see `error`. */
+  refresh() {
+    this.#listsDue = true;
+    return this.#sync();
+  }
+
+  /** Shows the response to a write at once. @template {Kind} K @param {K} kind @param {Items[K]} item */
+  note(kind, item) {
+    this.#notes++;
+    this.#put(kind, [...this.#without(kind, [item[KINDS[kind].id]]), item]);
+    this.#remember(this.#hasAny);
+    this.o.onChange();
+  }
+
+  get #hasAny() {
+    return this.holds.length + this.bookings.length + this.entries.length > 0;
+  }
+
+  /** @param {boolean} has */
+  #remember(has) {
     try {
-      const pages = await Promise.all([usher.holds(query, { signal }), usher.bookings({ ...query, limit: 1000 }, { signal }), usher.waitlistEntries(query, { signal })]);
-      Object.assign(this, { holds: pages[0].items, bookings: pages[1].items, entries: pages[2].items, known: true, error: null });
+      if (has) this.o.store.setItem(this.hint, '1');
+      else this.o.store.removeItem(this.hint);
+    } catch {
+      // Storage is full: in a crowd, the buyer has to ask for their tickets.
+    }
+  }
+
+  /** Reads what is due, one read at a time. */
+  #sync() {
+    this.#due = true;
+    return (this.#reading ??= this.#readWhileDue());
+  }
+
+  async #readWhileDue() {
+    const { signal, onChange } = this.o;
+    await null; // #reading must be set first
+    try {
+      while (this.#due && !signal?.aborted) {
+        const before = this.#shown();
+        await this.#read();
+        if (!signal?.aborted && this.#shown().some((now, i) => now !== before[i])) onChange();
+      }
+    } finally {
+      this.#reading = null;
+    }
+  }
+
+  #shown() {
+    return [this.holds, this.bookings, this.entries, this.known, this.paused, this.error];
+  }
+
+  async #read() {
+    const { signal } = this.o;
+    const [news, lists, notes] = [this.#news, this.#listsDue, this.#notes];
+    this.#due = this.#listsDue = false;
+    clearTimeout(this.#retry);
+    try {
+      const found = await Promise.all(ALL.map((kind) => this.#fetch(kind, news, lists)));
+      if (notes !== this.#notes) return void (lists ? this.refresh() : this.#sync());
+      for (const [i, kind] of ALL.entries()) this.#put(kind, found[i]);
+      if (news) this.#revisions = new Map(ALL.flatMap((kind) => Object.entries(news[kind])));
+      if (news || lists) Object.assign(this, { known: true, paused: false, error: null });
+      if (this.known) this.#remember(this.#hasAny);
     } catch (error) {
       if (signal?.aborted) return;
       if (!(error instanceof UsherError)) throw error;
       this.error = error;
-      if (error.retryable) later(() => this.refresh(), pollDelay(AGAIN, error), signal);
+      if (error.retryable) this.#retry = later(() => (this.#news && !lists ? this.#sync() : this.refresh()), pollDelay(PATIENCE, error), signal);
     }
-    onChange();
   }
 
-  /** Shows the response to a write at once. @template {keyof Items} K @param {K} kind @param {Items[K]} item */
-  note(kind, item) {
-    const others = kind === 'entries' ? [] : this[kind].filter((each) => each[ID[kind]] !== item[ID[kind]]);
-    Object.assign(this, { [kind]: [...others, item] });
-    this.o.onChange();
+  /** Returns the items of a kind as they are now. @param {Kind} kind @param {import('../client/live.js').HolderNews|null} news @param {boolean} list @returns {Promise<any[]>} */
+  async #fetch(kind, news, list) {
+    const { usher, event, holderId, signal } = this.o;
+    const { id, one, all } = KINDS[kind];
+    /** @type {Map<string, unknown>} */
+    const have = new Map();
+    for (const item of this[kind]) have.set(item[id], item);
+    const told = news?.[kind] ?? {};
+    const gone = news && !(news.truncated && kind === 'bookings') ? [...have.keys()].filter((key) => !told[key]) : [];
+    const changed = [...Object.keys(told).filter((key) => told[key] !== this.#revisions.get(key)), ...gone];
+    // A call may reach another node than the message came from. The first read must also work without a leader, as at the door.
+    const o = { signal, holderId, consistency: this.known && changed.length > 0 ? 'leader' : undefined };
+    if (list || changed.length > BY_ID) {
+      const page = await usher[all]({ event_id: event.event_id, holder_id: holderId, ...(kind !== 'entries' && { limit: 1000 }) }, o).catch(nullIfUnknown);
+      const same = (item) => !changed.includes(item[id]) && JSON.stringify(have.get(item[id])) === JSON.stringify(item);
+      return (page?.items ?? []).map((item) => (same(item) ? have.get(item[id]) : item));
+    }
+    const read = await Promise.all(changed.map((key) => usher[one](key, o).catch(nullIfUnknown)));
+    return [...this.#without(kind, changed), ...read.filter(Boolean)];
   }
+
+  /** @param {Kind} kind @param {string[]} ids @returns {any[]} */
+  #without(kind, ids) {
+    return this[kind].filter((item) => !ids.includes(item[KINDS[kind].id]));
+  }
+
+  /** @param {Kind} kind @param {any[]} items */
+  #put(kind, items) {
+    const { since } = KINDS[kind];
+    const sorted = items.filter((item) => kind !== 'holds' || item.status === 'held' || item.status === 'paying').sort((a, b) => Date.parse(a[since]) - Date.parse(b[since]));
+    const now = kind === 'entries' ? sorted.slice(-1) : sorted;
+    if (now.length !== this[kind].length || now.some((item, i) => item !== this[kind][i])) Object.assign(this, { [kind]: now });
+  }
+}
+
+/** An item was erased or forgotten, or an older server lacks a list. @param {UsherError} error */
+function nullIfUnknown(error) {
+  if (error.status === 404) return null;
+  throw error;
 }

@@ -1,48 +1,90 @@
+import { pollDelay } from '../client/backoff.js';
 import { later } from '../elements/dom.js';
 
-/** The page polls the event's settings at a random interval of 1 to 2 times this many milliseconds, so that pages do not all poll at once. */
+/** Without a subscription, the page polls the event at a random interval of 1 to 2 times this many milliseconds, so that pages do not all poll at once. */
 const ASK_EVERY = 30_000;
+/** The first delay before the event is read again, if a cache or a node that is behind had an older one, in milliseconds. It doubles. */
+const BEHIND = 1500;
 
-/** Keeps the page's event up to date: its date, prices and rules can change, and it can be cancelled. The live connection has only its seats. */
+/** Keeps the page's event up to date: its date, prices and rules can change, and it can be cancelled. */
 export class Settings {
+  /** The last message, while the subscription stands. @type {import('../client/live.js').SettingsNews|null} */
+  #news = null;
+  #timer;
+
   /**
    * @param {object} o
    * @param {import('../usher.js').Usher} o.usher
    * @param {import('../usher.js').EventInfo} o.event  is changed in place, because all parts of the page have it
    * @param {(before: import('../usher.js').EventInfo) => void} o.onChange
+   * @param {() => void} [o.onEpoch]  the event has another epoch, and perhaps another chart
+   * @param {AbortSignal} [o.signal]
    */
-  constructor({ usher, event, onChange }) {
-    this.usher = usher;
-    this.event = event;
-    this.onChange = onChange;
+  constructor(o) {
+    this.o = o;
   }
 
-  /** Polls periodically. @param {() => boolean} wanted  whether anyone needs the result now @param {AbortSignal} signal */
-  follow(wanted, signal) {
-    later(async () => {
-      if (wanted()) await this.ask();
-      this.follow(wanted, signal);
+  /** Subscribes, and polls while there is no subscription. @param {import('../client/live.js').Live} live @param {() => boolean} wanted  whether anyone needs a poll now */
+  follow(live, wanted) {
+    const { event, signal } = this.o;
+    const poll = () => !this.#news && wanted() && this.ask();
+    const pollLater = () => later(async () => {
+      await poll();
+      pollLater();
     }, ASK_EVERY * (1 + Math.random()), signal);
+    live.onState((state) => state !== 'live' && (this.#news = null));
+    live.watchSettings(event.event_id, (news) => this.#told(news), () => (this.#news = null));
+    pollLater();
+    globalThis.document?.addEventListener('visibilitychange', poll, { signal });
   }
 
-  /** Polls now. Without a response, the page continues with what it has, since the server decides every purchase anyway. */
+  /** @param {import('../client/live.js').SettingsNews} news */
+  #told(news) {
+    this.#news = news;
+    if (news.epoch !== this.o.event.epoch) this.o.onEpoch?.();
+    else if (news.event) this.#apply(news.event);
+    else this.#catchUp(news, Math.random() * (news.spread_seconds ?? 1) * 1000, BEHIND);
+  }
+
+  /** Reads the event until it has the version of a message. @param {import('../client/live.js').SettingsNews} news @param {number} delay  milliseconds @param {number} backoff  before the next read */
+  #catchUp(news, delay, backoff) {
+    const lacks = () => this.#isNewer(news.settings_version, news.cancelled);
+    clearTimeout(this.#timer);
+    if (!lacks()) return;
+    this.#timer = later(async () => {
+      if (lacks()) await this.ask();
+      if (news === this.#news) this.#catchUp(news, pollDelay(backoff), Math.min(2 * backoff, ASK_EVERY));
+    }, delay, this.o.signal);
+  }
+
+  /** Reads the event now. Without a response, the page continues with what it has, since the server decides every purchase anyway. */
   async ask() {
-    const { event } = this;
-    const now = await this.usher.event(event.event_id, { attempts: 1 }).catch(() => null);
-    const cancelled = now?.status === 'cancelled' && event.status !== 'cancelled';
-    if (!now || now.epoch !== event.epoch || !(cancelled || now.settings_version > event.settings_version)) return; // another epoch begins a new visit
+    const now = await this.o.usher.event(this.o.event.event_id, { attempts: 1 }).catch(() => null);
+    if (now) this.#apply(now);
+  }
+
+  /** @param {number} version @param {boolean} [cancelled] */
+  #isNewer(version, cancelled) {
+    const { event } = this.o;
+    return event.status === 'cancelled' ? cancelled && version > event.settings_version : cancelled || version > event.settings_version;
+  }
+
+  /** @param {import('../usher.js').EventInfo} now */
+  #apply(now) {
+    const { event, onChange } = this.o;
+    if (now.epoch !== event.epoch || !this.#isNewer(now.settings_version, now.status === 'cancelled')) return; // another epoch begins a new visit
     const before = { ...event };
     for (const name of Object.keys(event)) delete event[name];
     Object.assign(event, now);
-    this.onChange(before);
+    onChange(before);
   }
 }
 
-/** Returns what a buyer must know about a change; '' if nothing. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {boolean} holds  whether the buyer holds seats */
-export function changeWords(words, before, now, holds) {
+/** Returns what a buyer must know about a change; '' if nothing. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} before @param {import('../usher.js').EventInfo} now @param {{keeps: boolean, warned: boolean}} buyer  whether their hold keeps an old price, and whether they are warned of a rise anyway */
+export function changeWords(words, before, now, { keeps, warned }) {
   const differ = (...names) => names.some((name) => JSON.stringify(before[name]) !== JSON.stringify(now[name]));
-  const priced = differ('prices', 'seat_prices', 'ticket_types', 'fees');
-  return words.sentences(differ('starts_at') && words.text('event.moved', { date: words.when(now) }), priced && words.text('event.new_prices'), priced && holds && words.text('event.held_prices'));
+  const priced = !warned && differ('prices', 'seat_prices', 'ticket_types', 'fees');
+  return words.sentences(differ('starts_at') && words.text('event.moved', { date: words.when(now) }), priced && words.text('event.new_prices'), priced && keeps && words.text('event.held_prices'));
 }
 
 /** Returns what follows an event's date in the page's head; '' if all is as planned. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} event */

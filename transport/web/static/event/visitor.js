@@ -40,13 +40,22 @@ export class Visitor {
     this.onEnd = () => {};
   }
 
-  /** Asks the server which identity it has authenticated. */
-  async learn(usher, eventId) {
+  /**
+   * Asks the server which identity it has authenticated.
+   *
+   * @param {import('../usher.js').Usher} usher @param {string} eventId
+   * @param {() => boolean} [hadToken]  false if what the page gave was no buyer's token, such as the text of a 401
+   */
+  async learn(usher, eventId, hadToken = () => true) {
     const caller = await usher.caller().catch((error) => {
       if (error.code === 'unauthenticated') return null; // end() was called
       if (error.status === 404) return /** @type {import('../usher.js').Caller} */ ({ trusted: true }); // an older server, which has no keys
       throw error;
     });
+    if (!caller && !hadToken()) {
+      console.warn('usher: the server rejected the token, which is not a JWT. A token function should throw if its response is not ok');
+      this.state = 'guest';
+    }
     if (!caller) return this.end();
     const { trusted, role, holder_id = '', events = [], venues = [] } = caller;
     const here = (!events.length || events.includes(eventId)) && (!venues.length || venues.includes(eventId.split(':')[0]));
@@ -56,7 +65,7 @@ export class Visitor {
 
   /** The token has expired, and only the shop can issue another one. */
   end() {
-    if (this.state === 'ended') return;
+    if (this.state === 'ended' || this.state === 'guest') return;
     this.state = 'ended';
     this.onEnd();
   }

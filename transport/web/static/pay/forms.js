@@ -12,6 +12,7 @@ import { StripeForm } from './stripe.js';
  * @property {HTMLElement} element
  * @property {Pay} collect  is called when Book is pressed. It returns nothing if the
  *   shop has booked the hold. If it throws an Error, its message is shown to the buyer
+ * @property {boolean} [mayBook]  whether the shop may book the hold in `collect`
  * @property {(hold: Hold|null) => void} [show]  is called at each change, with the hold that can be paid
  * @property {(next: NonNullable<import('../usher.js').HoldPayment['next']>) => Promise<boolean>} [next]  lets the buyer do what the
  *   provider asks for. It resolves with false if that could not be shown, and should be retried
@@ -63,6 +64,7 @@ function sandboxForm(words) {
 function ownForm(element, words) {
   return {
     element: h('slot', { name: 'payment' }),
+    mayBook: true,
     async collect(hold, details) {
       try {
         return await element.pay(structuredClone(hold), details);

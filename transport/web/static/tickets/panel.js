@@ -1,5 +1,6 @@
 import { button } from '../elements/controls.js';
 import { focusAgain, focusedKey, h, later } from '../elements/dom.js';
+import { signIn } from '../elements/signin.js';
 import { TicketsView } from './view.js';
 
 /** The inside of <usher-tickets>. It follows no seats, and loads the chart only once there are tickets, for its display names. */
@@ -49,7 +50,7 @@ export class TicketsPanel {
     const { view, visit, visit: { words, mine, trouble } } = this;
     const hint = (text) => h('p.hint', {}, text);
     if (view && !view.empty) return ['ready', view.render()];
-    if (view && !visit.visitor.mayBuy) return ['signed-out', hint(words.text('tickets.sign_in'))];
+    if (view && !visit.visitor.mayBuy) return ['signed-out', hint(words.text('tickets.sign_in')), signIn(visit)];
     if (view && mine.known) return ['none', hint(words.text('tickets.none'))];
     if (trouble || mine?.error) return ['failed', h('p.notice.warn', {}, trouble?.text ?? words.explain(mine.error))];
     return ['loading', mine?.paused ? button('quiet', 'show-tickets', words.text('sheet.tickets'), () => mine.refresh()) : hint(words.text('tickets.loading'))];

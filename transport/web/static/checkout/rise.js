@@ -1,0 +1,89 @@
+import { estimate } from './bill.js';
+
+/** @typedef {import('./bill.js').Bill} Bill */
+
+const nameOf = (/** @type {import('./bill.js').Place} */ p) => `${p.seat_id ?? p.area_id} ${p.ticket_type ?? ''}`;
+const vouchersOf = (/** @type {Bill} */ bill) => bill.discounts.map((d) => d.voucher).join();
+/** Returns a text that is the same for bills of the same tickets and voucher. @param {Bill} bill */
+const keyOf = (bill) => JSON.stringify([bill.places.map(nameOf).sort(), vouchersOf(bill)]);
+
+/**
+ * Notices when the same tickets cost more than the buyer was first shown, and keeps them from paying until they have accepted that. The
+ * page learns of new prices within a second, so a buyer who is about to press Hold may not have seen the change.
+ */
+export class Rise {
+  /** What the buyer has agreed to pay for the tickets in the basket. @type {Bill|null} */
+  #agreed = null;
+  /** What they cost now. @type {Bill|null} */
+  #now = null;
+  /** Whether a claim was under way, and whether there was a hold, at the last sync. */
+  #claiming = false;
+  #held = false;
+
+  /** @param {import('./checkout.js').Checkout} checkout @param {() => boolean} asks  whether the page has a checkout, which can ask the buyer */
+  constructor(checkout, asks) {
+    this.checkout = checkout;
+    this.asks = asks;
+    /** The warning; '' if nothing has risen. */
+    this.text = '';
+  }
+
+  /** Must be called after each change. */
+  sync() {
+    const { checkout: c } = this;
+    const claimed = this.#claiming && c.phase === 'held';
+    this.#claiming = c.phase === 'holding';
+    const bill = ['choosing', 'holding', 'held'].includes(c.phase) ? c.bill : null;
+    if (bill && !bill.settled && bill.discounts.length > 0) return; // only the server knows what a voucher takes off
+    if (!bill) this.#agreed = null;
+    else if (!this.#agreed || keyOf(bill) !== keyOf(this.#agreed)) this.#agreed = this.#shownFor(bill, claimed);
+    if (bill?.settled && bill.amount.amount < this.#agreed.amount.amount) this.#agreed = bill;
+    this.#now = bill;
+    const before = this.text;
+    this.text = this.#warning();
+    if (this.text && this.text !== before) c.announce(this.text, true);
+    if (this.text && c.held.hold) c.memory.agreed = this.#agreed;
+    else if (before && this.#held) c.memory.agreed = null;
+    this.#held = Boolean(c.held.hold);
+  }
+
+  /** Returns what the buyer has been shown for other tickets than before. @param {Bill} bill @param {boolean} claimed  whether the server has just chosen them */
+  #shownFor(bill, claimed) {
+    const { prices, held, memory } = this.checkout;
+    const stored = held.hold && memory.agreed;
+    if (stored && keyOf(stored) === keyOf(bill)) return stored; // another tab has warned, or this one before a reload
+    if (!this.text || vouchersOf(bill) !== vouchersOf(this.#agreed)) return (claimed && estimate(bill.places, prices, bill.discounts)) || bill;
+    // One more seat is no answer to the warning about the others.
+    const places = bill.places.map((p) => ({ ...p, price: this.#before(p) ?? p.price }));
+    const more = bill.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), 0);
+    return { ...bill, places, amount: { ...bill.amount, amount: bill.amount.amount - Math.max(more, 0) } };
+  }
+
+  /** @param {import('./bill.js').Place} place */
+  #before(place) {
+    return this.#agreed.places.find((p) => nameOf(p) === nameOf(place))?.price;
+  }
+
+  #warning() {
+    const { words } = this.checkout;
+    const [agreed, now] = [this.#agreed, this.#now];
+    if (!now || !this.asks() || (now.amount.currency === agreed.amount.currency && now.amount.amount <= agreed.amount.amount)) return '';
+    const [first] = now.places;
+    const was = first && this.#before(first);
+    const alike = was?.amount < first?.price?.amount && now.places.every((p) => p.seat_id && p.price?.amount === first.price.amount && this.#before(p)?.amount === was.amount);
+    if (alike) return words.text('rise.each', { count: now.places.length, now: words.money(first.price), before: words.money(was) });
+    return words.text('rise.total', { now: words.money(now.amount), before: words.money(agreed.amount) });
+  }
+
+  /** Reports whether the buyer must accept a higher price before paying, and tells them so. */
+  blocks() {
+    if (this.text) this.checkout.announce(this.text, true);
+    return Boolean(this.text);
+  }
+
+  accept() {
+    const { checkout: c } = this;
+    this.#agreed = this.#now;
+    c.changed(c.words.facts([c.words.text('basket.total'), c.words.money(this.#now.amount)]));
+  }
+}

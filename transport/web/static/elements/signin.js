@@ -1,0 +1,25 @@
+import { button } from './controls.js';
+import { h } from './dom.js';
+
+/**
+ * Returns the way on for a visitor without a valid token: a link to the page's `login-url`, or else a button that gets a new token.
+ * It is null for a buyer, and where only a link from elsewhere brings a token.
+ *
+ * @param {import('./visit.js').Visit} visit
+ */
+export function signIn({ visitor, words, o }) {
+  if (visitor.mayBuy) return null;
+  if (/^https?:$/.test(protocolOf(o.loginUrl))) return h('a.primary', { href: o.loginUrl, 'data-key': 'sign-in' }, words.text('sale.sign_in'));
+  if (typeof o.token?.() === 'function') return button('primary', 'sign-in', words.text('sale.try_again'), o.renew);
+  // A shop that writes the token into its page writes a fresh one into the next.
+  return visitor.state === 'ended' && o.base ? button('primary', 'sign-in', words.text('sale.reload'), () => location.reload()) : null;
+}
+
+/** @param {string} [url] */
+function protocolOf(url) {
+  try {
+    return url ? new URL(url, location.href).protocol : '';
+  } catch {
+    return '';
+  }
+}

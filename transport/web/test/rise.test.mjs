@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { EVENT, hold, newBuyer } from './purchase.mjs';
+
+const EUR = (amount) => ({ amount, currency: 'EUR' });
+const SANDBOX = { method: 'sandbox' };
+
+/** Returns a buyer whose page lists seats at 40 euros, and whose server holds them at `each` cents. */
+function buyer(each, stores = {}, fee = 0) {
+  const event = { ...EVENT, settings_version: 1, prices: { Gold: EUR(4000) } };
+  const priced = (seat_ids) => hold({ seat_ids }, { amount: EUR(each * seat_ids.length + fee), price: { places: seat_ids.map((seat_id) => ({ seat_id, price: EUR(each) })) } });
+  const s = newBuyer({ reserve: (body) => priced(body.seat_ids ?? ['s4']), reservation: () => priced(['s0', 's1']), book: () => ({ booking_id: 'book_1', seat_ids: ['s0'] }) }, { event, ...stores });
+  const learn = () => {
+    const before = { ...event };
+    Object.assign(event, { settings_version: 2, prices: { Gold: EUR(each) } });
+    s.c.eventChanged(before);
+  };
+  return { ...s, learn, paid: () => s.calls.some(([method]) => method === 'book') };
+}
+
+for (const when of ['before', 'after']) {
+  test(`a higher price is paid only once it is accepted, if the page learns of it ${when} the hold`, async () => {
+    const { c, learn, paid } = buyer(6000);
+    c.choosing.choose([0, 1]);
+    if (when === 'before') learn();
+    await c.holdSeats();
+    if (when === 'after') learn();
+    assert.deepEqual([c.rise.text, c.notice], ['These 2 seats now cost €60.00 each, not €40.00.', null]);
+    await c.book(SANDBOX);
+    await c.paying.collect({ collect: () => assert.fail('the card was asked for') });
+    assert.equal(paid(), false);
+    c.rise.accept();
+    await c.book(SANDBOX);
+    assert.deepEqual([c.phase, c.rise.text], ['booked', '']);
+  });
+}
+
+test('the same price, or a lower one, needs no confirmation', async () => {
+  for (const each of [4000, 3000]) {
+    const { c } = buyer(each);
+    c.choosing.choose([0, 1]);
+    await c.holdSeats();
+    await c.book(SANDBOX);
+    assert.equal(c.phase, 'booked');
+  }
+});
+
+test('a new fee is a rise of the total, and seats that the server chose are compared with the list', async () => {
+  const { c } = buyer(4000, {}, 300);
+  await c.holdBest({ quantity: 1 });
+  assert.match(c.rise.text, /€43.00 in total, not €40.00/);
+});
+
+test('one more seat does not end the warning, but other seats do', () => {
+  const { c, learn } = buyer(6000);
+  c.choosing.toggle(0);
+  learn();
+  assert.equal(c.rise.text, 'This seat now costs €60.00, not €40.00.');
+  c.choosing.toggle(1);
+  assert.match(c.rise.text, /€120.00 in total, not €100.00/);
+  c.choosing.toggle(0);
+  assert.equal(c.rise.text, '');
+});
+
+test('a reload does not accept the price', async () => {
+  const { c, store } = buyer(6000);
+  c.choosing.choose([0, 1]);
+  await c.holdSeats();
+  const reloaded = async () => {
+    const next = buyer(6000, { store }).c;
+    await next.restore();
+    return next;
+  };
+  const next = await reloaded();
+  assert.match(next.rise.text, /€60.00 each, not €40.00/);
+  next.rise.accept();
+  assert.equal((await reloaded()).rise.text, '');
+});
