@@ -113,14 +113,15 @@ export class Wallet {
         await usher[method](booking_id, { ...which, holderId, idempotencyKey: this.#keys.get(request) });
         this.#keys.delete(request);
       }
+      await mine.refresh();
       return null;
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
       if (error.outcome !== 'unknown') this.#keys.delete(request);
       o.report('error', error);
+      mine.refresh(); // not awaited: without a connection it would only delay the message
       return error;
     } finally {
-      await mine.refresh();
       this.busy = false;
       this.changed();
     }
