@@ -20,6 +20,7 @@ type demoHall struct {
 	fee      int64 // per ticket, in cents
 	students bool  // they pay less
 	voucher  string
+	checkout *engine.Checkout
 	billing  []billed
 }
 
@@ -64,11 +65,12 @@ const (
 // priceSettings returns the hall's service fee, ticket types and voucher. Children pay half the price.
 func (h *demoHall) priceSettings() engine.PriceSettings {
 	s := engine.PriceSettings{
-		Fees:        map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}}},
-		TicketTypes: map[string]map[string]engine.Money{childTicket: h.pricesAt(50)},
+		Fees:           map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}, DisplayName: "Service fee"}},
+		TicketTypes:    map[string]map[string]engine.Money{childTicket: h.pricesAt(50)},
+		TicketTypeInfo: map[string]engine.TicketTypeInfo{childTicket: {DisplayName: "Child"}},
 	}
 	if h.students {
-		s.TicketTypes[studentTicket] = h.pricesAt(75)
+		s.TicketTypes[studentTicket], s.TicketTypeInfo[studentTicket] = h.pricesAt(75), engine.TicketTypeInfo{DisplayName: "Student"}
 	}
 	if h.voucher != "" {
 		s.Vouchers = map[string]pricing.Voucher{h.voucher: {Percent: 100 * voucherPercent}}
@@ -100,7 +102,8 @@ func sampleStadium() (*demoHall, error) {
 func sampleTheatre() *demoHall {
 	return &demoHall{
 		what: "a theatre", venue: "riverside", zone: "Europe/Dublin", chart: venues.Theatre(), fee: 200, students: true, voucher: "WELCOME",
-		prices: map[string]engine.Money{venues.Box: euros(76), venues.FrontStalls: euros(56), venues.RearStalls: euros(40), venues.Balcony: euros(24)},
+		prices:   map[string]engine.Money{venues.Box: euros(76), venues.FrontStalls: euros(56), venues.RearStalls: euros(40), venues.Balcony: euros(24)},
+		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
 		billing: []billed{
 			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.02, presold: 0.3},
 			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
