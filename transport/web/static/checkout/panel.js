@@ -13,6 +13,7 @@ export class CheckoutPanel {
     this.visit = visit;
     this.box = frame.appendChild(h('section.panel.basket', { id: 'basket', 'aria-labelledby': 'basket-title' }));
     this.payment = h('div.payment');
+    this.methods = h('slot', { name: 'payment-methods' });
     /** @type {import('../pay/forms.js').PayForm|undefined} */
     this.form = undefined;
     visit.on('link', () => this.#showTrouble(), signal);
@@ -50,7 +51,7 @@ export class CheckoutPanel {
     this.form?.show?.(null);
     this.form = payForm(this.element, this.visit.words);
     this.visit.checkout.paying.question.form = questionForm(this.element, this.visit.words, this.form);
-    this.payment.replaceChildren(this.order.element, this.form.element);
+    this.payment.replaceChildren(this.order.element, this.methods, this.form.element);
     this.#render();
   }
 
