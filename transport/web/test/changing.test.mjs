@@ -49,7 +49,7 @@ test('taps and types while seats are held become one change, and the new hold is
   c.choosing.addPlaces(0, 1);
   assert.deepEqual([c.changing.pending, c.bill.amount.amount, c.bill.settled, [...c.marks()]], [true, 240, false, [[1, 'mine'], [2, 'selected']]]);
   await c.changing.settle();
-  assert.deepEqual([server.holds.length, c.changing.pending, c.held.seats, c.typeOf(1), c.bill.settled], [2, false, [1, 2], 'child', true]);
+  assert.deepEqual([server.holds.length, c.changing.pending, c.held.seats, c.contents.typeOf(1), c.bill.settled], [2, false, [1, 2], 'child', true]);
   assert.deepEqual(c.memory.holds.list().map((h) => h.hold_id), ['hold_2']);
   c.choosing.toggle(3);
   await c.book({ method: 'sandbox' });
@@ -82,7 +82,7 @@ test('who swaps a seat for a taken one keeps the old one', async () => {
   c.choosing.toggle(0);
   c.choosing.toggle(5);
   await c.changing.settle();
-  assert.deepEqual([c.phase, c.shown.seats, c.changing.pending], ['held', [0, 1], false]);
+  assert.deepEqual([c.phase, c.contents.seats, c.changing.pending], ['held', [0, 1], false]);
   assert.match(c.notice.text, /Your hold has not changed/);
 });
 
@@ -106,7 +106,7 @@ test('removing the last seat keeps the hold', async () => {
   await c.changing.settle();
   assert.deepEqual([server.holds.length, c.changing.stuck], [1, true]);
   c.changing.undo();
-  assert.deepEqual([c.shown.seats, c.problem], [[0, 1], '']);
+  assert.deepEqual([c.contents.seats, c.problem], [[0, 1], '']);
 });
 
 test('higher prices apply only once the buyer has accepted them', async (t) => {
@@ -132,7 +132,7 @@ test('a voucher is applied to the hold, and a wrong one stays in the field', asy
   c.voucher.type('TEN');
   assert.equal(c.voucher.error, '');
   await c.voucher.apply();
-  assert.deepEqual([c.voucher.code, c.bill.amount.amount, c.priceOf(0).amount], ['TEN', 190, 95]);
+  assert.deepEqual([c.voucher.code, c.bill.amount.amount, c.contents.priceOf(0).amount], ['TEN', 190, 95]);
   c.voucher.use('');
   await c.changing.settle();
   assert.equal(c.bill.amount.amount, 200);
@@ -144,7 +144,7 @@ test('the places of the hold count as free for its change', async () => {
   await c.changing.settle();
   c.choosing.areasChanged([0]);
   c.choosing.addPlaces(0, -1);
-  assert.deepEqual([...c.shown.places], [[0, 1]]);
+  assert.deepEqual([...c.contents.places], [[0, 1]]);
 });
 
 test('a hold that was changed elsewhere is followed, not reported as released', async () => {
@@ -163,4 +163,12 @@ test('a change whose response is lost is found', async () => {
   await c.changing.settle();
   await until(() => c.held.seats.length === 3);
   assert.equal(c.held.hold.hold_id, 'hold_2');
+});
+
+test('after a reload, the hold that has replaced the stored one is shown', async () => {
+  const { server, store } = await holding();
+  server.change({ seats: [{ seat_id: 's3' }] });
+  const { c } = newBuyer({ reservation: (id) => server.holds.find((h) => h.hold_id === id) }, { store });
+  await c.restore();
+  assert.deepEqual([c.phase, c.held.seats, c.memory.holds.list().map((h) => h.hold_id)], ['held', [3], ['hold_2']]);
 });

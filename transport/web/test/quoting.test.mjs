@@ -13,7 +13,7 @@ const places = [{ seat_id: 's0', price: eur(2500) }, { seat_id: 's1', ticket_typ
 const fees = (service) => [{ name: 'order', amount: eur(200) }, { name: 'service', amount: eur(service) }];
 const FULL = { amount: eur(4056), price: { places, fees: fees(351) } };
 const REDUCED = { amount: eur(2956), price: { places, fees: fees(251), discounts: [{ voucher: 'TEN', amount: eur(1000) }] } };
-const amounts = (c) => [c.priceOf(0).amount, c.priceOf(1).amount, c.bill.amount.amount];
+const amounts = (c) => [c.contents.priceOf(0).amount, c.contents.priceOf(1).amount, c.bill.amount.amount];
 
 function chooser(answers, o) {
   const buyer = newBuyer(answers, { event: event(), ...o });
@@ -88,10 +88,10 @@ test('a selection survives a reload, without the seats that others have taken, a
   const { c: first, session } = chooser({});
   first.voucher.use('TEN');
   const { c, seats } = newBuyer({ reserve: () => hold({ seat_ids: ['s1'] }) }, { event: event(), session });
-  assert.deepEqual([c.shown.seats, c.typeOf(1), c.voucher.code], [[0, 1], 'child', 'TEN']);
+  assert.deepEqual([c.contents.seats, c.contents.typeOf(1), c.voucher.code], [[0, 1], 'child', 'TEN']);
   seats.apply([[0, HELD]], 2);
   c.choosing.seatsChanged();
-  assert.deepEqual([c.shown.seats, [...c.choice.lost.keys()]], [[1], [0]]);
+  assert.deepEqual([c.contents.seats, [...c.choice.lost.keys()]], [[1], [0]]);
   await c.holdSeats();
   assert.equal(session.size, 0);
 });

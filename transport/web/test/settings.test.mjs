@@ -24,7 +24,7 @@ test('new prices count for the choice, and not for the hold', async () => {
   await c.holdSeats();
   c.rise.accept(); // the fee
   await change({ prices: { Gold: EUR(900) }, seat_prices: { s2: EUR(50) } });
-  assert.deepEqual([0, 1, 2].map((i) => c.priceOf(i).amount), [100, 900, 50]);
+  assert.deepEqual([0, 1, 2].map((i) => c.contents.priceOf(i).amount), [100, 900, 50]);
   assert.match(c.notice.text, /Prices have changed.*has not changed/);
 });
 

@@ -10,7 +10,7 @@ import { signIn } from '../elements/signin.js';
  */
 export function actions(basket) {
   const { checkout: c, words, sheet, finder, book, tickets, waitlist, visit } = basket;
-  const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy });
+  const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy || (key === 'book' && c.changing.pending) });
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
   const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()));
   const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
@@ -18,8 +18,8 @@ export function actions(basket) {
   switch (c.phase) {
     case 'holding': return row(waiting('basket.holding'));
     case 'held': {
-      const { amount, price } = c.held.hold;
-      const text = price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
+      const amount = c.bill?.amount;
+      const text = c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
       const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), () => c.rise.accept())] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }

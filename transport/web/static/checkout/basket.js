@@ -225,7 +225,7 @@ export class Basket {
   #seats() {
     const { checkout: c } = this;
     if (c.phase === 'booked') return confirmation(c, this.lines, this.tickets.booked());
-    const { seats, places: standing, editable } = c.shown;
+    const { seats, places: standing, editable } = c.contents;
     if (seats.length === 0 && standing.size === 0) {
       const hint = c.phase === 'choosing' && !this.waitlist.leads && !this.waitlist.asks && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && (c.sale.hint() || this.#howToChoose());
       return hint && h('p.hint', {}, hint);

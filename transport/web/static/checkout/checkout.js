@@ -4,6 +4,7 @@ import { Bookings } from './bookings.js';
 import { Changing } from './changing.js';
 import { Choice } from './choice.js';
 import { Choosing } from './choosing.js';
+import { Contents } from './contents.js';
 import { Held } from './held.js';
 import { KeptChoice } from './keptchoice.js';
 import { Memory } from './memory.js';
@@ -107,6 +108,7 @@ export class Checkout {
     this.sale = new Sale({ ...o, visitor: this.visitor });
     this.quoting = new Quoting(this);
     this.changing = new Changing(this);
+    this.contents = new Contents(this);
     this.voucher = new Voucher(this);
     this.details = new Details(this, o.session);
     this.keptChoice = new KeptChoice(this, o.session);
@@ -132,51 +134,6 @@ export class Checkout {
   /** Why the selection cannot be held as it is, as a sentence; '' if it can. */
   get problem() {
     return this.phase === 'choosing' ? this.quoting.problem : this.changing.problem;
-  }
-
-  /** The choice that the basket lists; null if it lists the hold or the booking. */
-  get #listed() {
-    return this.changing.draft ?? (this.held.hold || this.phase === 'booked' ? null : this.choice);
-  }
-
-  /** The seats and places that the basket lists before the booking, and whether the buyer can change them. */
-  get shown() {
-    const choice = this.#listed;
-    const editable = this.phase === 'choosing' || this.changing.possible;
-    if (!choice) return { seats: this.held.seats, places: this.held.places, editable };
-    return { seats: [...choice.selection].sort((a, b) => a - b), places: choice.standing.chosen, editable };
-  }
-
-  /** @param {number} i a seat in the basket @returns {string} its ticket type; '' for none */
-  typeOf(i) {
-    if (this.phase === 'booked') return this.ownPlaces().find((p) => p.seat_id === this.chart.ids[i])?.ticket_type ?? '';
-    return (this.#listed ? this.#listed.types.get(i) : this.held.typeOf(i)) ?? '';
-  }
-
-  /** @param {number} k an area @returns {string[]} the ticket type of each of its places in the basket */
-  typesIn(k) {
-    if (this.phase === 'booked') return this.ownPlaces().filter((p) => p.area_id === this.chart.areas[k].id).map((p) => p.ticket_type ?? '');
-    return (this.#listed?.standing ?? this.held).typesIn(k);
-  }
-
-  /** Returns what a seat costs this buyer, with its fees: as in the basket, if it is there. @param {number} i @returns {import('../event/money.js').Money|undefined} */
-  priceOf(i) {
-    const own = this.phase === 'booked' || (this.#listed?.selection.has(i) ?? this.held.seats.includes(i));
-    return (own && this.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || this.prices.seat(i);
-  }
-
-  /** The same for each of an area's places in the basket, in the order of typesIn. @param {number} k */
-  pricesIn(k) {
-    const left = this.bill?.places.filter((p) => p.area_id === this.chart.areas[k].id) ?? [];
-    return this.typesIn(k).map((type) => {
-      const at = left.findIndex((p) => (p.ticket_type ?? '') === type);
-      return at < 0 ? this.prices.area(k, type) : left.splice(at, 1)[0].price;
-    });
-  }
-
-  /** Returns the seats and places of the hold or the booking that is shown. @returns {import('./bill.js').Bill['places']} */
-  ownPlaces() {
-    return (this.phase === 'booked' ? this.booking?.tickets ?? this.bill?.places : this.held.hold?.price?.places) ?? [];
   }
 
   /** Reports whether the server has priced a place otherwise than the page's settings do. @param {Pick<import('../usher.js').Hold, "price">} priced */
@@ -254,7 +211,7 @@ export class Checkout {
     for (const t of this.tickets) for (const id of t.seats) marks.set(this.chart.indexOf(id), 'booked');
     for (const i of this.choice.lost.keys()) marks.set(i, 'lost');
     for (const i of this.choice.selection) marks.set(i, 'selected');
-    if (this.phase === 'held' || this.phase === 'paying') for (const i of this.shown.seats) marks.set(i, this.held.seats.includes(i) ? 'mine' : 'selected');
+    if (this.phase === 'held' || this.phase === 'paying') for (const i of this.contents.seats) marks.set(i, this.held.seats.includes(i) ? 'mine' : 'selected');
     marks.delete(-1);
     return marks;
   }

@@ -21,23 +21,23 @@ export class Lines {
     const { chart } = c;
     const category = chart.categories[chart.category[i]];
     const where = words.shortPlace(chart, i);
-    const type = !chosen && c.typeOf(i);
-    const offered = c.prices.typesOfSeat(i, c.typeOf(i));
+    const type = !chosen && c.contents.typeOf(i);
+    const offered = c.prices.typesOfSeat(i, c.contents.typeOf(i));
     const details = words.list([category.label, type && words.name('type', type), ...words.flags(chart.flags[i])]);
     return h('li', {},
       swatch(category),
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
-      h('span.price', {}, words.money(c.priceOf(i))),
+      h('span.price', {}, words.money(c.contents.priceOf(i))),
       chosen && this.#button(`remove-${i}`, words.text('basket.remove', { seat: where }), 'close', () => c.choosing.toggle(i)),
-      chosen && offered.length > 0 && h('div.types', {}, this.#type(`type-${i}`, where, c.typeOf(i), offered, (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
+      chosen && offered.length > 0 && h('div.types', {}, this.#type(`type-${i}`, where, c.contents.typeOf(i), offered, (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
     );
   }
 
   #area(k, n, chosen) {
     const { checkout: c, words } = this;
     const { label: name, category } = c.chart.areas[k];
-    const types = c.typesIn(k);
-    const prices = c.pricesIn(k);
+    const types = c.contents.typesIn(k);
+    const prices = c.contents.pricesIn(k);
     const select = (type, place) => this.#type(`type-area-${k}-${place}`, words.text('area.place', { area: name, number: place + 1 }), type, c.prices.typesOfArea(k, type), (t) => c.prices.area(k, t), (t) => c.choosing.setPlaceType(k, place, t));
     const details = words.list([words.text('area.standing', { what: words.count(0, n) }), ...(chosen ? [] : types.map((type) => type && words.name('type', type)))]);
     return h('li', {},
@@ -67,11 +67,12 @@ export class Lines {
     return bill && phase !== 'booked' && h('p.total', {}, h('span', {}, words.text('basket.total')), h('strong', {}, words.money(bill.amount)));
   }
 
-  /** Returns what the total has besides the seats: the fees per booking. */
+  /** Returns what the total has besides the seats, which is the fees per booking, and how much of the seats' prices is fees. */
   parts() {
     const { checkout: { bill, phase }, words } = this;
     const part = ({ name, amount }) => h('p.part', {}, h('span', {}, words.name('fee', name)), h('span', {}, words.money(amount)));
-    return bill?.fees.length > 0 && phase !== 'booked' && h('div.parts', {}, ...bill.fees.map(part));
+    if (phase === 'booked' || !(bill?.fees.length || bill?.included)) return false;
+    return h('div.parts', {}, bill.included && h('p.part', {}, words.text('basket.fees_included', { amount: words.money(bill.included) })), ...bill.fees.map(part));
   }
 }
 

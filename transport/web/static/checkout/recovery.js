@@ -1,4 +1,5 @@
 import { UsherError } from '../client/errors.js';
+import { currentHold } from '../client/kept.js';
 import { OPEN, stageOf } from '../client/stage.js';
 import { later } from '../elements/dom.js';
 import { mayAskBuyer } from './question.js';
@@ -90,7 +91,7 @@ export class Recovery {
 
   /** @param {string} id */
   #read(id) {
-    return this.checkout.usher.reservation(id).catch((error) => {
+    return currentHold(this.checkout.usher, id).catch((error) => {
       if (error.status === 404) return null;
       throw error;
     });
@@ -104,6 +105,7 @@ export class Recovery {
     const over = hold ? Date.parse(hold.server_time) - Date.parse(hold.expires_at) : Infinity;
     const stage = hold && stageOf(hold);
     if (!stage || (over > OLD_NEWS && (stage === 'expired' || stage === 'released'))) return c.memory.holds.remove(kept.hold_id);
+    if (hold.hold_id !== kept.hold_id) c.memory.holds.remove(kept.hold_id); // a change has replaced it
     c.adopt({ ...kept, ...hold }, OPEN.has(stage));
   }
 }

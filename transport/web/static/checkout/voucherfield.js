@@ -11,8 +11,9 @@ export class VoucherField {
       type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), 'aria-describedby': 'voucher-error', dir: 'auto',
       autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, enterKeyHint: 'done', maxLength: 128,
       oninput: () => {
+        const corrected = voucher.error;
         voucher.type(this.input.value);
-        this.#update();
+        if (corrected) checkout.onChange();
       },
     });
     this.error = h('span.error', { id: 'voucher-error' });

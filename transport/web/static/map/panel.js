@@ -184,7 +184,7 @@ export class MapPanel {
       focus: (i) => this.#focusSeat(i),
       show: (s) => this.#showSection(s),
       view: (i) => this.view.open(i),
-      price: (i) => checkout.priceOf(i),
+      price: (i) => checkout.contents.priceOf(i),
     });
     list.mark(checkout.marks());
     return list;
@@ -268,7 +268,7 @@ export class MapPanel {
     // The server may have chosen the best seats on another floor.
     const added = [...marks.keys()].filter((i) => !this.map.marks.marked.has(i));
     if (added.length > 0 && !added.some((i) => this.map.floor.has(i))) this.map.showSeats(added);
-    this.map.mark(marks, checkout.shown.places);
+    this.map.mark(marks, checkout.contents.places);
     this.list?.mark(marks);
     this.areas.render();
     this.areaBox.hidden = !checkout.isOpen() || event.status === 'cancelled' || !visitor.mayBuy || chart.areas.length === 0;

@@ -59,7 +59,7 @@ export class OrderForm {
       return required ? label : words.text('order.optional', { label });
     }
     const [i, k] = [chart.indexOf(place), chart.areas.findIndex((a) => a.id === areaId)];
-    const type = areaId ? this.checkout.typesIn(k)[number - 1] : this.checkout.typeOf(i);
+    const type = areaId ? this.checkout.contents.typesIn(k)[number - 1] : this.checkout.contents.typeOf(i);
     const where = areaId ? words.text('area.place', { area: chart.areas[k]?.label ?? areaId, number }) : i < 0 ? place : words.shortPlace(chart, i);
     return words.facts([where, type && words.name('type', type)]);
   }

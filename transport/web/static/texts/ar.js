@@ -244,6 +244,7 @@ export default {
   'basket.voucher_code': 'رمز القسيمة',
   'basket.voucher_hint': 'تُخصم قيمتها عند حجز مقاعدك.',
   'basket.voucher': 'القسيمة {code}',
+  'basket.fees_included': 'تشمل الأسعار رسومًا قدرها {amount}.',
   'basket.total': 'الإجمالي',
   'basket.total_before_fees': 'الإجمالي قبل الرسوم',
   'basket.hold': 'حجز مؤقت ({what})',

@@ -244,6 +244,7 @@ export default {
   'basket.voucher_code': 'Ihr Gutscheincode',
   'basket.voucher_hint': 'Er wird abgezogen, wenn Sie Ihre Plätze reservieren.',
   'basket.voucher': 'Gutschein {code}',
+  'basket.fees_included': 'Die Preise enthalten {amount} Gebühren.',
   'basket.total': 'Gesamt',
   'basket.total_before_fees': 'Summe ohne Gebühren',
   'basket.hold': '{what} reservieren',

@@ -258,6 +258,7 @@ export default {
   'basket.voucher_code': 'Voucher code',
   'basket.voucher_hint': 'The discount is applied when you hold your seats.',
   'basket.voucher': 'Voucher {code}',
+  'basket.fees_included': 'Prices include {amount} in fees.',
   'basket.total': 'Total',
   'basket.total_before_fees': 'Total before fees',
   'basket.hold': 'Hold {what}',

@@ -244,6 +244,7 @@ export default {
   'basket.voucher_code': 'Código de su cupón',
   'basket.voucher_hint': 'Se descuenta al reservar sus asientos.',
   'basket.voucher': 'Cupón {code}',
+  'basket.fees_included': 'Los precios incluyen {amount} de gastos.',
   'basket.total': 'Total',
   'basket.total_before_fees': 'Total sin gastos de gestión',
   'basket.hold': 'Reservar {what}',

@@ -244,6 +244,7 @@ export default {
   'basket.voucher_code': 'Votre code promo',
   'basket.voucher_hint': 'Il est déduit quand vous réservez vos places.',
   'basket.voucher': 'Code promo {code}',
+  'basket.fees_included': 'Les prix comprennent {amount} de frais.',
   'basket.total': 'Total',
   'basket.total_before_fees': 'Total hors frais',
   'basket.hold': 'Réserver {what}',
