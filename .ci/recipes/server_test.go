@@ -92,7 +92,7 @@ func TestGoLive(t *testing.T) {
 	snippet := func(language string) string {
 		for _, b := range shopPage {
 			if b.Heading == "Sign tokens in other languages" && b.Language == language {
-				return b.Text
+				return with(t, b.Text, "playhouse", "metalist")
 			}
 		}
 		t.Fatalf("no token is signed in %s", language)

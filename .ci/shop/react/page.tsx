@@ -1,7 +1,7 @@
 // The guide's component in a page that can show and hide it.
 import { StrictMode, useState } from 'react';
 import { createRoot } from 'react-dom/client';
-import { Tickets } from '../guide/Tickets.js';
+import { Sale } from '../guide/Sale.js';
 
 function Page() {
   const [shown, show] = useState(true);
@@ -11,7 +11,7 @@ function Page() {
       <h1>A shop in React</h1>
       <button onClick={() => show(!shown)}>{shown ? 'Hide the seats' : 'Show the seats'}</button>
       <output>{booked.join(' ')}</output>
-      {shown && <Tickets onBook={(booking) => setBooked((before) => [...before, booking.booking_id])} />}
+      {shown && <Sale user="ada" onBook={(booking) => setBooked((before) => [...before, booking.booking_id])} />}
     </main>
   );
 }

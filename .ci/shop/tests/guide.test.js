@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { Buyer, startBrowser } from './support/browser.js';
-import { GUIDES_SERVER, guideCode } from './support/guide.js';
-import { CONCERT, DERBY, Program, freePort, newFolder, startShop, until } from './support/programs.js';
+import { Buyer, DESKTOP, PHONE, startBrowser } from './support/browser.js';
+import { GUIDES_EVENT, GUIDES_SERVER, guideCode } from './support/guide.js';
+import { CONCERT, Program, freePort, newFolder, startShop, until } from './support/programs.js';
 
 const origin = `http://127.0.0.1:${await freePort()}`;
 // The sample shop only provides Usher, a key, and an event with a waiting room.
 const [sample, browser] = await Promise.all([startShop({ usherFlags: ['--allowed-origin', origin] }), startBrowser()]);
-const here = (code) => code.replaceAll(GUIDES_SERVER, sample.server).replaceAll('http://127.0.0.1:3000', origin).replaceAll(DERBY, CONCERT);
+const here = (code, event = CONCERT) => code.replaceAll(GUIDES_SERVER, sample.server).replaceAll('http://127.0.0.1:3000', origin).replaceAll(GUIDES_EVENT, event);
 
 const folder = newFolder();
 copyFileSync(join(sample.data, 'key.json'), join(folder, 'key.json'));
@@ -19,12 +19,14 @@ const backend = new Program(process.execPath, ['shop.mjs'], { cwd: folder });
 await backend.prints(/shop: ready/);
 after(() => Promise.all([sample.stop(), browser.close(), backend.interrupt()]));
 
+await sample.usher.putChart('metalist.playhouse', guideCode('1. Put an event on sale', 'csv'));
+
 const PAGE = guideCode('4. Write the page', 'html');
 
 /** Opens a page as shop.html. The guide's backend has no other files, so those of the bundler come from here. */
-async function open(t, markup) {
-  writeFileSync(join(folder, 'shop.html'), here(markup));
-  const buyer = await Buyer.arrive(t, browser);
+async function open(t, markup, { event, device } = {}) {
+  writeFileSync(join(folder, 'shop.html'), here(markup, event));
+  const buyer = await Buyer.arrive(t, browser, device);
   await buyer.page.route(`${origin}/built/**`, (route) => route.fulfill({ contentType: 'text/javascript', body: here(readFileSync(`.${new URL(route.request().url()).pathname}`, 'utf8')) }));
   await buyer.page.goto(origin);
   await buyer.mapIsReady();
@@ -39,7 +41,23 @@ async function buy(buyer, seat) {
   return booking_id;
 }
 
-test('the page with a plain <script> sells a seat', async (t) => {
+for (const [day, [name, device]] of Object.entries({ desktop: DESKTOP, phone: PHONE }).entries()) {
+  test(`the page sells a seat of the guide's theatre, and shows its ticket: ${name}`, async (t) => {
+    const prices = { Front: { amount: 4000, currency: 'EUR' }, Rear: { amount: 2500, currency: 'EUR' } };
+    const { event_id } = await sample.usher.createEvent({ venue_id: 'metalist', event_date: `2030-08-0${day + 1}`, chart_id: 'metalist.playhouse', name: 'Twelfth Night', prices });
+    const ada = await open(t, PAGE, { event: event_id, device });
+    await ada.inspect(`guide-${name}`);
+    await buy(ada, 'Stalls-B-6');
+    await ada.page.locator('usher-checkout svg.qr').waitFor();
+    await ada.inspect(`guide-${name}-booked`);
+    await ada.page.reload();
+    await ada.use(ada.page.getByText('My tickets', { exact: true }));
+    await ada.page.locator('usher-tickets svg.qr').waitFor();
+    await ada.inspect(`guide-${name}-tickets`);
+  });
+}
+
+test('the same page sells through a waiting room', async (t) => {
   const ada = await open(t, PAGE);
   await ada.passQueue();
   await ada.inspect('guide');

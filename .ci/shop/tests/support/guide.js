@@ -7,6 +7,9 @@ const page = readFileSync(`${process.env.USHER_REPOSITORY}/docs/guides/shop.md`,
 /** The address that the guide gives Usher. */
 export const GUIDES_SERVER = 'http://127.0.0.1:8080';
 
+/** The guide's event. */
+export const GUIDES_EVENT = 'playhouse:2030-05-01:19:30';
+
 /** Returns the first block in a language below a heading. */
 export function guideCode(heading, language) {
   const section = page.split(/^## /m).find((text) => text.startsWith(heading));
@@ -21,5 +24,5 @@ export function saveGuideCode() {
   const script = guideCode('With npm and a bundler', 'ts');
   writeFileSync('guide/bundled.ts', script);
   writeFileSync('guide/settings.ts', script + guideCode('Change the language', 'js') + guideCode('Take cards with Stripe', 'js'));
-  writeFileSync('guide/Tickets.tsx', guideCode('With React', 'tsx'));
+  writeFileSync('guide/Sale.tsx', guideCode('With React', 'tsx'));
 }
