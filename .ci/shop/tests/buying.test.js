@@ -22,9 +22,10 @@ async function sold(booking, holder, seatIds, cents) {
   return order;
 }
 
+const codesOf = (page) => page.locator('usher-tickets svg.qr');
+
 /** Reads a QR code from the screen, as a scanner does. */
 async function scan(picture) {
-  await picture.evaluate((img) => img.decode());
   const { data, width, height } = PNG.sync.read(await picture.screenshot());
   return readQrCode(data, width, height)?.data;
 }
@@ -48,6 +49,7 @@ test('by mouse: log in, two seats with a ticket type and a voucher, and tickets 
   await page.locator('usher-checkout li select').last().selectOption('child');
   await ada.press('voucher-open');
   await page.locator('[data-key=voucher]').fill('summer');
+  await ada.press('voucher-apply');
   await ada.inspect('chosen');
   const choice = await ada.hears('select');
   assert.deepEqual([choice.event_id, choice.seats], [DERBY, [{ seat_id: seats[0] }, { seat_id: seats[1], ticket_type: 'child' }]]);
@@ -66,8 +68,9 @@ test('by mouse: log in, two seats with a ticket type and a voucher, and tickets 
 
   await page.getByRole('link', { name: 'Show my tickets' }).click();
   await page.getByText(`Order ${order.number}`).waitFor();
+  await codesOf(page).nth(1).waitFor();
   await ada.inspect('tickets');
-  const codes = await page.getByAltText('QR code for the door').all();
+  const codes = await codesOf(page).all();
   assert.equal(codes.length, 2);
   for (const [i, code] of codes.entries()) {
     const checkin = await shop.usher.checkIn({ ticket: await scan(code), event_id: DERBY });
@@ -118,7 +121,7 @@ test('by keyboard alone: log in, the queue, a seat from the list, and its ticket
   await enter(button('book'));
   await sold(await kim.hears('book'), 'kim', ['west-2-1-2'], 15000);
   await enter(page.getByRole('link', { name: 'Show my tickets' }));
-  await page.getByAltText('QR code for the door').waitFor();
+  await codesOf(page).waitFor();
 });
 
 test('on a phone, by touch: wait in the queue, then buy', async (t) => {
@@ -144,7 +147,7 @@ test('on a phone, by touch: wait in the queue, then buy', async (t) => {
   await eve.inspect('phone-payment');
   await sold(await eve.book(), 'eve', ['west-3-4-5'], 15000);
   await eve.use(eve.page.getByRole('link', { name: 'Show my tickets' }));
-  await eve.page.getByAltText('QR code for the door').waitFor();
+  await codesOf(eve.page).waitFor();
   await eve.inspect('phone-tickets');
 });
 

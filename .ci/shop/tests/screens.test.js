@@ -68,7 +68,6 @@ test('sold out, while the buyer looks', async (t) => {
     await usher.book({ hold_id, payment: { method: 'sandbox' } });
   }
   await eve.page.getByRole('heading', { name: 'Sold out' }).waitFor();
-  await eve.page.getByText('128 sold').waitFor();
   await eve.page.locator('.flashes:empty').waitFor({ state: 'attached' }); // the rings around the sold seats are gone
   await eve.inspect('sold-out');
 });

@@ -1,4 +1,4 @@
-// The shop's pages. `eventPage` has Usher's three elements.
+// The shop's pages. `eventPage` and `ticketsPage` have Usher's elements.
 import { html } from './http.js';
 import { sendPage } from './layout.js';
 
@@ -13,11 +13,11 @@ export function eventPage(call, event) {
   const method = (/** @type {'sandbox'|'stripe'|'invoice'} */ value) => html`
     <label><input type="radio" name="method" value="${value}" autocomplete="off" ${value === 'sandbox' && 'checked'}> ${words[value]}</label>`;
   const buying = html`
-    <fieldset id="methods" class="methods">
-      <legend>${words.payWith}</legend>
-      ${method('sandbox')} ${stripeKey && method('stripe')} ${method('invoice')}
-    </fieldset>
     <usher-checkout ${settings} payment="sandbox" stripe-key="${stripeKey}">
+      <fieldset id="methods" slot="payment-methods" class="methods">
+        <legend>${words.payWith}</legend>
+        ${method('sandbox')} ${stripeKey && method('stripe')} ${method('invoice')}
+      </fieldset>
       <label id="invoice" slot="payment" class="field" data-failed="${words.notBooked}" hidden>
         ${words.email} <input type="email" autocomplete="email" dir="ltr" required>
       </label>
@@ -32,7 +32,7 @@ export function eventPage(call, event) {
       <div class="title"><h1><bdi>${nameOf(event)}</bdi></h1><p>${when(event, lang)}</p></div>
       <div class="sale">
         <usher-queue ${settings}></usher-queue>
-        <usher-seat-map ${settings}></usher-seat-map>
+        <usher-seat-map ${settings} heat="off" counters="off"></usher-seat-map>
         <div class="side">${name ? buying : loginForm(call)}</div>
       </div>`,
   });
@@ -78,33 +78,22 @@ export function eventsPage(call, events) {
 
 /**
  * @typedef {object} Purchase
- * @property {import('@usherhq/usher/backend').Booking} booking
  * @property {Event} event
- * @property {import('@usherhq/usher/backend').SignedTicket[]} tickets
- * @property {import('./orders.js').Order} [order]  absent until the webhook has come
+ * @property {import('./orders.js').Order[]} orders  those whose webhook has come
  */
 
 /** @param {Call} call @param {Purchase[]} purchases */
 export function ticketsPage(call, purchases) {
   const { visitor: { words, lang }, config: { server } } = call;
-  const fact = (/** @type {string} */ name, /** @type {string|undefined} */ value) => value && html`<div><dt>${name}</dt><dd><bdi>${value}</bdi></dd></div>`;
-  const ticket = (/** @type {Purchase['tickets'][0]} */ t) => html`
-    <li class="ticket">
-      <dl>
-        ${fact(words.section, t.section ?? t.area_id)} ${fact(words.row, t.row)} ${fact(words.seat, t.number)}
-        ${fact(words.ticketType, t.ticket_type)} ${fact(words.price, t.price && money(t.price, lang))}
-      </dl>
-      <img src="${server}/v1/tickets/${t.ticket}/code" alt="${words.code}" width="280" height="280">
-    </li>`;
-  const purchase = (/** @type {Purchase} */ { booking, event, tickets, order }) => html`
-    <section class="purchase" id="${booking.booking_id}">
+  const purchase = (/** @type {Purchase} */ { event, orders }) => html`
+    <article class="purchase" id="${event.event_id}">
       <h2><bdi>${nameOf(event)}</bdi></h2>
-      <p>${when(event, lang)}</p>
-      ${order && html`<p>${words.order} ${order.number}</p>`}
-      <ul class="tickets">${tickets.map(ticket)}</ul>
-    </section>`;
+      <p>${[when(event, lang), ...orders.map((order) => `${words.order} ${order.number}`)].join(' · ')}</p>
+      <usher-tickets server="${server}" event="${event.event_id}"></usher-tickets>
+    </article>`;
   sendPage(call, {
     title: words.tickets,
+    head: html`<script type="module" src="/shop.js"></script>`,
     main: html`<div class="title"><h1>${words.tickets}</h1></div>${purchases.length > 0 ? purchases.map(purchase) : html`<p>${words.noTickets}</p>`}`,
   });
 }

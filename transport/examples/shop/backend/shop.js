@@ -116,7 +116,7 @@ async function invoice(call) {
   return send(call, 200, 'text/plain', '');
 }
 
-/** @param {Call} call */
+/** Finds the events that the buyer has booked. An <usher-tickets> for each does the rest. @param {Call} call */
 async function tickets(call) {
   const { usher, orders, visitor: { holderId } } = call;
   if (!holderId) return loginPage(call);
@@ -128,11 +128,10 @@ async function tickets(call) {
     bookings.push(...page.items.filter((booking) => booking.status === 'booked'));
     after = page.next;
   } while (after);
-  return ticketsPage(call, await Promise.all(bookings.map(async (booking) => ({
-    booking,
-    event: await usher.event(booking.event_id),
-    tickets: (await usher.tickets(booking.booking_id, fresh)).items,
-    order: orders.of(booking.booking_id),
+  const eventIds = new Set(bookings.map((booking) => booking.event_id));
+  return ticketsPage(call, await Promise.all([...eventIds].map(async (id) => ({
+    event: await usher.event(id),
+    orders: bookings.flatMap((booking) => (booking.event_id === id && orders.of(booking.booking_id)) || []),
   }))));
 }
 

@@ -15,6 +15,7 @@ const EVENTS = [
     ...stadium, name: 'The Spring Derby', event_date: '2030-05-01', show_time: '19:30',
     prices: { premium: eur(120), side: eur(65), end: eur(30) },
     ticket_types: { child: { premium: eur(60), side: eur(30), end: eur(15) } },
+    ticket_type_info: { child: { display_name: 'Child' } },
     vouchers: { SUMMER: { percent: 10 } },
   },
   {

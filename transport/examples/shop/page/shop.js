@@ -1,10 +1,12 @@
-// The script of an event's page. The elements do the selling; it gives them the buyer's token and the way to pay.
+// The script of the pages of an event and of the tickets. The elements do the selling; it gives them the buyer's token and the way to pay.
 import '@usherhq/usher/elements';
 
 const checkout = document.querySelector('usher-checkout'); // a visitor who has not logged in has only the map
 const methods = /** @type {HTMLFieldSetElement} */ (document.getElementById('methods'));
 const invoice = /** @type {HTMLLabelElement} */ (document.getElementById('invoice'));
 const toTickets = /** @type {HTMLAnchorElement} */ (document.getElementById('to-tickets'));
+
+for (const tickets of document.querySelectorAll('usher-tickets')) tickets.token = fetchToken;
 
 if (checkout) {
   checkout.token = fetchToken; // one element is enough: those of one event share it
@@ -17,15 +19,16 @@ if (checkout) {
   });
 
   checkout.addEventListener('usher-book', ({ detail: booking }) => {
-    toTickets.hash = booking.booking_id;
+    toTickets.hash = booking.event_id;
     toTickets.hidden = false;
   });
 }
 
+/** Logging in or out loads another page, so the elements never keep the token of an earlier buyer. */
 async function fetchToken() {
-  const answer = await fetch('/token');
-  if (!answer.ok) throw new Error(`/token answered ${answer.status}`);
-  return answer.text();
+  const response = await fetch('/token');
+  if (!response.ok) throw new Error(`/token responded with ${response.status}`);
+  return response.text();
 }
 
 /** Returns nothing, because the shop's backend books the hold. An error's message is shown to the buyer. @type {import('@usherhq/usher/elements').Pay} */
