@@ -32,5 +32,6 @@ test('a table is called a table, once', () => {
   const table = (name, row) => readChart({ sections: [section(name, row)], drawings: [{ kind: 'ellipse', role: 'table', section: name, row, x: 15, y: 10, width: 12, height: 12 }] });
   assert.deepEqual(names(table('Main', 'T2')), ['Table T2, Seat 1', 'Table T2 · Seat 1', 'Table T2: 1, 2', 'Table T2, all seats']);
   assert.equal(words.place(table('Terrace', 'Table 2'), 0), 'Terrace, Table 2, Seat 1');
+  assert.equal(words.seat({ section: 'Box A', row: 'A', number: '1', kind: 'box' }), 'Box A, Seat 1');
   assert.deepEqual(['booth', 'box'].map((kind) => words.seat({ section: '', row: 'B1', number: '1', kind })), ['Booth B1', 'Box B1, Seat 1']);
 });

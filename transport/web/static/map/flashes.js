@@ -29,7 +29,7 @@ export class Flashes {
     const shown = changed.filter((i) => floor.hasSeatIn(i, seen) && !(far && floor.labels.covers(grown(floor.boxOf(i), 3 / view.scale))));
     for (const i of shown.slice(0, MOST - element.childElementCount)) {
       const { x, y } = view.toScreen(chart.x[i], chart.y[i]);
-      const colour = { [AVAILABLE]: categories[chart.category[i]], [HELD]: theme.held }[this.seats.state[i]] ?? theme.ink;
+      const colour = { [AVAILABLE]: categories[chart.category[i]], [HELD]: theme.held }[this.seats.state[i]] ?? theme.muted;
       Object.assign(element.appendChild(h('i')).style, { left: `${x - radius}px`, top: `${y - radius}px`, width: `${2 * radius}px`, color: css(colour) });
     }
   }

@@ -54,6 +54,7 @@ export class Floor {
     g.fillRect(0, 0, g.canvas.width, g.canvas.height);
     this.ground.draw(g, view, dpr, overview, look);
     if (!overview) this.seats.draw(g, view, dpr, look);
+    else if (!this.sale.heat.on) this.seats.drawTaken(g, view, dpr, look);
     labels.draw(g, view, dpr, look);
   }
 

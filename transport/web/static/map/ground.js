@@ -4,7 +4,7 @@ import { Painter, pathThrough } from './drawings/painter.js';
 
 /**
  * What is drawn under the seats: the chart's drawings, the standing areas and the sections. In the overview a section's fill shows how many
- * seats are left: the category's colour fades, and a sold-out one is grey. One whose free seats all have other prices than the buyer wants is
+ * seats are left: the category's colour fades a little, and a sold-out one is grey. One whose free seats all have other prices than the buyer wants is
  * hollow. Under seats, only an outline that the chart has drawn remains.
  */
 export class Ground {
@@ -72,7 +72,7 @@ export class Ground {
     const section = chart.sections[s];
     const share = range.left(s) / section.seats;
     const colour = categories[section.category];
-    return share === 0 ? { fill: theme.sold, stroke: theme.sold } : { fill: mix(theme.ground, colour, 0.16 + 0.44 * share), stroke: colour };
+    return share === 0 ? { fill: theme.sold, stroke: theme.sold } : { fill: mix(theme.ground, colour, 0.42 + 0.18 * share), stroke: colour };
   }
 
   /** Returns the colours of a standing area. @param {number} k @param {import('./floor.js').Look} look */

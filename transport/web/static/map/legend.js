@@ -19,12 +19,13 @@ export function legend(host, { chart, range, words }, findWheelchair) {
     swatch.style.backgroundColor = color;
     return h('li', {}, swatch, h('bdi', {}, label), span.priced && h('b', {}, span.low < span.high ? words.text('filter.from', { low: money(span.low) }) : money(span.low)));
   };
-  const state = (name) => h('li.state', {}, h(`span.mark.${name}`, { 'aria-hidden': 'true' }), words.text(`legend.${name}`));
+  const state = (name) => h(`li.state.is-${name}`, {}, h(`span.mark.${name}`, { 'aria-hidden': 'true' }), words.text(`legend.${name}`));
   const wheelchair = button('find', 'wheelchair', words.text('legend.accessible'), findWheelchair, { title: words.text('legend.find_accessible') });
   wheelchair.prepend(h('span.access', {}, icon('wheelchair')));
+  const categories = chart.categories.map(category).filter(Boolean);
+  if (range.prices.hasFees) categories.at(-1)?.append(h('span.state', {}, words.text('legend.with_fees')));
   host.replaceChildren(h('ul', {},
-    ...chart.categories.map(category),
-    range.prices.hasFees && h('li.state', {}, words.text('legend.with_fees')),
+    ...categories,
     flags & ACCESSIBLE && h('li', {}, wheelchair),
     state('held'), state('booked'), state('blocked'), state('selected'),
     flags & COMPANION && state('companion'), flags & RESTRICTED && state('restricted')));

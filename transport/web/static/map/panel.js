@@ -1,4 +1,4 @@
-import { AVAILABLE } from '../client/packed.js';
+import { AVAILABLE, BLOCKED } from '../client/packed.js';
 import { button, iconButton } from '../elements/controls.js';
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
 import { ACCESSIBLE } from '../event/chart.js';
@@ -71,7 +71,7 @@ export class MapPanel {
     this.statusBox = h('div.status', { id: 'status' });
     this.controls = [h('div.tools', {}, this.listButton, this.filterBox, this.floors, this.key), this.pane, this.stage];
     this.curtain = h('div.curtain', { id: 'curtain' });
-    return (this.hall = h('section.hall', { 'aria-label': words.text('map.title') }, ...this.controls, this.statusBox, this.curtain));
+    return (this.hall = h('section.hall.none-blocked', { 'aria-label': words.text('map.title') }, ...this.controls, this.statusBox, this.curtain));
   }
 
   #open() {
@@ -288,6 +288,7 @@ export class MapPanel {
     this.list?.update(indexes);
     this.tooltip.refresh();
     this.status.show();
+    this.hall.classList.toggle('none-blocked', this.sale.seats.total[BLOCKED] === 0);
     if (first) this.#showLink();
   }
 

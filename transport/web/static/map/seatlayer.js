@@ -1,5 +1,10 @@
-import { SEAT_RADIUS } from '../event/units.js';
+import { AVAILABLE } from '../client/packed.js';
+import { SEAT_PITCH, SEAT_RADIUS } from '../event/units.js';
+import { mix } from './colour.js';
 import { LOOK, Sprites } from './sprites.js';
+
+/** In the overview, the side of a taken seat's spot in chart units, and its opacity of 255. Neighbours merge into one patch. */
+const SPOT = { side: 1.5 * SEAT_PITCH, opacity: 200 };
 
 /** The buffer in which the seats of a tile are put together. All maps share it. @type {{g: OffscreenCanvasRenderingContext2D, image: ImageData, pixels: Uint32Array}|undefined} */
 let scratch;
@@ -14,6 +19,13 @@ function scratchLike({ width, height }) {
   return scratch;
 }
 
+/** Draws the buffer onto a tile. */
+function layOver(g) {
+  scratch.g.putImageData(scratch.image, 0, 0);
+  g.resetTransform();
+  g.drawImage(scratch.g.canvas, 0, 0);
+}
+
 /** Draws the seats by copying the pixels of sprites, which is about 40 times as quick as a canvas call for each. */
 export class SeatLayer {
   /** @param {import('./floor.js').Sale} sale @param {import('./layout/grid.js').Grid} grid */
@@ -25,7 +37,7 @@ export class SeatLayer {
   /** @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {import('./floor.js').Look} look */
   draw(g, view, dpr, look) {
     const { chart, heat } = this.sale;
-    const { g: buffer, image, pixels } = scratchLike(g.canvas);
+    const { image, pixels } = scratchLike(g.canvas);
     const scale = view.scale * dpr;
     const radius = Math.max(0.6, SEAT_RADIUS * scale);
     if (this.sprites?.radius !== radius || this.look !== look) this.sprites = new Sprites(look.theme, look.categories, radius, image.width, heat.looks(look.theme));
@@ -37,10 +49,33 @@ export class SeatLayer {
       any = true;
       for (let k = from; k < to; k++) this.#blit(image, pixels, this.#lookOf(items[k]), chart.x[items[k]] * scale + dx, chart.y[items[k]] * scale + dy);
     });
-    if (!any) return;
-    buffer.putImageData(image, 0, 0);
-    g.resetTransform();
-    g.drawImage(buffer.canvas, 0, 0);
+    if (any) layOver(g);
+  }
+
+  /** In the overview, pales the parts of sections that are taken. @param {OffscreenCanvasRenderingContext2D} g @param {import('./viewport.js').Viewport} view @param {number} dpr @param {import('./floor.js').Look} look */
+  drawTaken(g, view, dpr, { theme }) {
+    const { chart, seats, range } = this.sale;
+    if (seats.total[AVAILABLE] === chart.n) return;
+    const { image: { width, height }, pixels } = scratchLike(g.canvas);
+    const scale = view.scale * dpr;
+    const side = Math.max(1, Math.round(SPOT.side * scale));
+    const [dx, dy] = [view.tx, view.ty].map((t) => t * dpr - side / 2);
+    const pale = mix(theme.sold, theme.ground, 0.5);
+    const [pixel] = new Uint32Array(Uint8Array.of(pale >> 16, pale >> 8, pale, SPOT.opacity).buffer);
+    const filled = chart.sections.map((_, s) => range.left(s) > 0); // the others are grey or hollow
+    let any = false;
+    this.grid.runs(view.visible(), (items, from, to) => {
+      for (let k = from; k < to; k++) {
+        const i = items[k];
+        if (seats.state[i] === AVAILABLE || !filled[chart.section[i]]) continue;
+        if (!any) pixels.fill(0);
+        any = true;
+        const x = Math.round(chart.x[i] * scale + dx);
+        const y = Math.round(chart.y[i] * scale + dy);
+        for (let v = Math.max(0, y); v < y + side && v < height; v++) for (let u = Math.max(0, x); u < x + side && u < width; u++) pixels[v * width + u] = pixel;
+      }
+    });
+    if (any) layOver(g);
   }
 
   #lookOf(i) {

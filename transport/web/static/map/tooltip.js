@@ -43,10 +43,11 @@ export class Tooltip {
   #seat(i) {
     const { checkout, sale: { chart, seats, words } } = this;
     const row = chart.rows[chart.row[i]];
+    const section = chart.sections[row.section];
     const mark = checkout.marks().get(i);
     const state = words.text(mark ? `tooltip.${mark}` : `seat.state.${STATES[seats.state[i]]}`);
     return [
-      h('em', {}, this.#name(chart.section[i])),
+      h('em', {}, section.label === words.rowName(row) ? '' : this.#name(chart.section[i])),
       h('strong', {}, words.facts([words.rowName(row), row.kind !== 'booth' && words.text('seat.number', { number: chart.numbers[i] })])),
       this.#price(chart.category[i], words.money(checkout.contents.priceOf(i))),
       h('em', {}, words.facts([state, ...words.flags(chart.flags[i]), row.whole && words.text('seat.whole')])),

@@ -27,7 +27,7 @@ const RIGHT_TO_LEFT = ['Adlm', 'Arab', 'Hebr', 'Nkoo', 'Rohg', 'Syrc', 'Thaa'];
 /** The name of a table, booth or box that needs no such word before it. */
 const SAYS_ITS_KIND = /(^|\P{L})(table|tisch|mesa|booth|box|loge|palco)(\P{L}|$)/iu;
 /** The same for a section. */
-const SAYS_SECTION = /^(section|sect(eu|o)r|sektor|block?|bloque)(\P{L}|$)/iu;
+const SAYS_SECTION = /^(section|sect(eu|o)r|sektor|block?|bloque|box|loge|palco)(\P{L}|$)/iu;
 
 const VALUE = /\{(\w+)\}/;
 const FORMS = ['zero', 'one', 'two', 'few', 'many', 'other'];
@@ -220,14 +220,14 @@ export class Words {
   /** The same without a chart. @param {SeatNames} names */
   seat({ section, row, number, kind }) {
     if (section && !kind && !SAYS_SECTION.test(section)) return this.text('seat.place', { section, row, number });
-    return this.list([section, this.rowName({ name: row, kind }), kind !== 'booth' && this.text('seat.number', { number })]);
+    return this.list([...this.#rowIn(section, row, kind), kind !== 'booth' && this.text('seat.number', { number })]);
   }
 
   /** @param {Chart} chart @param {number} i @returns {string} e.g. `127 · row 12 · seat 14` */
   shortPlace(chart, i) {
     const { section, row, number, kind } = namesOf(chart, i);
     if (section && !kind) return this.text('seat.short', { section, row, number });
-    return this.facts([section, this.rowName({ name: row, kind }), kind !== 'booth' && this.text('seat.number', { number })]);
+    return this.facts([...this.#rowIn(section, row, kind), kind !== 'booth' && this.text('seat.number', { number })]);
   }
 
   /** Names several seats, row by row: `west-1, row 3: 4, 5, 6`. @param {Chart} chart @param {number[]} seats */
@@ -238,7 +238,7 @@ export class Words {
       const { section, row, kind } = namesOf(chart, some[0]);
       const numbers = this.list(some.map((i) => chart.numbers[i]));
       if (section && !kind) return this.text('seat.in_row', { section, row, numbers });
-      const place = this.list([section, this.rowName({ name: row, kind })]);
+      const place = this.list(this.#rowIn(section, row, kind));
       return kind === 'booth' ? place : this.text('seat.numbers', { place, numbers });
     }));
   }
@@ -247,7 +247,12 @@ export class Words {
   wholeRow(chart, r) {
     const { section, row, kind } = namesOf(chart, chart.rows[r].first);
     if (section && !kind && !SAYS_SECTION.test(section)) return this.text('seat.whole_row', { section, row });
-    return this.text('seat.all_of', { place: this.list([section, this.rowName({ name: row, kind })]) });
+    return this.text('seat.all_of', { place: this.list(this.#rowIn(section, row, kind)) });
+  }
+
+  /** Returns the names of a section and a row; only one for a box that is a section too. */
+  #rowIn(section, name, kind) {
+    return kind && SAYS_ITS_KIND.test(section) && ` ${section} `.includes(` ${name} `) ? [section] : [section, this.rowName({ name, kind })];
   }
 
   /** @param {string} section @returns {string} e.g. `Section 127`, `Block A` */

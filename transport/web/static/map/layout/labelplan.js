@@ -78,7 +78,7 @@ export class LabelPlan {
         const { first, count, kind, name } = chart.rows[r];
         const close = grown(box, (Math.min(14, name.length) + 1) * 14 / this.scale + 3 * SEAT_PITCH);
         const isClose = (i) => chart.x[i] > close.left && chart.x[i] < close.right && chart.y[i] > close.top && chart.y[i] < close.bottom;
-        if (count === 0) continue;
+        if (count === 0 || (kind === 'box' && chart.sections[s].title && chart.sections[s].rows.length === 1)) continue; // the section's name is the box's
         if (kind === 'table' || kind === 'booth') {
           if (overlaps(layout.tables.get(r)?.box ?? boxAt(chart.x[first], chart.y[first], count * SEAT_PITCH), close)) add(`t${r}`, () => [this.#table(r)]);
         } else if (pitch >= ROWS_FROM && (isClose(first) || isClose(first + count - 1))) add(`r${r}`, () => this.#row(r));
@@ -182,15 +182,24 @@ export class LabelPlan {
   #beside(label, points, accepts, own = -1) {
     const [w, h] = label.text ? this.#half(label.text, label.size) : [label.size / 2 / this.scale, label.size / 2 / this.scale];
     const { left, right } = grown(this.layout.box, SEAT_PITCH + 10 / this.scale); // what is in view when all of the floor is
+    const boxFor = (x, y, dx, dy, gap) => {
+      const away = Math.abs(dx) * w + Math.abs(dy) * h + (this.overview ? 0 : SEAT_RADIUS + 1.5) + gap / this.scale;
+      return boxAt(Math.max(left + w, Math.min(right - w, x + dx * away)), y + dy * away, w, h);
+    };
     for (const { x, y, dx, dy } of points) {
-      for (const gap of [5, 1, 14]) {
-        const away = Math.abs(dx) * w + Math.abs(dy) * h + (this.overview ? 0 : SEAT_RADIUS + 1.5) + gap / this.scale;
-        const at = { x: Math.max(left + w, Math.min(right - w, x + dx * away)), y: y + dy * away };
-        const taken = accepts(at) && this.#take({ ...label, box: boxAt(at.x, at.y, w, h) }, ({ role, section }) => role !== 'section' || (section !== own && this.layout.seatsFrom > 0));
+      for (const gap of new Set([...[5, 12, 19].filter((px) => !this.#straddles(own, boxFor(x, y, dx, dy, px))), 5, 1])) {
+        const box = boxFor(x, y, dx, dy, gap);
+        const taken = accepts(middleOf(box)) && this.#take({ ...label, box }, ({ role, section }) => role !== 'section' || (section !== own && this.layout.seatsFrom > 0));
         if (taken) return taken;
       }
     }
     return null;
+  }
+
+  /** Reports whether the outline that the chart draws for a section runs through a box. */
+  #straddles(s, box) {
+    const outline = this.layout.outlines.get(s);
+    return outline?.rim === 0 && outline.polygons.some((points) => crosses(points, grown(box, 2 / this.scale)));
   }
 
   /** Shows from afar that a section has wheelchair places: on one of them, or where seats are drawn, next to one. */
