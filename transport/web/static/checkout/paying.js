@@ -38,7 +38,7 @@ export class Paying {
     });
     if (mistake) c.say(mistake, 'warn', true);
     if (!payment?.method) return c.ask(); // the shop may have booked the hold, even if its function threw
-    return c.book(payment);
+    return c.book(payment, details);
   }
 
   /** @param {import('./memory.js').Pending} pending */

@@ -24,7 +24,7 @@ const ORDER_FIELD = /^(email|buyer_name|accepted_terms|names\..+)$/;
 
 /** What the buyer enters besides the payment, as the event's `checkout` says. Draws nothing. */
 export class Details {
-  /** Whether the buyer has tried to pay. No field is marked before that. */
+  /** Whether a field has stopped the last payment. Otherwise none is marked. */
   #tried = false;
 
   /** @param {import('../checkout/checkout.js').Checkout} checkout @param {Storage} session */
@@ -63,11 +63,7 @@ export class Details {
 
   /** Must be called after each change. Names whose seats are no longer held go to the new seats, so that nobody types them again. */
   sync() {
-    if (this.checkout.phase === 'booked') {
-      this.#tried = false;
-      this.draft.clear();
-      return;
-    }
+    if (this.checkout.phase === 'booked') this.draft.clear();
     const { values } = this.draft;
     const asked = this.questions.filter((q) => q.place).map((q) => q.field);
     const spare = Object.keys(values).filter((field) => field.startsWith('names.') && values[field] && !asked.includes(field));
@@ -117,6 +113,7 @@ export class Details {
     const { checkout: c } = this;
     const body = this.request(given);
     const [first] = this.#problemsOf(body);
+    this.#tried = false;
     if (!first) return body;
     const [field, detail] = first;
     this.#stop();

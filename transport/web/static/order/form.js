@@ -42,9 +42,10 @@ export class OrderForm {
       error.textContent = problems.get(name) ?? '';
       error.hidden = !problems.has(name);
     }
+    // After a rejection by the server, the problem shows only once the event's new settings have arrived.
     const first = stops !== this.stops && this.#rows.get([...problems.keys()][0]);
-    this.stops = stops;
     if (first) {
+      this.stops = stops;
       first.input.focus({ preventScroll: true });
       first.box.scrollIntoView({ block: 'center' }); // a phone's keyboard covers the lower part
     }
@@ -89,6 +90,7 @@ export class OrderForm {
     const props = { 'aria-required': required, 'aria-describedby': id };
     const set = (text) => {
       if (this.checkout.phase !== 'paying') details.set(name, text); // readOnly does not stop a checkbox
+      this.stops = details.stops; // the focus stays with a buyer who is typing
       this.render();
     };
     let control;
