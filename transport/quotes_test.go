@@ -13,13 +13,13 @@ func TestQuoteAndChangeOfAHold(t *testing.T) {
 	category := h.get("/v1/charts/hall").is(200).str("categories.0.name")
 	price := func(cents int) string { return fmt.Sprintf(`{%q:{"amount":%d,"currency":"EUR"}}`, category, cents) }
 	h.patch(testEvent, fmt.Sprintf(`{"prices":%s,"ticket_types":{"child":%s},"ticket_rules":{"child":{"per_needed":1}},"fees":{"service":{"per":"ticket","percent":10}}}`, price(4000), price(2000))).is(200)
-	h.get(testEvent).is(200).absent("has_vouchers")
+	h.get(testEvent).is(200).lacks("has_vouchers")
 	h.post(testEvent+"/vouchers", `{"items":[{"code":"HALF-PRICE","percent":50}]}`).is(200)
 	h.get(testEvent).is(200).field("has_vouchers", true)
 
 	family := `"seats":[{"seat_id":"s1"},{"seat_id":"s2","ticket_type":"child"}],"voucher":" half-price"`
 	h.post("/v1/quotes", selection(family)).is(200).fields(fields{"amount.amount": 3300, "price.discounts.0.voucher": "HALF-PRICE"})
-	h.post("/v1/quotes", selection(`"voucher":"half-price"`)).is(200).absent("amount")
+	h.post("/v1/quotes", selection(`"voucher":"half-price"`)).is(200).lacks("amount")
 	h.post("/v1/quotes", selection(`"best":{"quantity":2}`)).is(200).field("amount.amount", 8800).present("seat_ids.1")
 	h.post("/v1/quotes", selection(`"seats":[{"seat_id":"s2","ticket_type":"child"}]`)).fails(409, "tickets_missing").fields(fields{"ticket_type": "child", "per_needed": 1})
 	h.post("/v1/quotes", selection(`"items":[]`)).invalid("items")
