@@ -29,7 +29,7 @@ export function actions(basket) {
     case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
     default: {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
-      if (waitlist.asks) return row(tickets.opener() || opener('waitlist.join'), ...waitlist.buttons());
+      if (waitlist.asks) return row(opener('waitlist.join'), ...waitlist.buttons());
       if (finder.best.overtaken) return row(finder.nextBest(), clear);
       if (c.choice.total === 0 && c.choice.again.length > 0 && !c.sale.over) return row(make('primary', 'again', words.text('basket.again'), () => c.choosing.choose(c.choice.again)), finder.offered && finder.button('quiet'));
       if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : row(tickets.opener());

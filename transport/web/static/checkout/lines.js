@@ -28,7 +28,7 @@ export class Lines {
       swatch(category),
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
       h('span.price', {}, words.money(c.contents.priceOf(i))),
-      chosen && this.#button(`remove-${i}`, words.text('basket.remove', { seat: where }), 'close', () => c.choosing.toggle(i)),
+      chosen && !c.offer && this.#button(`remove-${i}`, words.text('basket.remove', { seat: where }), 'close', () => c.choosing.toggle(i)),
       chosen && offered.length > 0 && h('div.types', {}, this.#type(`type-${i}`, where, c.contents.typeOf(i), offered, (t) => c.prices.seat(i, t), (t) => c.choosing.setType(i, t))),
     );
   }
@@ -44,7 +44,7 @@ export class Lines {
       swatch(c.chart.categories[category]),
       h('span.where', {}, h('strong', {}, name), h('small', {}, details)),
       h('span.price', {}, words.money(sum(prices)?.[0])),
-      chosen && this.#button(`fewer-${k}`, words.text('area.fewer', { area: name }), 'minus', () => c.choosing.addPlaces(k, -1)),
+      chosen && !c.offer && this.#button(`fewer-${k}`, words.text('area.fewer', { area: name }), 'minus', () => c.choosing.addPlaces(k, -1)),
       chosen && this.#button(`more-${k}`, words.text('area.more', { area: name }), 'plus', () => c.choosing.addPlaces(k, 1)),
       chosen && (types.some(Boolean) || c.prices.typesOfArea(k).length > 0) && h('div.types', {}, ...types.map(select)),
     );

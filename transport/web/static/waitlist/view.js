@@ -5,7 +5,7 @@ import { Waitlist } from './waitlist.js';
 
 /** The waiting list in the basket: the form to join it, the buyer's place, and the words for an offer. */
 export class WaitlistView {
-  /** Whether the buyer has opened the form at an event that still has other seats. */
+  /** Whether the buyer has opened the form by its link. */
   #opened = false;
 
   /** @param {import('../checkout/basket.js').Basket} basket @param {HTMLElement} element  has the attribute `waitlist` @param {AbortSignal} signal */
@@ -36,9 +36,9 @@ export class WaitlistView {
     return this.#idle && this.list.mayJoin && this.element.getAttribute('waitlist')?.trim().toLowerCase() !== 'off';
   }
 
-  /** Whether the form is shown, in place of the search for the best seats. */
+  /** Whether the form is shown, in place of the search for the best seats. A buyer who has tickets has come for those, and gets only a link. */
   get asks() {
-    return this.#joinable && (this.#opened || this.checkout.sale.state === 'out');
+    return this.#joinable && (this.#opened || (this.checkout.sale.state === 'out' && this.checkout.tickets.length === 0));
   }
 
   /** Whether the waiting list is all that the buyer can do here. */
@@ -63,8 +63,8 @@ export class WaitlistView {
     const { list, words, basket: { finder } } = this;
     if (list.waits) return this.#entry();
     if (this.asks) return this.#form();
-    const short = this.#joinable && finder.offered && (finder.best.failed || list.categories(true).length < this.finder.best.categories.length);
-    return short && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
+    const short = () => finder.offered && (finder.best.failed || list.categories(true).length < this.finder.best.categories.length);
+    return this.#joinable && (this.checkout.sale.state === 'out' || short()) && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
   }
 
   /** Returns the buttons of the form. */
@@ -72,7 +72,7 @@ export class WaitlistView {
     const { checkout: c, words } = this;
     return [
       button('primary.when-open', 'wait-join', words.text('waitlist.join'), () => this.list.join(this.finder.best.party()), { disabled: c.busy }),
-      c.sale.state === 'open' && button('quiet', 'wait-close', words.text('view.close'), () => this.#open(false)),
+      this.#opened && button('quiet', 'wait-close', words.text('view.close'), () => this.#open(false)),
     ];
   }
 
@@ -89,6 +89,7 @@ export class WaitlistView {
     this.#opened = open;
     this.checkout.notice = null;
     this.checkout.onChange();
+    this.basket.host.querySelector('.waitlist')?.scrollIntoView({ block: 'nearest' });
   }
 
   #form() {
