@@ -18,7 +18,7 @@ export class BasketTickets {
 
   /** The page's own <usher-tickets>, unless it is hidden, as in a closed dialog. */
   get #elsewhere() {
-    return [...this.newest.wallet.elements].find((element) => element.getClientRects().length > 0);
+    return [...this.newest.wallet.elements].find((element) => element.checkVisibility?.() ?? element.getClientRects().length > 0); // a closed <details> has boxes
   }
 
   /** Whether there is anything to show of earlier bookings. */
