@@ -10,7 +10,8 @@ import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
  * @param {() => void} findWheelchair  shows the next wheelchair places
  */
 export function legend(host, { chart, range, words }, findWheelchair) {
-  const flags = chart.flags.reduce((all, f) => all | f, 0);
+  let flags = 0;
+  for (let i = 0; i < chart.n; i++) flags |= chart.flags[i];
   const money = (amount) => words.money({ amount, currency: range.currency });
   const category = ({ label, color }, c) => {
     const span = range.ofCategory[c];

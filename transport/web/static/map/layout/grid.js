@@ -20,8 +20,8 @@ export class Grid {
   #fill(seats) {
     const { x, y } = this;
     const start = new Int32Array(this.columns * this.lines + 1);
-    const cells = seats.map((i) => this.#cellOf(x[i], y[i]));
-    for (let k = 0; k < cells.length; k++) start[cells[k] + 1]++;
+    const cells = new Int32Array(seats.length);
+    for (let k = 0; k < cells.length; k++) start[(cells[k] = this.#cellOf(x[seats[k]], y[seats[k]])) + 1]++;
     for (let c = 1; c < start.length; c++) start[c] += start[c - 1];
     const next = start.slice();
     const items = new Int32Array(seats.length);

@@ -33,11 +33,16 @@ export class Layout {
   constructor(chart, floor) {
     this.chart = chart;
     const seats = [];
-    for (let i = 0; i < chart.n; i++) if (chart.sections[chart.section[i]].floor === floor) seats.push(i);
+    /** @type {number[]} */
+    this.wheelchairs = [];
+    for (let i = 0; i < chart.n; i++) {
+      if (chart.sections[chart.section[i]].floor !== floor) continue;
+      seats.push(i);
+      if (chart.flags[i] & ACCESSIBLE) this.wheelchairs.push(i);
+    }
     /** All that is drawn. */
     this.box = chart.floors[floor].box;
     this.grid = new Grid(chart.x, chart.y, this.box, seats);
-    this.wheelchairs = seats.filter((i) => chart.flags[i] & ACCESSIBLE);
     this.outlines = outlinesOn(chart, floor);
     this.drawings = chart.drawings.filter((d) => d.floor < 0 || d.floor === floor);
     /** The top of each table, by row. */

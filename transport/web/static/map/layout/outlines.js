@@ -24,15 +24,16 @@ const SMOOTH = 2.5;
  * @returns {Map<number, Outline>} by section
  */
 export function outlinesOn(chart, floor) {
-  const here = chart.sections.flatMap((section, s) => (section.box && section.floor === floor ? [{ s, box: section.box, traced: trace(chart, section) }] : []));
   const shapes = chart.drawings.filter(({ role }) => role === 'section');
+  const shaped = new Set(shapes.map(({ section }) => section));
+  const here = chart.sections.flatMap((section, s) => (section.box && section.floor === floor ? [{ s, box: section.box, traced: shaped.has(s) ? [] : trace(chart, section) }] : []));
   return new Map(here.map(({ s, box, traced }) => {
     const drawn = shapes.filter(({ section }) => section === s);
     if (drawn.length > 0) return [s, { polygons: drawn.map((d) => d.points), rim: 0, box: drawn.map((d) => d.box).reduce(union, { ...box }) }];
     // Gangways and entrances make the traced line ragged, so the hull is better wherever it covers no neighbour.
     const convex = hull(traced);
     const fits = measure(convex).area <= HULL_AT_MOST * measure(traced).area
-      && !here.some((other) => other.s !== s && overlaps(other.box, box) && other.traced.some(([x, y]) => contains(convex, x, y)));
+      && !here.some((other) => other.s !== s && overlaps(other.box, box) && other.traced.some((p) => p[0] > box.left && p[0] < box.right && p[1] > box.top && p[1] < box.bottom && contains(convex, p[0], p[1])));
     return [s, { polygons: [fits ? simplified(convex, SMOOTH / 4) : simplified(traced, SMOOTH)], rim: RIM, box: grown(box, RIM) }];
   }));
 }
