@@ -187,7 +187,7 @@ export class LabelPlan {
       return boxAt(Math.max(left + w, Math.min(right - w, x + dx * away)), y + dy * away, w, h);
     };
     for (const { x, y, dx, dy } of points) {
-      for (const gap of new Set([...[5, 12, 19].filter((px) => !this.#straddles(own, boxFor(x, y, dx, dy, px))), 5, 1])) {
+      for (const gap of new Set([[5, 12, 19].find((px) => !this.#straddles(own, boxFor(x, y, dx, dy, px))) ?? 5, 5, 1])) {
         const box = boxFor(x, y, dx, dy, gap);
         const taken = accepts(middleOf(box)) && this.#take({ ...label, box }, ({ role, section }) => role !== 'section' || (section !== own && this.layout.seatsFrom > 0));
         if (taken) return taken;
