@@ -95,3 +95,13 @@ test('a selection survives a reload, without the seats that others have taken, a
   await c.holdSeats();
   assert.equal(session.size, 0);
 });
+
+test('until the next quote, a percentage grows with the selection and a fixed discount does not', async () => {
+  for (const [off, next] of [[351, 601], [1000, 1000]]) {
+    const { c } = chooser({ quote: () => ({ ...FULL, price: { places, discounts: [{ voucher: 'V', amount: eur(off) }] } }) });
+    c.voucher.use('V');
+    await c.quoting.ask();
+    c.choosing.toggle(2);
+    assert.equal(c.bill.discounts[0].amount.amount, next);
+  }
+});

@@ -12,7 +12,7 @@ export function actions(basket) {
   const { checkout: c, words, sheet, finder, book, tickets, waitlist, visit } = basket;
   const make = (kind, key, text, onclick) => button(kind, key, text, onclick, { disabled: c.busy || (key === 'book' && c.changing.pending) });
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
-  const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()));
+  const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()), { disabled: c.changing.stuck });
   const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
   if (!c.visitor.mayBuy) return row(!c.sale.over && signIn(visit));
   switch (c.phase) {

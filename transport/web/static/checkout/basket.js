@@ -206,7 +206,7 @@ export class Basket {
 
   #notice() {
     const { checkout: c, words } = this;
-    if (c.notice) return h(`p.notice.${c.notice.kind}`, {}, c.notice.text);
+    if (c.notice && !(c.changing.stuck && c.notice.kind === 'info')) return h(`p.notice.${c.notice.kind}`, {}, c.notice.text);
     return c.choice.lost.size > 0 && this.sheet.docked && h('p.notice.warn.when-closed', {}, words.text('choice.taken', { seats: words.together(c.chart, [...c.choice.lost.keys()]) }));
   }
 

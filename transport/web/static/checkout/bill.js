@@ -13,7 +13,7 @@ import { entry, feeOn, share } from '../event/prices.js';
  * @property {(Place & {price?: Money})[]} places  with the fees per ticket, and less the discount
  * @property {{name: string, amount: Money}[]} fees  those that are not in the places
  * @property {Money} [included]  the sum of the fees that are
- * @property {{voucher: string, amount: Money}[]} discounts  already deducted
+ * @property {{voucher: string, amount: Money, percent?: number}[]} discounts  already deducted. `percent` is a guess, for estimates
  */
 
 const add = (/** @type {number[]} */ numbers) => numbers.reduce((a, b) => a + b, 0);
@@ -36,8 +36,14 @@ export function billOf({ amount, price }, event) {
     places: places.map((p, k) => ({ ...p, price: money(net[k] + add(perTicket.map(({ name }) => feeOn(event.fees[name], net[k])))) })),
     fees: fees.filter((fee) => !perTicket.includes(fee) && fee.amount.amount > 0),
     included: included ? money(included) : undefined,
-    discounts,
+    discounts: discounts.map((d) => ({ ...d, percent: percentOf(d.amount.amount, add(places.map((p) => p.price.amount))) })),
   };
+}
+
+/** Returns the percentage, in halves, that a discount is of a sum; undefined if there is none, and so it is a fixed amount. */
+function percentOf(off, sum) {
+  const percent = sum && Math.round((200 * off) / sum) / 2;
+  return percent && feeOn({ percent }, sum) === off ? percent : undefined;
 }
 
 /**
@@ -56,7 +62,8 @@ export function estimate(places, prices, discounts = []) {
   if (!currency || places.length === 0) return null;
   const money = (n) => ({ amount: n, currency });
   const gross = listed.map((price) => price?.amount ?? 0);
-  const off = Math.min(discounts[0]?.amount.amount ?? 0, add(gross));
+  const [last] = discounts;
+  const off = last?.percent ? feeOn({ percent: last.percent }, add(gross)) : Math.min(last?.amount.amount ?? 0, add(gross));
   const net = discounted(gross, off);
   const fees = rules.map(([name, fee]) => ({ name, amount: money(fee.per === 'ticket' ? add(net.map((n) => feeOn(fee, n))) : feeOn(fee, add(net))) }));
   const price = { places: places.map((p, k) => ({ ...p, price: money(gross[k]) })), fees, discounts: discounts.map((d) => ({ ...d, amount: money(off) })) };

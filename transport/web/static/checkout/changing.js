@@ -147,7 +147,7 @@ export class Changing {
 
 /** Returns all that a draft has, in a fixed order. @param {Choice} draft */
 function changeOf(draft) {
-  const seats = draft.places().filter((p) => p.seat_id);
+  const seats = /** @type {{seat_id: string}[]} */ (draft.places().filter((p) => p.seat_id));
   return { seats, areas: draft.standing.request().sort((a, b) => (a.area_id < b.area_id ? -1 : 1)), voucher: draft.voucher };
 }
 

@@ -7,6 +7,8 @@ export class VoucherField {
   constructor(checkout) {
     const { voucher, words } = checkout;
     this.checkout = checkout;
+    /** @type {HTMLElement|null} */
+    this.shown = null;
     this.input = h('input', {
       type: 'text', 'data-key': 'voucher', 'aria-label': words.text('basket.voucher_code'), 'aria-describedby': 'voucher-error', dir: 'auto',
       autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, enterKeyHint: 'done', maxLength: 128,
@@ -27,13 +29,23 @@ export class VoucherField {
 
   /** @returns {HTMLElement|null} */
   view() {
-    const { voucher, words, busy } = this.checkout;
-    if (!voucher.offered) return null;
-    if (!voucher.code || voucher.checking) return this.#update();
-    // It has the field's key, so that the focus moves to it, and back.
-    const remove = button('link', 'voucher', words.text('voucher.remove'), () => voucher.use(''), { disabled: busy });
-    const name = words.text('basket.voucher', { code: this.checkout.bill?.discounts[0]?.voucher ?? voucher.code });
-    return h('div.voucher.applied', {}, icon('tag'), h('span', {}, h('strong', {}, name), h(voucher.error ? 'span.error' : 'small', {}, voucher.error || voucher.saving())), remove);
+    const { voucher } = this.checkout;
+    const before = this.shown;
+    this.shown = !voucher.offered ? null : voucher.code && !voucher.checking ? this.#applied() : this.#update();
+    // The focus goes from Apply to Remove, and from there to the closed field.
+    if (before?.matches(':focus-within') && (before === this.box) !== (this.shown === this.box)) {
+      this.box.open = false;
+      queueMicrotask(() => /** @type {HTMLElement} */ (this.shown?.querySelector('summary, button'))?.focus({ preventScroll: true }));
+    }
+    return this.shown;
+  }
+
+  #applied() {
+    const { voucher, words, bill } = this.checkout;
+    const name = words.text('basket.voucher', { code: bill?.discounts[0]?.voucher ?? voucher.code });
+    return h('div.voucher.applied', {}, icon('tag'),
+      h('span', {}, h('strong', {}, name), h(voucher.error ? 'span.error' : 'small', {}, voucher.error || voucher.saving())),
+      button('link', 'voucher-remove', words.text('voucher.remove'), () => voucher.use('')));
   }
 
   #update() {
