@@ -101,3 +101,25 @@ test('the shop’s own payment: an invoice, which its backend books', async (t) 
   assert.deepEqual([booking.booking_id, booking.payment_method, booking.payment_id, booking.email], [booking_id, 'external', `invoice-${hold_id}`, 'kim@example.org']);
   await shop.orderOf(booking);
 });
+
+test('the card and the buyer’s details stay when a seat is added to the hold', async (t) => {
+  const terms_url = `${shop.origin}/terms`;
+  await shop.usher.changeEvent(DERBY, { checkout: { email: 'required', ticket_names: 'required', terms_url } });
+  t.after(() => shop.usher.changeEvent(DERBY, { checkout: null }));
+  const kim = await atTheTill(t, 'Kim', 'west-1-3-1', 'Card');
+  const field = (name) => kim.page.locator(`[data-key="order-${name}"]`);
+  await kim.page.frameLocator('usher-checkout iframe').getByLabel('Card number').fill(CARDS.works);
+  await field('email').fill('kim@example.org');
+  await field('names.west-1-3-1').fill('Kim Ito');
+  await kim.choose('west-1-3-2');
+  await field('names.west-1-3-2').waitFor();
+  await kim.press('book');
+  await reads(kim, 'Please accept the terms');
+  await kim.inspect('order-details');
+
+  await field('names.west-1-3-2').fill('Lu Ito');
+  await field('accepted_terms').check();
+  const { email, names, accepted_terms, amount, payment_method } = await kim.book();
+  assert.deepEqual([email, names, accepted_terms, payment_method], ['kim@example.org', { 'west-1-3-1': 'Kim Ito', 'west-1-3-2': 'Lu Ito' }, [terms_url], 'stripe']);
+  assert.deepEqual(await kim.page.evaluate(() => window.stripeWasAskedFor), { amount: amount.amount, currency: 'eur' });
+});

@@ -101,6 +101,19 @@ test('the details of a request that another tab has settled are deleted', async 
   assert.doesNotMatch(stored(session), /ada/);
 });
 
+test('the details of a payment without a response are deleted once its booking shows', async () => {
+  const { c, session } = await holding({ email: 'required' }, {
+    book: fails({ code: 'network', outcome: 'unknown' }),
+    reservation: () => hold({ seat_ids: ['s1', 's2'] }, { status: 'booked', booking_id: 'book_1' }),
+    booking: () => booked({ hold_id: 'hold_1' }),
+  });
+  c.details.set('email', 'ada@example.org');
+  await c.book(CARD);
+  await c.ask();
+  assert.equal(c.phase, 'booked');
+  assert.doesNotMatch(stored(session), /ada/);
+});
+
 test('new terms must be accepted again', async () => {
   const { c } = await holding({ ...ALL }, { book: fails({ code: 'bad_request', status: 400, field: 'accepted_terms', outcome: 'not_applied' }) });
   c.onDoubt = () => (c.event.checkout.terms_url = '/new');

@@ -16,6 +16,9 @@ import { KeptHolds, entries } from '../client/kept.js';
 /** Reservations and payments are deleted after this time: no hold lasts so long. Milliseconds. */
 const OLD = 24 * 3_600_000;
 
+/** No request is retried after this time, so its tab deletes its personal fields. Milliseconds. */
+const RETRIED = 3_600_000;
+
 const PENDING = 'usher.pending.';
 
 /**
@@ -99,7 +102,7 @@ export class Memory {
   /** Deletes the old requests of all events: a buyer may never open their pages again. */
   #dropOld() {
     for (const [name, { at }] of entries(this.store, PENDING)) if (!(at > Date.now() - OLD)) this.#write(this.store, name, null);
-    for (const [name] of entries(this.session, PENDING)) if (!this.#read(this.store, name)) this.#write(this.session, name, null);
+    for (const [name] of entries(this.session, PENDING)) if (!(this.#read(this.store, name)?.at > Date.now() - RETRIED)) this.#write(this.session, name, null);
   }
 
   /** What the buyer was shown for a hold that costs more, until they accept that. @returns {import('./bill.js').Bill|null} */

@@ -146,6 +146,8 @@ export class Paying {
   #booked(booking, notice = null) {
     const { checkout: c } = this;
     c.bookings.add(booking);
+    // A payment whose response was lost is still stored, with the buyer's details.
+    for (const pending of c.memory.unanswered) if (pending.kind === 'book' && pending.body.hold_id === c.held.hold?.hold_id) c.memory.deleteRequest(pending);
     c.dropHold();
     c.phase = 'booked';
     c.notice = notice;
