@@ -178,5 +178,5 @@ function whereIs(host, seatId) {
   const i = chart.ids.indexOf(seatId);
   const [at, box] = [view.toScreen(chart.x[i], chart.y[i]), host.getBoundingClientRect()];
   const inSight = at.x > 0 && at.x < box.width && at.y > 0 && at.y < box.height;
-  return { x: box.x + at.x, y: box.y + at.y, inSight, chosen: marks.marked.get(i) === 'selected' };
+  return { x: box.x + at.x, y: box.y + at.y, inSight, chosen: ['selected', 'mine'].includes(marks.marked.get(i)) };
 }
