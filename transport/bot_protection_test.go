@@ -93,7 +93,7 @@ func TestVerifier(t *testing.T) {
 	h.patch(held, `{"seat_ids":["s4"]}`, ann, pass).is(200)
 	h.post("/v1/quotes", best, ann).fails(403, "check_required")
 	h.post("/v1/quotes", best, ann, pass).is(200)
-	h.post("/v1/quotes", reservation("s3"), ann).is(200)
+	h.post("/v1/quotes", selection(`"seat_ids":["s3"]`), ann).is(200)
 	hold("s3", CheckHeader+": human").fails(403, "check_required")
 
 	h.post(queued+"/queue", `{}`, ann, pass).fails(403, "check_required") // that pass is for the other event

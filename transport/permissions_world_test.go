@@ -403,6 +403,8 @@ func (w *rightsWorld) claim() asked {
 	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"event_id":%q,"seat_ids":[%q],"holder_id":%q}`, w.event, w.seat(), w.holder)}
 }
 
+func (w *rightsWorld) quote() asked { return asked{path: "/v1/quotes", body: w.claim().body} }
+
 func (w *rightsWorld) claimForStaff() asked {
 	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"event_id":%q,"seats":[{"seat_id":%q,"ticket_type":"crew"}],"holder_id":%q}`, w.event, w.seat(), w.holder)}
 }

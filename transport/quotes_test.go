@@ -10,8 +10,11 @@ func selection(fields string) string { return fmt.Sprintf(`{"event_id":%q,%s}`, 
 func TestQuoteAndChangeOfAHold(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
-	category := h.get("/v1/charts/hall").is(200).str("categories.0.name")
-	price := func(cents int) string { return fmt.Sprintf(`{%q:{"amount":%d,"currency":"EUR"}}`, category, cents) }
+	chart := h.get("/v1/charts/hall").is(200)
+	price := func(cents int) string {
+		money := fmt.Sprintf(`{"amount":%d,"currency":"EUR"}`, cents)
+		return fmt.Sprintf(`{%q:%s,%q:%s}`, chart.str("categories.0.name"), money, chart.str("categories.1.name"), money)
+	}
 	h.patch(testEvent, fmt.Sprintf(`{"prices":%s,"ticket_types":{"child":%s},"ticket_rules":{"child":{"per_needed":1}},"fees":{"service":{"per":"ticket","percent":10}}}`, price(4000), price(2000))).is(200)
 	h.get(testEvent).is(200).lacks("has_vouchers")
 	h.post(testEvent+"/vouchers", `{"items":[{"code":"HALF-PRICE","percent":50}]}`).is(200)

@@ -37,7 +37,7 @@ func TestBrowserFollowsAnEventsLife(t *testing.T) {
 	}
 
 	p.clickSeat(p.seat("Floor", 0) + 1)
-	says("#basket", "Your choice: 3 seats", "Total before fees", "120.00")
+	says("#basket", "Your choice: 3 seats", "40.00", "service", "126.00")
 	p.press("hold")
 	p.phase("held")
 	evaluate[bool](p, `($('#payment').value = 'decline') && $('#payment').dispatchEvent(new Event('change'))`)

@@ -72,7 +72,7 @@ func sellsTicketTypes(p *ownPage) {
 	p.run(`$('.voucher').open = true; $('[data-key=voucher]').focus()`)
 	p.keys("nine")
 	p.press("hold")
-	p.until(`$('.notice')?.textContent.includes('voucher')`)
+	p.until(`$('.voucher .error')?.textContent.includes('voucher')`)
 	p.run(`$('[data-key=voucher]').select()`)
 	p.keys(" ten ")
 	p.press("hold")

@@ -172,3 +172,9 @@ test('after a reload, the hold that has replaced the stored one is shown', async
   await c.restore();
   assert.deepEqual([c.phase, c.held.seats, c.memory.holds.list().map((h) => h.hold_id)], ['held', [3], ['hold_2']]);
 });
+
+test('a page with a basket of its own keeps the hold that it was given', async () => {
+  const { c } = await holding();
+  c.asks = () => false;
+  assert.deepEqual([c.choosing.toggle(2), c.changing.pending, c.notice.text], [false, false, 'Book or release the seats you hold first.']);
+});

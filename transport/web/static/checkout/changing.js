@@ -35,10 +35,10 @@ export class Changing {
     return this.draft !== null;
   }
 
-  /** Whether the hold can be changed in this page. */
+  /** Whether the hold can be changed in this page. A shop's own basket may rely on the hold that it was given. */
   get possible() {
     const { phase, held, visitor, sale } = this.checkout;
-    return phase === 'held' && !(held.hold.items?.length > 1) && visitor.mayBuy && !sale.over;
+    return phase === 'held' && this.checkout.asks() && !(held.hold.items?.length > 1) && visitor.mayBuy && !sale.over;
   }
 
   /** Returns the draft, for changing it; null if that is not possible now. */

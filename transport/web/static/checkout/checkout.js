@@ -87,6 +87,8 @@ export class Checkout {
     };
     this.onDoubt = o.onDoubt ?? (() => {});
     this.report = o.report ?? (() => {});
+    /** Whether the page has a checkout. If not, the shop shows its own basket. */
+    this.asks = o.asks ?? (() => true);
     this.signal = o.signal;
     this.announce = o.announce;
     this.admission = o.admission ?? null;
@@ -102,7 +104,7 @@ export class Checkout {
     this.paying = new Paying(this);
     this.bookings = new Bookings(o.mine, o.event.event_id);
     this.prices = new Prices(o.event, o.chart);
-    this.rise = new Rise(this, o.asks ?? (() => true));
+    this.rise = new Rise(this, this.asks);
     this.visitor = o.visitor ?? new Visitor();
     this.visitor.onEnd = () => this.#tokenEnded();
     this.sale = new Sale({ ...o, visitor: this.visitor });

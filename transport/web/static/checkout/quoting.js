@@ -63,7 +63,7 @@ export class Quoting {
     const { checkout: c } = this;
     const about = this.#about;
     this.stop();
-    if (!about || c.phase !== 'choosing') return;
+    if (!about || c.phase !== 'choosing' || !c.asks()) return;
     const result = await this.request(c.choice.withVoucher(c.choice.request()));
     if (about !== this.#about || c.phase !== 'choosing') return;
     if (!(result instanceof UsherError)) {
