@@ -123,9 +123,7 @@ func followsOthers(t *testing.T, p *browserPage) {
 func booksTheHold(t *testing.T, p *browserPage) {
 	p.pressSlowly("book", p.extendElsewhere) // the basket is rebuilt meanwhile
 	p.phase("booked")
-	if got := p.text(".reference code"); !strings.HasPrefix(got, "book_") {
-		t.Errorf("the booking is %q", got)
-	}
+	p.until(`/^\w{5}-\w{5}$/.test($('.reference code').textContent)`)
 	for i := range 2 {
 		p.awaitServerStatus(p.held+i, "booked")
 	}

@@ -58,8 +58,7 @@ func TestBrowserClaims(t *testing.T) {
 	p.until(`$('.confirmation').textContent.includes('3 places')`)
 	p.press("more")
 
-	p.press("best") // two, side by side
-	p.phase("held")
+	p.holdBest() // two, side by side
 	best := evaluate[[]int](p, `[...$$('[data-key^=show-]')].map((b) => Number(b.dataset.key.slice(5)))`)
 	if len(best) != 2 || best[1] != best[0]+1 {
 		t.Errorf("the best two seats must be neighbours, but are %v", best)

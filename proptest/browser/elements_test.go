@@ -84,9 +84,8 @@ func sellsTicketTypes(p *ownPage) {
 	p.want(`[atMap, details('hold')[0].amount.amount, details('book')[0].amount.amount, details('book')[0].tickets.map((t) => t.ticket_type ?? '').sort()]`, `[1,6750,6750,["","","child","child"]]`)
 
 	p.press("more")
-	p.pick("best-type-0", "1")
-	p.press("best")
-	p.phase("held")
+	p.press("best-type-0-more")
+	p.holdBest()
 	p.want(`details('hold')[1].price.places.map((place) => place.price.amount).sort()`, `[1000,4000]`)
 }
 
@@ -108,8 +107,7 @@ func keepsTheHoldWithoutStorage(p *ownPage) {
 	p.navigate("/")
 	p.run(`for (const name of ['localStorage', 'sessionStorage']) Object.defineProperty(window, name, { get() { throw new DOMException('', 'SecurityError'); } })`)
 	p.run(fmt.Sprintf(`put(%q, 'checkout')`, p.newEvent("")))
-	p.press("best")
-	p.phase("held")
+	p.holdBest()
 	p.run(`$('usher-checkout').lang = 'de'`)
 	p.until(`$('.frame').lang === 'de' && $('#basket').dataset.phase === 'held'`)
 }
@@ -121,14 +119,13 @@ func keepsCountingDown(p *ownPage) {
 	p.until(`$('#queue .countdown').textContent.includes('left to shop') && $('#best-quantity')`)
 	// Five of the session's ten minutes pass. All is one script, so that no message of the server comes in between.
 	p.run(`const later = performance.now() + 300000; performance.now = () => later;
-		$('#best-quantity').dispatchEvent(new Event('change')); window.left = $('#queue .timer').textContent`)
+		$('[data-key=best-quantity-more]').click(); window.left = $('#queue .timer').textContent`)
 	p.want(`parseInt(left) <= 5 || left`, `true`)
 }
 
 func ignoresTheSecondClick(p *ownPage) {
 	p.show(p.newEvent(""), "checkout")
-	p.press("best")
-	p.phase("held")
+	p.holdBest()
 	at := p.button("book") // on a phone it is where Hold was
 	for _, event := range []input.DispatchMouseEventType{chromedp.MousePressed, chromedp.MouseReleased} {
 		if err := chromedp.Do(p.ctx, chromedp.MouseEvent(event, at[0], at[1], chromedp.ButtonType(input.MouseButtonLeft), chromedp.ClickCount(2))); err != nil {

@@ -203,8 +203,7 @@ func followsSeatsToTheirFloors(t *testing.T, p *browserPage) {
 
 	p.enterTheatre("")
 	p.typeAt("#best-category", kb.End)
-	p.press("best")
-	p.phase("held")
+	p.holdBest()
 	onBalcony()
 	p.press("release")
 	p.phase("choosing")

@@ -204,6 +204,7 @@ func (c *crowdedSale) buysASeat() {
 	c.press("hold")
 	c.phase("held")
 	c.until(`$('#queue .countdown').textContent.includes('left to shop')`)
+	c.sheet("open")
 	c.shot("gateway-5-held")
 	c.press("book")
 	c.phase("booked")

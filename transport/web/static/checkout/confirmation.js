@@ -3,7 +3,7 @@ import { placesOf } from './standing.js';
 
 /** Returns what was just booked: its tickets, its code, its seats and its amount. @param {import('./checkout.js').Checkout} checkout @param {import('./lines.js').Lines} lines @param {Node} tickets */
 export function confirmation({ booking, chart, words }, lines, tickets) {
-  const { code } = /** @type {{code?: string}} */ (booking);
+  const { code } = booking;
   const sum = (kind, key, money) => money && h(`p.${kind}`, {}, h('span', {}, words.text(key)), h('strong', {}, words.money(money)));
   return h('div.confirmation', {},
     tickets,
