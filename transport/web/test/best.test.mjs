@@ -84,3 +84,10 @@ test('they are offered at once when no seat is left, and count for the lowest pr
   seats.setFree([0, 1]);
   assert.deepEqual(best.cheapest(), EUR(100));
 });
+
+test('the lowest price is that of a free seat, which may have its own', (t) => {
+  const { best, seats } = searcher(t, {}, { event: { ...EVENT, seat_prices: { s3: EUR(10) } } });
+  assert.deepEqual(best.cheapest(), EUR(10));
+  seats.apply([[3, HELD]], 2);
+  assert.deepEqual(best.cheapest(), EUR(100));
+});

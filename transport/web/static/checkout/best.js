@@ -27,9 +27,14 @@ export class Best {
   constructor(checkout) {
     this.checkout = checkout;
     const { chart } = checkout;
-    const used = new Set(chart.category);
-    this.categories = chart.categories.filter((_, k) => used.has(k));
-    const flags = chart.flags.reduce((all, f) => all | f, 0);
+    // Plain loops, here and in cheapest(): a stadium has 40,000 seats, and both run before a phone's first paint.
+    const used = new Uint8Array(chart.categories.length);
+    let flags = 0;
+    for (let i = 0; i < chart.n; i++) {
+      used[chart.category[i]] = 1;
+      flags |= chart.flags[i];
+    }
+    this.categories = chart.categories.filter((_, k) => used[k]);
     this.hasAccessible = (flags & ACCESSIBLE) > 0;
     this.hasCompanion = (flags & COMPANION) > 0;
   }
@@ -118,10 +123,17 @@ export class Best {
   /** Returns the lowest full price of all that is free. @returns {import('../event/money.js').Money|undefined} */
   cheapest() {
     const { chart, seats, prices, choice, event } = this.checkout;
-    /** One free seat for each price. @type {Map<string|number, number>} */
-    const samples = new Map();
-    seats.state.forEach((state, i) => state === AVAILABLE && samples.set(event.seat_prices?.[chart.ids[i]] ? chart.ids[i] : chart.category[i], i));
-    const all = [...[...samples.values()].map((i) => prices.seat(i)), ...chart.areas.map((_, k) => (choice.standing.left(k) > 0 ? prices.area(k) : undefined))];
+    const own = event.seat_prices ?? {};
+    /** A free seat at the price of each category, and all free seats that have a price of their own. */
+    const [byCategory, special] = [[], []];
+    const { state } = seats;
+    const hasOwn = Object.keys(own).length > 0;
+    for (let i = 0; i < state.length; i++) {
+      if (state[i] !== AVAILABLE) continue;
+      if (hasOwn && Object.hasOwn(own, chart.ids[i])) special.push(i);
+      else byCategory[chart.category[i]] = i;
+    }
+    const all = [...byCategory.concat(special).map((i) => prices.seat(i)), ...chart.areas.map((_, k) => (choice.standing.left(k) > 0 ? prices.area(k) : undefined))];
     return all.filter(Boolean).sort((a, b) => a.amount - b.amount)[0];
   }
 

@@ -69,7 +69,7 @@ export class CheckoutPanel {
     this.element.toggleAttribute('data-empty', this.#waitsForTurn() && !this.basket.tickets.any && !this.basket.waitlist.leads && !this.basket.waitlist.list.waits);
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
+    this.order.render(); // first, because the basket scrolls by the form's height
     this.basket.render();
-    this.order.render();
   }
 }
