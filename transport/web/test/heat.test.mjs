@@ -90,7 +90,7 @@ test('a focus is answered, and only then told of; it outlives a break', async ()
   assert.equal(newest().sent.length, sent);
 });
 
-const chart = { n: 4, ids: ['a', 'b', 'c', 'd'], sections: [{ label: 'S' }, { label: 'T' }] };
+const chart = { n: 4, ids: ['a', 'b', 'c', 'd'], sections: [{ name: 'S' }, { name: 'T' }] };
 
 test('the page sends its focus when the pointer rests, four times a second at most', (t) => {
   let now = 0;

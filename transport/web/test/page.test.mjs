@@ -4,10 +4,11 @@ import { PackedMap } from '../static/client/packed.js';
 import { ACCESSIBLE, readChart } from '../static/event/chart.js';
 import { ServerClock } from '../static/event/clock.js';
 import { contrast, inkOn, mix, parse } from '../static/map/colour.js';
-import { Grid } from '../static/map/grid.js';
+import { Grid } from '../static/map/layout/grid.js';
+import { trace } from '../static/map/layout/outlines.js';
+import { hull } from '../static/map/layout/polygon.js';
 import { sum } from '../static/event/money.js';
 import { Seats } from '../static/event/seats.js';
-import { hull, outline } from '../static/map/shapes.js';
 import { Viewport } from '../static/map/viewport.js';
 import { Words } from '../static/texts/words.js';
 import { random } from './encode.mjs';
@@ -133,7 +134,7 @@ test('the view never loses the house, nor its limits', () => {
   const v = new Viewport({ left: -100, top: -100, right: 900, bottom: 400 });
   v.resize(800, 500);
   for (let k = 0; k < 2000; k++) {
-    if (next() < 0.5) v.panBy((next() - 0.5) * 2000, (next() - 0.5) * 2000);
+    if (next() < 0.5) v.set({ scale: v.scale, tx: v.tx + (next() - 0.5) * 2000, ty: v.ty + (next() - 0.5) * 2000 });
     else v.set(v.zoomed(next() * 800, next() * 500, next() * 4));
     const m = v.toWorld(400, 250);
     assert.ok(m.x > -101 && m.x < 901 && m.y > -101 && m.y < 401);
@@ -166,16 +167,16 @@ test('a move starts and ends where it should', () => {
 
 test('outlines follow steps, turn rows the same way, and survive odd rows', () => {
   const c = readChart(house());
-  const points = outline(c, c.sections[0]);
+  const points = trace(c, c.sections[0]);
   assert.equal(points.length, 4 + 1 + 4 + 1);
   const zigzag = readChart({ sections: [{ name: 'S', rows: [{ name: '1', seats: [0, 10, 20].map((x) => ({ seat_id: `a${x}`, x, y: 0 })) }, { name: '2', seats: [20, 10, 0].map((x) => ({ seat_id: `b${x}`, x, y: 12 })) }] }] });
-  const [first, ...rest] = outline(zigzag, zigzag.sections[0]);
+  const [first, ...rest] = trace(zigzag, zigzag.sections[0]);
   assert.deepEqual(first, [0, 0]);
   assert.deepEqual(rest.at(-1), [0, 12]);
   const apart = readChart({ sections: [{ name: 'S', rows: [0, 500, 20, 700].map((x, r) => ({ name: String(r), seats: [{ seat_id: `s${r}`, x, y: r * 90 }] })) }] });
-  assert.ok(outline(apart, apart.sections[0]).length >= 3);
+  assert.ok(trace(apart, apart.sections[0]).length >= 3);
   const box = readChart({ sections: [{ name: 'S', rows: [{ name: '', seats: [0, 1, 2, 3, 4, 5].map((i) => ({ seat_id: `b${i}`, x: (i % 2) * 10, y: (i >> 1) * 12 })) }] }] });
-  assert.deepEqual(outline(box, box.sections[0]), [[0, 0], [10, 0], [10, 24], [0, 24]], 'a box of pairs');
+  assert.deepEqual(trace(box, box.sections[0]), [[0, 0], [10, 0], [10, 24], [0, 24]], 'a box of pairs');
   assert.deepEqual(hull([[0, 0], [4, 0], [4, 4], [0, 4], [2, 2]]).length, 4);
 });
 

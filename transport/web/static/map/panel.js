@@ -45,7 +45,7 @@ export class MapPanel {
     const { words } = this;
     const zoom = (id, label, sign, onclick) => iconButton(sign, id, words.text(label), onclick, { id });
     this.listButton = button('chip.quiet', 'list', words.text('list.button'), () => this.#toggleList(), { icon: 'list', 'aria-expanded': 'false', 'aria-controls': 'pane' });
-    this.key = h('div.legend', { id: 'legend', role: 'group', tabIndex: 0, 'aria-label': words.text('legend.title') }); // it may scroll
+    this.key = h('div.legend', { id: 'legend', role: 'region', tabIndex: 0, 'aria-label': words.text('legend.title') }); // it may scroll
     this.filterBox = h('details.filter', { id: 'filter', hidden: true });
     this.areaBox = h('div.areas', { id: 'areas', hidden: true });
     this.listBox = h('div.list', { id: 'list', role: 'group', 'aria-label': words.text('list.title') });

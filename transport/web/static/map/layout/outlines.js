@@ -46,7 +46,7 @@ export function outlinesOn(chart, floor) {
  * @param {{rows: number[]}} section
  * @returns {[number, number][]}
  */
-function trace(chart, section) {
+export function trace(chart, section) {
   const rows = section.rows.map((r) => chart.rows[r]).filter((r) => r.count > 0);
   if (rows.length < 2) return hull(rows.flatMap((r) => seatsOf(chart, r, false))); // the seats of one row may be in several lines
   const ends = aligned(chart, rows);
