@@ -13,8 +13,6 @@ export const SMALL = 11;
 const BADGE = 16;
 /** A text of the chart can be read from this size on, CSS pixels. */
 const LEGIBLE = 6;
-/** A section's name keeps about this far from another section above or below it, if it can, CSS pixels. */
-const ALONE = 24;
 /** How far a label may be from what it names, CSS pixels. */
 const REACH = 220;
 /** The number of sections, sampled across the floor, that decide between full and short names. */
@@ -152,13 +150,9 @@ export class LabelPlan {
     if (!section.title || layout.written.get(section.title.toLowerCase()) * this.scale >= LEGIBLE) return null; // the chart says it itself
     const text = cut(section.title, 28);
     if (!this.overview) {
-      const label = { kind: 'section', of: s, text, size: this.pitch < ROWS_FROM ? SMALL : 13 };
-      const points = [...this.#edges(section), ...sidesOf(section.box, this.pitch < ROWS_FROM ? 0 : 2 * SEAT_PITCH)];
-      const sectionNear = (x, y, reach) => chart.section[layout.grid.nearest(x, y, reach)] ?? s;
-      // Between two sections a name could be that of either, so any other place comes first.
-      const isAlone = ({ x, y }) => [-1, 1].every((side) => sectionNear(x, y + (side * ALONE) / this.scale, ALONE / this.scale) === s);
-      const isNearest = ({ x, y }) => sectionNear(x, y, 4 * SEAT_PITCH) === s;
-      return this.#beside(label, points, (at) => isNearest(at) && isAlone(at), s) ?? this.#beside(label, points, isNearest, s);
+      const isNearest = ({ x, y }) => (chart.section[layout.grid.nearest(x, y, 4 * SEAT_PITCH)] ?? s) === s;
+      const size = this.pitch < ROWS_FROM ? SMALL : 13;
+      return this.#beside({ kind: 'section', of: s, text, size }, [...this.#edges(section), ...sidesOf(section.box, this.pitch < ROWS_FROM ? 0 : 2 * SEAT_PITCH)], isNearest, s);
     }
     const { full, two, largest } = (this.#style ??= this.#decideStyle());
     for (const place of this.#inside(full ? text : shortName(text), two ? this.countOf(section.seats, false) : '', outline, section)) {
