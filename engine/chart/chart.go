@@ -55,6 +55,7 @@ type Row struct {
 // because that fits into the padding of Row.
 type RowKind uint8
 
+// The kinds of rows. A booth is a row of one seat.
 const (
 	RowOrdinary RowKind = iota
 	RowTable

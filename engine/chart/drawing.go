@@ -27,8 +27,8 @@ type Drawing struct {
 	AreaID       string // what RoleArea refers to
 
 	X, Y          *float64 // the centre
-	Width, Height float64
-	Rotation      float64 // degrees clockwise about the centre, −360…360
+	Width, Height float64  // before rotation
+	Rotation      float64  // degrees clockwise about the centre, −360…360
 	CornerRadius  float64
 	Points        []Point
 
@@ -47,6 +47,7 @@ type Drawing struct {
 // DrawingKind is the form of a drawing.
 type DrawingKind string
 
+// The kinds of drawings.
 const (
 	DrawRect    DrawingKind = "rect"
 	DrawEllipse DrawingKind = "ellipse"
@@ -60,6 +61,7 @@ const (
 // Role says what a rect, an ellipse or a polygon stands for. It may be empty.
 type Role string
 
+// The roles of shapes.
 const (
 	RoleStage   Role = "stage"
 	RolePitch   Role = "pitch"   // a football pitch, whose markings the seat map draws
