@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/holdings"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/internal/watch"
@@ -311,4 +312,72 @@ func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
 		return nil, err
 	}
 	return all, nil
+}
+
+// EventRevision tells the states of an event's settings apart.
+type EventRevision struct {
+	Epoch           string // as in Event, like the next field
+	SettingsVersion uint32
+	Cancelled       bool // a cancellation does not change SettingsVersion
+}
+
+// EventRevision is a cheap way to find out whether an event's settings have changed, or it was cancelled. Errors: ErrUnknownEvent,
+// read errors.
+func (e *Engine) EventRevision(ctx context.Context, eventID string) (EventRevision, error) {
+	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (EventRevision, error) {
+		return EventRevision{v.Epoch, v.Version, v.Office.IsCancelled(v.No)}, nil
+	})
+}
+
+// Holdings names what one holder has at an event. A hold or a booking over several events is among those of each event.
+type Holdings struct {
+	HolderID  string
+	Holds     []Holding // the active ones
+	Bookings  []Holding // including cancelled ones
+	Entries   []Holding // the newest entry of the waiting list, in any state
+	Truncated bool      // the holder has had more than 100 of a kind, and older ones are missing
+}
+
+// Holding is a hold, a booking or an entry of a waiting list.
+type Holding struct {
+	ID string // its hold_id, booking_id or entry_id
+	// Revision is opaque, and the same on all replicas. It changes when a hold is extended or paid for, with each change of a booking that
+	// the feed reports, and with an entry. For a party with more than 8 ahead of it, only a change of that number by a fifth or
+	// more is sure to count.
+	Revision string
+}
+
+// HolderWatcher follows what any number of holders have at one event, on the local replica. A poll costs about as much as has
+// changed, plus one scan of the event for all holders that are new to it. Claims do no work for it. It must not be used
+// concurrently, and need not be closed.
+type HolderWatcher struct {
+	e       *Engine
+	eventID string
+	tracker holdings.Tracker
+}
+
+// WatchHolders returns a watcher that follows no holder yet.
+func (e *Engine) WatchHolders(eventID string) *HolderWatcher {
+	return &HolderWatcher{e: e, eventID: eventID}
+}
+
+// Follow makes the next Poll return a holder's holdings, even if they are empty or were returned before, and later ones when they
+// have changed. holderID must be as CanonicalHolderID returns it.
+func (w *HolderWatcher) Follow(holderID string) { w.tracker.Follow(holderID) }
+
+// Unfollow ends all Follows of a holder.
+func (w *HolderWatcher) Unfollow(holderID string) { w.tracker.Unfollow(holderID) }
+
+// Poll returns the holdings that have changed since the last poll, in no order. It does not wait for a change. The result is valid
+// even with an error, and the next poll has the rest. Errors: ErrUnknownEvent, read errors.
+func (w *HolderWatcher) Poll(ctx context.Context) ([]Holdings, error) {
+	ref, _, err := w.e.find(ctx, catalog.EventID(w.eventID))
+	if err != nil {
+		return nil, err
+	}
+	changed, err := w.tracker.Poll(ctx, ref)
+	item := func(i holdings.Item) Holding { return Holding(i) }
+	return convert(changed, func(h holdings.Holdings) Holdings {
+		return Holdings{h.Holder, convert(h.Holds, item), convert(h.Bookings, item), convert(h.Entries, item), h.Truncated}
+	}), err
 }

@@ -292,6 +292,15 @@ var socketRights = map[string]struct {
 		return fmt.Sprintf(`{"id":7,"focus":{"event_id":%q,"section":"S1"}}`, w.event)
 	}, allOK},
 	"unsubscribe": {func(w *rightsWorld) string { return fmt.Sprintf(`{"id":7,"unsubscribe":{"event_id":%q}}`, w.event) }, allOK},
+	"subscribeSettings": {func(w *rightsWorld) string {
+		return fmt.Sprintf(`{"id":7,"subscribe":{"event_id":%q,"topic":"settings"}}`, w.event)
+	}, allOK},
+	"subscribeHolder": {
+		func(w *rightsWorld) string {
+			return fmt.Sprintf(`{"id":7,"subscribe":{"event_id":%q,"topic":"holder","holder_id":%q}}`, w.event, w.holder)
+		},
+		"unauthenticated unauthenticated   ok forbidden unknown_event   ok ok ok ok   unknown_event unknown_event unknown_event",
+	},
 	"subscribeHold": {
 		func(w *rightsWorld) string {
 			return fmt.Sprintf(`{"id":7,"subscribe":{"hold_id":%q}}`, w.newHold().HoldID)

@@ -182,8 +182,23 @@ func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Ca
 	case c.upstream != nil:
 		return c.upstream.Identify(ctx, client)
 	default:
-		return c.ofClient(ctx, &client, c.requestOf(ctx, &client, socketRequest))
+		asSent := c.requestOf(ctx, &client, socketRequest)
+		caller, err := c.ofClient(ctx, &client, asSent)
+		if asSent != nil && caller.Holder == "" {
+			caller.Holder = holderIn(asSent.Header)
+		}
+		return caller, err
 	}
+}
+
+// holderIn returns the holder to whom Config.Callers has confined a websocket, since a tunnel has no headers. If the header is
+// malformed, that is one whom no subscription can name.
+func holderIn(h http.Header) string {
+	holder, err := dispatch.SocketHolder("", h[dispatch.HolderHeader], "")
+	if err != nil {
+		return "\x00"
+	}
+	return holder
 }
 
 func socketRequest() *http.Request {

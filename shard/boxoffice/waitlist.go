@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 )
@@ -404,6 +405,29 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 // PartyOf returns the number of a holder's newest party; 0: there is none, or it was forgotten. Read-only.
 func (o *Office) PartyOf(event uint32, holder string) uint32 {
 	return o.read(event).waitlist.byHolder[holder]
+}
+
+// PartyStamp returns a number that changes with party n, and how many are ahead of it if it waits. It is much cheaper than Party.
+// Read-only.
+func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int) {
+	w := &o.read(event).waitlist
+	c := w.table.Get(n)
+	if c == nil {
+		return 0, 0
+	}
+	status := c.r.status(o.seats.Event(event), now)
+	if status == PartyWaiting {
+		ahead, _ = slices.BinarySearch(w.waiting, n)
+	}
+	return frame.Mix(c.sum, uint64(status)), ahead
+}
+
+// WaitlistStamp returns a number that changes with the PartyStamp of any party, except when an offer ends. Read-only.
+func (o *Office) WaitlistStamp(event uint32, now int64) uint64 {
+	if o.seats.Event(event).SaleOver(now) {
+		return o.read(event).waitlist.digest(1)
+	}
+	return o.read(event).waitlist.digest(0)
 }
 
 // Parties returns up to most parties of an event with numbers above after, in the order in which they joined.

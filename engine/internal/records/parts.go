@@ -107,6 +107,16 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	return Ref{first, bundle.Parts[0].Booking}, err
 }
 
+// WholeHold is WholeBooking for a hold. Its error is then ErrUnknownHold.
+func WholeHold(ctx context.Context, h Ref) (Ref, error) {
+	whole, ok, err := wholeHold(h.Event.Replicas, position{h.Event.Group, h.Event.No, h.Number})
+	if !ok || err != nil {
+		return Ref{}, cmp.Or(err, inventory.ErrUnknownHold)
+	}
+	first, err := h.Event.Catalog.ByNumber(ctx, whole.group, whole.event)
+	return Ref{first, whole.number}, err
+}
+
 // wholeHold returns the position of the hold that contains one event's hold: the first part of its bundle, or else at
 // itself. ok is false if the group of the first event does not know the bundle.
 func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err error) {

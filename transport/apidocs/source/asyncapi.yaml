@@ -5,8 +5,8 @@ info:
   version: v1
   license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0'}
   description: |
-    A single websocket at `/v1/live`, on any node, streams changes to seats, holds and waiting room places. It also accepts
-    [API calls](#calls). [The JavaScript client](/docs/reference/javascript-client#live-updates) implements everything on this page,
+    A single websocket at `/v1/live`, on any node, streams changes to seats, an event's settings, a holder's tickets, holds and
+    waiting room places. It also accepts [API calls](#calls). [The JavaScript client](/docs/reference/javascript-client#live-updates) implements everything on this page,
     so read on only if you are writing your own client. The protocol is also described in [AsyncAPI 3](/asyncapi.json).
 
     ```text
@@ -32,10 +32,47 @@ info:
     event's subscribers once; new subscribers are notified after their snapshot. The response to a subscription is current unless a
     `stale` frame immediately follows it.
 
+    ## Prices, dates and cancellations
+
+    The topic `settings` reports each change of an event's settings, and its cancellation. The first frame has only the current
+    version, for comparison with the event that you have read. Later frames include the [event](/docs/api/events#event).
+
+    ```text
+    → {"id":2,"subscribe":{"event_id":"metalist:2030-05-01:19:30","topic":"settings"}}
+    ← {"id":2,"settings":{"event_id":"metalist:2030-05-01:19:30","epoch":"…","settings_version":1,"spread_seconds":1}}
+    ← {"settings":{"event_id":"metalist:2030-05-01:19:30","epoch":"…","settings_version":2,"event":{"prices":{…},…}}}
+    ```
+
+    `event` is left out if it is longer than 16 KiB, or if you may see more of it than visitors do, such as reserved ticket types.
+    [Read the event](/docs/api/events#read-an-event) then, at a random time within `spread_seconds`. Ignore a frame that is older than
+    what you have: after a reconnect, the node may be behind.
+
+    ## A holder's tickets
+
+    The topic `holder` names one holder's active holds, bookings and waiting list entry at an event, each with a revision. A frame
+    follows within about a second of a change, whoever made it.
+
+    ```text
+    → {"id":3,"subscribe":{"event_id":"metalist:2030-05-01:19:30","topic":"holder","holder_id":"ada"}}
+    ← {"id":3,"holder":{"event_id":"metalist:2030-05-01:19:30","holder_id":"ada","holds":{},"bookings":{"book_5d2e":"Zk3…"},"entries":{}}}
+    ```
+
+    Each frame is complete, so a reconnect needs no cursor. Read by id what has a new revision, and what you know but the frame lacks:
+    either it has ended, or the node is behind. Revisions are the same on all nodes. A buyer who has nothing thus makes no call.
+
+    | a revision changes | |
+    |---|---|
+    | of a hold | when it is extended, and when a payment begins or fails |
+    | of a booking | with each change that the [feed](/docs/api/feed) reports, such as a cancellation, a move, a resale, a reissue or a check-in |
+    | of an entry | with its status, ticket types and voucher, and with `ahead`: at each step up to 8, and beyond that at the latest when it has fallen by a fifth |
+
+    You may subscribe to a holder whose holds you may [list](/docs/api/reservations#list-a-holders-holds). A server that lacks a topic
+    responds with `bad_request`, and you should poll instead. Older releases lack both topics. A server with `--no-calls` lacks `holder`.
+
     ## Keys and tokens
 
-    Even after [keys](/docs/api/keys) are created, anyone can open the websocket and subscribe to seats and heat. To hold seats, or
-    to subscribe to a hold or a waiting room place, authenticate by sending a key or buyer token in an [`auth`](#authenticate)
+    Even after [keys](/docs/api/keys) are created, anyone can open the websocket and subscribe to seats, settings and heat. To hold seats, or
+    to subscribe to a hold, a holder or a waiting room place, authenticate by sending a key or buyer token in an [`auth`](#authenticate)
     frame. Server-side clients can instead send the `Authorization` header in the handshake.
 
     ```text
@@ -95,6 +132,8 @@ channels:
     bindings: {ws: {method: GET}}
     messages:
       subscribeEvent: {$ref: '#/components/messages/subscribeEvent'}
+      subscribeSettings: {$ref: '#/components/messages/subscribeSettings'}
+      subscribeHolder: {$ref: '#/components/messages/subscribeHolder'}
       subscribeHold: {$ref: '#/components/messages/subscribeHold'}
       subscribeTicket: {$ref: '#/components/messages/subscribeTicket'}
       unsubscribe: {$ref: '#/components/messages/unsubscribe'}
@@ -113,6 +152,8 @@ channels:
       binary: {$ref: '#/components/messages/binary'}
       stale: {$ref: '#/components/messages/stale'}
       fresh: {$ref: '#/components/messages/fresh'}
+      settings: {$ref: '#/components/messages/settings'}
+      holder: {$ref: '#/components/messages/holder'}
       hold: {$ref: '#/components/messages/hold'}
       subscribeEntry: {$ref: '#/components/messages/subscribeEntry'}
       waitlist: {$ref: '#/components/messages/waitlist'}
@@ -130,6 +171,8 @@ operations:
     channel: {$ref: '#/channels/live'}
     messages:
     - {$ref: '#/channels/live/messages/subscribeEvent'}
+    - {$ref: '#/channels/live/messages/subscribeSettings'}
+    - {$ref: '#/channels/live/messages/subscribeHolder'}
     - {$ref: '#/channels/live/messages/subscribeHold'}
     - {$ref: '#/channels/live/messages/subscribeEntry'}
     - {$ref: '#/channels/live/messages/subscribeTicket'}
@@ -148,6 +191,8 @@ operations:
     - {$ref: '#/channels/live/messages/binary'}
     - {$ref: '#/channels/live/messages/stale'}
     - {$ref: '#/channels/live/messages/fresh'}
+    - {$ref: '#/channels/live/messages/settings'}
+    - {$ref: '#/channels/live/messages/holder'}
     - {$ref: '#/channels/live/messages/hold'}
     - {$ref: '#/channels/live/messages/waitlist'}
     - {$ref: '#/channels/live/messages/queue'}
@@ -248,6 +293,41 @@ components:
                   version: {type: integer, format: int64}
               heat: {type: boolean, default: false, description: 'Also send the seats'' [heat](#heat).'}
       examples: [{name: again, payload: {id: 1, subscribe: {event_id: 'metalist:2030-05-01:19:30', since: {epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, version: 7}}}}]
+    subscribeSettings:
+      title: Subscribe to an event's settings
+      summary: 'The server responds with a `settings` frame, and sends another when [prices, dates or rules change](#prices-dates-and-cancellations), or the event is cancelled.'
+      payload:
+        type: object
+        additionalProperties: false
+        required: [id, subscribe]
+        properties:
+          id: {$ref: '#/components/schemas/ID'}
+          subscribe:
+            type: object
+            additionalProperties: false
+            required: [event_id, topic]
+            properties:
+              event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
+              topic: {type: string, const: settings}
+      examples: [{name: settings, payload: {id: 6, subscribe: {event_id: 'metalist:2030-05-01:19:30', topic: settings}}}]
+    subscribeHolder:
+      title: Subscribe to a holder
+      summary: 'The server responds with a `holder` frame, and sends another when [something of the holder changes](#a-holders-tickets).'
+      payload:
+        type: object
+        additionalProperties: false
+        required: [id, subscribe]
+        properties:
+          id: {$ref: '#/components/schemas/ID'}
+          subscribe:
+            type: object
+            additionalProperties: false
+            required: [event_id, topic, holder_id]
+            properties:
+              event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
+              topic: {type: string, const: holder}
+              holder_id: {type: string, description: 'It must match a buyer''s token, and the `Usher-Holder` header of the handshake.'}
+      examples: [{name: holder, payload: {id: 7, subscribe: {event_id: 'metalist:2030-05-01:19:30', topic: holder, holder_id: ada}}}]
     subscribeHold:
       title: Subscribe to a hold
       summary: 'The server responds with a `hold` frame, and sends another whenever the `status`, `expires_at` or `payment` changes, even after the hold has ended.'
@@ -283,7 +363,7 @@ components:
       examples: [{name: ticket, payload: {id: 3, subscribe: {ticket: tick_9x2m}}}]
     unsubscribe:
       title: Unsubscribe
-      summary: 'Ends the subscription to one event, hold, entry or ticket. The server responds with `ok`.'
+      summary: 'Ends the subscription to one event, topic, hold, entry or ticket. The server responds with `ok`.'
       payload:
         type: object
         additionalProperties: false
@@ -295,6 +375,8 @@ components:
             additionalProperties: false
             properties:
               event_id: {$ref: 'openapi.yaml#/components/schemas/EventID', description: The event to unsubscribe from.}
+              topic: {type: string, enum: [settings, holder], description: 'With `event_id`. Without it, the subscription to the seats ends.'}
+              holder_id: {type: string, description: As in the subscription.}
               hold_id: {type: string}
               entry_id: {type: string}
               ticket: {type: string}
@@ -500,6 +582,42 @@ components:
         required: [fresh]
         properties: {fresh: {type: object, required: [event_id], properties: {event_id: {type: string}}}}
       examples: [{name: fresh, payload: {fresh: {event_id: 'hall:2030-05-01'}}}]
+    settings:
+      title: An event's settings
+      payload:
+        type: object
+        required: [settings]
+        properties:
+          id: {type: integer, format: int64, description: Only in the response to the subscription.}
+          settings:
+            type: object
+            required: [event_id, epoch, settings_version]
+            properties:
+              event_id: {type: string}
+              epoch: {type: string, description: The version counts within this epoch.}
+              settings_version: {type: integer}
+              cancelled: {type: boolean, description: 'A cancellation does not change `settings_version`.'}
+              event: {type: object, description: 'The [event](/docs/api/events#event) at that version.'}
+              spread_seconds: {type: integer, description: 'Without `event`: if you must read it, do so at a random time within this many seconds.'}
+      examples: [{name: first, payload: {id: 6, settings: {event_id: 'hall:2030-05-01', epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, settings_version: 2, spread_seconds: 1}}}]
+    holder:
+      title: What a holder has
+      payload:
+        type: object
+        required: [id, holder]
+        properties:
+          id: {type: integer, format: int64, description: That of the subscription.}
+          holder:
+            type: object
+            required: [event_id, holder_id, holds, bookings, entries]
+            properties:
+              event_id: {type: string}
+              holder_id: {type: string}
+              holds: {type: object, additionalProperties: {type: string}, description: 'The revision of each active hold, by `hold_id`.'}
+              bookings: {type: object, additionalProperties: {type: string}, description: 'The revision of each booking, by `booking_id`. Cancelled ones are included.'}
+              entries: {type: object, additionalProperties: {type: string}, description: 'The revision of the newest waiting list entry, by `entry_id`.'}
+              truncated: {type: boolean, description: 'The holder has had more than 100 holds or bookings at once, and older ones are missing.'}
+      examples: [{name: offer, payload: {id: 7, holder: {event_id: 'hall:2030-05-01', holder_id: ada, holds: {hold_7f3k: q1LmXw3dT0aB}, bookings: {}, entries: {wait_3m8k: Zk3PZ8u-c9Qe}}}}]
     hold:
       title: A hold
       payload:

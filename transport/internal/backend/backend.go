@@ -27,6 +27,10 @@ type Backend struct {
 	WaitlistEntry func(ctx context.Context, entryID string) (engine.WaitlistEntry, error)
 	// Published is [engine.Engine.Published].
 	Published func(ctx context.Context, eventID string) (bool, error)
+	// Settings returns an event's settings as this server has them: only their revision, unless they are newer than known.
+	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
+	// WatchHolders is nil for an engine without it.
+	WatchHolders func(eventID string) *engine.HolderWatcher
 
 	// The next three are faster or stricter forms of Hold, Chart and Ready. They are not taken from Core, because that would
 	// bypass a wrapper's own Hold, Chart or Ready.
@@ -77,6 +81,8 @@ func Resolve(e Engine, streams Streams, ownAuth bool) *Backend {
 		b.Integrations = integrations()
 	}
 	b.WaitlistEntry = Method(b, "WaitlistEntry", b.Core.WaitlistEntry)
+	b.Settings = b.settingsReader(Method(b, "EventRevision", b.Core.EventRevision))
+	b.WatchHolders = Method(b, "WatchHolders", b.Core.WatchHolders)
 	if own, ok := e.(batcher); ok {
 		b.HoldAsync = own.HoldAsync
 	}

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"errors"
+	"net/http"
 	"net/url"
 	"strings"
 
@@ -45,6 +46,12 @@ func (r *Request) Claimant() string {
 		r.ActFor(holder)
 	}
 	return holder
+}
+
+// SocketHolder returns the holder that a subscription is for. own is the holder of the caller, opened has the values of the header
+// with which its websocket was opened, and named is the subscription's holder_id. They must agree.
+func SocketHolder(own string, opened []string, named string) (string, error) {
+	return actingHolder(own, http.Header{HolderHeader: opened}, named)
 }
 
 // actingHolder returns the holder that a request acts for. own is the holder that the caller's token names, "" if there is none.

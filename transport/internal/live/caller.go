@@ -81,9 +81,9 @@ func (c *conn) authenticate(req clientFrame) error {
 
 // become makes the client another caller. The caller of this method holds following.
 func (c *conn) become(caller engine.Caller) {
-	before := engine.CallerFrom(c.ctx).Identity
+	before := engine.CallerFrom(c.ctx)
 	c.ctx = engine.WithCaller(c.life, caller)
-	if !keepsReach(before, caller.Identity) {
+	if !keepsReach(before.Identity, caller.Identity) || caller.Holder != "" && caller.Holder != before.Holder {
 		c.endPrivate(errOther)
 	}
 	for _, s := range c.subs {
@@ -110,7 +110,7 @@ func (c *conn) tokenEnded(why error) {
 	c.endPrivate(why)
 }
 
-// endPrivate ends the subscriptions that not everybody may have: those to holds and queue tickets. The caller holds following.
+// endPrivate ends the subscriptions that not everybody may have: those to holds, holders and queue tickets. The caller holds following.
 func (c *conn) endPrivate(why error) {
 	for key, s := range c.subs {
 		if s.isPrivate() {
@@ -129,7 +129,7 @@ func (c *conn) followsPrivate() bool {
 	return false
 }
 
-func (s *sub) isPrivate() bool { return s.isSwept() || s.ticket != nil }
+func (s *sub) isPrivate() bool { return s.isSwept() || s.ticket != nil || s.topic == topicHolder }
 
 // followableHold returns a hold that the client may follow.
 func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, error) {

@@ -75,7 +75,7 @@ type closeFrame struct {
 }
 
 // sub is one subscription. With ticket set it follows a queue ticket and has no hub. With holdID set it follows a hold,
-// with entryID an entry of a waiting list, otherwise an event's seats.
+// with entryID an entry of a waiting list, otherwise a topic of an event.
 type sub struct {
 	// A broadcast reads only these four, which share a cache line.
 	conn          *conn
@@ -89,6 +89,9 @@ type sub struct {
 	tunnel    *tunnel
 	holdID    string
 	entryID   string
+	topic     topic
+	holderID  string            // of topicHolder; canonical
+	key       string            // in conn.subs
 	heat      *heatFollow       // nil if the client did not ask for the event's heat
 	place     int               // used by the hub: its index in subs plus 1; 0 if it is not there
 	since     *knownVersion     // used by the hub: the version that the client has; nil if it has none

@@ -46,14 +46,16 @@ type hub struct {
 	inbox[op] // also wakes the hub for work left over from the last tick
 
 	// Used only by the hub's goroutine.
-	epoch   string
-	version uint64
-	areas   []engine.AreaFree // all areas at version; nil while not known
-	subs    []*sub
-	pending []*sub // not in subs yet: they need a snapshot, or the changes since their version
-	holds   holdSweep
-	heat    heatFeed
-	stale   staleFeed
+	epoch    string
+	version  uint64
+	areas    []engine.AreaFree // all areas at version; nil while not known
+	subs     []*sub
+	pending  []*sub // not in subs yet: they need a snapshot, or the changes since their version
+	holds    holdSweep
+	holders  holderFeed
+	settings settingsFeed
+	heat     heatFeed
+	stale    staleFeed
 
 	backwards bool // the order of the last delta; see inTurns
 }
@@ -109,10 +111,13 @@ func (h *hub) run() {
 			return
 		case <-h.watcher.Signal():
 			h.holds.markAll()
+			h.settings.due = true
+		case <-h.holders.C():
+			h.holders.due = true
 		case <-h.heat.C():
 			h.heat.due = true
 		case <-h.stale.ticker.C:
-			h.stale.due = true
+			h.stale.due, h.settings.due = true, true
 		case <-h.rung:
 		}
 		start, pause := time.Now(), h.server.limits.Tick
@@ -144,7 +149,7 @@ func (h *hub) closeAll(reason string) {
 	h.server.forget(h)
 	h.server.mu.Unlock()
 	h.handleOps()
-	for _, list := range [][]*sub{h.pending, h.holds.subs} {
+	for _, list := range [][]*sub{h.pending, h.holds.subs, h.holders.all(), h.settings.all()} {
 		for _, s := range list {
 			s.conn.close(CloseRestart, reason)
 		}
@@ -169,29 +174,47 @@ func (h *hub) tick() error {
 	if err := h.holds.sweep(h.ctx, h.server.engine, h.ring); err != nil {
 		return err
 	}
+	if err := h.settings.sendUpdates(h); err != nil {
+		return err
+	}
+	if err := h.holders.sendUpdates(h); err != nil {
+		return err
+	}
 	return h.heat.sendUpdates(h)
 }
 
 // handleOps carries out all posted ops, in order.
 func (h *hub) handleOps() {
 	for _, o := range h.take() {
-		h.heat.handleOp(o)
-		switch {
-		case o.verb == look:
-		case o.sub.isSwept() && o.verb == join:
-			h.holds.add(o.sub)
-		case o.sub.isSwept():
-			h.holds.remove(o.sub)
-		case o.verb == leave:
-			h.leave(o.sub)
-		case o.verb == rejoin:
-			if h.removeFollower(o.sub) { // otherwise it already waits for a snapshot, or has left
-				o.sub.since = nil
-				h.pending = append(h.pending, o.sub)
-			}
-		default:
+		h.handleOp(o)
+	}
+}
+
+func (h *hub) handleOp(o op) {
+	h.heat.handleOp(o)
+	switch {
+	case o.verb == look:
+	case o.sub.topic == topicHolder && o.verb == join:
+		h.holders.add(h, o.sub)
+	case o.sub.topic == topicHolder:
+		h.holders.remove(o.sub)
+	case o.sub.topic == topicSettings && o.verb == join:
+		h.settings.add(o.sub)
+	case o.sub.topic == topicSettings:
+		h.settings.remove(o.sub)
+	case o.sub.isSwept() && o.verb == join:
+		h.holds.add(o.sub)
+	case o.sub.isSwept():
+		h.holds.remove(o.sub)
+	case o.verb == leave:
+		h.leave(o.sub)
+	case o.verb == rejoin:
+		if h.removeFollower(o.sub) { // otherwise it already waits for a snapshot, or has left
+			o.sub.since = nil
 			h.pending = append(h.pending, o.sub)
 		}
+	default:
+		h.pending = append(h.pending, o.sub)
 	}
 }
 

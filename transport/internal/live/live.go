@@ -1,4 +1,4 @@
-// Package live pushes changes to an event's seats, a hold or a queue ticket to browsers and shops over websockets.
+// Package live pushes changes to an event's seats and settings, a holder, a hold or a queue ticket to browsers and shops over websockets.
 //
 //	live       the server, which has all websockets and hubs and closes them
 //	conn       one websocket: a reader, a writer, and a queue of frames to send, bounded in bytes
@@ -9,6 +9,8 @@
 //	subscribe  reads the client's other requests; focus: the request that says what the client looks at
 //	hub        one goroutine for each event: reads each change once (advance) and sends it to all followers
 //	heatfeed   sends how contested the seats are, once a second; its frames are dropped first when a queue is full
+//	holders    tells each follower of a holder which holds, bookings and entries of the waiting list the holder has
+//	settings   sends an event's prices, date and cancellation
 //	roomhub    one goroutine for each waiting room: sends each follower of a ticket its place, more often near the
 //	           front (ticketfollow), and sends everyone in a lobby the same frame (roomfacts)
 //	inbox      the requests of connections to a hub of either kind

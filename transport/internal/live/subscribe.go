@@ -14,12 +14,23 @@ const askTimeout = 5 * time.Second
 
 var tooManySubscriptions = problem.Kind{Status: 429, Code: "too_many_subscriptions", Title: "Too many subscriptions", Retryable: false}
 
+// topic is what a subscription to an event is about.
+type topic string
+
+const (
+	topicSeats    topic = ""
+	topicSettings topic = "settings"
+	topicHolder   topic = "holder"
+)
+
 // clientFrame is a client's request: to subscribe, to unsubscribe or to set a focus, about exactly one thing. Or it says who
 // the client is.
 type clientFrame struct {
 	id         uint64
 	subscribe  bool // false: unsubscribe, or a focus if sight is set
 	eventID    string
+	topic      topic
+	holderID   string // of topicHolder, as the client wrote it
 	holdID     string
 	entryID    string
 	ticket     string
@@ -87,7 +98,10 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 	if named != 1 {
 		body.Refuse(verb, "must name exactly one of event_id, hold_id, entry_id and ticket")
 	}
-	if req.subscribe && req.eventID != "" {
+	if req.eventID != "" {
+		req.readTopic(subject)
+	}
+	if req.subscribe && req.eventID != "" && req.topic == topicSeats {
 		if subject.Has("since") {
 			since := subject.Object("since")
 			req.since = &knownVersion{epoch: since.Text("epoch"), version: uint64(since.Integer("version", 0, request.MaxExact))}
@@ -96,6 +110,16 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 		req.heat = subject.Flag("heat", false)
 	}
 	_ = subject.Done()
+}
+
+func (req *clientFrame) readTopic(subject *request.Fields) {
+	switch req.topic = topic(subject.OptionalText("topic")); req.topic {
+	case topicSeats, topicSettings:
+	case topicHolder:
+		req.holderID = subject.Text("holder_id")
+	default:
+		subject.Refuse("topic", "must be settings or holder; omit it for the seats")
+	}
 }
 
 // key names a subscription of a connection. There is one for each thing that readSubject reads.
@@ -107,6 +131,8 @@ func (req *clientFrame) key() string {
 		return "entry " + req.entryID
 	case req.ticket != "":
 		return "ticket " + req.ticket
+	case req.topic != topicSeats:
+		return fmt.Sprintf("%s %q %s", req.topic, req.eventID, req.holderID)
 	}
 	return "event " + req.eventID
 }
@@ -143,7 +169,9 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 		err = c.focus(req)
 	case !req.subscribe:
 		c.unsubscribe(req.key())
-		c.unfocus(req.eventID)
+		if req.topic == topicSeats {
+			c.unfocus(req.eventID)
+		}
 		c.send(jsonFrame("ok", okMessage{req.id, true}))
 	case req.ticket != "":
 		err = c.subscribeTicket(req)
@@ -167,13 +195,18 @@ func (c *conn) subscribe(req clientFrame) error {
 	}
 	ctx, cancel := c.asking(c.ctx)
 	defer cancel()
-	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, since: req.since, heat: c.heatOf(req)}
-	if s.isSwept() && c.server.Tunnels != nil {
+	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic, since: req.since, heat: c.heatOf(req)}
+	var err error
+	if s.topic == topicHolder {
+		if s.holderID, err = c.followableHolder(ctx, req); err != nil {
+			return err
+		}
+	}
+	if s.isPrivate() && c.server.Tunnels != nil {
 		return c.followUpstream(ctx, req)
 	}
 	var hold engine.Hold
 	var entry engine.WaitlistEntry
-	var err error
 	eventID := req.eventID
 	switch {
 	case s.holdID != "":
@@ -196,17 +229,23 @@ func (c *conn) subscribe(req clientFrame) error {
 	if err != nil {
 		return err
 	}
+	if s.topic == topicSettings {
+		if err := c.server.checkSettings(ctx, eventID); err != nil {
+			return err
+		}
+	}
 	if s.hub, err = c.server.attach(eventID, cursor); err != nil {
 		return err
 	}
 	c.add(req.key(), s)
-	if s.holdID != "" {
+	if s.isPrivate() {
 		c.noteFollowed()
+	}
+	if s.holdID != "" {
 		s.noteSent(hold)
 		c.send(holdFrame(&s.id, hold)) // before the hub sends later changes
 	}
 	if s.entryID != "" {
-		c.noteFollowed()
 		s.lastState = entry.Status
 		c.send(waitlistFrame(&s.id, entry))
 	}
@@ -217,7 +256,7 @@ func (c *conn) subscribe(req clientFrame) error {
 // add puts a subscription in place of an earlier one to the same thing. The caller holds following.
 func (c *conn) add(key string, s *sub) {
 	c.unsubscribe(key)
-	c.subs[key] = s
+	s.key, c.subs[key] = key, s
 	c.server.metrics.subscriptions.WithLabelValues(s.label()).Inc()
 }
 
@@ -266,6 +305,8 @@ func (s *sub) label() string {
 		return "waitlist"
 	case s.ticket != nil:
 		return "ticket"
+	case s.topic != topicSeats:
+		return string(s.topic)
 	}
 	return "event"
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"sync"
 
 	"github.com/usherhq/usher/engine"
@@ -12,13 +13,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway has no private data. So its upstream serves the subscriptions to holds, waiting lists and unpublished events, as those
+// A gateway has no private data. So its upstream serves the subscriptions to holds, holders, waiting lists and unpublished events, as those
 // of a [Remote] client, and the gateway passes their frames on.
 
 // Tunnels opens subscriptions upstream.
 type Tunnels interface {
-	// OpenTunnel sends a client's frame, as the caller in ctx. receive and ended are called one at a time, and must not block.
-	OpenTunnel(ctx context.Context, frame []byte, binary bool, receive func(TunnelFrame), ended func(error)) (Tunnel, error)
+	// OpenTunnel sends a client's frame, as the caller in ctx. toHolder says that it subscribes to a holder. receive and ended are
+	// called one at a time, and must not block.
+	OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(TunnelFrame), ended func(error)) (Tunnel, error)
 }
 
 // Tunnel is one subscription upstream. Its methods do not block.
@@ -65,12 +67,14 @@ func (c *conn) mayExistUpstream(ctx context.Context, eventID string, err error) 
 // handOver continues a subscription upstream, from a version, when its event has been unpublished. It returns false if the
 // subscription must end. The caller holds following.
 func (c *conn) handOver(s *sub, from engine.Cursor, why error) bool {
-	req := clientFrame{id: s.id, eventID: s.hub.eventID, handedOver: from.Epoch != ""}
+	req := clientFrame{id: s.id, eventID: s.hub.eventID, topic: s.topic, handedOver: from.Epoch != ""}
 	if !c.mayExistUpstream(s.caller, req.eventID, why) {
 		return false
 	}
 	subject := map[string]any{"event_id": req.eventID, "heat": s.heat != nil}
-	if req.handedOver {
+	if s.topic != topicSeats {
+		subject = map[string]any{"event_id": req.eventID, "topic": s.topic}
+	} else if req.handedOver {
 		subject["since"] = map[string]any{"epoch": from.Epoch, "version": from.Version}
 	}
 	req.text, _ = json.Marshal(map[string]any{"id": s.id, "subscribe": subject}) // strings and numbers cannot fail
@@ -79,7 +83,7 @@ func (c *conn) handOver(s *sub, from engine.Cursor, why error) bool {
 	return c.subscribeUpstream(ctx, req) == nil
 }
 
-// followUpstream subscribes to a hold or an entry of a waiting list.
+// followUpstream subscribes to a hold, a holder or an entry of a waiting list.
 func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return err
@@ -90,10 +94,10 @@ func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 
 // subscribeUpstream is subscribe through a tunnel.
 func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
-	s := &sub{conn: c, id: req.id, holdID: req.holdID, entryID: req.entryID}
+	s := &sub{conn: c, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic}
 	t := &tunnel{sub: s, key: req.key(), first: make(chan error, 1), silent: req.handedOver}
 	s.tunnel = t
-	if t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, t.receive, t.ended); err != nil {
+	if t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, req.topic == topicHolder, t.receive, t.ended); err != nil {
 		return err
 	}
 	select {
@@ -165,6 +169,9 @@ func (t *tunnel) end(why error, broken bool) {
 		defer c.following.Unlock()
 		switch {
 		case c.subs[t.key] != t.sub:
+		case broken && t.sub.topic == topicHolder: // every page has one, and they must not all reconnect
+			c.unsubscribe(t.key)
+			c.send(errorFrame(&t.sub.id, fmt.Errorf("%w: %s", engine.ErrNoQuorum, reasonUpstream)))
 		case broken:
 			c.closeAfterCalls(CloseRestart, reasonUpstream)
 		case errors.Is(why, access.ErrUnauthenticated) && t.sub.isPrivate():

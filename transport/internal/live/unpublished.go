@@ -13,16 +13,15 @@ func (h *hub) dropOutsiders() error {
 	if published, err := h.server.engine.Published(h.ctx, h.eventID); published || err != nil {
 		return err
 	}
-	for _, s := range slices.Concat(h.pending, h.subs) {
+	for _, s := range slices.Concat(h.pending, h.subs, h.settings.all()) {
 		ctx, _ := h.server.callers.Now(s.caller) // with an error, it has a caller without a key
 		_, err := h.server.engine.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
 			var sent engine.Cursor
-			if s.place > 0 {
+			if s.place > 0 && s.topic == topicSeats {
 				sent = engine.Cursor{Epoch: h.epoch, Version: h.version}
 			}
-			h.heat.handleOp(op{verb: leave, sub: s})
-			h.leave(s)
+			h.handleOp(op{verb: leave, sub: s})
 			go s.conn.drop(s, sent, err) // the connection's reader may be waiting for the engine
 		} else if err != nil {
 			return err
@@ -35,8 +34,8 @@ func (h *hub) dropOutsiders() error {
 func (c *conn) drop(s *sub, sent engine.Cursor, why error) {
 	c.following.Lock()
 	defer c.following.Unlock()
-	if key := (&clientFrame{eventID: s.hub.eventID}).key(); c.subs[key] == s && !c.handOver(s, sent, why) {
-		c.unsubscribe(key)
+	if c.subs[s.key] == s && !c.handOver(s, sent, why) {
+		c.unsubscribe(s.key)
 		c.send(errorFrame(&s.id, why))
 	}
 }

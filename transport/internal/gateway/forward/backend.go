@@ -45,7 +45,7 @@ func (m *Mirrors) Close() {
 // Backend returns what hubs, the route for seats, the page and probes use in place of an engine.
 func (m *Mirrors) Backend() *backend.Backend {
 	e := &mirrored{Mirror: m.seats, all: m}
-	return &backend.Backend{Engine: e, Streams: e, Published: m.seats.Published, Voting: m.Upstream.Ready}
+	return &backend.Backend{Engine: e, Streams: e, Published: m.seats.Published, Settings: m.seats.Settings, Voting: m.Upstream.Ready}
 }
 
 // mirrored is the part of an engine that a gateway has.

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // event is what an event's readers share with its follower.
@@ -45,6 +47,7 @@ type state struct {
 	table      *table    // nil while loading
 	writes     uint64    // table shows all writes up to this one
 	staleSince time.Time // zero if the event is not stale
+	settings   backend.Settings
 }
 
 type status uint8

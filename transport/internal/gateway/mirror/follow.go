@@ -100,7 +100,7 @@ func (f *follower) refresh() {
 // update makes a request, and stores the state that results. The response shows all writes up to the given one.
 func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	old, sent := f.state.Load(), time.Now()
-	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero()}
+	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision}
 	if old.table != nil {
 		req.Epoch, req.Version = old.table.epoch, old.table.version.Load()
 	}
@@ -124,7 +124,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		f.fail(&st, time.Now(), err)
 	}
 	f.state.Store(&st)
-	if st.status != old.status || st.table != old.table || res.Version > req.Version || st.staleSince.IsZero() == req.Stale {
+	if st.status != old.status || st.table != old.table || res.Version > req.Version || res.Settings != nil || st.staleSince.IsZero() == req.Stale {
 		f.signalWatchers()
 	}
 	return err
@@ -160,6 +160,9 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	}
 	if err != nil {
 		return err
+	}
+	if res.Settings != nil {
+		st.settings = *res.Settings
 	}
 	if st.status, st.staleSince = published, (time.Time{}); res.Stale > 0 {
 		st.staleSince = received.Add(-res.Stale)

@@ -1,4 +1,4 @@
-// Package mirror keeps the seats and the heat of published events in a gateway's memory.
+// Package mirror keeps the seats, the settings and the heat of published events in a gateway's memory.
 //
 // A [Mirror] has the engine's methods for reading seats, so the node's hub and routes run on it. It loads an event when that is first
 // read, and then follows it with one long poll. A [BackendSource] serves those polls with the same methods, so its backend can be an
@@ -120,6 +120,15 @@ func (m *Mirror) Stale(ctx context.Context, eventID string) (time.Duration, erro
 func (m *Mirror) Published(ctx context.Context, eventID string) (bool, error) {
 	_, st, err := m.find(ctx, eventID)
 	return err == nil && st.status == published, err
+}
+
+// Settings is [backend.Backend.Settings].
+func (m *Mirror) Settings(ctx context.Context, eventID string, _ engine.EventRevision) (backend.Settings, error) {
+	_, st, err := m.find(ctx, eventID)
+	if err != nil {
+		return backend.Settings{}, err
+	}
+	return st.settings, nil
 }
 
 // Changes returns the changes since each of the versions. A delta may include seats that changed shortly before its version.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // Source is a mirror's upstream. Its methods are called concurrently, and any call may reach another node than the one before. For an
@@ -21,6 +22,8 @@ type SeatsRequest struct {
 	Epoch   string `json:"epoch,omitempty"` // empty: nothing
 	Version uint64 `json:"version,omitempty"`
 	Stale   bool   `json:"stale,omitempty"`
+	// Settings is the revision of the mirror's settings. It is nil from an older gateway, which wants none.
+	Settings *engine.EventRevision `json:"settings,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
 }
@@ -34,6 +37,8 @@ type SeatsResponse struct {
 	Version uint64        `json:"version,omitempty"` // less than the request's if the upstream lags
 	Stale   time.Duration `json:"stale,omitempty"`
 	Tick    time.Duration `json:"tick,omitempty"` // how long to wait before the next poll, so that changes share a response
+
+	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
 	// Changed has a uvarint for each changed seat, ascending: the distance from the one before (or from 0) << 2 | its status.

@@ -114,6 +114,9 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || stale > 0 != req.Stale {
 			return at, err
 		}
+		if newer, err := s.newerSettings(ctx, req); err != nil || newer != nil {
+			return at, err
+		}
 		select {
 		case <-w.Signal():
 		case <-recheck.C:
@@ -141,7 +144,22 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	if res.Stale, err = s.b.Stale(ctx, req.EventID); err != nil {
 		return SeatsResponse{}, err
 	}
+	if res.Settings, err = s.newerSettings(ctx, req); err != nil {
+		return SeatsResponse{}, err
+	}
 	return res, nil
+}
+
+// newerSettings returns the event's settings if the mirror wants them, and lacks them.
+func (s *BackendSource) newerSettings(ctx context.Context, req SeatsRequest) (*backend.Settings, error) {
+	if req.Settings == nil || s.b.Settings == nil {
+		return nil, nil
+	}
+	now, err := s.b.Settings(ctx, req.EventID, *req.Settings)
+	if err != nil || !now.Newer(*req.Settings) {
+		return nil, err
+	}
+	return &now, nil
 }
 
 func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResponse, error) {

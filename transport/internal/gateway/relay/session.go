@@ -12,8 +12,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// maxInFlight bounds the goroutines of one link, for tunnels and for everything else. A gateway's own limits are lower.
-const maxInFlight = 32768
+// These bound the goroutines and the tunnels of one link. A gateway's own limits are lower.
+const (
+	maxInFlight = 32768
+	maxTunnels  = 65536
+)
 
 var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("this gateway already has %d such requests in flight", maxInFlight)}
 
@@ -27,15 +30,15 @@ type session struct {
 	leaving atomic.Bool // KindGoAway has been sent
 
 	mu      sync.Mutex
-	cancels map[uint64]context.CancelFunc // of the requests that have a goroutine
-	tunnels map[uint64]chan<- []byte
+	cancels map[uint64]context.CancelFunc // of the requests that have a goroutine, and of tunnels
+	tunnels map[uint64]*tunnel
 }
 
 // serve returns why the link has ended.
 func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	seats := mirror.NewSource(s.Engine, s.Tick)
-	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]chan<- []byte{}}
+	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
 	defer seats.Close()
 	defer l.working.Wait()
 	defer cancel()
@@ -94,12 +97,12 @@ func (l *session) receive(records []link.Record) {
 }
 
 // start serves a request on a goroutine of its own. Unless serve returns an error, it has responded.
-func (l *session) start(id uint64, serve func(context.Context) error) (started bool) {
+func (l *session) start(id uint64, serve func(context.Context) error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.cancels)-len(l.tunnels) >= maxInFlight || len(l.tunnels) > maxInFlight || l.cancels[id] != nil {
+	if len(l.cancels)-len(l.tunnels) >= maxInFlight || l.cancels[id] != nil {
 		l.fail(id, errFull)
-		return false
+		return
 	}
 	ctx, cancel := context.WithCancel(l.ctx)
 	l.cancels[id] = cancel
@@ -115,7 +118,6 @@ func (l *session) start(id uint64, serve func(context.Context) error) (started b
 			l.fail(id, err)
 		}
 	})
-	return true
 }
 
 func (l *session) forget(id uint64) {

@@ -4,73 +4,135 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"sync"
 
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/live"
+	"github.com/usherhq/usher/transport/internal/problem"
 )
 
 // tunnelBacklog is how many requests may wait in a tunnel before it ends.
 const tunnelBacklog = 32
 
+// tunnel serves one subscription of a gateway's client. It has a goroutine only while it has requests, because every buyer's page
+// has a tunnel.
+type tunnel struct {
+	*session
+	id  uint64
+	ctx context.Context // its cause is why the tunnel has ended
+	end context.CancelCauseFunc
+
+	queueing sync.Mutex
+	requests [][]byte // the first is being served
+
+	serving sync.Mutex
+	client  *live.Remote // nil before the first request
+}
+
 func (l *session) openTunnel(r link.Record) {
-	requests := make(chan []byte, tunnelBacklog)
-	requests <- bytes.Clone(r.Payload)
 	l.mu.Lock()
-	l.tunnels[r.ID] = requests
-	l.mu.Unlock()
-	if !l.start(r.ID, func(ctx context.Context) error { return l.serveTunnel(ctx, r.ID, requests) }) {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		delete(l.tunnels, r.ID)
+	defer l.mu.Unlock()
+	if len(l.tunnels) >= maxTunnels || l.cancels[r.ID] != nil {
+		l.fail(r.ID, errFull)
+		return
 	}
+	t := &tunnel{session: l, id: r.ID}
+	t.ctx, t.end = context.WithCancelCause(l.ctx)
+	l.tunnels[r.ID], l.cancels[r.ID] = t, t.stop
+	l.working.Add(1)
+	context.AfterFunc(t.ctx, t.close)
+	t.post(r.Payload)
 }
 
 func (l *session) feedTunnel(r link.Record) {
 	l.mu.Lock()
-	requests := l.tunnels[r.ID]
+	t := l.tunnels[r.ID]
 	l.mu.Unlock()
-	select {
-	case requests <- bytes.Clone(r.Payload):
-	default:
-		l.cancel(r.ID)
+	if t != nil {
+		t.post(r.Payload)
 	}
 }
 
-// serveTunnel returns why the tunnel has ended.
-func (l *session) serveTunnel(ctx context.Context, id uint64, requests <-chan []byte) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var client *live.Remote
-	for {
-		var r link.TunnelRequest
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case payload := <-requests:
-			if err := json.Unmarshal(payload, &r); err != nil {
-				return err
+func (t *tunnel) stop() { t.end(nil) }
+
+func (t *tunnel) post(request []byte) {
+	t.queueing.Lock()
+	defer t.queueing.Unlock()
+	if len(t.requests) > tunnelBacklog {
+		t.stop()
+	} else if t.requests = append(t.requests, bytes.Clone(request)); len(t.requests) == 1 {
+		first := t.requests[0]
+		t.working.Go(func() {
+			for request, more := first, true; more; request, more = t.next() {
+				t.serveGuarded(request)
 			}
-		}
-		if client == nil || r.Client != nil {
-			caller, err := l.Callers.OfSocket(ctx, string(r.Client))
-			if err != nil {
-				return err
-			}
-			if client == nil {
-				if client, err = l.Live.Attach(caller, r.Binary, func(f live.TunnelFrame) { l.sendFrame(id, f) }, cancel); err != nil {
-					return err
-				}
-				defer client.Close()
-			}
-			client.Become(caller)
-		}
-		if r.Frame != nil {
-			client.Handle(r.Frame)
-		}
+		})
 	}
 }
 
-func (l *session) sendFrame(id uint64, f live.TunnelFrame) {
+// next removes the request that has been served, and returns the one after it.
+func (t *tunnel) next() (request []byte, ok bool) {
+	t.queueing.Lock()
+	defer t.queueing.Unlock()
+	if t.requests = t.requests[1:]; len(t.requests) == 0 {
+		t.requests = nil
+		return nil, false
+	}
+	return t.requests[0], true
+}
+
+func (t *tunnel) serveGuarded(request []byte) {
+	t.serving.Lock()
+	defer t.serving.Unlock()
+	defer func() {
+		if v := recover(); v != nil {
+			t.end(problem.OfPanic(v))
+		}
+	}()
+	if t.ctx.Err() != nil {
+		return
+	}
+	if err := t.serve(request); err != nil {
+		t.end(err)
+	}
+}
+
+func (t *tunnel) serve(request []byte) error {
+	var r link.TunnelRequest
+	if err := json.Unmarshal(request, &r); err != nil {
+		return err
+	}
+	if t.client == nil || r.Client != nil {
+		caller, err := t.Callers.OfSocket(t.ctx, string(r.Client))
+		if err != nil {
+			return err
+		}
+		if t.client == nil {
+			if t.client, err = t.Live.Attach(caller, r.Binary, t.send, t.stop); err != nil {
+				return err
+			}
+		}
+		t.client.Become(caller)
+	}
+	if r.Frame != nil {
+		t.client.Handle(r.Frame)
+	}
+	return nil
+}
+
+func (t *tunnel) send(f live.TunnelFrame) {
 	payload, _ := json.Marshal(f) // strings and bytes cannot fail
-	l.conn.Send(link.KindFrame, id, payload)
+	t.conn.Send(link.KindFrame, t.id, payload)
+}
+
+// close tells the gateway why the tunnel has ended.
+func (t *tunnel) close() {
+	defer t.working.Done()
+	defer t.forget(t.id)
+	t.serving.Lock()
+	defer t.serving.Unlock()
+	if t.client != nil {
+		t.client.Close()
+	}
+	t.fail(t.id, context.Cause(t.ctx))
 }

@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// maxTunnels bounds the tunnels of a gateway. One key may have half of those that the others leave.
+	// maxTunnels bounds a gateway's tunnels to holders, which every page has, and separately all others, which those must not
+	// crowd out. One key may have half of those that the others leave.
 	maxTunnels = 30_000
 	// maxBuyerTunnels bounds those of one buyer: two websockets with the default number of subscriptions.
 	maxBuyerTunnels = 128
@@ -22,12 +23,14 @@ const (
 	maxRequest = 16 << 10
 )
 
-var errTunnels = &problem.Problem{Kind: problem.Overloaded, Detail: "this gateway already follows too many holds and waiting lists for this caller"}
+var errTunnels = &problem.Problem{Kind: problem.Overloaded, Detail: "this gateway already follows too many holds, waiting lists or holders for this caller"}
 
 type tunnelCounts struct {
 	mu       sync.Mutex
 	all      int
 	byCaller map[string]int
+
+	manyKeyless bool // callers without an identity do not count as one key
 }
 
 // take counts a tunnel until release is called.
@@ -38,7 +41,11 @@ func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if own := t.byCaller[who]; t.all+own >= maxTunnels || i != nil && i.Role == access.Buyer && own >= maxBuyerTunnels {
+	own := t.byCaller[who]
+	if i == nil && t.manyKeyless {
+		own = 0
+	}
+	if t.all+own >= maxTunnels || i != nil && i.Role == access.Buyer && own >= maxBuyerTunnels {
 		return nil, errTunnels
 	}
 	t.all++
@@ -61,11 +68,15 @@ type tunnel struct {
 }
 
 // OpenTunnel implements [live.Tunnels].
-func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
+func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
 	if len(frame) > maxRequest {
 		return nil, request.TooLarge(maxRequest)
 	}
-	release, err := u.tunnels.take(engine.CallerFrom(ctx).Identity)
+	counts := &u.tunnels
+	if toHolder {
+		counts = &u.holderTunnels
+	}
+	release, err := counts.take(engine.CallerFrom(ctx).Identity)
 	if err != nil {
 		return nil, err
 	}

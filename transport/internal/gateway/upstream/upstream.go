@@ -98,13 +98,14 @@ type Upstream struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
-	state    atomic.Pointer[state]
-	policy   atomic.Pointer[link.Policy]
-	polling  chan struct{} // a lock, so that an older policy never replaces a newer one
-	reached  atomic.Bool
-	inFlight [classes]inFlight
-	tunnels  tunnelCounts
-	callers  callers
+	state         atomic.Pointer[state]
+	policy        atomic.Pointer[link.Policy]
+	polling       chan struct{} // a lock, so that an older policy never replaces a newer one
+	reached       atomic.Bool
+	inFlight      [classes]inFlight
+	tunnels       tunnelCounts
+	holderTunnels tunnelCounts
+	callers       callers
 }
 
 // state is replaced as a whole, and only by run.
@@ -123,6 +124,7 @@ func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error)
 	c.URLs = slices.Clone(c.URLs)
 	u := &Upstream{config: c, id: rand.Text(), log: log, http: newTransport(&c), polling: make(chan struct{}, 1), callers: newCallers()}
 	u.tunnels.byCaller = map[string]int{}
+	u.holderTunnels.byCaller, u.holderTunnels.manyKeyless = map[string]int{}, true
 	u.ctx, u.cancel = context.WithCancel(context.Background())
 	u.state.Store(&state{lost: time.Now(), why: errors.New("connecting"), replaced: make(chan struct{})})
 	u.policy.Store(&link.Policy{})

@@ -1,0 +1,62 @@
+package backend
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/answer"
+)
+
+// maxSettings bounds Settings.Event, in bytes, because it is sent to every websocket. Only prices by seat make an event longer.
+const maxSettings = 16 << 10
+
+// Settings is an event at one revision. The zero value means that the upstream of a gateway is too old to report them.
+type Settings struct {
+	Revision engine.EventRevision `json:"revision"`
+	// Event is the event as the API shows it to visitors. It is nil if it is unpublished or too long.
+	Event json.RawMessage `json:"event,omitempty"`
+	// Private means that staff, or buyers with channels, see more than Event has.
+	Private bool `json:"private,omitempty"`
+}
+
+// Newer reports whether the settings are to replace those of a revision. Epochs have no order.
+func (s *Settings) Newer(than engine.EventRevision) bool {
+	r := s.Revision
+	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)
+}
+
+// settingsReader returns Backend.Settings. Without revision, which is cheap, each call reads the whole event.
+func (b *Backend) settingsReader(revision func(context.Context, string) (engine.EventRevision, error)) func(context.Context, string, engine.EventRevision) (Settings, error) {
+	return func(ctx context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
+		asStaff := engine.WithCaller(ctx, engine.Caller{})
+		if revision != nil {
+			if s.Revision, err = revision(asStaff, eventID); err != nil || !s.Newer(known) {
+				return s, err
+			}
+		}
+		e, err := b.Event(asStaff, eventID)
+		if s.Private = e.Audience != ""; err == nil && s.Private {
+			var public engine.Event
+			public, err = b.Event(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
+			if errors.Is(err, engine.ErrUnknownEvent) {
+				return Settings{Revision: revisionOf(&e), Private: true}, nil
+			}
+			e = public
+		}
+		e = answer.Event(e)
+		if s.Revision = revisionOf(&e); err != nil || e.Unpublished || !s.Newer(known) {
+			return s, err
+		}
+		if s.Event, err = json.Marshal(e); len(s.Event) > maxSettings {
+			s.Event = nil
+		}
+		return s, err
+	}
+}
+
+func revisionOf(e *engine.Event) engine.EventRevision {
+	return engine.EventRevision{Epoch: e.Epoch, SettingsVersion: e.SettingsVersion, Cancelled: e.Status == engine.EventCancelled}
+}

@@ -1,0 +1,124 @@
+package live
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// A hub polls its holders every few ticks. After a long poll it waits longer, so that polls take a fiftieth of the time at most, unless
+// clients would then wait for more than a second.
+const (
+	ticksPerHolderPoll = 5
+	holderPollShare    = 50
+	maxHolderPause     = time.Second
+)
+
+type (
+	holderMessage struct {
+		ID     uint64     `json:"id"`
+		Holder holderBody `json:"holder"`
+	}
+	// holderBody has revisions by id. The client reads what has changed, with the calls that check its permissions.
+	holderBody struct {
+		EventID   string            `json:"event_id"`
+		HolderID  string            `json:"holder_id"`
+		Holds     map[string]string `json:"holds"`
+		Bookings  map[string]string `json:"bookings"`
+		Entries   map[string]string `json:"entries"`
+		Truncated bool              `json:"truncated,omitempty"`
+	}
+)
+
+// followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
+func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
+	// Without calls, a proxy decides which lists a client may read, and it cannot see subscriptions.
+	if c.server.calls == nil || c.server.engine.WatchHolders == nil && c.server.Tunnels == nil {
+		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
+	}
+	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
+		return "", err
+	}
+	caller := engine.CallerFrom(ctx)
+	holder, err := dispatch.SocketHolder(caller.Holder, c.opened, req.holderID)
+	return holder, cmp.Or(err, scope.CheckHolder(caller.Identity, holder), scope.CheckEvents(caller.Identity, req.eventID))
+}
+
+// holderFeed tells the followers of an event's holders what these have. A hub owns it. It polls on a timer, because the event's
+// watcher is not signalled for all changes: a booking may be changed in another of its events.
+type holderFeed struct {
+	watcher *engine.HolderWatcher // nil without subscriptions
+	subs    map[string][]*sub     // by holder
+	timer   *time.Timer           // runs while there are subscriptions, unless due
+	due     bool
+}
+
+// C gets a value when a poll is due.
+func (f *holderFeed) C() <-chan time.Time {
+	if f.timer == nil {
+		return nil
+	}
+	return f.timer.C
+}
+
+// add makes the next poll answer a subscription. The holder's other followers get the same frame, which does no harm.
+func (f *holderFeed) add(h *hub, s *sub) {
+	if f.watcher == nil {
+		*f = holderFeed{watcher: h.server.engine.WatchHolders(h.eventID), subs: map[string][]*sub{}, due: true}
+	}
+	f.subs[s.holderID] = append(f.subs[s.holderID], s)
+	f.watcher.Follow(s.holderID)
+}
+
+func (f *holderFeed) remove(s *sub) {
+	if f.subs[s.holderID] = slices.DeleteFunc(f.subs[s.holderID], func(other *sub) bool { return other == s }); len(f.subs[s.holderID]) > 0 {
+		return
+	}
+	f.watcher.Unfollow(s.holderID)
+	if delete(f.subs, s.holderID); len(f.subs) == 0 {
+		*f = holderFeed{}
+	}
+}
+
+func (f *holderFeed) all() (all []*sub) {
+	for _, subs := range f.subs {
+		all = append(all, subs...)
+	}
+	return all
+}
+
+func (f *holderFeed) sendUpdates(h *hub) error {
+	if !f.due {
+		return nil
+	}
+	start := time.Now()
+	changed, err := f.watcher.Poll(h.ctx)
+	pause := max(ticksPerHolderPoll*h.server.limits.Tick, min(holderPollShare*time.Since(start), maxHolderPause))
+	for _, has := range changed {
+		body := holderBody{h.eventID, has.HolderID, revisions(has.Holds), revisions(has.Bookings), revisions(has.Entries), has.Truncated}
+		for _, s := range f.subs[has.HolderID] {
+			said := jsonFrame("holder", holderMessage{s.id, body})
+			said.sub = s
+			s.conn.send(said)
+		}
+	}
+	if err == nil {
+		f.due, f.timer = false, time.NewTimer(pause)
+	}
+	return err
+}
+
+func revisions(items []engine.Holding) map[string]string {
+	byID := make(map[string]string, len(items))
+	for _, item := range items {
+		byID[item.ID] = item.Revision
+	}
+	return byID
+}
