@@ -14,13 +14,17 @@ export function actions(basket) {
   const row = (...buttons) => (buttons.some(Boolean) ? h('div.actions', {}, ...buttons) : null);
   const opener = (key) => sheet.docked && button('primary.when-closed', 'open', words.text(key), () => (c.phase === 'held' ? basket.showPayment() : sheet.open()), { disabled: c.changing.stuck });
   const waiting = (key) => h('button.primary', { type: 'button', disabled: true }, words.text(key));
+  const acceptPrice = () => {
+    c.rise.accept();
+    if (sheet.docked) basket.showPayment();
+  };
   if (!c.visitor.mayBuy) return row(!c.sale.over && signIn(visit));
   switch (c.phase) {
     case 'holding': return row(waiting('basket.holding'));
     case 'held': {
       const amount = c.bill?.amount;
       const text = c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
-      const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), () => c.rise.accept())] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
+      const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }
     case 'paying': return row(waiting('basket.paying'), !c.busy && make('quiet', 'release', words.text('basket.stop'), () => c.release()));
