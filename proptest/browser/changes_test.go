@@ -46,7 +46,6 @@ func TestBrowserFollowsAnEventsLife(t *testing.T) {
 	p.phase("held")
 
 	send("PATCH", event, `{"event_date":"2030-06-01","prices":{"Table":{"amount":9900}}}`, http.StatusOK)
-	evaluate[bool](p, `document.dispatchEvent(new Event('visibilitychange'))`)
 	p.until(`$('#event-when').textContent.includes('moved from')`)
 	p.until(`$('#basket .notice').textContent.includes('Prices have changed')`)
 	says("#basket", "40.00", "service", "126.00")

@@ -482,7 +482,7 @@ export class Live {
     this.timers.good = setTimeout(() => (this.failures = 0), GOOD_MS);
     this.#setState('live');
     const proven = this.#greet();
-    for (const topic of this.topics.values()) if (proven || topic.public) this.#subscribe(topic);
+    for (const topic of this.topics.values()) if (topic.public || !this.token) this.#subscribe(topic); // the others follow the token
     for (const [eventId, { body }] of [...this.foci]) this.focus(eventId, body);
     if (proven) this.calls.opened();
     this.#heard();

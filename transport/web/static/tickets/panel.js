@@ -50,7 +50,8 @@ export class TicketsPanel {
     const { view, visit, visit: { words, mine, trouble } } = this;
     const hint = (text) => h('p.hint', {}, text);
     if (view && !view.empty) return ['ready', view.render()];
-    if (view && !visit.visitor.mayBuy) return ['signed-out', hint(words.text('tickets.sign_in')), signIn(visit)];
+    const way = view && !visit.has('checkout') && signIn(visit); // a checkout has the same button
+    if (view && !visit.visitor.mayBuy) return ['signed-out', hint(words.text('tickets.sign_in')), way && h('div', {}, way)];
     if (view && mine.known) return ['none', hint(words.text('tickets.none'))];
     if (trouble || mine?.error) return ['failed', h('p.notice.warn', {}, trouble?.text ?? words.explain(mine.error))];
     return ['loading', mine?.paused ? button('quiet', 'show-tickets', words.text('sheet.tickets'), () => mine.refresh()) : hint(words.text('tickets.loading'))];
