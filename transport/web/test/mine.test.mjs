@@ -140,6 +140,14 @@ test('a hold that has just ended is not adopted, nor one over several events', a
   assert.deepEqual([c.phase, said, calls.length], ['choosing', [], 1]);
 });
 
+test('a map alone leaves the holds of its backend alone', async () => {
+  const { c, calls } = newBuyer();
+  c.asks = () => false;
+  c.mine.holds = [hold({})];
+  await c.restore();
+  assert.deepEqual([c.phase, calls], ['choosing', []]);
+});
+
 test('the hold of a claim without a response is found, and its key is not used again', async () => {
   const { c } = newBuyer({ reserve: fails({ code: 'network', outcome: 'unknown' }), reservation: () => hold({ seat_ids: ['s0'] }) });
   await c.restore();

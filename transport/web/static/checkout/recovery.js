@@ -65,7 +65,8 @@ export class Recovery {
         if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
         await this.#find(each);
       }
-      for (const each of this.restored ? [...c.mine.holds].reverse() : []) {
+      // A page without a checkout may have its backend hold seats, and lets the buyer go on choosing.
+      for (const each of this.restored && c.asks() ? [...c.mine.holds].reverse() : []) {
         if (c.phase !== 'choosing' || c.busy || c.held.hold) return;
         if (!(each.items?.length > 1)) await this.#takeOver(each.hold_id); // the basket could not show the other events' seats
       }

@@ -122,6 +122,7 @@ export class Visit {
 
   /** Loads the chart and follows the seats. @returns {Promise<boolean>} whether `chart`, `seats` and `checkout` are there */
   openSale() {
+    if (this.mine?.holds.length) this.checkout?.recovery.look(); // a checkout may have joined the page
     return (this.#sale ??= this.#loadStep(() => this.#openSale()));
   }
 
