@@ -110,7 +110,7 @@ var rights = []right{
 	{call: "POST /v1/reservations", about: "a ticket for staff", ask: (*rightsWorld).claimForStaff, want: "401 401   400 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "for 45 days", ask: (*rightsWorld).claimForLong, want: "401 401   400 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations/{hold_id}/extend", about: "by 45 days", ask: hold("/extend", `{"ttl_seconds":3888000,"fencing_token":%d}`), want: "401 401   400 404 404   403 200 200 200   403 404 404"},
-	{call: "POST /v1/quotes", ask: (*rightsWorld).quote, want: "401 401   200 403 404   403 200 200 200   403 404 404"},
+	{call: "POST /v1/quotes", ask: (*rightsWorld).quote, want: "401 401   200 403 404   403 200 200 200   403 404 404", idle: true},
 	{call: "PATCH /v1/reservations/{hold_id}", ask: hold("", `{"reprice":true}`), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
 	{call: "GET /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "DELETE /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   204 404 404   403 204 204 204   403 404 404"},
