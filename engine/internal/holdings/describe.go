@@ -65,7 +65,7 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 		f.holdStamp, f.partyStamp = holdsStamp(v, f.holds), partyStamp(v, f.holder)
 		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
 			ciphers := v.Ciphers.At(p.FirstHold, p.Salt)
-			h.Entries = []Item{{ciphers.ID(publicid.Party, v.Group, v.No, p.Number), revision(&secret, f.partyStamp)}}
+			h.Entries = []Item{{ciphers.ID(publicid.Party, v.Group, v.No, p.Number), revision(&secret, frame.Mix(f.partyStamp, uint64(p.Expires)))}}
 		}
 		return nil
 	}); err != nil {

@@ -36,8 +36,10 @@ func newWorld(t *testing.T) *world {
 	w := &world{T: t, clock: enginetest.NewClock(time.Now()), told: map[string]engine.Holdings{}, seen: map[string][2]string{}}
 	w.e = enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 2}), enginetest.WithClock(w.clock))
 	w.other = enginetest.Hall(t, w.e)
-	if _, _, err := w.e.PutChart(t.Context(), "small", enginetest.Chart(enginetest.Layout{Seats: 8})); err != nil {
-		t.Fatal(err)
+	for id, seats := range map[string]int{"small": 8, "larger": 9} {
+		if _, _, err := w.e.PutChart(t.Context(), id, enginetest.Chart(enginetest.Layout{Seats: seats})); err != nil {
+			t.Fatal(err)
+		}
 	}
 	w.event = enginetest.Hall(t, w.e, func(s *engine.EventSpec) {
 		s.EventDate, s.ChartID = "2099-12-30", "small"
@@ -142,6 +144,9 @@ func (w *world) actions(r *rand.Rand, holder string) map[string]func() error {
 			return only(w.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: w.event, HolderID: holder, Quantity: 4}))
 		},
 		"leave": func() error { return w.e.LeaveWaitlist(ctx, entry.EntryID) },
+		"new epoch": func() error {
+			return only(w.e.ChangeChart(ctx, engine.ChartChange{EventID: w.event, ChartID: []string{"small", "larger"}[r.IntN(2)]}))
+		},
 		"erase": func() error {
 			if r.IntN(4) > 0 {
 				return engine.ErrForbidden
