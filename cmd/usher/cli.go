@@ -43,7 +43,7 @@ type eventReader interface {
 type cli struct {
 	Serve    serveCmd          `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
 	Gateway  gatewayCmd        `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
-	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium on sale, with three replicas in this process and simulated buyers."`
+	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
 	Chart    events.ChartCmd   `cmd:"" help:"Seat maps."`
 	Event    events.EventCmd   `cmd:"" help:"Events."`
 	Holds    sales.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`

@@ -17,6 +17,7 @@ const (
 	books     = 0.74 // share of those who hold seats
 	releases  = 0.14 // release them; the others leave, and their holds expire
 	asksBest  = 0.25 // of all buyers: ask for the best available seats of a section, instead of choosing them
+	smallHall = 2000 // seats; up to this size nobody does, as they would take the seats that a visitor has just been shown
 	family    = 3    // people; a party of this size or more has a child
 	tries     = 3    // attempts to get seats
 	thinkMean = 6    // seconds, of those who book
@@ -114,7 +115,7 @@ func (b *buyer) request(m *engine.SeatMap, seats []int, ttl time.Duration) engin
 	}
 	child := engine.TicketRequest{Type: childTicket}
 	// The last section has the spare seats, which a search would not leave alone.
-	if section := m.Chart.Section(uint32(seats[0])); b.rng.Float64() < asksBest && section != m.Chart.Section(uint32(m.Seats-1)) {
+	if section := m.Chart.Section(uint32(seats[0])); m.Seats > smallHall && b.rng.Float64() < asksBest && section != m.Chart.Section(uint32(m.Seats-1)) {
 		r.Best = &engine.BestRequest{Quantity: len(seats), Section: section}
 	} else {
 		r.SeatIDs = seatIDs(m, seats)

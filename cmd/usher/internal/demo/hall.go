@@ -93,7 +93,7 @@ func sampleStadium() (*demoHall, error) {
 		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c, fee: 200,
 		prices: map[string]engine.Money{venues.Club: euros(118), venues.LongSide: euros(63), venues.Corner: euros(42), venues.End: euros(26)},
 		billing: []billed{
-			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.98},
+			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.99},
 			{name: "Cup final, with a waiting room", tab: "Queue", days: 35, time: "21:00", gated: true},
 		},
 	}, err
@@ -105,7 +105,7 @@ func sampleTheatre() *demoHall {
 		prices:   map[string]engine.Money{venues.Box: euros(76), venues.FrontStalls: euros(56), venues.RearStalls: euros(40), venues.Balcony: euros(24)},
 		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
 		billing: []billed{
-			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.02, presold: 0.3},
+			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.01, presold: 0.3},
 			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
 		},
 	}

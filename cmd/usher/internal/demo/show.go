@@ -104,7 +104,9 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *billed) (
 			VenueID: h.venue, EventDate: first.AddDate(0, 0, i).Format(time.DateOnly), ShowTime: b.time,
 			Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
 			PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout,
-			KeepAfterDecline: h.checkout != nil, // whoever has filled in a form may try another card
+		}
+		if h.checkout != nil {
+			spec.HoldSeconds, spec.KeepAfterDecline = 300, true // there is a form to fill in
 		}
 		end := first.AddDate(1, 0, 0) // a demo may be left running beyond its nights
 		spec.OffsaleAt = &end

@@ -21,7 +21,7 @@ const (
 )
 
 const (
-	standDepth = 820.0 // from the first row to the last
+	standDepth = 720.0 // from the first row to the last
 	aisle      = 44.0  // between the outermost seats of neighbouring sections
 	margin     = 12.0  // between a section's seats and its outline
 	// A short row is stretched up to this distance between its seats. If it is shorter still, it is split by a stairway.

@@ -21,7 +21,7 @@ const (
 	behindStage   = 420.0
 	theatreRows   = 15.0 // from one row to the next
 	stallsRadius  = behindStage + 50
-	balconyRadius = stallsRadius + 14*theatreRows + 18
+	balconyRadius = stallsRadius + 14*theatreRows + 26
 	theatreMargin = 10.0 // between a section's seats and its outline
 	labelMargin   = 21.0 // likewise, where the map writes the names of the section and its rows
 )
