@@ -146,7 +146,8 @@ test('on a phone, by touch: wait in the queue, then buy', async (t) => {
   await eve.seesWithoutScrolling('book');
   await eve.inspect('phone-payment');
   await sold(await eve.book(), 'eve', ['west-3-4-5'], 15000);
-  await eve.use(eve.page.getByRole('link', { name: 'Show my tickets' }));
+  await eve.page.locator('usher-checkout svg.qr').waitFor();
+  await eve.use(eve.page.getByRole('link', { name: 'My tickets', exact: true }));
   await codesOf(eve.page).waitFor();
   await eve.inspect('phone-tickets');
 });

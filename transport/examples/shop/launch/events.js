@@ -4,6 +4,9 @@ import { VENUE } from './usher.js';
 
 const STADIUM = new URL('../../../charts/sample/metalist.csv', import.meta.url);
 
+/** @type {Record<string, string>} */
+const CATEGORIES = { premium: 'Premium', side: 'Category 1', end: 'Category 2' };
+
 /** @param {number} euros */
 const eur = (euros) => ({ amount: euros * 100, currency: 'EUR' });
 
@@ -31,6 +34,15 @@ export async function putOnSale(base, key) {
   const usher = new Backend({ base, key: key.secret });
   const { items } = await usher.events({ venue_id: VENUE, consistency: 'linearizable' });
   const missing = EVENTS.filter((event) => !items.some((e) => e.event_id === `${VENUE}:${event.event_date}:${event.show_time}`));
-  if (missing.length > 0) await usher.putChart(VENUE, readFileSync(STADIUM));
+  if (missing.length > 0) await putStadium(usher);
   for (const event of missing) await usher.createEvent(event);
+}
+
+/** Imports the spreadsheet, and adds the names that buyers see to the chart that Usher has made of it. @param {Backend} usher */
+async function putStadium(usher) {
+  await usher.putChart(VENUE, readFileSync(STADIUM));
+  const chart = /** @type {import('@usherhq/usher/backend').Chart} */ (await usher.chart(VENUE));
+  for (const category of chart.categories) category.display_name = CATEGORIES[category.name];
+  for (const section of chart.sections) section.display_name = section.name[0].toUpperCase() + section.name.slice(1).replace(/[-_]/g, ' ');
+  await usher.putChart(VENUE, chart);
 }
