@@ -182,7 +182,8 @@ export class Basket {
     const { expires_at } = c.held.hold;
     return new Countdown(words, {
       text: words.text(paying ? 'payment.timer' : 'hold.timer'), label: words.text(paying ? 'payment.timer_label' : 'hold.timer_label'),
-      left: () => c.clock.left(expires_at), deadline: true, whole: (c.event.hold_seconds ?? 480) * 1000,
+      left: () => c.clock.left(c.held.hold?.expires_at ?? expires_at), // the hold may be extended while a render has to wait
+      deadline: true, whole: (c.event.hold_seconds ?? 480) * 1000,
       button: !paying && c.visitor.mayBuy && c.held.extendable && this.#button('extend', words.text('hold.extend'), () => c.extend(), 'link'),
     });
   }
