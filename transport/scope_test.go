@@ -79,7 +79,7 @@ func (c documentedCall) example(t *testing.T, pattern string, ids map[string]str
 	}) + "?"
 	for _, p := range c.Parameters {
 		if p.In == "query" && p.Required {
-			target += p.Name + "=" + strings.Trim(string(p.Example), `"`) + "&"
+			target += p.Name + "=" + cmp.Or(ids[p.Name], strings.Trim(string(p.Example), `"`)) + "&"
 		}
 	}
 	if csv := c.RequestBody.Content["text/csv"].Example; csv != nil && !strings.Contains(pattern, "{") {
