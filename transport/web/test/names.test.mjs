@@ -25,7 +25,7 @@ test('a name that an importer made up is left out, unless it tells sections apar
 
 test('a section that calls itself one is not called so twice', () => {
   assert.equal(words.place(readChart({ sections: [section('Block A', '1')] }), 0), 'Block A, Row 1, Seat 1');
-  assert.deepEqual(['Section 4', 'Stalls', 'B12'].map((name) => words.sectionName(name)), ['Section 4', 'Stalls', 'Section B12']);
+  assert.deepEqual(['Section 4', 'Blockhouse'].map((name) => words.sectionName(name)), ['Section 4', 'Section Blockhouse']);
 });
 
 test('a table is called a table, once', () => {

@@ -75,8 +75,9 @@ export class Tooltip {
     ];
   }
 
+  /** A name with a word in it, such as `Stalls`, needs no “Section” before it. */
   #name(s) {
     const { title, label } = this.sale.chart.sections[s];
-    return title ? this.sale.words.sectionName(label) : label;
+    return title && !/\p{L}{3}/u.test(title) ? this.sale.words.sectionName(label) : label;
   }
 }

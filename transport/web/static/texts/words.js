@@ -255,9 +255,9 @@ export class Words {
     return kind && SAYS_ITS_KIND.test(section) && ` ${section} `.includes(` ${name} `) ? [section] : [section, this.rowName({ name, kind })];
   }
 
-  /** @param {string} section @returns {string} e.g. `Section 127`. A name with a word in it, such as `Stalls`, stands alone. */
+  /** @param {string} section @returns {string} e.g. `Section 127`, `Block A` */
   sectionName(section) {
-    return /\p{L}{3}/u.test(section) ? section : this.text('seat.section', { section });
+    return SAYS_SECTION.test(section) ? section : this.text('seat.section', { section });
   }
 
   /** @param {{name: string, kind?: string}} row @returns {string} e.g. `Row 3`, `Table T2` */
