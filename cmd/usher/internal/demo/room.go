@@ -13,7 +13,7 @@ import (
 
 const (
 	roomOpensIn  = 75 * time.Second // after the start of the demo
-	roomFans     = 1200             // people who come before it opens
+	roomFans     = 180              // people who come before it opens: two minutes of admissions, so a visitor gets a turn
 	roomLate     = 1.5              // people who come each second after that
 	roomInside   = 60
 	roomPerMin   = 90
