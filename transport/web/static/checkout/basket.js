@@ -78,7 +78,7 @@ export class Basket {
     this.#countdown = this.#newCountdown();
     fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
     fill(this.above, this.#instead(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
-    fill(this.below, this.tickets.earlier(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.details(), this.#hasTurn() && this.endTurn.render());
+    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.#hasTurn() && this.endTurn.render());
     fill(this.foot, this.lines.total() || this.#cheapest(), actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);

@@ -45,7 +45,7 @@ export class Lines {
       h('span.where', {}, h('strong', {}, name), h('small', {}, details)),
       h('span.price', {}, words.money(sum(prices)?.[0])),
       chosen && !c.offer && this.#button(`fewer-${k}`, words.text('area.fewer', { area: name }), 'minus', () => c.choosing.addPlaces(k, -1)),
-      chosen && this.#button(`more-${k}`, words.text('area.more', { area: name }), 'plus', () => c.choosing.addPlaces(k, 1)),
+      chosen && !c.offer && this.#button(`more-${k}`, words.text('area.more', { area: name }), 'plus', () => c.choosing.addPlaces(k, 1)),
       chosen && (types.some(Boolean) || c.prices.typesOfArea(k).length > 0) && h('div.types', {}, ...types.map(select)),
     );
   }

@@ -66,7 +66,7 @@ export class CheckoutPanel {
     const { checkout: c } = this.visit;
     const payable = (c.phase === 'held' || c.phase === 'paying') && c.visitor.mayBuy;
     this.element.dataset.phase = c.phase;
-    this.element.toggleAttribute('data-empty', this.#waitsForTurn() && !this.basket.tickets.any && !this.basket.waitlist.leads && !this.basket.waitlist.list.waits);
+    this.element.toggleAttribute('data-empty', this.#waitsForTurn() && !this.basket.tickets.any && !this.basket.waitlist.matters);
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
     this.order.render(); // first, because the basket scrolls by the form's height

@@ -41,7 +41,7 @@ export function card(wallet, booking, ticket) {
   const replaced = wallet.replaced.get(ticket.ticket_id);
   const used = ticket.checked_in_at && new Date(ticket.checked_in_at).toLocaleTimeString([words.lang, 'en'], { timeStyle: 'short' });
   return h('li.ticket', { 'data-ticket': ticket.ticket_id },
-    h('div.ticket-head', {}, h('h3', { dir: 'auto' }, event.name || event.event_id), h('p', {}, words.facts([words.when(event), fateWords(words, event)]))),
+    h('div.ticket-head', {}, h('h3', {}, h('bdi', {}, event.name || event.event_id)), h('p', {}, words.facts([words.when(event), fateWords(words, event)]))),
     h('div.ticket-place', {}, ...cells(words, names)),
     h('div.ticket-facts', {},
       name && h('strong', { dir: 'auto' }, name),

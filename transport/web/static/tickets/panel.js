@@ -7,7 +7,7 @@ import { TicketsView } from './view.js';
 export class TicketsPanel {
   /** @type {TicketsView|undefined} */
   view;
-  /** The result of the buyer's last action. @type {HTMLElement|undefined} */
+  /** The result of the buyer's last action. It stands below the tickets, as their buttons do. @type {HTMLElement|undefined} */
   #notice;
   #askedForChart = false;
 
@@ -37,7 +37,7 @@ export class TicketsPanel {
     if (box.querySelector('button:active')) return void later(() => this.render(), 100, this.signal); // a button that is replaced while it is pressed gets no click
     const [state, ...content] = this.#content();
     const focused = focusedKey(box);
-    box.replaceChildren(...[h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), this.#notice, ...content].filter(Boolean));
+    box.replaceChildren(...[h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), ...content, this.#notice].filter(Boolean));
     Object.assign(element.dataset, { state, count: view?.wallet.valid.length ?? 0 });
     focusAgain(box, focused);
     if (state !== 'ready' || this.#askedForChart) return;

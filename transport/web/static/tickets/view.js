@@ -128,7 +128,7 @@ export class TicketsView {
     const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : wallet.saleOver ? words.text('resale.unsold') : waiting;
     const takeBack = async () => {
       const error = await wallet.takeBack(booking, item);
-      if (error) this.say(error.code === 'seats_unavailable' ? words.text('resale.held') : words.explain(error), 'warn');
+      if (error) this.say(error.code === 'seats_unavailable' ? words.sentences(seat, words.text('resale.held')) : words.explain(error), 'warn');
       else this.say(words.text('resale.taken_back', { seat }), 'info');
     };
     return h('li.spread', { 'data-status': item.status },

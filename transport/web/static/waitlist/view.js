@@ -46,11 +46,17 @@ export class WaitlistView {
     return this.checkout.sale.state === 'out' && (this.asks || (this.#idle && this.list.waits));
   }
 
+  /** Whether there is something to show even to a buyer whose turn it is not. */
+  get matters() {
+    return this.list.waits || (this.#joinable && this.checkout.sale.state === 'out');
+  }
+
   /** @returns {string} the basket's title; '' if the waiting list has no say in it */
   title() {
     const { checkout: c, words } = this;
     if (c.phase === 'held' && c.offer) return words.text('waitlist.offer', { what: c.held.word() });
-    return this.leads ? words.text(this.list.waits ? 'waitlist.waiting' : 'sale.title.out') : '';
+    if (this.leads) return words.text(this.list.waits ? 'waitlist.waiting' : 'sale.title.out');
+    return this.#idle && this.matters && !c.isOpen() && !this.basket.tickets.any ? words.text('waitlist.title') : '';
   }
 
   /** Returns the buyer's position, for the head of the basket. */
@@ -58,11 +64,10 @@ export class WaitlistView {
     return this.leads && this.list.waits && this.#position();
   }
 
-  /** Returns the form, the buyer's entry, or the link that opens the form. */
-  details() {
+  /** Returns the form, or the link that opens it. */
+  form() {
     const { list, words, basket: { finder } } = this;
-    if (list.waits) return this.#entry();
-    if (this.asks) return this.#form();
+    if (this.asks) return this.#fields();
     const short = () => finder.offered && (finder.best.failed || list.categories(true).length < this.finder.best.categories.length);
     return this.#joinable && (this.checkout.sale.state === 'out' || short()) && button('link', 'wait-open', words.text('waitlist.join'), () => this.#open(true), { icon: 'clock' });
   }
@@ -92,7 +97,7 @@ export class WaitlistView {
     this.basket.host.querySelector('.waitlist')?.scrollIntoView({ block: 'nearest' });
   }
 
-  #form() {
+  #fields() {
     const { list, words, finder } = this;
     const invitation = list.invitation !== null && h('input', { type: 'text', 'data-key': 'wait-invitation', value: list.invitation, autocomplete: 'off', spellcheck: false, oninput: (e) => (list.invitation = e.target.value) });
     return h('div.waitlist.finder', { role: 'group', 'aria-labelledby': 'wait-title' },
@@ -108,8 +113,10 @@ export class WaitlistView {
     return h('p.countdown', {}, h('span.timer', {}, words.text('waitlist.position', { position: (entry.ahead ?? 0) + 1 })), h('span', {}, wanted));
   }
 
-  #entry() {
+  /** Returns what a waiting buyer has to know, and the way out. */
+  entry() {
     const { checkout: c, words, list } = this;
+    if (!list.waits) return null;
     const time = new Intl.NumberFormat([words.lang, 'en'], { style: 'unit', unit: 'minute', unitDisplay: 'long', maximumFractionDigits: 1 }).format((c.event.hold_seconds ?? 480) / 60);
     return h(this.leads ? 'div.waitlist.stack' : 'div.waitlist.stack.card', {},
       !this.leads && h('h3', {}, words.text('waitlist.waiting')),
