@@ -37,9 +37,11 @@ export class TicketsPanel {
     if (box.querySelector('button:active')) return void later(() => this.render(), 100, this.signal); // a button that is replaced while it is pressed gets no click
     const [state, ...content] = this.#content();
     const focused = focusedKey(box);
+    const isNew = this.#notice && !this.#notice.isConnected;
     box.replaceChildren(...[h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), ...content, this.#notice].filter(Boolean));
     Object.assign(element.dataset, { state, count: view?.wallet.valid.length ?? 0 });
     focusAgain(box, focused);
+    if (isNew) this.#notice.scrollIntoView({ block: 'nearest' });
     if (state !== 'ready' || this.#askedForChart) return;
     this.#askedForChart = true;
     visit.openChart().then(view.wallet.changed, () => {}); // without it, the tickets have the chart's own names
@@ -67,6 +69,5 @@ export class TicketsPanel {
     this.#notice = h(`p.notice.${kind}`, {}, text);
     this.visit.announce(text, kind === 'warn');
     this.render();
-    this.#notice.scrollIntoView({ block: 'nearest' });
   }
 }
