@@ -31,7 +31,7 @@ var internalLayers = map[string]int{
 	"catalog": 2, "checkout": 2, "metrics": 2, "nodes": 2,
 	"orders": 3, "outbox": 3, "routing": 3, "txn": 3,
 	"records": 4, "vouchers": 4,
-	"billing": 5, "events": 5,
+	"billing": 5, "events": 5, "holdings": 5,
 	"payments": 6, "tickets": 6,
 	"changes": 7,
 }

@@ -16,7 +16,7 @@ export class Rise {
   #agreed = null;
   /** What they cost now. @type {Bill|null} */
   #now = null;
-  /** Whether a claim was under way, and whether there was a hold, at the last sync. */
+  /** Whether a claim was in flight, and whether there was a hold, at the last sync. */
   #claiming = false;
   #held = false;
 
