@@ -73,7 +73,7 @@ func (h *testServer) tryExample(method, path, rest string) {
 	}
 	if id := a.str("booking_id"); id != "" {
 		h.delete("/v1/bookings/" + id).is(200)
-	} else if strings.Contains(body, "west-1-1-1") {
+	} else if strings.Contains(body, "west-1-1-1") && path != "/v1/quotes" {
 		h.delete(fmt.Sprint("/v1/reservations/", a.at("hold_id"))).is(204)
 	}
 }

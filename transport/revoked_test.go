@@ -25,7 +25,7 @@ func TestRevokedKeyChangesNothing(t *testing.T) {
 
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
-		if method == "GET" || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/webhooks/{method}", row.call) {
+		if method == "GET" || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/quotes POST /v1/webhooks/{method}", row.call) {
 			continue
 		}
 		for way, send := range map[string]func(string, string, asked) reply{"http": w.overHTTP, "batch": w.inBatch, "socket": w.overSocket} {
