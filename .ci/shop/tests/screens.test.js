@@ -108,6 +108,14 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHON
     await buyer.hold(name === 'phone' ? 'west-3-4-4' : 'west-3-4-5');
     await buyer.seesWithoutScrolling('book');
     await buyer.inspect(`usher-${name}-payment`);
+
+    await buyer.book();
+    if (name === 'phone') await buyer.press('sheet'); // it covers the header
+    await buyer.press('my-tickets');
+    await buyer.page.locator('dialog usher-tickets svg.qr').waitFor();
+    await buyer.inspect(`usher-${name}-tickets`);
+    await buyer.press('close');
+    await buyer.finds('usher-checkout svg.qr');
   });
 }
 

@@ -30,9 +30,10 @@ export class BasketTickets {
   booked() {
     const { sheet, words } = this.basket;
     const show = () => {
+      if (!this.#elsewhere) return this.basket.render(); // the page has hidden it since
       sheet.open(false);
-      this.#elsewhere?.shadowRoot.querySelector('h2').focus({ preventScroll: true });
-      this.#elsewhere?.scrollIntoView();
+      this.#elsewhere.shadowRoot.querySelector('h2').focus({ preventScroll: true });
+      return this.#elsewhere.scrollIntoView();
     };
     return this.#elsewhere ? button('quiet', 'to-tickets', words.text('sheet.tickets'), show, { icon: 'ticket' }) : this.newest.render();
   }

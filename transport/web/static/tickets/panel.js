@@ -20,6 +20,7 @@ export class TicketsPanel {
     for (const topic of ['link', 'change', 'tickets']) visit.on(topic, () => this.render(), signal);
     signal.addEventListener('abort', () => {
       this.view?.wallet.elements.delete(element);
+      this.view?.wallet.changed(); // the checkout shows the tickets again
       delete element.dataset.state;
       delete element.dataset.count;
     });
