@@ -1,5 +1,5 @@
 import { button } from '../elements/controls.js';
-import { focusAgain, focusedKey, h, later } from '../elements/dom.js';
+import { fill, focusAgain, focusedKey, h, later } from '../elements/dom.js';
 import { signIn } from '../elements/signin.js';
 import { TicketsView } from './view.js';
 
@@ -39,7 +39,7 @@ export class TicketsPanel {
     const [state, ...content] = this.#content();
     const focused = focusedKey(box);
     const isNew = this.#notice && !this.#notice.isConnected;
-    box.replaceChildren(...[h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), ...content, this.#notice].filter(Boolean));
+    fill(box, h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), this.#cancelled(), ...content, this.#notice);
     Object.assign(element.dataset, { state, count: view?.wallet.valid.length ?? 0 });
     focusAgain(box, focused);
     if (isNew) this.#notice.scrollIntoView({ block: 'nearest' });

@@ -18,6 +18,8 @@ const SWIPE = 40;
 export class TicketsView {
   /** The index of the ticket that a narrow view shows. */
   #at = 0;
+  /** What was rendered last. @type {HTMLElement|undefined} */
+  #shown;
 
   /**
    * @param {import('../elements/visit.js').Visit} visit
@@ -63,7 +65,7 @@ export class TicketsView {
     cards[this.#at]?.classList.add('current');
     const opener = (way, key, text) => this.returnable(way).length > 0 && button('link', key, text, () => new ReturnForm(this, way), { disabled: wallet.busy });
     const listed = this.#bookings.flatMap((booking) => wallet.listedOf(booking).map((item) => this.#listed(booking, item)));
-    return h('div.wallet', {}, h('div.stack', {},
+    return this.#replace(h('div.wallet', {}, h('div.stack', {},
       cards.length > 1 && this.#pager(cards.length),
       cards.length > 0 && this.#swiped(h('ul.ticket-list', {}, ...cards)),
       cards.length > 0 && wallet.valid.length > 0 && h('div.ticket-tools', {},
@@ -71,7 +73,14 @@ export class TicketsView {
         opener('resale', 'give-back', words.text('resale.open')),
         opener('cancel', 'cancel', words.text('cancel.open'))),
       listed.length > 0 && h('div.given-back', {}, h('h3', {}, words.text('resale.list')), h('ul', {}, ...listed)),
-      ...this.#bookings.filter((booking) => booking.status === 'cancelled').map((booking) => this.#cancelled(booking))));
+      ...this.#bookings.filter((booking) => booking.status === 'cancelled').map((booking) => this.#cancelled(booking)))));
+  }
+
+  /** A view has the height of the one before it for a frame. Otherwise the page is shorter while they are swapped, and scrolls up. @param {HTMLElement} view */
+  #replace(view) {
+    view.style.minHeight = `${this.#shown?.offsetHeight ?? 0}px`;
+    requestAnimationFrame(() => (view.style.minHeight = ''));
+    return (this.#shown = view);
   }
 
   /** Prints the tickets, unless a code is still missing. @returns {boolean} whether the browser was asked to print */

@@ -35,7 +35,7 @@ export class Wallet {
   replaced = new Map();
   /** The tickets of each booking when it was last seen. @type {Map<string, Ticket[]>} */
   #seen = new Map();
-  /** By booking_id: what it has given back, and the version of the booking for which that was asked. @type {Map<string, {of: Booking, items: Listed[]}>} */
+  /** By booking_id: what it has given back, and the version of the booking for which that was asked. @type {Map<string, {of: Booking, items: Listed[], read?: Promise<void>}>} */
   #resales = new Map();
   /** The idempotency keys of writes whose outcome is unknown, by their request. @type {Map<string, string>} */
   #keys = new Map();
@@ -114,6 +114,7 @@ export class Wallet {
         this.#keys.delete(request);
       }
       await mine.refresh();
+      await Promise.all([...this.#resales.values()].map((resale) => resale.read));
       return null;
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
@@ -148,7 +149,7 @@ export class Wallet {
     if (resale.of === booking || booking.status !== 'booked') return;
     this.#resales.set(booking.booking_id, Object.assign(resale, { of: booking }));
     // A ledger tells whether anything was given back, which spares most buyers the request.
-    if (!booking.amount || resale.items.length > 0 || booking.ledger?.for_resale || booking.ledger?.entries.some((entry) => entry.reason === 'resale') || gone.length > 0) this.#readResale(booking);
+    if (!booking.amount || resale.items.length > 0 || booking.ledger?.for_resale || booking.ledger?.entries.some((entry) => entry.reason === 'resale') || gone.length > 0) resale.read = this.#readResale(booking);
   }
 
   /** @param {Booking} booking */
