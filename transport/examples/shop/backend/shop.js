@@ -121,6 +121,7 @@ async function tickets(call) {
   const { usher, orders, visitor: { holderId } } = call;
   if (!holderId) return loginPage(call);
   const fresh = /** @type {const} */ ({ holder_id: holderId, consistency: 'leader' }); // the buyer may have paid a moment ago
+  /** @type {import('@usherhq/usher/backend').Booking[]} */
   const bookings = [];
   let after;
   do {

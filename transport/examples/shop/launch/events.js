@@ -42,7 +42,7 @@ export async function putOnSale(base, key) {
 async function putStadium(usher) {
   await usher.putChart(VENUE, readFileSync(STADIUM));
   const chart = /** @type {import('@usherhq/usher/backend').Chart} */ (await usher.chart(VENUE));
-  for (const category of chart.categories) category.display_name = CATEGORIES[category.name];
-  for (const section of chart.sections) section.display_name = section.name[0].toUpperCase() + section.name.slice(1).replace(/[-_]/g, ' ');
+  for (const category of chart.categories ?? []) category.display_name = CATEGORIES[category.name];
+  for (const section of chart.sections ?? []) section.display_name = section.name[0].toUpperCase() + section.name.slice(1).replace(/[-_]/g, ' ');
   await usher.putChart(VENUE, chart);
 }
