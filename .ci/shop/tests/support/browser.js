@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import axe from 'axe-core';
+import readQrCode from 'jsqr';
 import { chromium, firefox } from 'playwright-core';
+import { PNG } from 'pngjs';
 import { TIMEOUT, until } from './programs.js';
 
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
@@ -27,7 +29,7 @@ export function startFirefox() {
   return firefox.launch({ channel: 'moz-firefox', executablePath: pathOf('firefox-esr'), firefoxUserPrefs });
 }
 
-/** A person with a browser profile of their own. The test fails if their pages throw, complain in the console, or ask another machine. */
+/** A person with a browser profile of their own. The test fails if their pages throw, complain in the console, ask another machine, or have a fault that axe finds. */
 export class Buyer {
   complaints = [];
   /** Origins that the test answers itself. */
@@ -105,6 +107,49 @@ export class Buyer {
     });
   }
 
+  /** Waits until one of the matches is on the screen, whole and uncovered, without scrolling. @param {RegExp} [text]  what it must say */
+  sees(locator, text = /(?:)/) {
+    return until(`${locator} to be in sight with ${text}`, async () => (await locator.evaluateAll(textsInSight)).some((seen) => text.test(seen)));
+  }
+
+  hasTitle(text) {
+    return until(`the tab's title ${text}`, async () => text.test(await this.page.title()));
+  }
+
+  /** Opens the bottom sheet if a control is in it. */
+  async reveal(key) {
+    const control = this.page.locator(`[data-key=${key}]`);
+    await control.waitFor({ state: 'attached' });
+    const handle = this.page.locator('[data-key=sheet][aria-expanded=false]:visible');
+    if (await handle.count()) await this.use(handle);
+    await control.waitFor();
+  }
+
+  async closeSheet() {
+    const handle = this.page.locator('[data-key=sheet][aria-expanded=true]:visible');
+    if (!(await handle.count())) return;
+    await this.use(handle);
+    await this.page.locator('[data-key=sheet][aria-expanded=false]:visible').hover({ trial: true }); // waits until it stands still
+  }
+
+  /** Reads a ticket's QR code from a screenshot, as a scanner reads it from the screen. */
+  async scan(ticketId) {
+    const code = this.page.locator(`.ticket[data-ticket=${ticketId}] svg.qr`);
+    await code.waitFor({ state: 'attached' });
+    return until(`a readable QR code on ${ticketId}`, async () => {
+      if (!(await code.isVisible())) {
+        await this.press('ticket-next'); // a narrow list shows one ticket at a time
+        await this.#twoFrames();
+        return undefined;
+      }
+      await code.evaluate((svg) => svg.scrollIntoView({ block: 'center', inline: 'center', behavior: 'instant' }));
+      const clip = await code.boundingBox();
+      if (!clip) return undefined; // it is being redrawn
+      const { data, width, height } = PNG.sync.read(await this.page.screenshot({ clip }));
+      return readQrCode(data, width, height)?.data;
+    });
+  }
+
   #twoFrames() {
     return this.page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
   }
@@ -163,7 +208,7 @@ export class Buyer {
     await page.evaluate(axe.source);
     const { violations, passes } = await page.evaluate((tags) => window.axe.run({ runOnly: tags, iframes: false, resultTypes: ['violations'] }), AXE_TAGS);
     assert.ok(passes.length > 20, `axe has checked hardly anything on ${name}`);
-    assert.deepEqual(violations.flatMap((v) => v.nodes.map((node) => `${name}: ${v.id}: ${node.target.flat().join(' ')}: ${node.failureSummary}`)), []);
+    this.complaints.push(...violations.flatMap((v) => v.nodes.map((node) => `${name}: ${v.id}: ${node.target.flat().join(' ')}: ${node.failureSummary}`)));
     assert.ok(await page.evaluate((width) => document.documentElement.scrollWidth <= width, page.viewportSize().width), `${name} is wider than the screen`);
   }
 }
@@ -179,4 +224,12 @@ function whereIs(host, seatId) {
   const [at, box] = [view.toScreen(chart.x[i], chart.y[i]), host.getBoundingClientRect()];
   const inSight = at.x > 0 && at.x < box.width && at.y > 0 && at.y < box.height;
   return { x: box.x + at.x, y: box.y + at.y, inSight, chosen: ['selected', 'mine'].includes(marks.marked.get(i)) };
+}
+
+/** Runs in the page. It returns the texts of those elements that a person sees. */
+function textsInSight(elements) {
+  return elements.filter((element) => {
+    const { top, bottom, left, width, height } = element.getBoundingClientRect();
+    return height > 1 && top >= 0 && bottom <= innerHeight && element.contains(element.getRootNode().elementFromPoint(left + width / 2, top + height / 2));
+  }).map((element) => element.innerText);
 }

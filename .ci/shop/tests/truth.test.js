@@ -1,0 +1,86 @@
+// What the page says must be what the server knows, also after something has changed elsewhere.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { Buyer, startBrowser } from './support/browser.js';
+import { eur, openTheatre } from './support/theatre.js';
+
+const [theatre, browser] = await Promise.all([openTheatre(), startBrowser()]);
+const { usher } = theatre;
+after(() => Promise.all([theatre.close(), browser.close()]));
+
+async function arrive(t, user, event, path) {
+  const buyer = await Buyer.arrive(t, browser);
+  await theatre.open(buyer, user, event, path);
+  return buyer;
+}
+
+test('a second device has the hold and the tickets, and both lose those that the box office cancels', async (t) => {
+  const event = await theatre.night();
+  const laptop = await arrive(t, 'ada', event);
+  await laptop.mapIsReady();
+  await laptop.hold('C-1');
+  const phone = await arrive(t, 'ada', event);
+  await phone.reaches('held');
+  const account = await arrive(t, 'ada', event, '/tickets');
+  await account.finds('usher-tickets[data-state=none]');
+
+  const { booking_id } = await phone.book();
+  await laptop.reaches('booked');
+  await account.finds('usher-tickets[data-count="1"]');
+
+  await usher.cancelAll(booking_id);
+  await account.finds('usher-tickets[data-count="0"]');
+  for (const { page } of [laptop, phone, account]) await page.locator('svg.qr').waitFor({ state: 'detached' });
+  await account.inspect('cancelled-booking');
+});
+
+test('a new price and a cancellation arrive over the websocket', async (t) => {
+  const event = await theatre.night();
+  const ada = await arrive(t, 'ada', event);
+  const { page } = ada;
+  await ada.mapIsReady();
+  await ada.choose('A-1');
+  await ada.sees(page.locator('[part~=total]'), /€40\.00/);
+
+  const start = Date.now();
+  await usher.changeEvent(event, { prices: { cat1: eur(60) } });
+  await ada.sees(page.locator('[part~=total]'), /€60\.00/);
+  await usher.cancelEvent(event, { reason: 'The roof leaks.' });
+  await ada.sees(page.locator('usher-checkout').getByText(/The roof leaks/));
+  assert.ok(Date.now() - start < 30_000, 'polling could have brought the changes');
+  assert.doesNotMatch(await page.locator('usher-seat-map [part~=frame]').innerText(), /€|Live/);
+  await ada.inspect('cancelled-event');
+});
+
+test('a buyer confirms a price that has risen since the seat was chosen', async (t) => {
+  const event = await theatre.night();
+  const ada = await arrive(t, 'ada', event);
+  await ada.mapIsReady();
+  await ada.choose('A-1');
+  await usher.changeEvent(event, { prices: { cat1: eur(60) } });
+  await ada.press('hold');
+  await ada.reaches('held');
+  await ada.sees(ada.page.locator('.notice.warn'), /€60.*not €40/);
+  await ada.inspect('price-rise');
+  assert.equal(await ada.page.locator('usher-checkout').evaluate((checkout) => checkout.book({ method: 'sandbox' })), null);
+  await ada.press('accept-price');
+  assert.deepEqual((await ada.book()).amount, eur(60));
+});
+
+for (const path of ['/users', '/users?keyed']) {
+  test(`React books for the user who is logged in now: ${path}`, async (t) => {
+    const event = await theatre.night();
+    await theatre.sell(event, 'rita', ['A-1', 'A-2']);
+    const buyer = await arrive(t, '', event, path);
+    await buyer.finds('usher-tickets[data-count="2"]');
+    await buyer.mapIsReady();
+    await buyer.hold('B-1');
+    await buyer.page.getByRole('button', { name: 'Log in as Sam' }).click();
+    await buyer.finds('usher-tickets[data-state=none]');
+    await buyer.reaches('choosing');
+    await buyer.mapIsReady();
+    await buyer.hold('C-1');
+    const { holder_id, seat_ids } = await buyer.book();
+    assert.deepEqual([holder_id, seat_ids], ['sam', ['C-1']]);
+  });
+}
