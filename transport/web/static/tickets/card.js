@@ -62,6 +62,8 @@ function code({ visit, codes }, ticket) {
   if (typeof found === 'string') return h('p.qr', {}, found === 'failed' && words.text('tickets.no_code'));
   const square = `0 0 ${found.side} ${found.side}`;
   // The white is part of the picture, so that it survives forced colours and the automatic dark themes of phones.
-  return svg('svg', { class: 'qr', viewBox: square, role: 'img', 'aria-label': words.text('tickets.code', { seat: whereIs(visit, ticket) }) },
+  const picture = svg('svg', { class: 'qr', viewBox: square, role: 'img', 'aria-label': words.text('tickets.code', { seat: whereIs(visit, ticket) }) },
     svg('rect', { width: '100%', height: '100%', fill: '#fff' }), svg('path', { d: found.path }));
+  picture.style.setProperty('--_modules', `${found.side}px`);
+  return picture;
 }
