@@ -85,7 +85,7 @@ export class Best {
         ids = (await c.usher.quote({ event_id: c.event.event_id, holder_id: c.holderId, best: this.#criteria() }, { admissionToken: c.admission?.token() })).seat_ids;
       } catch (error) {
         this.failed = error.code === 'seats_unavailable';
-        unsupported = error.code === 'not_found'; // a server of an earlier release
+        unsupported = error.code === 'not_found' || error.code === 'admission_required'; // an earlier release, or an application that admits only claims
         if (!unsupported) throw error;
       }
     });
