@@ -105,7 +105,9 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHON
     await buyer.page.goto(`${shop.server}/?event=${DERBY}#token=${token}`);
     await buyer.mapIsReady();
     await buyer.inspect(`usher-${name}`);
-    await buyer.hold(name === 'phone' ? 'west-3-4-4' : 'west-3-4-5');
+    await buyer.choose(name === 'phone' ? 'west-3-4-4' : 'west-3-4-5');
+    if (name === 'phone') await buyer.press('open'); // the sheet shows the ticket types first
+    await buyer.press('hold');
     await buyer.seesWithoutScrolling('book');
     await buyer.inspect(`usher-${name}-payment`);
 
