@@ -196,13 +196,15 @@ export interface components {
 			ticket_type?: string;
 			/** With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies. */
 			needs?: string[];
+			/** With `tickets_missing`: how many tickets of the type each required ticket allows. Absent if there is no limit. */
+			per_needed?: number;
 			/** With `event_cancelled`: the human-readable reason. */
 			reason?: string;
 			/** With `not_on_sale`: true if the sale has ended, absent if it has not begun. */
 			sale_over?: boolean;
 			/** When the sale ended. */
 			offsale_at?: string;
-			/** With `payment_required`: the price difference. */
+			/** With `payment_required`: the price difference. With `prices_changed`: what the changed hold would cost. */
 			amount?: components["schemas"]["Money"];
 			/** With `amount_mismatch`: the amount of the payment. */
 			paid?: components["schemas"]["Money"];
@@ -276,7 +278,7 @@ export interface components {
 		 *
 		 * Names are at most 128 characters. On upload, section, row and seat names can also be numbers: 14 becomes `"14"`.
 		 *
-		 * A chart can include floors and seat views.
+		 * A chart can include floors and seat views, and drawings.
 		 */
 		Chart: {
 			name?: string;
@@ -290,16 +292,71 @@ export interface components {
 				x: number;
 				y: number;
 			}[];
+			/** At most 20,000. They are painted in this order, under the seats. */
+			drawings?: components["schemas"]["ChartDrawing"][];
+		};
+		/**
+		 * Something on the seat map that is not sold. Lengths are in the unit of the seats' coordinates. Each kind has
+		 * its own fields. Where a color, a stroke width or a text size is absent, the map's theme decides.
+		 */
+		ChartDrawing: {
+			kind: "rect" | "ellipse" | "polygon" | "line" | "text" | "icon" | "image";
+			/**
+			 * What a rect, an ellipse or a polygon stands for.
+			 */
+			role?: "stage" | "pitch" | "table" | "section" | "area";
+			/** Defaults to the floor of its section or area, otherwise to every floor. */
+			floor?: string;
+			/** The `name` of a section, for the roles `section` and `table`. */
+			section?: string;
+			/** The `name` of a row, for the role `table`. */
+			row?: string;
+			/** For the role `area`. */
+			area_id?: string;
+			/** The position of its center. */
+			x?: number;
+			y?: number;
+			width?: number;
+			height?: number;
+			/** Degrees clockwise about the center. */
+			rotation?: number;
+			corner_radius?: number;
+			/** The corners of a polygon or a line. At most 200,000 in a chart. */
+			points?: {
+				x: number;
+				y: number;
+			}[];
+			/** A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the form `#rrggbb`. */
+			fill?: string;
+			/** The color of the border or line. */
+			stroke?: string;
+			stroke_width?: number;
+			/** Absent when 1. */
+			opacity?: number;
+			/** One line of at most 128 characters. In a shape, it is centered. */
+			text?: string;
+			/** The font size. */
+			text_size?: number;
+			text_color?: string;
+			icon?: "stage" | "entrance" | "exit" | "stairs" | "elevator" | "restrooms" | "restrooms-men" | "restrooms-women" | "wheelchair" | "food" | "bar" | "cafe" | "cloakroom" | "first-aid" | "info" | "warning";
+			/** The URL of an image: `https://…`, a path on the page's origin, or a base64 `data:` URL of a PNG, JPEG or WebP file. Usher never fetches it. */
+			url?: string;
 		};
 		ChartCategory: {
 			/** An event's prices refer to this name. */
 			name: string;
+			/** What buyers see instead of `name`. */
+			display_name?: string;
 			/** A CSS color: `#fa0`, `#0072b2`, `orange`. Responses use the `#` form, or `""`. */
 			color?: string;
 		};
 		ChartSection: {
 			/** Unique within the chart. */
 			name: string;
+			/** What buyers see instead of `name`. */
+			display_name?: string;
+			/** The venue has no name for this section, so buyers do not see `name`. Absent when false. */
+			unnamed?: boolean;
 			/** The name of its floor. Either all sections and areas in a chart have a floor, or none does. Floors can overlap. */
 			floor?: string;
 			/** The URL of an image of the view from here: `https://…`, `http://…`, or a path on the page's origin, `/…`. At most 512 bytes. Usher never fetches it. */
@@ -310,6 +367,10 @@ export interface components {
 			rows: {
 				/** Unique within the section. Can be empty. */
 				name: string;
+				/**
+				 * What buyers call it. Absent for an ordinary row.
+				 */
+				kind?: "table" | "booth" | "box";
 				/** The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false. */
 				whole?: boolean;
 				/** Overrides the section's view. */
@@ -360,6 +421,8 @@ export interface components {
 			categories: components["schemas"]["ChartCategory"][];
 			sections: {
 				name: string;
+				display_name?: string;
+				unnamed?: boolean;
 				floor?: string;
 				view?: string;
 				x?: number;
@@ -371,9 +434,12 @@ export interface components {
 				x?: number;
 				y?: number;
 			}[];
+			drawings?: components["schemas"]["ChartDrawing"][];
 		};
 		CompactRow: {
 			name: string;
+			/** The same as in a Chart. */
+			kind?: string;
 			/** The row's seats are only sold together. */
 			whole?: boolean;
 			view?: string;
@@ -426,6 +492,8 @@ export interface components {
 			companion: number;
 			restricted_view: number;
 			rows: number;
+			/** The number of drawings. Absent when 0. */
+			drawings?: number;
 			sections: {
 				name: string;
 				rows: number;
@@ -521,6 +589,11 @@ export interface components {
 			reserved_types?: {
 				[key: string]: components["schemas"]["ReservedType"];
 			};
+			/** What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. */
+			ticket_type_info?: {
+				[key: string]: components["schemas"]["TicketTypeInfo"];
+			};
+			checkout?: components["schemas"]["CheckoutSettings"];
 			/**
 			 * After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.
 			 * @default false
@@ -598,6 +671,17 @@ export interface components {
 					[key: string]: unknown;
 				} | null;
 			} | null;
+			ticket_type_info?: {
+				[key: string]: {
+					[key: string]: unknown;
+				} | null;
+			} | null;
+			checkout?: {
+				email?: ("optional" | "required") | null;
+				name?: ("optional" | "required") | null;
+				ticket_names?: ("optional" | "required") | null;
+				terms_url?: string | null;
+			} | null;
 			keep_after_decline?: boolean | null;
 			cancel_on_dispute?: ("open" | "lost") | null;
 			orphans?: ("allow" | "avoid" | "forbid") | null;
@@ -642,6 +726,8 @@ export interface components {
 			amount?: components["schemas"]["Money"];
 			/** A percentage of the discounted price of the places, with at most two decimals. */
 			percent?: number;
+			/** What buyers see instead of the fee's name. */
+			display_name?: string;
 		};
 		/** Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees. */
 		Voucher: {
@@ -685,6 +771,27 @@ export interface components {
 		ReservedType: {
 			/** The channels whose buyers may have the type, for any seat that they can claim. By default, only staff may. */
 			channels?: string[];
+		};
+		TicketTypeInfo: {
+			/** What buyers see instead of the type's name. Requests and tickets keep using the name. */
+			display_name?: string;
+		};
+		/** What buyers are asked before they pay. They are not asked for what is absent. */
+		CheckoutSettings: {
+			/**
+			 * The buyer's e-mail address, stored as `email`.
+			 */
+			email?: "optional" | "required";
+			/**
+			 * The buyer's name, stored as `buyer_name`.
+			 */
+			name?: "optional" | "required";
+			/**
+			 * A name for each ticket, stored in `names`.
+			 */
+			ticket_names?: "optional" | "required";
+			/** The terms that buyers must accept: an `https://` or `http://` URL, or a path on the origin of the buyer's page. Bookings record it, so give each version of your terms its own address. */
+			terms_url?: string;
 		};
 		TicketRule: {
 			/** The same reservation must include one of these types for the same event. Defaults to any ticket with no type, or with a type that has no rule. */
@@ -807,6 +914,12 @@ export interface components {
 			reserved_types?: {
 				[key: string]: components["schemas"]["ReservedType"];
 			};
+			ticket_type_info?: {
+				[key: string]: components["schemas"]["TicketTypeInfo"];
+			};
+			checkout?: components["schemas"]["CheckoutSettings"];
+			/** True if the event has any voucher, so that a page can offer a field for the code. */
+			has_vouchers?: boolean;
 			keep_after_decline?: boolean;
 			cancel_on_dispute?: "open" | "lost";
 			strategy: "direct" | "skip_locked" | "optimistic" | "lease" | "queue" | "auto";
@@ -1108,6 +1221,53 @@ export interface components {
 				amount: components["schemas"]["Money"];
 			}[];
 		};
+		/** The fields mean what they do in a reservation. */
+		QuoteRequest: {
+			event_id: components["schemas"]["EventID"];
+			seat_ids?: string[];
+			seats?: components["schemas"]["SeatRequest"][];
+			ticket_types?: components["schemas"]["TicketCounts"];
+			voucher?: string;
+			best?: components["schemas"]["BestRequest"];
+			areas?: components["schemas"]["AreaRequest"][];
+			/**
+			 * For `best`.
+			 */
+			orphans?: "allow" | "avoid" | "forbid";
+			/** Without it, seats of a channel are quoted at the general prices. */
+			channel_key?: string;
+			/** Optional. The `Admission-Token` must then be this holder's. */
+			holder_id?: string;
+		};
+		Quote: {
+			event_id: components["schemas"]["EventID"];
+			/** In the order of the chart. */
+			seat_ids: string[];
+			areas?: components["schemas"]["AreaRequest"][];
+			/** The total, with all fees and the discount. Absent if the event has no prices, or the request no places. */
+			amount?: components["schemas"]["Money"];
+			price?: components["schemas"]["Price"];
+		};
+		/** The hold must keep at least one seat or place. */
+		HoldChange: {
+			/** All seats that the hold is to have. Those that stay keep their ticket types. */
+			seat_ids?: string[];
+			/** Instead of `seat_ids`: all seats, each with the ticket type that it is to have. */
+			seats?: components["schemas"]["SeatRequest"][];
+			/** All standing places that the hold is to have, with their ticket types. */
+			areas?: components["schemas"]["AreaRequest"][];
+			/** The code of a voucher. An empty string removes the hold's voucher. */
+			voucher?: string;
+			/**
+			 * Accepts prices that have risen since the hold was made.
+			 * @default false
+			 */
+			reprice?: boolean;
+			/** Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel. */
+			channel_key?: string;
+			/** The hold's fencing token. Required only for leases. */
+			fencing_token?: number;
+		};
 		ExtendRequest: {
 			/** Values above 3,600 require permission to run sales. */
 			ttl_seconds: number;
@@ -1152,6 +1312,8 @@ export interface components {
 			mode?: "lease";
 			/** Set once the hold is booked. */
 			booking_id?: string;
+			/** Of a released hold: the `hold_id` of the hold that a change has put in its place. */
+			replaced_by?: string;
 			/** The hold's latest payment, included until 24 hours after that payment ended. */
 			payment?: components["schemas"]["HoldPayment"];
 			/** The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`. */
@@ -1210,13 +1372,16 @@ export interface components {
 			order_reference?: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
+			buyer_name?: string;
+			/** The addresses of the terms that the buyer has accepted. */
+			accepted_terms?: string[];
 			metadata?: components["schemas"]["Metadata"];
 		};
 		/** Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`. */
 		SeatNames: {
 			[key: string]: string;
 		};
-		/** Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata and names together can be at most 32 KB. */
+		/** Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB. */
 		Metadata: {
 			[key: string]: unknown;
 		};
@@ -1226,6 +1391,7 @@ export interface components {
 				[key: string]: string | null;
 			} | null;
 			email?: string | null;
+			buyer_name?: string | null;
 			metadata?: {
 				[key: string]: unknown;
 			} | null;
@@ -1255,6 +1421,9 @@ export interface components {
 			order_reference: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
+			buyer_name?: string;
+			/** The addresses of the terms that the buyer accepted at `booked_at`. */
+			accepted_terms?: string[];
 			metadata?: components["schemas"]["Metadata"];
 			/** Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee. */
 			tickets?: components["schemas"]["ImportTicket"][];
@@ -1373,6 +1542,8 @@ export interface components {
 		/** For a multi-event hold, the per-event fields describe the first event. */
 		Booking: {
 			booking_id: string;
+			/** A short code for people, such as `7K3QM-X9TD4`. Every booking has one. */
+			code?: string;
 			/** The hold that became this booking. It changes when the booking is moved. */
 			hold_id: string;
 			event_id: components["schemas"]["EventID"];
@@ -1421,6 +1592,11 @@ export interface components {
 			order_reference?: string;
 			names?: components["schemas"]["SeatNames"];
 			email?: string;
+			buyer_name?: string;
+			/** The addresses of the terms that the buyer has accepted. */
+			accepted_terms?: string[];
+			/** When the payment with `accepted_terms` began. */
+			terms_accepted_at?: string;
 			metadata?: components["schemas"]["Metadata"];
 		};
 		/** A ticket for one seat or place. */
@@ -1617,6 +1793,8 @@ export interface components {
 			checked_in_at?: string;
 			/** The signed text to encode in the QR code. */
 			ticket: string;
+			/** The booking's short code. */
+			booking_code?: string;
 		};
 		TicketKey: {
 			/** @constant */
@@ -1649,6 +1827,8 @@ export interface components {
 			/** The attendee's name, from the booking's `names`. */
 			name?: string;
 			booking_id: string;
+			/** The booking's short code. */
+			booking_code?: string;
 			holder_id: string;
 			/** The shop's order number. */
 			order_reference?: string;
@@ -2902,6 +3082,11 @@ export interface operations {
 				format?: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
 				/** Validates the chart without storing it. This works on any node, even without a quorum. */
 				dry_run?: boolean;
+				/**
+				 * Whether to keep drawings and display names. By default they are kept, unless the
+				 * file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+				 */
+				drawings?: "true" | "false";
 				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
 				column?: components["parameters"]["Column"];
 				/** The sheet of a workbook to read. */
@@ -3256,6 +3441,21 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	quote: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** The token from the waiting room, if the event has one. */
+				"Admission-Token"?: components["parameters"]["AdmissionToken"];
+				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+				"Usher-Check"?: components["parameters"]["CheckAnswer"];
+			};
+			path?: never;
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	reservation: {
 		parameters: {
 			query?: {
@@ -3284,6 +3484,25 @@ export interface operations {
 			header?: {
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				hold_id: components["parameters"]["HoldID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	changeHold: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+				/** The token from the waiting room, if the event has one. */
+				"Admission-Token"?: components["parameters"]["AdmissionToken"];
+				/** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
+				"Usher-Check"?: components["parameters"]["CheckAnswer"];
 			};
 			path: {
 				hold_id: components["parameters"]["HoldID"];
@@ -3329,9 +3548,11 @@ export interface operations {
 				event_id?: components["schemas"]["EventID"];
 				/** Restricts the request to this holder's bookings. See booking ownership. */
 				holder_id?: components["parameters"]["OfHolder"];
+				/** A booking code, as somebody has typed it. */
+				code?: string;
 				order_reference?: string;
 				email?: string;
-				/** One or more words from one of the `names`, in any order and any spelling. */
+				/** One or more words from the `buyer_name` or from one of the `names`, in any order and any spelling. */
 				name?: string;
 				/** A key and a value, separated by a colon. */
 				metadata?: string;
@@ -3754,6 +3975,25 @@ export interface operations {
 			path: {
 				event_id: components["parameters"]["EventID"];
 			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	waitlistEntries: {
+		parameters: {
+			query: {
+				event_id: components["schemas"]["EventID"];
+				/** Required unless the `Usher-Holder` header or a token identifies the holder. */
+				holder_id?: string;
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: {
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+			};
+			path?: never;
 			cookie?: never;
 		};
 		requestBody?: never;
@@ -4745,7 +4985,9 @@ export type ErrorFields = Partial<Omit<Problem, "outcome">> & {
 	requestId?: string;
 	cause?: unknown;
 };
-declare const ApiError: new (message?: string, options?: ErrorOptions) => Error & Partial<Omit<Problem, "outcome">>;
+declare const ApiError: new (message?: string, options?: {
+	cause?: unknown;
+}) => Error & Partial<Omit<Problem, "outcome">>;
 /**
  * The error for a failed call. It has all the fields of the API's error response (RFC 9457), and some of its own. `message` is meant
  * for developers.
@@ -5130,6 +5372,40 @@ export type PlaceNews = Omit<Place, "ticket" | "entrant"> & {
 	ticket?: string;
 	entrant?: string;
 };
+export type SettingsNews = {
+	event_id: string;
+	epoch: string;
+	settings_version: number;
+	cancelled?: boolean;
+	/**
+	 * absent in the first message, and if the event is long or differs between callers
+	 */
+	event?: EventInfo;
+	/**
+	 * without `event`: if you lack this version, read the event at a random time within so many seconds
+	 */
+	spread_seconds?: number;
+};
+export type HolderNews = {
+	event_id: string;
+	holder_id: string;
+	/**
+	 * the active ones
+	 */
+	holds: Record<string, string>;
+	/**
+	 * including cancelled ones
+	 */
+	bookings: Record<string, string>;
+	/**
+	 * the newest entry of the waiting list
+	 */
+	entries: Record<string, string>;
+	/**
+	 * there were more than 100 of a kind, and older ones are missing
+	 */
+	truncated?: boolean;
+};
 type Interruption$1 = Interruption;
 type Refusal$1 = Refusal;
 export type Watch = {
@@ -5234,6 +5510,25 @@ export declare class Live {
 	 */
 	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
+	 * Subscribes to an event's settings: its prices, date and rules, and its cancellation.
+	 *
+	 * @param {string} eventId
+	 * @param {(settings: SettingsNews) => void} onSettings  called immediately, after each reconnect, and at each change
+	 * @param {(error: Refusal) => void} [onError]  called if the event does not exist, or with `bad_request` by an older server
+	 * @returns {Watch}
+	 */
+	watchSettings(eventId: string, onSettings: (settings: SettingsNews) => void, onError?: (error: Refusal$1) => void): Watch;
+	/**
+	 * Subscribes to a holder's holds, bookings and waiting list entry at an event.
+	 *
+	 * @param {string} eventId
+	 * @param {string} holderId  with a buyer's token, the holder whom it names
+	 * @param {(holder: HolderNews) => void} onHolder  called immediately, after each reconnect, and at each change
+	 * @param {(error: Refusal) => void} [onError]  called if the holder is not the caller's, or with `bad_request` by an older server
+	 * @returns {Watch}
+	 */
+	watchHolder(eventId: string, holderId: string, onHolder: (holder: HolderNews) => void, onError?: (error: Refusal$1) => void): Watch;
+	/**
 	 * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
 	 * the place for the next visit, and polls over HTTP while there is no websocket. Far back in a queue, and in a large lobby, the place is
 	 * computed from the waiting room's progress document, and needs no websocket.
@@ -5323,6 +5618,9 @@ export type FeedItem = Api["FeedItem"];
 export type HoldRequest = Api["HoldRequest"];
 export type Wanted = Api["ItemRequest"];
 export type Hold = Api["Hold"];
+export type HoldChange = Api["HoldChange"];
+export type QuoteRequest = Api["QuoteRequest"];
+export type Quote = Api["Quote"];
 export type HoldItem = Api["HoldItem"];
 export type HoldPayment = Api["HoldPayment"];
 export type HoldsQuery = NonNullable<Operations["holds"]["parameters"]["query"]>;
@@ -5365,6 +5663,11 @@ export type ClientOptions = {
 	 * called when the token has expired and `token` returns no fresh one
 	 */
 	onTokenEnd?: (error: UsherError) => void;
+	/**
+	 * is awaited before a call other than a GET is sent. If it
+	 * rejects, so does the call
+	 */
+	beforeWrite?: (method: string, path: string) => Promise<void>;
 	/**
 	 * returns headers for every call, such as `Authorization`. All calls then go over HTTP
 	 */
@@ -5414,6 +5717,10 @@ export type ReadOptions = {
 	 * overrides the client's setting
 	 */
 	attempts?: number;
+	/**
+	 * for the reads that have a consistency level; default `stale`
+	 */
+	consistency?: "stale" | "leader" | "linearizable";
 };
 export type WriteOptions = {
 	/**
@@ -5658,6 +5965,30 @@ export declare class Usher {
 	 */
 	reserve(reservation: HoldRequest, o?: WriteOptions): Promise<Hold>;
 	/**
+	 * Returns what a hold would cost, to the cent, and checks its ticket types and voucher. It holds nothing.
+	 *
+	 *     await usher.quote({ event_id, seat_ids, voucher: 'SUMMER' }); // `amount` and `price`, as in a hold
+	 *     await usher.quote({ event_id, best: { quantity: 2 } });       // also the best `seat_ids`
+	 *     await usher.quote({ event_id, voucher: 'SUMMER' });           // only checks the code
+	 *
+	 * @param {QuoteRequest} selection
+	 * @param {WriteOptions} [o]  behind a waiting room, `voucher`, `channel_key` and `best` need the `admissionToken`
+	 * @returns {Promise<Quote>}
+	 */
+	quote(selection: QuoteRequest, o?: WriteOptions): Promise<Quote>;
+	/**
+	 * Changes a hold's seats, places, ticket types or voucher, all or nothing. What `change` leaves out stays. If the change is
+	 * rejected, the hold is as it was.
+	 *
+	 *     hold = await usher.changeHold(hold, { seat_ids: [...hold.seat_ids, 'west-1-1-3'], voucher: 'SUMMER' });
+	 *
+	 * @param {HeldBy} hold  as `reserve` returned it
+	 * @param {HoldChange} change
+	 * @param {WriteOptions} [o]  behind a waiting room, more seats need the `admissionToken`
+	 * @returns {Promise<Hold>} a new hold in place of the old one, with its own `hold_id` and `fencing_token`, and the same `expires_at`
+	 */
+	changeHold(hold: HeldBy, change: HoldChange, o?: WriteOptions): Promise<Hold>;
+	/**
 	 * Returns a hold, until 24 hours after it ended.
 	 *
 	 * @param {string} holdId
@@ -5735,8 +6066,8 @@ export declare class Usher {
 	 * Cancels all or part of a booking. The refund is automatic.
 	 *
 	 * @param {string} bookingId
-	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  `seatIds`, `areas`: only these;
-	 *   `holderId`: only if the booking is theirs
+	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], holderId?: string}} [o]  `seatIds`, `areas`,
+	 *   `ticketIds`: only these; `holderId`: only if the booking is theirs
 	 * @returns {Promise<Booking>} with its remaining seats
 	 */
 	cancel(bookingId: string, o?: WriteOptions & {
@@ -5745,6 +6076,7 @@ export declare class Usher {
 			area_id: string;
 			quantity: number;
 		}[];
+		ticketIds?: string[];
 		holderId?: string;
 	}): Promise<Booking>;
 	/**
@@ -5823,6 +6155,19 @@ export declare class Usher {
 		holderId?: string;
 	}): Promise<WaitlistEntry>;
 	/**
+	 * Returns a holder's newest entry of an event's waiting list, so that a buyer can find it again on another device.
+	 *
+	 * @param {{event_id: string, holder_id?: string}} query  with `holder_id`, unless the client's token or `holderId` names the holder
+	 * @param {ReadOptions} [o]
+	 * @returns {Promise<{items: WaitlistEntry[]}>} one entry, or none
+	 */
+	waitlistEntries(query: {
+		event_id: string;
+		holder_id?: string;
+	}, o?: ReadOptions): Promise<{
+		items: WaitlistEntry[];
+	}>;
+	/**
 	 * Replaces the ticket types and the voucher of a party. If it has an offer, pay for the `hold_id` of the result, which is new.
 	 *
 	 * @param {string} entryId
@@ -5845,7 +6190,7 @@ export declare class Usher {
 	 * Lists a booking's tickets for resale. Each seat is refunded when someone else buys it.
 	 *
 	 * @param {string} bookingId
-	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], holderId?: string}} [o]  as for `cancel`
+	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], holderId?: string}} [o]  as for `cancel`
 	 * @returns {Promise<Resale>}
 	 */
 	giveBack(bookingId: string, o?: WriteOptions & {
@@ -5854,6 +6199,7 @@ export declare class Usher {
 			area_id: string;
 			quantity: number;
 		}[];
+		ticketIds?: string[];
 		holderId?: string;
 	}): Promise<Resale>;
 	/**
@@ -5870,16 +6216,17 @@ export declare class Usher {
 	 * Withdraws tickets from resale, provided that nobody is holding their seats.
 	 *
 	 * @param {string} bookingId
-	 * @param {WriteOptions & {seatId?: string, areaId?: string, holderId?: string}} [o]  `seatId`, `areaId`: only this seat, or one place there
+	 * @param {WriteOptions & {seatId?: string, areaId?: string, ticketId?: string, holderId?: string}} [o]  only this seat, one place in this area, or this ticket
 	 * @returns {Promise<Resale>}
 	 */
 	takeBack(bookingId: string, o?: WriteOptions & {
 		seatId?: string;
 		areaId?: string;
+		ticketId?: string;
 		holderId?: string;
 	}): Promise<Resale>;
 	/**
-	 * Returns the tickets of a booking. `ticket` is the signed text for the QR code, and `/v1/tickets/{ticket}/code` returns its image.
+	 * Returns the tickets of a booking. `ticket` is the signed text for the QR code, and `ticketCode` returns its image.
 	 *
 	 * @param {string} bookingId
 	 * @param {ReadOptions & {holderId?: string}} [o]  `holderId`: only if it is theirs
@@ -5890,6 +6237,14 @@ export declare class Usher {
 	}): Promise<{
 		items: SignedTicket[];
 	}>;
+	/**
+	 * Returns a ticket's QR code as the text of an SVG image, with its quiet zone.
+	 *
+	 * @param {string} ticket  its `ticket_id`, or its signed text
+	 * @param {ReadOptions} [o]
+	 * @returns {Promise<string>}
+	 */
+	ticketCode(ticket: string, o?: ReadOptions): Promise<string>;
 	/**
 	 * Returns the public keys that a scanner uses to verify an event's tickets offline.
 	 *
