@@ -147,4 +147,6 @@ func TestDisplayNames(t *testing.T) {
 	h.patch(testEvent, `{"fees":{"service":{"display_name":"Service fee"}}}`, shop).is(200)
 	h.get(testEvent, buyer("ann")).lacks("crew", "Stagehand").
 		fields(fields{"ticket_type_info.child.display_name": "Child under 14", "fees.service.display_name": "Service fee", "fees.service.percent": 10})
+	h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-06-02","chart_id":"hall","ticket_types":{"child":{}},"ticket_type_info":{"child":{"display_name":"Child"}}}`, shop).
+		is(201).field("ticket_type_info.child.display_name", "Child")
 }

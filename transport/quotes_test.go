@@ -3,6 +3,8 @@ package transport
 import (
 	"fmt"
 	"testing"
+
+	"github.com/usherhq/usher/transport/internal/live"
 )
 
 func selection(fields string) string { return fmt.Sprintf(`{"event_id":%q,%s}`, testEventID, fields) }
@@ -60,4 +62,34 @@ func TestQuotesAndChangesAreGuessesToo(t *testing.T) {
 
 	h.post("/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"sandbox"}}`, changed), eve).is(201)
 	h.post("/v1/reservations", selection(`"seat_ids":["s3"]`), eve).is(201) // the booking has given the only hold back
+}
+
+func TestQuotesAndChangesWithAreasAndChannels(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, withAreas)
+	h.patch(testEvent, `{"ticket_types":{"child":{"gold":{"amount":2000,"currency":"EUR"}}}}`).is(200)
+	h.post(testEvent+"/seats", `{"action":"allot","seat_ids":["s4"],"channel":"club","channel_key":"open sesame"}`).is(200)
+	const places = `"areas":[{"area_id":"pit","quantity":2}]`
+	standing := selection(places + `,"ticket_types":{"child":1},"holder_id":"ann","orphans":"allow"`)
+	quote := h.post("/v1/quotes", standing).is(200).field("areas.0.quantity", 2)
+	h.post("/v1/reservations", standing).is(201).field("amount", quote.at("amount"))
+	h.post("/v1/quotes", selection(`"seat_ids":["s4"],"channel_key":"open sesame"`)).is(200).field("amount.amount", 5000)
+
+	lease := h.claim(testEventID, "bob", `"seat_ids":["s0"],"mode":"lease"`).is(201)
+	c := h.dial(live.ProtocolJSON)
+	c.follow(1, "hold_id", lease.str("hold_id"))
+	token := fmt.Sprintf(`"fencing_token":%v`, lease.at("fencing_token"))
+	h.patch(lease.location(), `{"seat_ids":["s0","s4"],`+token+`}`).fails(409, "seats_unavailable")
+	changed := h.patch(lease.location(), `{"seat_ids":["s0","s4"],"channel_key":"open sesame",`+token+`}`).is(200).count("seat_ids", 2)
+	c.next("hold").fields(fields{"status": "released", "replaced_by": changed.str("hold_id")})
+}
+
+func TestHoldOfSeveralEventsIsNotChangeable(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	other := h.event("2030-05-02", "")
+	both := fmt.Sprintf(`{"holder_id":"ann","items":[{"event_id":%q,"seat_ids":["s1"]},{"event_id":%q,"seat_ids":["s1"]}]}`, testEventID, other)
+	path := h.post("/v1/reservations", both).is(201).location()
+	h.patch(path, `{"seat_ids":["s3"]}`).fails(409, "not_changeable")
+	h.get(path).is(200).field("status", "held")
 }
