@@ -14,7 +14,7 @@ func TestManualChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(string(page))
+	own := regexp.MustCompile("(?s)```json\n(\\{.*?)```").FindStringSubmatch(string(page))
 	if own == nil {
 		t.Fatal("the page has no chart in JSON")
 	}
