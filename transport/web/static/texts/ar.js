@@ -203,7 +203,7 @@ export default {
   'best.seats': { zero: '{count} مقعد', one: 'مقعد واحد', two: 'مقعدان', few: '{count} مقاعد', many: '{count} مقعدًا', other: '{count} مقعد' },
   'best.category': 'فئة السعر',
   'best.any_category': 'أي سعر',
-  'best.of_type': 'منها {type}:',
+  'best.of_type': 'منها: {type}',
   'best.together': 'متجاورة',
   'best.find': 'ابحث عن الأفضل',
   'best.wheelchair': 'أماكن للكراسي المتحركة',

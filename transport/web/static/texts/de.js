@@ -203,7 +203,7 @@ export default {
   'best.seats': { one: '{count} Platz', other: '{count} Plätze' },
   'best.category': 'Preiskategorie',
   'best.any_category': 'Alle Preise',
-  'best.of_type': 'davon {type}:',
+  'best.of_type': 'davon: {type}',
   'best.together': 'nebeneinander',
   'best.find': 'Beste Plätze finden',
   'best.wheelchair': 'Rollstuhlplätze',

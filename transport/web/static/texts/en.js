@@ -216,7 +216,7 @@ export default {
   'best.seats': { one: '{count} seat', other: '{count} seats' },
   'best.category': 'Which price',
   'best.any_category': 'Any price',
-  'best.of_type': 'of these, {type}:',
+  'best.of_type': 'of these: {type}',
   'best.together': 'side by side',
   'best.find': 'Find the best',
   'best.wheelchair': 'Wheelchair places',

@@ -203,7 +203,7 @@ export default {
   'best.seats': { one: '{count} asiento', other: '{count} asientos' },
   'best.category': 'Categoría de precio',
   'best.any_category': 'Cualquier precio',
-  'best.of_type': 'de ellos, {type}:',
+  'best.of_type': 'de ellos: {type}',
   'best.together': 'juntos',
   'best.find': 'Buscar los mejores',
   'best.wheelchair': 'Plazas para silla de ruedas',

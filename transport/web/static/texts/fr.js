@@ -203,7 +203,7 @@ export default {
   'best.seats': { one: '{count} place', other: '{count} places' },
   'best.category': 'Catégorie de prix',
   'best.any_category': 'Tous les prix',
-  'best.of_type': 'dont {type}\u00a0:',
+  'best.of_type': 'dont\u00a0: {type}',
   'best.together': 'côte à côte',
   'best.find': 'Trouver les meilleures places',
   'best.wheelchair': 'Places pour fauteuil roulant',
