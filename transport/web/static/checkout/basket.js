@@ -1,6 +1,6 @@
 import { button, icon } from '../elements/controls.js';
 import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
-import { every, fill, focusAgain, focusedKey, h } from '../elements/dom.js';
+import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
 import { Leave, turnCountdown } from '../queue/turn.js';
 import { BasketTickets } from '../tickets/inbasket.js';
 import { WaitlistView } from '../waitlist/view.js';
@@ -55,6 +55,7 @@ export class Basket {
     this.foot = h('div.foot');
     this.details = h('div.details', {}, this.above, payment, this.below);
     host.replaceChildren(this.head, this.details, this.foot);
+    this.isPressed = watchPress(host);
     this.due = false; // something changed while a button was pressed
     every(() => {
       if (this.due) this.render();
@@ -66,8 +67,7 @@ export class Basket {
     const { checkout: c } = this;
     this.#before.busy ||= c.busy;
     this.#before.holding ||= c.phase === 'holding';
-    // A button that is replaced while it is pressed gets no click, and an open list would close.
-    this.due = this.host.querySelector(':is(:is(button, input, summary, label):active, select:open)') !== null;
+    this.due = this.isPressed() || this.host.querySelector(':is(select:open)') !== null; // an open list would close. :is() forgives browsers without :open
     if (this.due) return;
     const focused = focusedKey(this.host);
     const nextStep = this.host.dataset.phase !== c.phase && c.phase !== 'paying';

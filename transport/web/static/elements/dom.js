@@ -113,3 +113,15 @@ export function throttled(fn, ms) {
   };
   return run;
 }
+
+/**
+ * Returns a function that reports whether a control in the host is being pressed: one that is replaced then gets no click. `:active` alone
+ * is not enough, because a touch screen keeps it for a moment after the click, which would delay the response to every tap.
+ *
+ * @param {HTMLElement} host
+ */
+export function watchPress(host) {
+  let clicked = false;
+  for (const name of ['pointerdown', 'keydown', 'click']) host.addEventListener(name, () => (clicked = name === 'click'), { capture: true });
+  return () => !clicked && host.querySelector(':is(button, input, summary, label):active') !== null;
+}

@@ -1,5 +1,5 @@
 import { button } from '../elements/controls.js';
-import { fill, focusAgain, focusedKey, h, later } from '../elements/dom.js';
+import { fill, focusAgain, focusedKey, h, later, watchPress } from '../elements/dom.js';
 import { signIn } from '../elements/signin.js';
 import { TicketsView } from './view.js';
 
@@ -17,6 +17,7 @@ export class TicketsPanel {
     this.visit = visit;
     this.signal = signal;
     this.box = frame.appendChild(h('section.stack.ticket-panel', { 'aria-labelledby': 'tickets-title' }));
+    this.isPressed = watchPress(this.box);
     for (const topic of ['link', 'change', 'tickets']) visit.on(topic, () => this.render(), signal);
     signal.addEventListener('abort', () => {
       this.view?.wallet.elements.delete(element);
@@ -35,7 +36,7 @@ export class TicketsPanel {
 
   render() {
     const { box, view, visit, element } = this;
-    if (box.querySelector('button:active')) return void later(() => this.render(), 100, this.signal); // a button that is replaced while it is pressed gets no click
+    if (this.isPressed()) return void later(() => this.render(), 100, this.signal);
     const [state, ...content] = this.#content();
     const focused = focusedKey(box);
     const isNew = this.#notice && !this.#notice.isConnected;
