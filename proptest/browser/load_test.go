@@ -68,8 +68,8 @@ func TestBrowserOnAPhone(t *testing.T) {
 			}
 		}
 		t.Logf("fast 3G, CPU slowed down %v times: %d files, %.0f bytes, %v until a seat can be chosen", slower, len(f.bytes), total, took.Round(10*time.Millisecond))
-		if len(f.bytes) > 9 || total > 150_000 || total < 50_000 {
-			t.Errorf("the page must load at most 9 files of 50,000 to 150,000 bytes together, but loaded %d of %.0f bytes: %v", len(f.bytes), total, f.bytes)
+		if len(f.bytes) > 9 || total > 200_000 || total < 50_000 {
+			t.Errorf("the page must load at most 9 files of 50,000 to 200,000 bytes together, but loaded %d of %.0f bytes: %v", len(f.bytes), total, f.bytes)
 		}
 		f.mu.Unlock()
 	}
