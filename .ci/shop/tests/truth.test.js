@@ -67,6 +67,15 @@ test('a buyer confirms a price that has risen since the seat was chosen', async 
   assert.deepEqual((await ada.book()).amount, eur(60));
 });
 
+test('a visitor whom the shop gives no token is asked to sign in, and not told that time is up', async (t) => {
+  const guest = await Buyer.arrive(t, browser);
+  guest.expected.push(/status of 401|token/);
+  await theatre.open(guest, '', await theatre.night());
+  await guest.sees(guest.page.locator('usher-checkout').getByRole('heading'), /sign in/i);
+  assert.doesNotMatch(await guest.page.locator('usher-checkout [part~=frame]').innerText(), /timed out/i);
+  await guest.inspect('signed-out');
+});
+
 for (const path of ['/users', '/users?keyed']) {
   test(`React books for the user who is logged in now: ${path}`, async (t) => {
     const event = await theatre.night();

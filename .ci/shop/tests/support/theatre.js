@@ -34,7 +34,8 @@ export async function openTheatre() {
     const cookies = new URLSearchParams(request.headers.cookie?.replaceAll('; ', '&'));
     const event = cookies.get('event');
     if (pathname === '/favicon.ico') return response.end();
-    if (pathname === '/token') return response.end(buyerToken(sample.key, { holder_id: searchParams.get('user') ?? cookies.get('user'), events: [event] }));
+    const holder_id = searchParams.get('user') ?? cookies.get('user');
+    if (pathname === '/token') return holder_id ? response.end(buyerToken(sample.key, { holder_id, events: [event] })) : response.writeHead(401).end('Please log in.');
     const script = pathname.startsWith('/built/');
     response.setHeader('Content-Type', `text/${script ? 'javascript' : 'html'}; charset=utf-8`);
     return response.end(readFileSync(script ? `.${pathname}` : `pages${pathname}.html`, 'utf8').replaceAll(GUIDES_SERVER, sample.server).replaceAll(DERBY, event));
