@@ -447,6 +447,7 @@ func (p *browserPage) id(i int) string {
 // clickSeat clicks a seat on the map, once the map has stopped moving.
 func (p *browserPage) clickSeat(i int) {
 	p.t.Helper()
+	p.until(`Math.abs(seatMap.view.width - seatMap.host.clientWidth) < 1`) // opening the list resizes the map a frame later
 	evaluate[bool](p, fmt.Sprintf(`seatMap.showSeat(%d) ?? true`, i))
 	p.until(`!seatMap.move && !seatMap.dirty.view`)
 	p.click(evaluate[[2]float64](p, fmt.Sprintf(`(() => { const at = seatMap.view.toScreen(seatMap.chart.x[%[1]d], seatMap.chart.y[%[1]d]);
