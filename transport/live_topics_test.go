@@ -28,7 +28,7 @@ func TestAHolderIsToldOfChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t)
 		booking := h.pay(h.hold("s0", "s2", "s4")).is(201).str("booking_id")
-		time.Sleep(time.Second) // for the capture
+		h.settled("/v1/bookings/" + booking)
 		c := h.dial(live.ProtocolBin)
 		last := c.subscribeHolder(1, "ann").response(1, "holder").fields(fields{"event_id": testEventID, "holder_id": "ann"}).present("bookings." + booking)
 		h.claim(testEventID, "bob", `"seat_ids":["s1"]`).is(201)
@@ -165,7 +165,7 @@ func TestGatewayKeepsPagesWhenItsLinkEnds(t *testing.T) {
 		n.patch(testEvent, `{"name":"Hamlet"}`, n.shop).is(200)
 		n.net.plug("a", n.testServer)
 		c.next("settings").field("event.name", "Hamlet")
-		time.Sleep(2 * time.Second)
+		time.Sleep(2 * time.Second) // virtual time, in which the gateways reconnect
 		c.subscribeHolder(2, "ann").response(2, "holder").present("holds." + held)
 	})
 }
