@@ -25,7 +25,7 @@ test('the manual, the types and React have the same events', () => {
   const events = all(read('../types/elements.d.ts'), /^ {2}'usher-(\w+)':/gm);
   assert.deepEqual(all(manual, /^\| `usher-(\w+)` \|/gm), events);
   assert.deepEqual(all(read('../static/react.js'), /on[A-Z]\w+: '(\w+)'/g), events);
-  for (const name of events) assert.ok(new RegExp(`report\\([^,]*'${name}'`), name);
+  for (const name of events) assert.ok(new RegExp(`report\\([^,]*'${name}'`).test(sources), name);
 });
 
 test('the sizes in the manual are those of the files', () => {
