@@ -1,8 +1,6 @@
 // Buyers in the sample shop, whose page has another origin than Usher and gets its tokens from the shop's backend.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import readQrCode from 'jsqr';
-import { PNG } from 'pngjs';
 import { Buyer, PHONE, startBrowser } from './support/browser.js';
 import { CONCERT, DERBY, startShop, until } from './support/programs.js';
 
@@ -23,12 +21,6 @@ async function sold(booking, holder, seatIds, cents) {
 }
 
 const codesOf = (page) => page.locator('usher-tickets svg.qr');
-
-/** Reads a QR code from the screen, as a scanner does. */
-async function scan(picture) {
-  const { data, width, height } = PNG.sync.read(await picture.screenshot());
-  return readQrCode(data, width, height)?.data;
-}
 
 test('by mouse: log in, two seats with a ticket type and a voucher, and tickets that open the door', async (t) => {
   const ada = await Buyer.arrive(t, browser);
@@ -70,10 +62,9 @@ test('by mouse: log in, two seats with a ticket type and a voucher, and tickets 
   await page.getByText(`Order ${order.number}`).waitFor();
   await codesOf(page).nth(1).waitFor();
   await ada.inspect('tickets');
-  const codes = await codesOf(page).all();
-  assert.equal(codes.length, 2);
-  for (const [i, code] of codes.entries()) {
-    const checkin = await shop.usher.checkIn({ ticket: await scan(code), event_id: DERBY });
+  assert.equal(await codesOf(page).count(), 2);
+  for (const [i, { ticket_id }] of booking.tickets.entries()) {
+    const checkin = await shop.usher.checkIn({ ticket: await ada.scan(ticket_id), event_id: DERBY });
     assert.equal(checkin.seat_id, seats[i]);
   }
 });
