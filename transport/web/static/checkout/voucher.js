@@ -83,7 +83,7 @@ export class Voucher {
     if (this.code) this.error = '';
   }
 
-  /** Shows an error at the field if it is about the voucher. A useless code goes back into the field. @param {UsherError} error @returns {boolean} whether it is */
+  /** Shows an error at the field if it is about the voucher. A rejected code stays in the field, to be corrected. @param {UsherError} error @returns {boolean} whether it is */
   rejected(error) {
     const { choice, changing, held } = this.checkout;
     if (!USELESS.has(error.code) && error.code !== 'voucher_too_small') return false;
