@@ -76,6 +76,22 @@ test('a visitor whom the shop gives no token is asked to sign in, and not told t
   await guest.inspect('signed-out');
 });
 
+test('a buyer who has logged out in another tab cannot pay, and keeps the seat until they are back', async (t) => {
+  const ada = await arrive(t, 'ada', await theatre.night());
+  ada.expected.push(/status of 401|token/);
+  await ada.mapIsReady();
+  await ada.hold('A-1');
+  const context = ada.page.context();
+  const session = await context.cookies();
+  await context.clearCookies();
+  await ada.press('book');
+  await ada.sees(ada.page.locator('.notice.warn'), /sign in again/);
+  await ada.inspect('logged-out-before-paying');
+  assert.deepEqual(await ada.heard('book'), []);
+  await context.addCookies(session);
+  assert.deepEqual((await ada.book()).seat_ids, ['A-1']);
+});
+
 for (const path of ['/users', '/users?keyed']) {
   test(`React books for the user who is logged in now: ${path}`, async (t) => {
     const event = await theatre.night();

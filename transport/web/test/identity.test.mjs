@@ -40,15 +40,47 @@ for (const [what, next] of [['function', () => token('sam')], ['token', token('s
   });
 }
 
-test('a function that fails stops a payment only if it is new', async () => {
-  const { page, identity, usher } = await visit(() => token('rita'));
-  page.token = () => 'Unauthorized';
-  await usher.book(ORDER);
-  identity.replaced();
-  await assert.rejects(usher.book(ORDER), { code: 'network', outcome: 'not_applied' });
+for (const [what, failing, code] of [
+  ['throws', () => Promise.reject(new Error('Not signed in')), 'unauthenticated'],
+  ['returns an error page', () => 'Unauthorized', 'unauthenticated'],
+  ['cannot reach the shop', () => Promise.reject(new TypeError('Failed to fetch')), 'network'],
+]) {
+  test(`a function that ${what} stops a payment, and a claim only if it is new`, async () => {
+    const { page, identity, usher } = await visit(() => token('rita'));
+    page.token = failing;
+    await usher.reserve({});
+    for (const write of [() => usher.book(ORDER), () => usher.giveBack('book_1')]) await assert.rejects(write, { code, outcome: 'not_applied' });
+    identity.replaced();
+    await assert.rejects(usher.reserve({}), { code, outcome: 'not_applied' });
+    page.token = () => token('rita');
+    await usher.book(ORDER);
+    assert.deepEqual([page.sent, page.others, identity.inDoubt], [['/v1/reservations', '/v1/bookings'], 0, false]);
+  });
+}
+
+test('a payment waits for a slow shop, which may name another buyer', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { page, usher } = await visit(() => token('rita'));
+  const sam = new Promise((resolve) => setTimeout(resolve, 9000, token('sam')));
+  page.token = () => sam;
+  const rejected = assert.rejects(usher.book(ORDER), { code: 'unauthenticated' });
+  t.mock.timers.tick(8999);
+  await new Promise(setImmediate);
+  t.mock.timers.tick(1);
+  await rejected;
+  assert.deepEqual([page.sent, page.others], [[], 1]);
+});
+
+test('a function that never returns fails one payment, and is called again for the next', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { page, usher } = await visit(() => token('rita'));
+  page.token = () => new Promise(() => {});
+  const rejected = assert.rejects(usher.book(ORDER), { code: 'network', outcome: 'not_applied' });
+  t.mock.timers.tick(10_000);
+  await rejected;
   page.token = () => token('rita');
   await usher.book(ORDER);
-  assert.deepEqual([page.sent.length, page.others, identity.inDoubt], [2, 0, false]);
+  assert.deepEqual(page.sent, ['/v1/bookings']);
 });
 
 test('a claim does not wait long for a slow shop, and a queue not at all', async (t) => {

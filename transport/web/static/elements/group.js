@@ -108,7 +108,7 @@ export class Group {
       this.#mounted = false;
       const found = await visit.identity.check();
       // The page has said that something is new, and the token does not show that the user is the same.
-      if (anew && (found === 'unknown' || visit.identity.holder === '' || visit.visitor.state === 'ended')) this.#renew(visit);
+      if (anew && (found === 'unknown' || found === 'unreachable' || visit.identity.holder === '' || visit.visitor.state === 'ended')) this.#renew(visit);
     }, this.#mounted, visit.signal);
   }
 

@@ -4,13 +4,15 @@ import { later } from './dom.js';
 
 /** The initial backoff before retrying a token function that could not reach the shop, in milliseconds. It doubles each time. */
 const ASK_AGAIN = 3000;
-/** How long a write waits for a token function that has not been replaced, in milliseconds. Others may take the seats of a claim meanwhile. */
-const WAIT = { claim: 1000, other: 3000 };
+/** How long a write waits for the token function, in milliseconds. Others may take the seats of a claim meanwhile. */
+const WAIT = { claim: 1000, other: 10_000 };
 /** The checks of replaced token functions are `least` to `most` milliseconds apart. After `calm` without a replacement they start afresh. */
 const PACE = { least: 1000, most: 30_000, calm: 5000 };
 
 /** Returns the holder whom a token names; '' if it is not a JWT. @param {string} token */
 const named = (token) => (holderIn(token) === token ? '' : holderIn(token));
+
+/** @typedef {"same"|"other"|"unknown"|"unreachable"} Finding  the last two: the function returned no token, or could not reach the shop */
 
 /**
  * Makes sure that a visit acts for the user who is logged in now. A visit belongs to the holder of its first token. A token function
@@ -23,7 +25,7 @@ export class Identity {
   #replaced = 0;
   #checked = 0;
   #backoff = ASK_AGAIN;
-  /** @type {Promise<"same"|"other"|"unknown">|null} */
+  /** @type {Promise<Finding>|null} */
   #checking = null;
   #invents = false;
 
@@ -73,7 +75,7 @@ export class Identity {
     return this.#checked < this.#replaced;
   }
 
-  /** Asks who is logged in, and calls `onOther` if it is somebody else. @returns {Promise<"same"|"other"|"unknown">} */
+  /** Asks who is logged in, and calls `onOther` if it is somebody else. @returns {Promise<Finding>} */
   async check() {
     const replaced = this.#replaced;
     const shared = this.#checking;
@@ -81,12 +83,18 @@ export class Identity {
     return shared && found === 'same' && this.#checked < replaced ? this.check() : found; // that was about an earlier function
   }
 
-  /** @returns {Promise<"same"|"other"|"unknown">} */
+  /** @returns {Promise<Finding>} */
   async #compare() {
     const replaced = this.#replaced;
-    const ask = () => (this.o.source() ? this.#ask().then(named, () => null) : 'nobody');
+    /** @type {Finding} */
+    let failure = 'unknown';
+    const failed = (error) => {
+      if (error instanceof TypeError) failure = 'unreachable'; // as fetch() rejects
+      return null;
+    };
+    const ask = () => (this.o.source() ? this.#ask().then(named, failed) : 'nobody');
     const holder = this.#invents || this.holder === undefined ? this.holder : await ask();
-    if (holder === null || (holder === '' && this.holder)) return 'unknown';
+    if (holder === null || (holder === '' && this.holder)) return failure;
     if (holder !== this.holder) {
       const again = await ask();
       this.#invents = Boolean(this.holder && again) && again !== holder && again !== this.holder;
@@ -96,13 +104,13 @@ export class Identity {
       }
       console.warn('usher: the token function names another holder at each call, so a change of user cannot be noticed, and a reload loses the tickets');
     }
-    this.#checked = replaced;
+    this.#checked = Math.max(this.#checked, replaced);
     return 'same';
   }
 
   /**
-   * Rejects if a write could be for the previous user. If the same function fails or is slow, the write goes on: an outage of the shop's
-   * token endpoint must not stop payments.
+   * Rejects if a write could be for the previous user. Only a claim goes on if the same function fails or is slow: a hold commits nobody,
+   * and it is not paid for before the function has named its holder.
    *
    * @param {string} method @param {string} path
    */
@@ -110,10 +118,14 @@ export class Identity {
     const claims = method === 'POST' && path === '/v1/reservations';
     const harmless = !claims && /^\/v1\/(reservations|queue|admissions)|\/queue$/.test(path);
     if (path === '/v1/quotes' || (!this.inDoubt && (harmless || !this.holder))) return;
-    const late = new Promise((resolve) => this.inDoubt || later(resolve, claims ? WAIT.claim : WAIT.other, this.o.signal));
-    const found = await Promise.race([this.check(), late]);
+    let timer;
+    const late = new Promise((resolve) => (timer = later(() => resolve('late'), claims && !this.inDoubt ? WAIT.claim : WAIT.other, this.o.signal)));
+    const found = await Promise.race([this.check(), late]).finally(() => clearTimeout(timer));
+    if (found === 'late') this.#checking = null; // that call may never return, so the next write makes its own
     if (found === 'other') throw new UsherError({ code: 'unauthenticated', status: 401, outcome: 'not_applied', detail: 'another user has logged in' });
-    if (found !== 'same' && this.inDoubt) throw new UsherError({ code: 'network', retryable: true, outcome: 'not_applied', detail: 'the new token function has returned no token' });
+    if (found === 'same' || (claims && !this.inDoubt)) return;
+    const code = found === 'unknown' ? 'unauthenticated' : 'network';
+    throw new UsherError({ code, retryable: true, outcome: 'not_applied', detail: 'the token function has returned no token' });
   }
 }
 
