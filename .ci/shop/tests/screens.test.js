@@ -47,6 +47,32 @@ test('right-to-left, by the shop’s switch', async (t) => {
   await leila.inspect('right-to-left-booked');
 });
 
+/** Runs in the page. It notes in `window.moved` what is in motion at any frame. A flash that stands still is no motion. */
+function watchMotion() {
+  const roots = [...document.querySelectorAll('usher-seat-map, usher-checkout')].map((element) => element.shadowRoot);
+  const moves = (animation) => !animation.effect.target.matches('.probe') && new Set(animation.effect.getKeyframes().map((frame) => JSON.stringify({ ...frame, offset: 0, computedOffset: 0 }))).size > 1;
+  window.moved = new Set();
+  (function look() {
+    if (roots.some((root) => root.getElementById('map')?.seatMap.move)) window.moved.add('map');
+    if (roots.some((root) => root.getAnimations().some(moves))) window.moved.add('styles');
+    requestAnimationFrame(look);
+  })();
+}
+
+for (const [reducedMotion, seat, moved] of [['no-preference', 'west-1-5-3', ['map', 'styles']], ['reduce', 'west-1-6-3', []]]) {
+  test(`motion on a phone: ${reducedMotion}`, async (t) => {
+    const mia = await Buyer.arrive(t, browser, { ...PHONE, reducedMotion });
+    await mia.visit(shop, `mia-${reducedMotion}`, DERBY);
+    await mia.page.evaluate(watchMotion);
+    await mia.choose(seat);
+    await mia.reveal('hold');
+    await mia.press('hold');
+    await mia.reveal('book');
+    await mia.closeSheet();
+    assert.deepEqual(await mia.page.evaluate(() => [...window.moved].sort()), moved);
+  });
+}
+
 test('the queue, in German', async (t) => {
   const bob = await Buyer.arrive(t, browser, { ...DESKTOP, locale: 'de-AT' });
   await shop.usher.setRoom(CONCERT, { state: 'paused' });
