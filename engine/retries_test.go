@@ -106,7 +106,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	id := newEvent(t, nodes[0], "2099-05-01")
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
-	b := book(t, lagging, hold(t, lagging, id, "A-1", "A-2"))
+	b, oldHold := book(t, lagging, hold(t, lagging, id, "A-1", "A-2")), hold(t, lagging, id, "B-1")
 	putChart(t, other, "large", smallChart(5))
 
 	resume := sync.OnceFunc(lagging.StallReplica(1))
@@ -115,6 +115,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []engine.CodedVoucher{{Code: "NEW", Voucher: engine.Voucher{Percent: 5}}}}))(t)
 	must(other.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "D-2"}}))(t)
 	newRow := engine.HoldRequest{EventID: id, HolderID: "bo", SeatIDs: []string{"D-1"}}
+	newHold := hold(t, other, id, "D-5")
 
 	short, cancel := context.WithCancel(ctx)
 	cancel()
@@ -129,7 +130,12 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 		"a block": func() error {
 			return errOf(lagging.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"E-2"}}))
 		},
-		"alternatives": func() error { return errOf(lagging.Alternatives(ctx, id, []string{"E-3"}, 1)) },
+		"alternatives":          func() error { return errOf(lagging.Alternatives(ctx, id, []string{"E-3"}, 1)) },
+		"a change of a hold":    func() error { return errOf(lagging.ChangeHold(ctx, toSeats(newHold, "D-5", "D-6"))) },
+		"a change to a new row": func() error { return errOf(lagging.ChangeHold(ctx, toSeats(oldHold, "D-8"))) },
+		"a quote": func() error {
+			return errOf(lagging.Quote(ctx, engine.QuoteRequest{EventID: id, SeatIDs: []string{"E-6"}, Voucher: "NEW"}))
+		},
 		"a name": func() error {
 			return errOf(lagging.ChangeBooking(ctx, engine.BookingChange{BookingID: b.BookingID, Names: map[string]string{"D-2": "Bo"}}))
 		},

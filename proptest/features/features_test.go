@@ -81,7 +81,7 @@ func reach() chance.Tally {
 		"event ends":        {"two nights", "import", "resale"},
 		"retry":             {"hold", "book", "cancel", "move", "give back", "take back", "reissue", "check-in", "import", "wait", "rejection"},
 		"no hold":           {"limit", "invitation", "ticket rule", "table", "voucher used up", "voucher too small", "voucher expired", "taken", "sale over"},
-		"change of hold":    {"area", "table", "channel", "type", "voucher", "fees", "waiting room"},
+		"change of hold":    {"area", "table", "channel", "type", "voucher", "fees", "waiting room", "listed place"},
 		"no change of hold": {"taken", "table", "ticket rule", "limit", "prices", "two nights", "no admission"},
 		"no give back":      {"ticket rule", "table", "inside"},
 		"no take back":      {"limit", "taken"},

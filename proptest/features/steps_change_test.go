@@ -102,6 +102,9 @@ func (w *world) replaceHold(old *order, admission string) {
 		offered.offer, offered.voucher = next, bought.voucher
 	}
 	w.saw("change of hold", next, tickets...)
+	if onResale := countPlaces(n.resale); slices.ContainsFunc(added, func(t *ticket) bool { return onResale[t.place] > 0 }) {
+		w.seen["change of hold: listed place"]++
+	}
 	w.catchUp()
 }
 
