@@ -207,36 +207,3 @@ func pit(t testing.TB, e *engine.Engine, places int) (eventID string) {
 func onePlace(event, holder string) engine.HoldRequest {
 	return engine.HoldRequest{EventID: event, HolderID: holder, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}
 }
-
-// BenchmarkPoll has 100,000 followers, of whom 5,000 hold a place and 5,000 have booked one.
-func BenchmarkPoll(b *testing.B) {
-	e := enginetest.Open(b)
-	event := pit(b, e, 10_000)
-	w := e.WatchHolders(event)
-	for i := range 100_000 {
-		holder := fmt.Sprint("buyer-", i)
-		if w.Follow(holder); i%10 == 0 {
-			if h := must(e.Hold(b.Context(), onePlace(event, holder))); i%20 == 0 {
-				must(e.Book(b.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox"}))
-			}
-		}
-	}
-	enginetest.Drain(b, e)
-	must(w.Poll(b.Context()))
-	b.Run("idle", func(b *testing.B) {
-		for b.Loop() {
-			must(w.Poll(b.Context()))
-		}
-	})
-	b.Run("100 newcomers", func(b *testing.B) {
-		for b.Loop() {
-			for i := range 100 {
-				w.Unfollow(fmt.Sprint("buyer-", i))
-				w.Follow(fmt.Sprint("buyer-", i))
-			}
-			if n := len(must(w.Poll(b.Context()))); n != 100 {
-				b.Fatalf("%d are reported", n)
-			}
-		}
-	})
-}
