@@ -101,6 +101,13 @@ func TestBluntCornersAreRounded(t *testing.T) {
 	checkDrawings(t, r, "kind:polygon,points:[0/0 80/-15.6 112/-18.8 144/-18.8 176/-15.6 256/0 128/99]")
 }
 
+func TestStageWithoutAFocalPoint(t *testing.T) {
+	const hall = `{"categories":[{"name":"a"}],"sections":[{"name":"S","rows":[{"name":"A","seats":[{"seat_id":"1","number":"1","category":"a","x":0,"y":40}]}]}],` +
+		`"drawings":[{"kind":"rect","role":"stage","x":0,"y":0,"width":50,"height":10}]`
+	checkWarned(t, mustRead(t, []byte(hall+`}`)), "drawings[0]: focal_points")
+	checkWarned(t, mustRead(t, []byte(hall+`,"focal_points":[{"x":0,"y":0}]}`)))
+}
+
 // Files with such drawings were imported before drawings were read.
 func TestDrawingsNeverRejectAChart(t *testing.T) {
 	const box = `"type":"rectangle","center":{"x":0,"y":0},"width":5,"height":5`

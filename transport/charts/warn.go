@@ -49,10 +49,21 @@ func (d *draft) allWarnings() []chart.Problem {
 		w.warn(w.first, "the seat has no number, so its ticket names the row only (seats without a number: %d)", w.unnumbered)
 	}
 	w.positions(d.chart)
+	if d.canvas == nil { // other formats have their own ways to a focal point
+		w.stage(d.chart)
+	}
 	if w.more > 0 {
 		w.list = append(w.list, chart.Problem{Where: d.name(chart.Place{}), Problem: fmt.Sprintf("has more warnings, not listed: %d", w.more)})
 	}
 	return w.list
+}
+
+// stage warns of a stage that is only drawn. It cannot become the focal point, because drawings have no effect on sales.
+func (w *warner) stage(c *chart.Chart) {
+	i := slices.IndexFunc(c.Drawings, func(d chart.Drawing) bool { return d.Role == chart.RoleStage })
+	if i >= 0 && len(c.FocalPoints) == 0 {
+		w.warn(chart.Place{Kind: chart.ADrawing, I: i}, "is a stage, but best available prefers the middle of the chart: add the stage's centre to focal_points")
+	}
 }
 
 func (w *warner) categories(c *chart.Chart) {
