@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/router"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -191,7 +192,7 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 	}
 	for i := range items {
-		if err := c.makeTerms(ctx, i, &items[i], r); err != nil {
+		if err := c.makeTerms(ctx, i, &items[i], r, nil); err != nil {
 			return err
 		}
 		if ref := c.parts[i].ref; c.buyer && ref.Settings.HoldLimits().BuyerSeats != 0 {
@@ -378,7 +379,8 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 }
 
 // makeTerms makes the terms of part i, if it needs any. It rejects what the event's current settings do not allow.
-func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest) error {
+// has is the bill of the hold that is being changed, or nil.
+func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, has *pricing.Bill) error {
 	p := &c.parts[i]
 	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" {
 		return err
@@ -390,7 +392,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		p.terms = new(boxoffice.EventTerms)
 	}
 	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
-	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings}
+	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, has: has}
 	if len(in.Tickets) > 0 && len(p.ref.Settings.ReservedTypes) > 0 {
 		if err := b.hideReserved(identityFrom(ctx), r.Channels, p.item.Channel); err != nil {
 			return err

@@ -241,6 +241,7 @@ type termsBuilder struct {
 	path    string // of the item in the request, with a final dot
 	terms   *boxoffice.EventTerms
 	offered *pricing.Settings // has the ticket types that the caller may have, and their rules
+	has     *pricing.Bill     // of the hold that is being changed, or nil
 }
 
 // hideReserved leaves only those ticket types on offer that the caller may have, in these channels and in that of the key.
@@ -324,6 +325,9 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 		}
 	}
 	unknown := b.offered.CheckType("", t.Type)
+	if unknown != nil && b.keeps(t, area, &out) {
+		unknown = nil
+	}
 	if unknown == nil && t.Count <= left {
 		b.terms.Types = append(b.terms.Types, out)
 		return nil
@@ -338,6 +342,26 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 		return b.bad(field, "%s", p.What)
 	}
 	return b.bad(field, "more tickets have a type than there are places: %d", places)
+}
+
+// keeps reports whether the hold that is being changed already has these tickets, and the event still has their type. They then stay,
+// even if the type is reserved for others. area is their index in the request's areas; -1: a seat.
+func (b *termsBuilder) keeps(t *TicketRequest, area int, as *boxoffice.TicketType) bool {
+	if b.has == nil || b.ref.Prices.CheckType("", t.Type) != nil {
+		return false
+	}
+	spare := 0
+	for _, p := range b.has.Places {
+		if p.TicketType == t.Type && p.SeatID == t.SeatID && (area < 0 && p.AreaID == "" || area >= 0 && p.AreaID == b.in.Areas[area].AreaID) {
+			spare++
+		}
+	}
+	for _, other := range b.terms.Types {
+		if other.Seat == as.Seat && other.Name == as.Name {
+			spare -= int(other.Count)
+		}
+	}
+	return t.Count <= spare
 }
 
 func (b *termsBuilder) bad(field, format string, args ...any) error {

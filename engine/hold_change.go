@@ -148,7 +148,7 @@ func (e *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a multi-event hold, for the seats of a waiting list's offer, and
 // for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being
 // paid; ErrHoldExpired, ErrHoldReleased or ErrStaleFencingToken if it has ended or was replaced; ErrTokenRequired for a lease
-// without its token; ErrAlreadyBooked; ErrUnknownHold.
+// without its token; ErrIdempotencyShare once a buyer has used three quarters of its share; ErrAlreadyBooked; ErrUnknownHold.
 func (e *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID))
 	if err != nil {
@@ -176,15 +176,19 @@ func (e *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 // prepareChange completes the command. It takes the steps of a claim for all that the hold is to have.
 func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) error {
 	var old inventory.HoldInfo
+	var has *pricing.Bill
 	var wanted HoldRequest
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token); err != nil {
 			return err
 		}
+		if v.Inventory().NearsShare(&cmd.Key) { // a buyer who cannot decide must still be able to pay
+			return ErrIdempotencyShare
+		}
 		old, _ = v.Inventory().HoldInfo(cmd.Hold)
 		terms := v.Office.PriceTerms(v.No, cmd.Hold)
 		sale, err := billing.Compute(v.Event, old.Seats, &terms)
-		wanted = r.applyTo(v.Event, old.Seats, sale.Bill, terms.Voucher)
+		has, wanted = sale.Bill, r.applyTo(v.Event, old.Seats, sale.Bill, terms.Voucher)
 		return err
 	}); err != nil {
 		return err
@@ -209,7 +213,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		pass := c.admission.passFor(ref.Group)
 		c.approved, cmd.Admitted, cmd.Room, cmd.Ticket = true, c.admission.ok, pass.Room, pass.Ticket
 	}
-	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted); err != nil {
+	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, has); err != nil {
 		return err
 	}
 	p.item.Seats = added // only these need a channel's key

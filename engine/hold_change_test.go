@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -108,6 +109,61 @@ func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 	press := toSeats(h, "A-1", "A-9")
 	press.ChannelKey = "press-2030"
 	wantIs(t, "seats of two channels", errOf(e.ChangeHold(t.Context(), press)), engine.ErrNotChangeable)
+}
+
+func TestChangeKeepsReservedTypes(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 1})
+	ev := family(t, e, func(s *engine.EventSpec) { s.ReservedTypes = map[string]engine.ReservedType{"child": {}} })
+	ann := asBuyer(t, "ann")
+	h := claim(t, e, engine.HoldRequest{
+		EventID: ev.EventID, HolderID: "ann", SeatIDs: []string{"A-1", "A-2"}, Areas: pit(2),
+		Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}, {Type: "child", AreaID: "pit"}},
+	})
+	h = must(e.ChangeHold(ann, toSeats(h, "A-1", "A-3")))(t)
+	change := func(tickets ...engine.TicketRequest) engine.HoldChange {
+		return engine.HoldChange{HoldID: h.HoldID, Areas: new(pit(3)), Tickets: tickets}
+	}
+	inPit := engine.TicketRequest{Type: "child", AreaID: "pit"}
+	wantInvalid(t, "another seat", errOf(e.ChangeHold(ann, change(engine.TicketRequest{Type: "child", SeatID: "A-3"}))), "seats[1].ticket_type")
+	wantInvalid(t, "another place", errOf(e.ChangeHold(ann, change(inPit, inPit))), "areas[0].ticket_types.child")
+	wantInvalid(t, "two places at once", errOf(e.ChangeHold(ann, change(engine.TicketRequest{Type: "child", AreaID: "pit", Count: 2}))), "areas[0].ticket_types.child")
+	if h = must(e.ChangeHold(ann, change(inPit)))(t); h.Amount != euros(2*2000+3*4000) {
+		t.Errorf("it costs %s", parts(h.Price()))
+	}
+	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) {
+		s.TicketTypes, s.ReservedTypes = map[string]map[string]engine.Money{"crew": {"stalls": euros(0)}}, map[string]engine.ReservedType{"crew": {}}
+	}))
+	wantInvalid(t, "a type that is gone", errOf(e.ChangeHold(ann, change())), "seats[0].ticket_type")
+}
+
+func TestRisenPriceIsNotHiddenByOneThatFell(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 1})
+	ev := family(t, e, nil)
+	h := claim(t, e, engine.HoldRequest{EventID: ev.EventID, HolderID: "ann", SeatIDs: []string{"A-1", "A-2"}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}})
+	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) { s.Prices["stalls"], s.TicketTypes["child"]["stalls"] = euros(5000), euros(500) }))
+	wantIs(t, "dropping the cheaper seat", errOf(e.ChangeHold(t.Context(), toSeats(h, "A-1"))), engine.ErrPricesChanged)
+}
+
+func TestChangesLeaveKeysForThePayment(t *testing.T) {
+	t.Parallel()
+	a := openArena(t, engine.EventSpec{})
+	eve := asBuyer(t, "eve")
+	h := must(a.stand(eve, 1, 0))(t)
+	var last engine.HoldChange
+	if n := untilShareIsUsed(t, nil, func(i int) error {
+		change := engine.HoldChange{HoldID: h.HoldID, Areas: new(pit(1 + i%2)), IdempotencyKey: fmt.Sprint(i)}
+		next, err := a.ChangeHold(eve, change)
+		if err == nil {
+			h, last = next, change
+		}
+		return err
+	}); n != 768 {
+		t.Errorf("%d changes were accepted", n)
+	}
+	wantSameResponse(t, must(a.ChangeHold(eve, last))(t), h)
+	must(a.Book(eve, bookRequest(h, "")))(t)
 }
 
 func TestChangeAndQuoteBehindAWaitingRoom(t *testing.T) {

@@ -153,7 +153,7 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	}
 	p, err := c.resolveOne(ref, &wanted)
 	if err == nil {
-		err = c.makeTerms(ctx, 0, &wanted.items()[0], &wanted)
+		err = c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, nil)
 	}
 	if err == nil {
 		err = c.openChannels(ctx, r.Channels)

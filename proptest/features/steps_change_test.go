@@ -123,19 +123,20 @@ func (w *world) changedTickets(o *order, n *night, has []*ticket) (tickets []*ti
 	return inPricingOrder(tickets)
 }
 
-// hasRisen reports whether a hold's tickets for a night cost more at its current prices. The voucher counts if it stays.
+// hasRisen reports whether a hold's tickets for a night, or any one of them, cost more at its current prices. The voucher counts if it stays.
 func hasRisen(o *order, n *night, next *voucher) bool {
 	if next != o.terms[n].voucher {
 		next = nil
 	}
-	dueAt := func(prices *priceList) int64 {
+	at := func(prices *priceList) *order {
 		var copies []*ticket
 		for _, t := range where(o.tickets, func(t *ticket) bool { return t.night == n }) {
 			copies = append(copies, new(*t))
 		}
 		priced := &order{terms: make(map[*night]terms)}
 		priced.add(n, terms{prices, next}, copies)
-		return priced.due()
+		return priced
 	}
-	return dueAt(n.prices) > dueAt(o.terms[n].prices)
+	was, is := at(o.terms[n].prices), at(n.prices)
+	return is.due() > was.due() || !slices.EqualFunc(is.tickets, was.tickets, func(now, then *ticket) bool { return now.amount <= then.amount })
 }

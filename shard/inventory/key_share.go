@@ -75,6 +75,15 @@ func (e *Event) RefuseKey(k *Key) error {
 	return nil
 }
 
+// NearsShare reports whether k is of a buyer who has used three quarters of its share. Read-only.
+func (e *Event) NearsShare(k *Key) bool {
+	share, scarce := keyShares(e.maxKeys)
+	if e.keys.ofBuyers >= e.maxKeys/2 {
+		share = scarce
+	}
+	return k.Buyer() != 0 && e.keys.shares[k.Buyer()] >= share-share/4
+}
+
 // Charge takes a record from the share of the key's buyer for Retention, as far as there is room. It is for commands that
 // leave something behind even if they have no result to remember, such as a payment that fails. So the share also bounds
 // what one buyer can store elsewhere. Keys of others are not charged.

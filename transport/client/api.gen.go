@@ -1705,7 +1705,7 @@ type Event struct {
 	EventID EventID        `json:"event_id"`
 	Fees    map[string]Fee `json:"fees,omitzero"`
 
-	// HasVouchers True if the event has any voucher, so that a page can offer a field for the code.
+	// HasVouchers True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`.
 	HasVouchers      bool  `json:"has_vouchers,omitzero"`
 	HoldSeconds      int64 `json:"hold_seconds"`
 	KeepAfterDecline bool  `json:"keep_after_decline,omitzero"`

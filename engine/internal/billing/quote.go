@@ -24,8 +24,8 @@ func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string
 	return Compute(v.Event, seats, &t)
 }
 
-// HasRisen reports whether what a hold has would cost more in a hold that is made now with the terms next. The hold's voucher counts
-// only if next keeps it.
+// HasRisen reports whether a hold's total, or any of its places, would cost more in a hold that is made now with the terms next. A place
+// that got cheaper does not make up for another, since the change may drop it. The hold's voucher counts only if next keeps it.
 func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms) (bool, error) {
 	then := v.Office.PriceTerms(v.No, hold.Number)
 	now := then
@@ -38,7 +38,13 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms) (
 		return false, err
 	}
 	is, err := Compute(v.Event, hold.Seats, &now)
-	return is.Total().Amount > was.Total().Amount, err
+	risen := is.Total().Amount > was.Total().Amount
+	if was.Bill != nil && is.Bill != nil {
+		for i, paid := range is.Paid {
+			risen = risen || paid > was.Paid[i]
+		}
+	}
+	return risen, err
 }
 
 // Total returns the sum of a sale; zero if nothing costs anything.

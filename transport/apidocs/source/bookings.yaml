@@ -203,7 +203,8 @@ tags:
     and your own server may have taken the money already, so keys and imports may omit everything. A server without keys cannot tell
     buyers from staff, and leaves the check to the page.
 
-    The booking records `accepted_terms` and `terms_accepted_at`. Neither can be updated, and an erasure keeps both.
+    The booking records `accepted_terms` and `terms_accepted_at`. Neither can be updated, and an erasure keeps both. The list may
+    have addresses that no event names, such as your shop's own terms, so do not put personal data into them.
 
     ## Booking codes
 

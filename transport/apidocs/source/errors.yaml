@@ -309,7 +309,7 @@ prices_changed:
   status: 409
   title: Prices have risen since the hold was made
   group: Seats
-  cause: 'A [changed hold](/docs/api/reservations#change-a-hold) has the event''s current prices, and at those its places cost more. The hold is unchanged.'
+  cause: 'A [changed hold](/docs/api/reservations#change-a-hold) has the event''s current prices, and at those its total or one of its places costs more. The hold is unchanged.'
   do: 'Show the buyer `amount`. If they agree, send the change again with `"reprice":true`.'
   fields: {event_id: 'metalist:2030-05-01:19:30', amount: {amount: 18000, currency: EUR}}
 claim_size:

@@ -986,7 +986,7 @@ components:
         reserved_types: {type: object, description: Only for keys., additionalProperties: {$ref: '#/components/schemas/ReservedType'}}
         ticket_type_info: {type: object, additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}}
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
-        has_vouchers: {type: boolean, description: 'True if the event has any voucher, so that a page can offer a field for the code.'}
+        has_vouchers: {type: boolean, description: 'True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`.'}
         keep_after_decline: {type: boolean}
         cancel_on_dispute: {type: string, enum: [open, lost]}
         strategy: {type: string, enum: [direct, skip_locked, optimistic, lease, queue, auto]}

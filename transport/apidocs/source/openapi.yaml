@@ -89,7 +89,8 @@ info:
 
     The share also bounds what a buyer can leave behind without a result. Each of these counts as one key, with or without an
     `Idempotency-Key`: a payment, each further attempt to pay for the same hold, each full KiB of names and metadata in an order,
-    joining a waiting list, and a change to a resale. A multi-event reservation can count as two, or as one if it is rejected.
+    joining a waiting list, a change of a hold, and a change to a resale. A multi-event reservation can count as two, or as one if it
+    is rejected. Changes of holds get `idempotency_share_used` at three quarters of the share, so that the buyer can still pay.
 
     ### Prepaid requests
 

@@ -291,7 +291,8 @@ paths:
         Returns the `amount` and `price` that a [reservation](#hold-seats) of the same places would have now, to the cent. It checks
         ticket types, their rules, the size of the claim and the voucher as a reservation does. Nothing is held or stored.
 
-        - Named seats are priced whether or not they are free. With `best`, `seat_ids` are the best seats at the moment.
+        - Named seats and standing places are priced whether or not they are free, and whether or not the event is on sale. With `best`,
+          `seat_ids` are the best seats at the moment.
         - A `voucher` without any places only checks the code.
         - A quote with `voucher`, `channel_key` or `best` is guarded as a reservation is. It needs the `Admission-Token` of an event with
           a waiting room, but does not begin the session. It must pass the bot check, and a wrong code or key counts towards
@@ -351,8 +352,9 @@ paths:
 
         | | |
         |---|---|
-        | Prices | The new hold has the event's current prices. If the old hold's places would cost more at those, the change gets 409 [`prices_changed`](/docs/api/errors#prices_changed) unless it has `reprice` |
+        | Prices | The new hold has the event's current prices. If the old hold's total or any of its places would cost more at those, the change gets 409 [`prices_changed`](/docs/api/errors#prices_changed) unless it has `reprice` |
         | Rules | Ticket rules, whole tables and the size of a claim apply to the result. Limits per holder reject only growth, and the orphan rule only new orphans |
+        | Reserved ticket types | Tickets that the hold has keep theirs, whoever makes the change |
         | Voucher | It must be valid now, even if the hold has it already. The old hold's use does not count against it |
         | More seats | Only seats and places that are added need a channel's key and, behind a waiting room, an `Admission-Token`. The waiting list gets free seats first, and is offered those that the change drops |
         | Payment | A hold cannot be changed while it is being paid for |

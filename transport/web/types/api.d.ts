@@ -2234,7 +2234,7 @@ export interface components {
                 [key: string]: components["schemas"]["TicketTypeInfo"];
             };
             checkout?: components["schemas"]["CheckoutSettings"];
-            /** True if the event has any voucher, so that a page can offer a field for the code. */
+            /** True if the event has any voucher, so that a page can offer a field for the code. Adding a list of vouchers does not increase `settings_version`. */
             has_vouchers?: boolean;
             keep_after_decline?: boolean;
             cancel_on_dispute?: "open" | "lost";
