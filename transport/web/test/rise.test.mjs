@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { EVENT, hold, newBuyer } from './purchase.mjs';
+import { HELD } from '../static/client/packed.js';
+import { EVENT, Store, fails, hold, newBuyer } from './purchase.mjs';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });
 const SANDBOX = { method: 'sandbox' };
@@ -75,4 +76,72 @@ test('a reload does not accept the price', async () => {
   assert.match(next.rise.text, /€60.00 each, not €40.00/);
   next.rise.accept();
   assert.equal((await reloaded()).rise.text, '');
+});
+
+/** Returns a tab that loads while seats cost `each` cents. A voucher takes 10% off, and no reservation gets a response. */
+function load(each, stores) {
+  const event = { ...EVENT, settings_version: 1, prices: { Gold: EUR(each) } };
+  const quote = ({ seat_ids, voucher }) => {
+    const price = event.prices.Gold;
+    const sum = price.amount * seat_ids.length;
+    return { amount: EUR(voucher ? sum * 0.9 : sum), price: { places: seat_ids.map((seat_id) => ({ seat_id, price })), discounts: voucher ? [{ voucher, amount: EUR(sum / 10) }] : [] } };
+  };
+  const s = newBuyer({ quote, reserve: fails({ code: 'network', outcome: 'unknown' }) }, { event, ...stores });
+  s.c.onChange();
+  return s;
+}
+
+for (const voucher of ['', 'FRIEND']) {
+  test(`nor does a reload while seats are only selected, ${voucher ? 'with' : 'without'} a voucher`, async () => {
+    const session = new Store();
+    const reloaded = async (each) => {
+      load(each, { session }); // one that is gone before its quote arrives
+      const { c } = load(each, { session });
+      await c.restore();
+      await c.quoting.ask();
+      return c;
+    };
+    const first = await reloaded(4000);
+    first.choosing.choose([0, 1]);
+    first.voucher.use(voucher);
+    await first.quoting.ask();
+    assert.equal((await reloaded(4000)).rise.text, '');
+    const warning = voucher ? /€54.00 each, not €36.00/ : /€60.00 each, not €40.00/;
+    assert.match((await reloaded(6000)).rise.text, warning);
+    const next = await reloaded(6000);
+    assert.match(next.rise.text, warning);
+    next.rise.accept();
+    assert.equal((await reloaded(6000)).rise.text, '');
+  });
+}
+
+test('nor does the loss of a seat during the reload', () => {
+  const { c, session } = load(4000);
+  c.choosing.choose([0, 1]);
+  const next = newBuyer({}, { session, event: { ...EVENT, prices: { Gold: EUR(6000) } } });
+  next.c.choosing.seatsChanged(next.seats.apply([[1, HELD]], 2));
+  assert.equal(next.c.rise.text, 'This seat now costs €60.00, not €40.00.');
+});
+
+test('nor does a reload while the hold is being requested', async () => {
+  const { c, session, store } = load(4000);
+  c.choosing.choose([0, 1]);
+  const sent = c.holdSeats();
+  const next = buyer(6000, { session: new Store(session), store: new Store(store), event: { ...EVENT, prices: { Gold: EUR(6000) } } }).c;
+  await sent;
+  next.onChange();
+  await next.restore();
+  assert.deepEqual([next.phase, next.rise.text], ['held', 'These 2 seats now cost €60.00 each, not €40.00.']);
+});
+
+test('a warning that has to wait for the quote replaces the note about new prices', async () => {
+  const { c } = load(4000);
+  c.choosing.choose([0]);
+  c.voucher.use('FRIEND');
+  await c.quoting.ask();
+  const before = { ...c.event };
+  Object.assign(c.event, { settings_version: 2, prices: { Gold: EUR(6000) } });
+  c.eventChanged(before);
+  await c.quoting.ask();
+  assert.deepEqual([c.rise.text, c.notice], ['This seat now costs €54.00, not €36.00.', null]);
 });

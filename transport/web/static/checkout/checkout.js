@@ -19,6 +19,8 @@ import { Voucher } from './voucher.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
 
+/** @typedef {{kind: "info"|"warn", text: string, ifWarned?: Notice|null}} Notice  `ifWarned` takes its place beside the warning of a rise */
+
 /** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
 const MOST = 8;
 /** The longest time that a hold can be extended to, seconds. */
@@ -82,7 +84,7 @@ export class Checkout {
     this.mine = o.mine;
     this.confirmBuyer = o.confirmBuyer;
     this.onChange = () => {
-      for (const part of [this.changing, this.quoting, this.keptChoice, this.details, this.rise]) part.sync();
+      for (const part of [this.changing, this.quoting, this.rise, this.keptChoice, this.details]) part.sync();
       o.onChange();
     };
     this.onDoubt = o.onDoubt ?? (() => {});
@@ -100,6 +102,7 @@ export class Checkout {
     this.choice = new Choice(o.chart, o.seats, this.most);
     this.choosing = new Choosing(this);
     this.held = new Held({ chart: o.chart, event: o.event, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
+    /** @type {Notice|null} */
     this.notice = null;
     this.paying = new Paying(this);
     this.bookings = new Bookings(o.mine, o.event.event_id);
@@ -154,9 +157,12 @@ export class Checkout {
       return this.changed(this.words.sentences(this.sale.title(), this.sale.hint()), true);
     }
     this.rise.sync();
-    const text = changeWords(this.words, before, this.event, { keeps: this.differsFromPrices(this.held.hold ?? {}), warned: Boolean(this.rise.text) });
-    if (text) this.say(text, 'info');
-    else this.onChange();
+    const keeps = this.differsFromPrices(this.held.hold ?? {});
+    const [text, rest] = [Boolean(this.rise.text), true].map((warned) => changeWords(this.words, before, this.event, { keeps, warned }));
+    if (!text) return this.onChange();
+    // The warning of a rise may have to wait for a quote. Rise then leaves only the rest of this notice.
+    this.notice = { kind: 'info', text, ifWarned: rest ? { kind: 'info', text: rest } : null };
+    this.changed(text);
   }
 
   /** Follows what the server says that the buyer has: it may have changed on another device, or at the box office. */

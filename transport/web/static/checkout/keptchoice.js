@@ -1,7 +1,7 @@
 /** A selection older than this is not restored, milliseconds. */
 const OLD = 3_600_000;
 
-/** Stores what a buyer has chosen and does not hold yet, for this tab: it survives a reload, and the removal of the elements. */
+/** Stores what a buyer has chosen and does not hold yet, and the price that they agreed to, for this tab: it survives a reload, and the removal of the elements. */
 export class KeptChoice {
   #written = '';
 
@@ -15,11 +15,12 @@ export class KeptChoice {
 
   /** Restores the selection. Seats that others have taken meanwhile are lost as soon as the map says so. */
   restore() {
-    const { choice, prices, sale } = this.checkout;
+    const { choice, prices, rise, sale } = this.checkout;
     try {
-      const { at, request } = JSON.parse(this.session.getItem(this.name));
+      const { at, request, agreed } = JSON.parse(this.session.getItem(this.name));
       if (!(Date.now() - at < OLD) || sale.over) return;
-      choice.restore(request);
+      if (agreed?.places) rise.restore(agreed);
+      choice.restore(request ?? {});
       choice.keepTypes(prices.types);
       choice.loseTaken();
       this.#written = '?';
@@ -28,15 +29,16 @@ export class KeptChoice {
     }
   }
 
-  /** Must be called after each change. A request for a hold is stored by Memory instead. */
+  /** Must be called after each change, and after Rise. A request for a hold is stored by Memory instead. */
   sync() {
-    const { choice, phase } = this.checkout;
+    const { choice, held, phase, rise } = this.checkout;
     const request = phase === 'choosing' && (choice.total > 0 || choice.voucher) ? choice.withVoucher(choice.request()) : null;
-    const text = request ? JSON.stringify(request) : '';
+    const agreed = held.hold ? null : rise.agreed;
+    const text = request || agreed ? JSON.stringify([request, agreed]) : '';
     if (text === this.#written) return;
     this.#written = text;
     try {
-      if (request) this.session.setItem(this.name, JSON.stringify({ at: Date.now(), request }));
+      if (text) this.session.setItem(this.name, JSON.stringify({ at: Date.now(), request, agreed }));
       else this.session.removeItem(this.name);
     } catch {
       // Storage is full or forbidden: the selection lasts as long as the page.

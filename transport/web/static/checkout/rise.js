@@ -19,6 +19,8 @@ export class Rise {
   /** Whether a claim was in flight, and whether there was a hold, at the last sync. */
   #claiming = false;
   #held = false;
+  /** Whether `#agreed` is from before a reload, and has not been compared with a bill yet. */
+  #restored = false;
 
   /** @param {import('./checkout.js').Checkout} checkout @param {() => boolean} asks  whether the page has a checkout, which can ask the buyer */
   constructor(checkout, asks) {
@@ -28,6 +30,16 @@ export class Rise {
     this.text = '';
   }
 
+  get agreed() {
+    return this.#agreed;
+  }
+
+  /** Takes over what the buyer had agreed to before a reload. @param {Bill} agreed */
+  restore(agreed) {
+    this.#agreed = agreed;
+    this.#restored = true;
+  }
+
   /** Must be called after each change. */
   sync() {
     const { checkout: c } = this;
@@ -35,13 +47,17 @@ export class Rise {
     this.#claiming = c.phase === 'holding';
     const bill = ['choosing', 'holding', 'held'].includes(c.phase) ? c.bill : null;
     if (bill && !bill.settled && bill.discounts.length > 0) return; // only the server knows what a voucher takes off
+    // After a reload, a request for a hold may have yet to be retried, and an estimate lacks the voucher.
+    if (this.#restored && (bill ? !bill.settled && c.choice.voucher : !c.recovery.restored)) return;
     if (!bill) this.#agreed = null;
     else if (!this.#agreed || keyOf(bill) !== keyOf(this.#agreed)) this.#agreed = this.#shownFor(bill, claimed);
     if (bill?.settled && bill.amount.amount < this.#agreed.amount.amount) this.#agreed = bill;
     this.#now = bill;
+    this.#restored = false;
     const before = this.text;
     this.text = this.#warning();
     if (this.text && this.text !== before) c.announce(this.text, true);
+    if (this.text && c.notice?.ifWarned !== undefined) c.notice = c.notice.ifWarned;
     if (this.text && c.held.hold) c.memory.agreed = this.#agreed;
     else if (before && this.#held) c.memory.agreed = null;
     this.#held = Boolean(c.held.hold);
@@ -52,7 +68,7 @@ export class Rise {
     const { prices, held, memory } = this.checkout;
     const stored = held.hold && memory.agreed;
     if (stored && keyOf(stored) === keyOf(bill)) return stored; // another tab has warned, or this one before a reload
-    if (!this.text || vouchersOf(bill) !== vouchersOf(this.#agreed)) return (claimed && estimate(bill.places, prices, bill.discounts)) || bill;
+    if (!(this.text || this.#restored) || vouchersOf(bill) !== vouchersOf(this.#agreed)) return (claimed && estimate(bill.places, prices, bill.discounts)) || bill;
     // One more seat is no answer to the warning about the others.
     const places = bill.places.map((p) => ({ ...p, price: this.#before(p) ?? p.price }));
     const more = bill.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), 0);
