@@ -148,7 +148,7 @@ for (const code of ['payment_declined', 'hold_expired', 'stale_fencing_token']) 
     c.choosing.toggle(0);
     await c.holdSeats();
     await c.book({ method: 'sandbox' });
-    assert.deepEqual([c.phase, c.held.hold, c.choice.again], ['choosing', null, [0]]);
+    assert.deepEqual([c.phase, c.held.hold, c.choice.again.seats], ['choosing', null, [0]]);
     assert.match(c.notice.text, /not been charged/);
   });
 }
@@ -160,7 +160,7 @@ test('a hold that runs out is told by the server', async () => {
   watches[0]({ hold_id: 'hold_other', status: 'expired' });
   assert.equal(c.phase, 'held');
   watches[0]({ hold_id: 'hold_1', status: 'expired' });
-  assert.deepEqual([c.phase, c.choice.again], ['choosing', [0]]);
+  assert.deepEqual([c.phase, c.choice.again.seats], ['choosing', [0]]);
 });
 
 test('a button that is pressed while the hold ends does nothing any more', async () => {
@@ -171,7 +171,7 @@ test('a button that is pressed while the hold ends does nothing any more', async
   await c.extend();
   await c.release();
   await c.book({ method: 'sandbox' });
-  assert.deepEqual([c.phase, c.choice.again, calls.length], ['choosing', [0], 1]);
+  assert.deepEqual([c.phase, c.choice.again.seats, calls.length], ['choosing', [0], 1]);
 });
 
 test('the countdown’s end asks; the server may know better', async () => {

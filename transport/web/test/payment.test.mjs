@@ -55,7 +55,7 @@ async function paying(answers = {}, stores = {}) {
 test('a declined payment gives the seats back and offers the map', async () => {
   const { c, watches, said, store } = await paying();
   watches[0](told('released', { status: 'declined', reason: 'Insufficient funds.' }));
-  assert.deepEqual([c.phase, c.held.hold, c.choice.again, store.size], ['choosing', null, [0], 0]);
+  assert.deepEqual([c.phase, c.held.hold, c.choice.again.seats, store.size], ['choosing', null, [0], 0]);
   assert.match(c.notice.text, /declined.*not been charged\.$/);
   assert.match(said.at(-1), /declined/);
 });
@@ -110,7 +110,7 @@ test('a late payment that is refunded', async () => {
   watches[0](told('expired', { status: 'returning' }));
   assert.deepEqual([c.phase, c.held.stage], ['late', 'returning']);
   watches[0](told('expired', { status: 'returned' }));
-  assert.deepEqual([c.phase, c.choice.again], ['choosing', [0]]);
+  assert.deepEqual([c.phase, c.choice.again.seats], ['choosing', [0]]);
   assert.match(c.notice.text, /been refunded/);
 });
 

@@ -66,7 +66,7 @@ test('released seats can be chosen again with their types', async () => {
   c.choosing.setType(0, 'child');
   await c.holdSeats();
   await c.release();
-  c.choosing.choose(c.choice.again);
+  c.choosing.chooseAgain();
   assert.deepEqual(c.choice.request().seats, [{ seat_id: 's0', ticket_type: 'child' }]);
 });
 
@@ -77,3 +77,22 @@ test('a voucher outlasts a change of language', () => {
   after.resume(before.choice.withVoucher(before.choice.request()), null);
   assert.deepEqual([[...after.choice.selection], after.choice.voucher], [[0], 'summer']);
 });
+
+for (const seat_ids of [['s0'], []]) {
+  test(`released standing places can be chosen again with their types, ${seat_ids.length ? 'with' : 'without'} a seat`, async () => {
+    const price = { amount: 100, currency: 'EUR' };
+    const places = [{ area_id: 'pit', price }, { area_id: 'pit', ticket_type: 'child', price }];
+    const reserve = () => hold({ seat_ids }, { areas: [{ area_id: 'pit', quantity: 2 }], price: { places } });
+    const { c, seats } = newBuyer({ reserve, release: () => null }, { event: typed(), areas: [{ area_id: 'pit', capacity: 5, category: 'Gold' }] });
+    const again = async (left) => {
+      await c.holdBest({ quantity: 1 });
+      await c.release();
+      seats.setFree([left]);
+      c.choosing.chooseAgain();
+    };
+    await again(5);
+    assert.deepEqual([c.choice.request().areas, c.choice.selection.size, c.choice.again, c.notice], [[{ area_id: 'pit', quantity: 2, ticket_types: { child: 1 } }], seat_ids.length, null, null]);
+    await again(1);
+    assert.deepEqual([c.choice.standing.total, c.notice.kind], [1, 'warn']);
+  });
+}

@@ -35,7 +35,7 @@ export function actions(basket) {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
       if (waitlist.asks) return row(opener('waitlist.join'), ...waitlist.buttons());
       if (finder.best.overtaken) return row(finder.nextBest(), clear);
-      if (c.choice.total === 0 && c.choice.again.length > 0 && !c.sale.over) return row(make('primary', 'again', words.text('basket.again'), () => c.choosing.choose(c.choice.again)), finder.offered && finder.button('quiet'));
+      if (c.choice.total === 0 && c.choice.again && !c.sale.over) return row(make('primary', 'again', words.text(c.choice.again.seats.length ? 'basket.again' : 'basket.again_places'), () => c.choosing.chooseAgain()), finder.offered && finder.button('quiet'));
       if (c.choice.total === 0) return finder.offered ? row(opener(finder.best.seatsLeft ? 'best.title' : 'sheet.standing'), finder.button('primary.when-open')) : row(tickets.opener());
       const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).length) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).length);
       const unseen = hasTypes || c.choice.lost.size > 0;

@@ -100,7 +100,7 @@ export class Basket {
       if (c.phase !== 'held' || justHeld) this.details.scrollTop = 0; // after a failed payment the buyer stays at the form
       if (justHeld) this.showPayment();
       else sheet.open();
-    } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && c.choice.again.length === 0) sheet.open(false);
+    } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && !c.choice.again) sheet.open(false);
   }
 
   /** Opens the sheet. Book is always in sight there, so the beginning of its form must be, too. */
@@ -213,7 +213,7 @@ export class Basket {
 
   /** Returns the lowest price, which a closed sheet shows where the total will be. */
   #cheapest() {
-    const price = this.sheet.docked && this.finder.offered && !this.waitlist.asks && !this.checkout.choice.again.length && this.finder.best.cheapest();
+    const price = this.sheet.docked && this.finder.offered && !this.waitlist.asks && !this.checkout.choice.again && this.finder.best.cheapest();
     return price && h('p.cheapest.when-closed', {}, h('span', {}, ...this.words.marked('filter.from', { low: this.words.money(price) }, (low) => h('strong', {}, low))));
   }
 
@@ -228,7 +228,7 @@ export class Basket {
     if (c.phase === 'booked') return confirmation(c, this.lines, this.tickets.booked());
     const { seats, places: standing, editable } = c.contents;
     if (seats.length === 0 && standing.size === 0) {
-      const hint = c.phase === 'choosing' && !this.waitlist.leads && !this.waitlist.asks && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again.length && (c.sale.hint() || this.#howToChoose());
+      const hint = c.phase === 'choosing' && !this.waitlist.leads && !this.waitlist.asks && (c.isOpen() || c.sale.state === 'cancelled') && c.choice.lost.size === 0 && !c.choice.again && (c.sale.hint() || this.#howToChoose());
       return hint && h('p.hint', {}, hint);
     }
     return this.lines.list(seats, standing, editable);

@@ -345,7 +345,7 @@ export class Checkout {
   #giveUp(released = this.held.hold.status === 'released') {
     const { hold, seats } = this.held;
     this.report(released ? 'release' : 'expire', { ...hold, status: released ? 'released' : 'expired' }, hold.hold_id);
-    this.choice.again = seats;
+    this.choice.again = { seats, areas: Choice.ofHold(this.chart, this.seats, this.most, this.held).standing.request() };
     this.choice.voucher = this.held.voucher;
     for (const i of seats) if (hold.price) this.choice.types.set(i, this.held.typeOf(i));
     this.dropHold();

@@ -26,8 +26,8 @@ export class Choice {
     this.alternatives = [];
     /** @type {{wanted: string, got: string}[]} the server's replacements for seats that are gone */
     this.suggested = [];
-    /** @type {number[]} the seats of a hold that ended */
-    this.again = [];
+    /** @type {{seats: number[], areas: import('../usher.js').HoldRequest['areas']}|null} what a hold that ended had */
+    this.again = null;
   }
 
   /** Returns what a hold has, as a choice. @param {import('../event/chart.js').Chart} chart @param {import('../event/seats.js').Seats} seats @param {number} most @param {import('./held.js').Held} held */
@@ -105,7 +105,7 @@ export class Choice {
     for (const i of wanted) if (!this.selection.has(i) && passedOn.length > 0) this.types.set(i, passedOn.shift());
     this.selection = new Set(wanted.filter((i) => i >= 0 && this.seats.state[i] === AVAILABLE).slice(0, this.most));
     this.forget();
-    this.again = [];
+    this.again = null;
     return this.selection.size === wanted.length;
   }
 
@@ -121,7 +121,7 @@ export class Choice {
     this.selection.clear();
     this.standing.clear();
     this.lost.clear();
-    this.again = [];
+    this.again = null;
   }
 
   /** @returns {number[]} the choice, with the server's replacements for the seats that are gone */

@@ -116,6 +116,18 @@ export class Choosing {
     this.checkout.changed(this.words.text('choice.seats', { count: this.choice.selection.size }));
   }
 
+  /** Chooses the seats and places of the hold that has ended, as far as they are free. */
+  chooseAgain() {
+    const { checkout: c, choice, words } = this;
+    if (!choice.again) return;
+    const { seats, areas } = choice.again;
+    choice.standing.restore(areas);
+    choice.keepTypes(c.prices.types);
+    const fewer = choice.standing.shrink().length > 0;
+    c.notice = choice.replace(seats) && !fewer ? null : { kind: 'warn', text: words.text('choice.not_all_free') };
+    c.changed(words.sentences(c.notice?.text, choice.total > 0 && words.text('basket.title.choice', { what: this.word() })));
+  }
+
   clear() {
     this.choice.standing.clear();
     this.choose([]);

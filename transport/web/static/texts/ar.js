@@ -238,6 +238,7 @@ export default {
   'basket.take': 'اختيار {seats}',
   'basket.take_instead': 'اختيار {seats} بدلًا من {wanted}',
   'basket.again': 'اختيار المقاعد نفسها مجددًا',
+  'basket.again_places': 'اختيار أماكن الوقوف نفسها مجددًا',
   'basket.no_type': 'تذكرة عادية',
   'basket.type_of': 'نوع التذكرة: {seat}',
   'basket.have_voucher': 'هل لديك قسيمة؟',

@@ -238,6 +238,7 @@ export default {
   'basket.take': '{seats} wählen',
   'basket.take_instead': '{seats} statt {wanted} wählen',
   'basket.again': 'Dieselben Plätze erneut wählen',
+  'basket.again_places': 'Dieselben Stehplätze erneut wählen',
   'basket.no_type': 'Normalpreis',
   'basket.type_of': 'Ticketart für {seat}',
   'basket.have_voucher': 'Haben Sie einen Gutschein?',

@@ -252,6 +252,7 @@ export default {
   'basket.take': 'Take {seats}',
   'basket.take_instead': 'Take {seats} instead of {wanted}',
   'basket.again': 'Choose the same seats again',
+  'basket.again_places': 'Choose the same places again',
   'basket.no_type': 'Standard',
   'basket.type_of': 'Ticket type for {seat}',
   'basket.have_voucher': 'Do you have a voucher?',

@@ -238,6 +238,7 @@ export default {
   'basket.take': 'Elegir {seats}',
   'basket.take_instead': 'Elegir {seats} en lugar de {wanted}',
   'basket.again': 'Volver a elegir los mismos asientos',
+  'basket.again_places': 'Volver a elegir las mismas plazas',
   'basket.no_type': 'General',
   'basket.type_of': 'Tipo de entrada para {seat}',
   'basket.have_voucher': '¿Tiene un cupón?',

@@ -238,6 +238,7 @@ export default {
   'basket.take': 'Choisir {seats}',
   'basket.take_instead': 'Choisir {seats} au lieu de {wanted}',
   'basket.again': 'Reprendre les mêmes places',
+  'basket.again_places': 'Reprendre les mêmes places debout',
   'basket.no_type': 'Plein tarif',
   'basket.type_of': 'Tarif pour {seat}',
   'basket.have_voucher': 'Avez-vous un code promo\u00a0?',
