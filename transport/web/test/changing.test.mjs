@@ -47,7 +47,7 @@ test('taps and types while seats are held become one change, and the new hold is
   c.choosing.toggle(2);
   c.choosing.setType(1, 'child');
   c.choosing.addPlaces(0, 1);
-  assert.deepEqual([c.changing.pending, c.bill.amount.amount, c.bill.settled, [...c.marks()]], [true, 240, false, [[1, 'mine'], [2, 'selected']]]);
+  assert.deepEqual([c.changing.pending, c.bill.amount.amount, c.bill.settled, [...c.marks()]], [true, 240, false, [[0, 'dropped'], [1, 'mine'], [2, 'selected']]]);
   await c.changing.settle();
   assert.deepEqual([server.holds.length, c.changing.pending, c.held.seats, c.contents.typeOf(1), c.bill.settled], [2, false, [1, 2], 'child', true]);
   assert.deepEqual(c.memory.holds.list().map((h) => h.hold_id), ['hold_2']);
@@ -177,4 +177,15 @@ test('a page with a basket of its own keeps the hold that it was given', async (
   const { c } = await holding();
   c.asks = () => false;
   assert.deepEqual([c.choosing.toggle(2), c.changing.pending, c.notice.text], [false, false, 'Book or release the seats you hold first.']);
+});
+
+test('a seat that a rejected change was to remove is marked as still the buyer’s', async () => {
+  const { c, server } = await holding();
+  server.rejects = rejection('orphan_seats');
+  c.choosing.toggle(0);
+  await c.changing.settle();
+  assert.deepEqual([c.changing.stuck, c.marks().get(0)], [true, 'dropped']);
+  for (const key of ['tooltip.dropped', 'seat.mark.dropped']) assert.match(c.words.text(key), /held for you/);
+  c.changing.undo();
+  assert.equal(c.marks().get(0), 'mine');
 });

@@ -213,12 +213,13 @@ export class Checkout {
     return this.held.seats.includes(i) || ((this.phase === 'holding' || this.changing.pending) && this.choosing.choice.selection.has(i)) || this.tickets.some((t) => t.seats.includes(this.chart.ids[i]));
   }
 
-  /** @returns {Map<number, "selected"|"mine"|"booked"|"lost">} */
+  /** @returns {Map<number, import('../map/marks.js').Mark>} */
   marks() {
     const marks = new Map();
     for (const t of this.tickets) for (const id of t.seats) marks.set(this.chart.indexOf(id), 'booked');
     for (const i of this.choice.lost.keys()) marks.set(i, 'lost');
     for (const i of this.choice.selection) marks.set(i, 'selected');
+    if (this.changing.pending) for (const i of this.held.seats) marks.set(i, 'dropped'); // unless the draft has them
     if (this.phase === 'held' || this.phase === 'paying') for (const i of this.contents.seats) marks.set(i, this.held.seats.includes(i) ? 'mine' : 'selected');
     marks.delete(-1);
     return marks;

@@ -2,7 +2,7 @@ import { SEAT_RADIUS } from '../event/units.js';
 import { css, inkOn, mix } from './colour.js';
 import { FONT } from './drawings/painter.js';
 
-/** @typedef {"selected"|"mine"|"booked"|"lost"} Mark */
+/** @typedef {"selected"|"mine"|"dropped"|"booked"|"lost"} Mark  dropped: held, until a change that removes it is accepted */
 
 /** Returns the radius of a marked seat, CSS pixels. Zoomed out, it is larger than the seat. @param {import('./viewport.js').Viewport} view */
 export function markRadius(view) {
@@ -44,7 +44,7 @@ export class Marks {
   }
 }
 
-/** Marks differ in shape as well as colour: a tick for chosen, a dot in a ring for held, a star for bought, a crossed ring for lost. */
+/** Marks differ in shape as well as colour: a tick for chosen, a dot in a ring for held, an empty ring for dropped, a star for bought, a crossed ring for lost. */
 function drawMark(g, { x, y }, r, mark, theme) {
   if (mark === 'lost') {
     ring(g, x, y, r, theme.ink, 1.5);
@@ -58,6 +58,7 @@ function drawMark(g, { x, y }, r, mark, theme) {
   }
   const fill = mark === 'selected' ? theme.selected : theme.mine;
   disc(g, x, y, r * 1.16 + 2.5, theme.ground);
+  if (mark === 'dropped') return ring(g, x, y, r, fill, Math.max(2, r * 0.3));
   disc(g, x, y, r * 1.16, fill);
   g.strokeStyle = g.fillStyle = css(mark === 'selected' ? theme.selectedInk : inkOn(fill));
   if (mark === 'mine') {

@@ -43,6 +43,7 @@ export default {
   'seat.state.blocked': 'غير معروض للبيع',
   'seat.mark.selected': 'تم اختياره',
   'seat.mark.mine': 'محجوز لك مؤقتًا',
+  'seat.mark.dropped': 'ما زال محجوزًا لك، وستتم إزالته',
   'seat.mark.booked': 'اشتريته',
   'seat.mark.lost': 'حجزه شخص آخر',
 
@@ -90,6 +91,7 @@ export default {
 
   'tooltip.selected': 'في سلتك',
   'tooltip.mine': 'محجوز لك مؤقتًا',
+  'tooltip.dropped': 'ما زال محجوزًا لك، وستتم إزالته',
   'tooltip.booked': 'تذكرتك',
   'tooltip.lost': 'حجزه شخص آخر',
 

@@ -43,6 +43,7 @@ export default {
   'seat.state.blocked': 'nicht im Verkauf',
   'seat.mark.selected': 'ausgewählt',
   'seat.mark.mine': 'für Sie reserviert',
+  'seat.mark.dropped': 'noch für Sie reserviert, wird entfernt',
   'seat.mark.booked': 'von Ihnen gebucht',
   'seat.mark.lost': 'inzwischen vergeben',
 
@@ -90,6 +91,7 @@ export default {
 
   'tooltip.selected': 'In Ihrem Warenkorb',
   'tooltip.mine': 'Für Sie reserviert',
+  'tooltip.dropped': 'Noch für Sie reserviert, wird entfernt',
   'tooltip.booked': 'Ihr Ticket',
   'tooltip.lost': 'Inzwischen vergeben',
 

@@ -50,6 +50,7 @@ export default {
   'seat.state.blocked': 'not on sale',
   'seat.mark.selected': 'chosen',
   'seat.mark.mine': 'held for you',
+  'seat.mark.dropped': 'still held for you, to be removed',
   'seat.mark.booked': 'booked by you',
   'seat.mark.lost': 'taken by someone else',
 
@@ -98,6 +99,7 @@ export default {
 
   'tooltip.selected': 'In your basket',
   'tooltip.mine': 'Held for you',
+  'tooltip.dropped': 'Still held for you, to be removed',
   'tooltip.booked': 'Your ticket',
   'tooltip.lost': 'Taken by someone else',
 

@@ -43,6 +43,7 @@ export default {
   'seat.state.blocked': 'no está a la venta',
   'seat.mark.selected': 'seleccionado',
   'seat.mark.mine': 'reservado para usted',
+  'seat.mark.dropped': 'aún reservado para usted, se va a quitar',
   'seat.mark.booked': 'comprado por usted',
   'seat.mark.lost': 'ocupado por otra persona',
 
@@ -90,6 +91,7 @@ export default {
 
   'tooltip.selected': 'En su cesta',
   'tooltip.mine': 'Reservado para usted',
+  'tooltip.dropped': 'Aún reservado para usted, se va a quitar',
   'tooltip.booked': 'Su entrada',
   'tooltip.lost': 'Ocupado por otra persona',
 

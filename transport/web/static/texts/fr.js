@@ -43,6 +43,7 @@ export default {
   'seat.state.blocked': 'hors vente',
   'seat.mark.selected': 'sélectionnée',
   'seat.mark.mine': 'réservée pour vous',
+  'seat.mark.dropped': 'encore réservée pour vous, à retirer',
   'seat.mark.booked': 'achetée par vous',
   'seat.mark.lost': 'prise par une autre personne',
 
@@ -90,6 +91,7 @@ export default {
 
   'tooltip.selected': 'Dans votre panier',
   'tooltip.mine': 'Réservée pour vous',
+  'tooltip.dropped': 'Encore réservée pour vous, à retirer',
   'tooltip.booked': 'Votre billet',
   'tooltip.lost': 'Prise par une autre personne',
 
