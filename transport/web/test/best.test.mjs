@@ -80,7 +80,7 @@ test('they are offered at once when no seat is left, and count for the lowest pr
   assert.deepEqual([best.seatsLeft, best.areas(), best.cheapest()], [false, [0], EUR(40)]);
   best.set({ types: new Map([['child', 1]]) });
   best.stand(0);
-  assert.deepEqual(c.choice.request().areas, [{ area_id: 'pit', quantity: 2, ticket_types: { child: 1 } }]);
+  assert.deepEqual(c.choice.request().areas, [{ area_id: 'pit', quantity: 2 }]);
   seats.setFree([0, 1]);
   assert.deepEqual(best.cheapest(), EUR(100));
 });
@@ -90,4 +90,14 @@ test('the lowest price is that of a free seat, which may have its own', (t) => {
   assert.deepEqual(best.cheapest(), EUR(10));
   seats.apply([[3, HELD]], 2);
   assert.deepEqual(best.cheapest(), EUR(100));
+});
+
+test('a party that has to stand is offered only the ticket types of the areas with room', (t) => {
+  const event = { ...WITH_TYPES, ticket_types: { child: { Gold: EUR(50) }, senior: { Pit: EUR(30) } } };
+  const { c, best, seats } = searcher(t, {}, { event, areas: AREAS });
+  seats.apply(Array.from(seats.state, (_, i) => [i, HELD]), 2);
+  best.set({ seated: false, types: new Map([['child', 1], ['senior', 1]]) });
+  assert.deepEqual([...best.types], [['senior', 1]]);
+  best.stand(0);
+  assert.deepEqual(c.choice.request().areas, [{ area_id: 'pit', quantity: 2, ticket_types: { senior: 1 } }]);
 });

@@ -13,6 +13,8 @@ export class Best {
   /** The name of a category; '' for any. */
   category = '';
   together = true;
+  /** False if the party can only get standing places. */
+  seated = true;
   /** How many of the seats must be wheelchair places, and how many must be companion seats. */
   accessible = 0;
   companion = 0;
@@ -39,20 +41,28 @@ export class Best {
     this.hasCompanion = (flags & COMPANION) > 0;
   }
 
-  /** Changes the criteria. Each count is cut to what the counts before it leave. @param {Partial<Pick<Best, 'quantity'|'category'|'together'|'accessible'|'companion'|'types'>>} [change] */
+  /** Changes the criteria. Each count is cut to what the counts before it leave. @param {Partial<Pick<Best, 'quantity'|'category'|'together'|'seated'|'accessible'|'companion'|'types'>>} [change] */
   set(change) {
-    const { least, most, prices } = this.checkout;
+    const { least, most } = this.checkout;
     Object.assign(this, change);
     this.quantity = Math.min(Math.max(this.quantity, least), most);
     this.accessible = Math.min(this.accessible, this.quantity);
     this.companion = this.hasCompanion && this.accessible ? Math.min(this.companion, this.quantity - this.accessible) : 0;
     let left = this.quantity;
-    this.types = new Map((this.category ? prices.typesOfCategory(this.category) : prices.types).map((type) => {
+    this.types = new Map(this.#offeredTypes().map((type) => {
       const count = Math.min(this.types.get(type) ?? 0, left);
       left -= count;
       return [type, count];
     }));
     if (change) this.failed = false;
+  }
+
+  /** Returns the ticket types of what the party can get. A waiting list is for areas without room. @returns {string[]} */
+  #offeredTypes() {
+    const { chart, prices } = this.checkout;
+    if (this.seated) return this.category ? prices.typesOfCategory(this.category) : prices.types;
+    const areas = this.areas().length > 0 ? this.areas() : [...chart.areas.keys()];
+    return prices.types.filter((type) => areas.some((k) => prices.typesOfArea(k).includes(type)));
   }
 
   /** Returns the ticket type of each seat; '' for those without one, which come first. @returns {string[]} */
@@ -145,8 +155,9 @@ export class Best {
 
   /** Selects places for the party in an area. @param {number} k */
   stand(k) {
-    const { choosing } = this.checkout;
+    const { choosing, prices } = this.checkout;
+    const types = this.#seatTypes();
     for (let place = 0; place < this.quantity; place++) choosing.addPlaces(k, 1);
-    this.#seatTypes().forEach((type, place) => type && choosing.setPlaceType(k, place, type));
+    types.forEach((type, place) => prices.typesOfArea(k).includes(type) && choosing.setPlaceType(k, place, type));
   }
 }

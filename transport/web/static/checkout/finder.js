@@ -36,6 +36,7 @@ export class Finder {
   fields(most, seated) {
     const { checkout: c, best, words } = this;
     best.quantity = Math.min(best.quantity, most);
+    best.seated = seated;
     best.set();
     const typed = [...best.types.values()].reduce((a, b) => a + b, 0);
     const ofType = ([type, value], k) => this.#count(`best-type-${k}`, words.text('best.of_type', { type: words.name('type', type) }), { value, max: value + best.quantity - typed }, (n) => ({ types: new Map(best.types).set(type, n) }));
