@@ -109,3 +109,42 @@ for (const path of ['/users', '/users?keyed']) {
     assert.deepEqual([holder_id, seat_ids], ['sam', ['C-1']]);
   });
 }
+
+test('the button names no amount while a change leaves no seat', async (t) => {
+  const event = await theatre.night({ fees: { order: { per: 'booking', amount: eur(2) } } });
+  const ada = await arrive(t, 'ada', event);
+  await ada.mapIsReady();
+  await ada.hold('A-1');
+  await ada.press('remove-0');
+  await ada.finds('[data-key=undo]');
+  assert.doesNotMatch(await ada.page.locator('[data-key=book]').innerText(), /for/);
+});
+
+test('a seat that was given back cannot be taken back while somebody holds it', async (t) => {
+  const event = await theatre.night();
+  const { booking_id, tickets: [{ ticket_id }] } = await theatre.sell(event, 'ada', ['A-1', 'A-2']);
+  await usher.giveBack(booking_id, { ticket_ids: [ticket_id] });
+  const ada = await arrive(t, 'ada', event);
+  const takeBack = ada.page.locator(`[data-key=take-back-${ticket_id}]`);
+  await ada.press('tickets');
+  await takeBack.waitFor();
+  const hold = await usher.reserve({ event_id: event, holder_id: 'bob', seat_ids: ['A-1'] });
+  await ada.page.getByText(/Someone is buying this ticket/).waitFor();
+  assert.equal(await takeBack.count(), 0);
+  await usher.release(hold.hold_id);
+  await takeBack.waitFor();
+});
+
+test('the sheet of a waiting room leads a buyer who comes back to their tickets', async (t) => {
+  const event = await theatre.night({ waiting_room: { max_active: 100, new_per_minute: 600 } });
+  const { ticket } = await usher.joinQueue(event, { holder_id: 'ada' });
+  const token = await until('the admission', async () => (await usher.queue(ticket)).admission_token);
+  await theatre.sell(event, 'ada', ['A-1'], { headers: { 'Admission-Token': token } });
+  const ada = await Buyer.arrive(t, browser, { viewport: { width: 390, height: 750 }, isMobile: true, hasTouch: true });
+  await theatre.open(ada, 'ada', event);
+  await ada.sees(ada.page.locator('[data-key=queue-tickets]'));
+  await ada.sees(ada.page.locator('[data-key=join]'));
+  await ada.press('queue-tickets');
+  await ada.sees(ada.page.locator('.ticket svg.qr'));
+  await ada.inspect('back-for-tickets');
+});
