@@ -45,7 +45,7 @@ export class Basket {
     this.book = book;
     this.lines = new Lines(checkout, (seat) => this.#show(seat));
     this.finder = new Finder(checkout, (seats) => this.#show(seats));
-    this.tickets = new BasketTickets(this, element);
+    this.tickets = new BasketTickets(this, element, signal);
     this.waitlist = new WaitlistView(this, element, signal);
     this.endTurn = visit.room && new Leave(this.words, visit.room.queue, visit.announce, 'turn-');
     this.voucher = new VoucherField(checkout);

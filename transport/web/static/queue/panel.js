@@ -29,10 +29,12 @@ export async function queuePanel(element, frame, visit, signal) {
   const nights = room.nights.map((e) => ({ event_id: e.event_id, label: words.event(e) }));
   const view = new QueueView(box, {
     words, clock, signal, queue: room.queue, opensAt: event.onsale_at, announce: visit.announce, open: () => sheet.open(), over: () => room.isOver(),
+    // The checkout knows where the tickets are. Beside a queue that is no sheet, they are in sight anyway.
+    hasTickets: () => sheet.docked && visit.has('checkout') && visit.checkout?.tickets.length > 0, showTickets: () => sheet.open(false).then(() => visit.tell('to-tickets')),
     wish: new QueueJoin({ words, nights, tiers: Object.keys(tiers).sort(), eventId: event.event_id, invited: Boolean(invited_only), code: invitationIn(location.hash) }),
     entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,
   });
-  const sheet = new Sheet(element, frame, visit, { rank: () => 1, status: () => view.status(), yields: true }, signal);
+  const sheet = new Sheet(element, frame, visit, { rank: () => 1, status: () => view.status(), yields: true, onDock: () => signal.aborted || render() }, signal);
   const render = () => {
     if (element.dataset.queue !== room.queue.state) sheet.open(false);
     element.dataset.queue = room.queue.state;

@@ -25,6 +25,8 @@ export class QueueView {
    * @param {() => boolean} o.over  whether the sale of all events of the queue has ended
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {() => void} o.open  opens the sheet
+   * @param {() => boolean} o.hasTickets  whether to offer the way to the buyer's tickets
+   * @param {() => void} o.showTickets
    */
   constructor(host, o) {
     this.host = host;
@@ -39,6 +41,8 @@ export class QueueView {
     this.over = o.over;
     this.announce = o.announce;
     this.open = o.open;
+    this.hasTickets = o.hasTickets;
+    this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
     this.facts = h('div.piece.queue-facts');
     this.notes = h('div.piece');
@@ -67,7 +71,7 @@ export class QueueView {
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
     this.#part('notes', this.notes, this.#factsKey(), () => this.#notes());
     this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, this.draw?.commitment, this.draw?.seed], () => [this.#proof()]);
-    this.#part('foot', this.foot, [queue.state, queue.place?.reason, queue.busy, this.over(), this.#early()], () => [this.#actions()]);
+    this.#part('foot', this.foot, [queue.state, queue.place?.reason, queue.busy, this.over(), this.#early(), this.hasTickets()], () => [this.#actions()]);
     this.leave.render();
     this.#speak();
     this.#tick();
@@ -173,12 +177,13 @@ export class QueueView {
 
   #actions() {
     const { queue, words } = this;
-    if (!this.#canJoin() || this.over()) return null;
+    const tickets = this.hasTickets() && (this.#canJoin() || this.over()) && button('primary', 'queue-tickets', words.text('sheet.tickets'), this.showTickets);
+    if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
-    const kind = queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
+    const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
     const join = (when = '') => button(kind + when, 'join', text, () => queue.join(this.wish.wish()), { disabled: queue.busy });
     // Nobody joins without having seen the form.
-    return this.wish.asks ? h('div.actions', {}, button('primary.when-closed', 'queue-open', text, this.open), join('.when-open')) : h('div.actions', {}, join());
+    return h('div.actions', {}, ...(this.wish.asks ? [button(`${kind}.when-closed`, 'queue-open', text, this.open), join('.when-open')] : [join()]), tickets);
   }
 
   #tick() {

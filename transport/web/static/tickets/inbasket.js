@@ -6,14 +6,15 @@ import { TicketsView } from './view.js';
 export class BasketTickets {
   #open = false;
 
-  /** @param {import('../checkout/basket.js').Basket} basket @param {HTMLElement} element  the checkout */
-  constructor(basket, element) {
+  /** @param {import('../checkout/basket.js').Basket} basket @param {HTMLElement} element  the checkout @param {AbortSignal} signal */
+  constructor(basket, element, signal) {
     const { visit, checkout: c, host } = basket;
     const isNew = (booking) => booking.booking_id === c.booked?.booking_id;
     const shared = { element, frame: host.parentElement, say: (text, kind) => c.say(text, kind) };
     this.basket = basket;
     this.newest = new TicketsView(visit, { ...shared, only: isNew });
     this.others = new TicketsView(visit, { ...shared, only: (booking) => !isNew(booking) });
+    visit.on('to-tickets', () => this.#show(), signal);
   }
 
   /** The page's own <usher-tickets>, unless it is hidden, as in a closed dialog. */
@@ -26,15 +27,22 @@ export class BasketTickets {
     return !this.others.empty && !this.#elsewhere;
   }
 
+  /** Scrolls the page to the tickets, and gives them the focus. */
+  #show() {
+    const { basket } = this;
+    const elsewhere = this.#elsewhere;
+    this.#open ||= !elsewhere;
+    basket.render();
+    basket.sheet.open(false);
+    const start = elsewhere?.shadowRoot.querySelector('h2') ?? basket.host.querySelector('[data-key=tickets]');
+    start?.focus({ preventScroll: true });
+    (elsewhere ?? start)?.scrollIntoView();
+  }
+
   /** Returns the tickets that were just booked, or the way to them. */
   booked() {
-    const { sheet, words } = this.basket;
-    const show = () => {
-      if (!this.#elsewhere) return this.basket.render(); // the page has hidden it since
-      sheet.open(false);
-      this.#elsewhere.shadowRoot.querySelector('h2').focus({ preventScroll: true });
-      return this.#elsewhere.scrollIntoView();
-    };
+    const { words } = this.basket;
+    const show = () => (this.#elsewhere ? this.#show() : this.basket.render()); // the page may have hidden it since
     return this.#elsewhere ? button('quiet', 'to-tickets', words.text('sheet.tickets'), show, { icon: 'ticket' }) : this.newest.render();
   }
 
