@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { Buyer, startBrowser } from './support/browser.js';
+import { until } from './support/programs.js';
 import { eur, openTheatre } from './support/theatre.js';
 
 const [theatre, browser] = await Promise.all([openTheatre(), startBrowser()]);

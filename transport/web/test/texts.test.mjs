@@ -196,3 +196,7 @@ test('of a browser’s languages, the first with texts is taken', () => {
 test('sentences get the full stop that they lack', () => {
   assert.equal(new Words().sentences('Sold out', false, '', 'Rain!', 'It says “closed.”', 'لماذا؟', 'Wait…'), 'Sold out. Rain! It says “closed.” لماذا؟ Wait…');
 });
+
+test('the end of a hold does not promise that its seats are on sale: a waiting list may have them', () => {
+  assert.doesNotMatch(new Words().text('error.hold_expired'), /on sale/);
+});

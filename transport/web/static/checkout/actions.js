@@ -23,7 +23,7 @@ export function actions(basket) {
     case 'holding': return row(waiting('basket.holding'));
     case 'held': {
       const amount = c.bill?.amount;
-      const text = c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
+      const text = amount && c.held.hold.price?.fees ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
       const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
     }

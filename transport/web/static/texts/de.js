@@ -496,7 +496,7 @@ export default {
   'error.unknown_section': 'Diesen Block gibt es bei dieser Veranstaltung nicht.',
   'error.settings_changed': 'Die Veranstaltung wurde gerade geändert. Bitte versuchen Sie es gleich noch einmal.',
 
-  'error.hold_expired': 'Die Reservierung ist abgelaufen, und die Plätze sind wieder im Verkauf. Es wurde nichts abgebucht.',
+  'error.hold_expired': 'Die Reservierung ist abgelaufen. Es wurde nichts abgebucht.',
   'error.unknown_hold': 'Diese Plätze sind nicht mehr für Sie reserviert. Bitte wählen Sie erneut.',
   'error.stale_fencing_token': 'Diese Plätze wurden seit Ihrer Reservierung anderweitig vergeben. Es wurde nichts abgebucht.',
   'error.already_booked': 'Diese Plätze sind bereits gebucht.',

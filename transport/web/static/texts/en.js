@@ -519,7 +519,7 @@ export default {
   'error.settings_changed': 'The event has just changed. Please try again in a moment.',
 
   // holds, money and bookings. Wherever it is true, they say that nothing was charged: people want to know this first
-  'error.hold_expired': 'The time for these seats has run out, so they are on sale again. You have not been charged.',
+  'error.hold_expired': 'The time for these seats has run out. You have not been charged.',
   'error.unknown_hold': 'These seats are not held for you any more. Please choose again.',
   'error.stale_fencing_token': 'These seats have gone to someone else since you held them. You have not been charged.',
   'error.already_booked': 'These seats are already booked.',

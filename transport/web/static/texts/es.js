@@ -496,7 +496,7 @@ export default {
   'error.unknown_section': 'Este sector no existe en este evento.',
   'error.settings_changed': 'El evento acaba de cambiar. Inténtelo de nuevo en un momento.',
 
-  'error.hold_expired': 'La reserva ha caducado y los asientos vuelven a estar a la venta. No se le ha cobrado nada.',
+  'error.hold_expired': 'La reserva ha caducado. No se le ha cobrado nada.',
   'error.unknown_hold': 'Estos asientos ya no están reservados para usted. Vuelva a elegir.',
   'error.stale_fencing_token': 'Estos asientos han pasado a otra persona desde que los reservó. No se le ha cobrado nada.',
   'error.already_booked': 'Estos asientos ya están comprados.',

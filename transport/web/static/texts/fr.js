@@ -496,7 +496,7 @@ export default {
   'error.unknown_section': 'Ce bloc n’existe pas pour cet événement.',
   'error.settings_changed': 'L’événement vient d’être modifié. Veuillez réessayer dans un instant.',
 
-  'error.hold_expired': 'La réservation a expiré et ces places sont de nouveau en vente. Aucun montant n’a été débité.',
+  'error.hold_expired': 'La réservation a expiré. Aucun montant n’a été débité.',
   'error.unknown_hold': 'Ces places ne vous sont plus réservées. Veuillez choisir à nouveau.',
   'error.stale_fencing_token': 'Ces places ont été attribuées à une autre personne depuis votre réservation. Aucun montant n’a été débité.',
   'error.already_booked': 'Ces places sont déjà achetées.',

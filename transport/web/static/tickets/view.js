@@ -133,8 +133,9 @@ export class TicketsView {
     const seat = whereIs(visit, item);
     const sold = item.status === 'sold';
     const cancelled = visit.event.status === 'cancelled';
+    const held = !cancelled && wallet.isHeld(item);
     const waiting = words.sentences(words.text('resale.on_sale'), item.amount?.amount > 0 && words.text('resale.when_sold', { amount: words.money(item.amount) }));
-    const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : wallet.saleOver ? words.text('resale.unsold') : waiting;
+    const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : held ? words.text('resale.held') : wallet.saleOver ? words.text('resale.unsold') : waiting;
     const takeBack = async () => {
       const error = await wallet.takeBack(booking, item);
       if (error) this.say(error.code === 'seats_unavailable' ? words.sentences(seat, words.text('resale.held')) : words.explain(error), 'warn');
@@ -142,7 +143,7 @@ export class TicketsView {
     };
     return h('li.spread', { 'data-status': item.status },
       h('span.where', {}, h('strong', {}, seat), h('small', {}, status)),
-      !sold && !cancelled && visit.visitor.mayBuy && button('chip', `take-back-${item.ticket_id ?? item.seat_id ?? item.area_id}`, words.text('resale.take_back'), takeBack, { disabled: wallet.busy, 'aria-description': seat }));
+      !sold && !held && !cancelled && visit.visitor.mayBuy && button('chip', `take-back-${item.ticket_id ?? item.seat_id ?? item.area_id}`, words.text('resale.take_back'), takeBack, { disabled: wallet.busy, 'aria-description': seat }));
   }
 
   /** @param {Booking} booking */

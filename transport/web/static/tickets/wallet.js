@@ -1,5 +1,6 @@
 import { newKey, pollDelay } from '../client/backoff.js';
 import { UsherError } from '../client/errors.js';
+import { HELD } from '../client/packed.js';
 import { later, throttled } from '../elements/dom.js';
 import { sum } from '../event/money.js';
 import { isOver } from '../event/sale.js';
@@ -46,6 +47,7 @@ export class Wallet {
     this.changed = () => visit.signal.aborted || visit.tell('tickets');
     this.codes = new Codes(visit.usher, visit.signal, throttled(this.changed, 100));
     for (const topic of ['mine', 'event']) visit.on(topic, () => this.#follow(), visit.signal);
+    visit.on('seats', (indexes) => this.bookings.some((booking) => this.listedOf(booking).some((item) => indexes.includes(visit.chart.indexOf(item.seat_id)))) && this.changed(), visit.signal);
     this.#follow();
   }
 
@@ -66,6 +68,12 @@ export class Wallet {
   /** Returns what a booking has on sale, or has resold. @param {Booking} booking */
   listedOf({ booking_id, status }) {
     return status === 'booked' ? this.#resales.get(booking_id)?.items.filter((item) => item.status === 'on_sale' || item.status === 'sold') ?? [] : [];
+  }
+
+  /** Reports whether somebody holds a seat that was given back. Only a page that follows the seats knows that. @param {Listed} item */
+  isHeld({ seat_id }) {
+    const { seats, chart } = this.visit;
+    return seats?.state[chart.indexOf(seat_id)] === HELD;
   }
 
   /** Whether sales have ended, so that nobody buys what is given back. */
