@@ -33,18 +33,19 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * One buyer's visit to one event: the connection, the event, the waiting room and the sale. It draws nothing; the elements listen to it.
  * A page that has only the queue loads no chart and follows no seats.
  *
- * | topic   | when                                                              |
- * |---------|-------------------------------------------------------------------|
- * | change  | the checkout or the place in the queue has changed                |
- * | seats   | seats have another state: their indexes, and whether first seen   |
- * | areas   | standing areas have more or fewer places                          |
- * | event   | the event's settings have changed                                 |
- * | mine    | the buyer's holds, bookings or waiting list entry have changed    |
- * | tickets | what a view of the tickets shows has changed                      |
- * | link    | `link`, `delayed` or `trouble` has changed                        |
- * | show    | the buyer wants to see this seat on the map                       |
- * | covered | the bottom sheet covers another height of the window              |
- * | waiting | the buyer has tried something that has to wait for their turn     |
+ * | topic      | when                                                              |
+ * |------------|-------------------------------------------------------------------|
+ * | change     | the checkout or the place in the queue has changed                |
+ * | seats      | seats have another state: their indexes, and whether first seen   |
+ * | areas      | standing areas have more or fewer places                          |
+ * | event      | the event's settings have changed                                 |
+ * | mine       | the buyer's holds, bookings or waiting list entry have changed    |
+ * | tickets    | what a view of the tickets shows has changed                      |
+ * | link       | `link`, `delayed` or `trouble` has changed                        |
+ * | show       | the buyer wants to see this seat on the map                       |
+ * | covered    | the bottom sheet covers another height of the window              |
+ * | waiting    | the buyer has tried something that has to wait for their turn     |
+ * | to-tickets | the buyer wants to see their tickets                              |
  */
 export class Visit {
   #ending = new AbortController();

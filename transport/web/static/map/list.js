@@ -169,7 +169,7 @@ export class SeatList {
     button.className = `seat is-${mark ?? STATES[state]}`;
     button.classList.toggle('outside', this.range.outside[i] === 1 && !own);
     button.setAttribute('aria-pressed', String(own));
-    button.setAttribute('aria-disabled', String(state !== AVAILABLE && !own));
+    button.setAttribute('aria-disabled', String(state !== AVAILABLE && !own && mark !== 'dropped'));
     button.setAttribute('aria-label', this.#describe(i, mark, STATES[state]));
   }
 
