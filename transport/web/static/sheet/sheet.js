@@ -129,7 +129,12 @@ export class Sheet {
   #listen(signal) {
     const { frame, element } = this;
     const on = (target, name, fn) => target.addEventListener(name, fn, { signal });
-    const passes = (event, selector) => event.composedPath().some((node) => frame.contains(node instanceof Node ? node : null) && node.matches(selector));
+    // Goes by the event's path and not by the DOM, from which a button's own handler may have removed the button. What is slotted is the page's.
+    const passes = (event, selector) => {
+      const path = event.composedPath();
+      const inside = path.slice(0, path.indexOf(frame));
+      return inside.slice(inside.findLastIndex((node) => node.localName === 'slot') + 1).some((node) => node.matches(selector));
+    };
     on(frame, 'click', (e) => passes(e, '.head') && !passes(e, 'button, a') && e.timeStamp - this.#draggedAt > 50 && this.open(!this.#open));
     on(frame, 'keydown', (e) => e.key === 'Escape' && !passes(e, 'dialog') && this.open(false));
     on(frame, 'focusin', (e) => passes(e, '.details') && this.open());
