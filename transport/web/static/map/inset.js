@@ -53,7 +53,8 @@ export class Inset {
     const { box } = floor.layout;
     const side = Math.max(SIDE.least, Math.min(SIDE.most, Math.min(map.width, map.height) * SIDE.part));
     const shape = Math.max(0.5, Math.min(2, (box.right - box.left + 1) / (box.bottom - box.top + 1)));
-    const [width, height] = [side * Math.min(1, shape), side / Math.max(1, shape)].map(Math.round);
+    // A tall chart gets more width than it needs, for the name below it.
+    const [width, height] = [Math.max(SIDE.least, side * Math.min(1, shape)), side / Math.max(1, shape)].map(Math.round);
     const view = (this.#view = new Viewport(box));
     view.resize(width, height, { top: 5, side: 5, bottom: 5 });
     const g = new OffscreenCanvas(Math.round(width * dpr), Math.round(height * dpr)).getContext('2d', { willReadFrequently: true });

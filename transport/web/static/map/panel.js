@@ -16,8 +16,6 @@ import { SeatView } from './seatview.js';
 import { Status } from './status.js';
 import { Tooltip } from './tooltip.js';
 
-/** The width from which the list has room beside the map, CSS pixels. map.css has the same. */
-const WIDE = 640;
 /** What a press on + or − changes the size by. */
 const ZOOM_STEP = 1.7;
 /** How long the map shows its gesture hint after the page has scrolled instead of the map, in milliseconds. */
@@ -120,9 +118,9 @@ export class MapPanel {
     this.#showLink();
   }
 
-  /** Whether the list has room beside the map. */
-  get #wide() {
-    return this.frame.clientWidth >= WIDE;
+  /** Whether the list is open in the map's place. map.css decides that. */
+  get #listHidesMap() {
+    return getComputedStyle(this.stage).visibility === 'hidden';
   }
 
   /** The filter covers the map, so it collapses on Escape and when the buyer turns to something else. */
@@ -191,7 +189,7 @@ export class MapPanel {
   }
 
   #showSection(s) {
-    if (!this.#wide) {
+    if (this.#listHidesMap) {
       this.#showList(false);
       this.mapBox.focus();
     }
@@ -201,7 +199,7 @@ export class MapPanel {
   /** @param {number[]} seats */
   #showSeats(seats) {
     if (seats.length === 0) return;
-    if (!this.#wide) this.#showList(false);
+    if (this.#listHidesMap) this.#showList(false);
     this.stage.scrollIntoView({ block: 'nearest', behavior: 'instant' }); // first, because it changes how much the sheet covers
     this.map.showSeats(seats);
     this.#offerView(seats[0]);
