@@ -15,10 +15,15 @@ import (
 
 // Run checks that a store does what [objectstore.Store] promises. open returns a new, empty place on each call.
 func Run(t *testing.T, open func(t *testing.T) objectstore.Store) {
-	for name, test := range map[string]func(*testing.T, objectstore.Store){
-		"objects": objects, "lists": lists, "long list": longList, "atomic": atomicPuts, "siblings": siblings, "cancelled": cancelled,
+	for _, c := range []struct {
+		name string
+		test func(*testing.T, objectstore.Store)
+	}{
+		{"objects", objects}, {"lists", lists}, {"siblings", siblings}, {"atomic", atomicPuts}, {"cancelled", cancelled},
+		// Last: in a SeaweedFS that has just started, concurrent writes keep cancelling each other (seaweedfs/seaweedfs#10947).
+		{"long list", longList},
 	} {
-		t.Run(name, func(t *testing.T) { test(t, open(t)) })
+		t.Run(c.name, func(t *testing.T) { c.test(t, open(t)) })
 	}
 }
 
