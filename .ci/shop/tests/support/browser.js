@@ -46,6 +46,8 @@ export class Buyer {
       window.heard = [];
       for (const name of names) addEventListener(`usher-${name}`, ({ detail }) => window.heard.push({ name, detail }));
     }, EVENTS);
+    // Playwright swallows a tap whose target has been redrawn, and taps again at once. That is no double tap, which the elements would ignore.
+    await context.addInitScript(() => addEventListener('click', (click) => click.detail > 1 && Object.defineProperty(click, 'detail', { value: 1 }), true));
     const buyer = new Buyer(await context.newPage(), Boolean(device.hasTouch) && browser.browserType() === chromium); // Playwright cannot tap in Firefox
     t.after(async () => {
       await context.close();
