@@ -142,7 +142,9 @@ func TestRisenPriceIsNotHiddenByOneThatFell(t *testing.T) {
 	e, _ := open(t, engine.Config{Groups: 1})
 	ev := family(t, e, nil)
 	h := claim(t, e, engine.HoldRequest{EventID: ev.EventID, HolderID: "ann", SeatIDs: []string{"A-1", "A-2"}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}})
-	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) { s.Prices["stalls"], s.TicketTypes["child"]["stalls"] = euros(5000), euros(500) }))
+	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) {
+		s.Prices["stalls"], s.TicketTypes["child"]["stalls"] = euros(5000), euros(500)
+	}))
 	wantIs(t, "dropping the cheaper seat", errOf(e.ChangeHold(t.Context(), toSeats(h, "A-1"))), engine.ErrPricesChanged)
 }
 
