@@ -403,3 +403,32 @@ func TestReleaseManyNothing(t *testing.T) {
 		t.Errorf("%+v, %v", h, err)
 	}
 }
+
+// TestHoldManyWhoseCallerLeaves: the proposer may be copying a call's claims into an entry while the next call is given its batch.
+// The race detector finds that far more often than the checks do.
+func TestHoldManyWhoseCallerLeaves(t *testing.T) {
+	t.Parallel()
+	a := openArena(t, engine.EventSpec{})
+	var callers sync.WaitGroup
+	for caller := range 8 {
+		callers.Go(func() {
+			rs := make([]engine.HoldRequest, 1+caller)
+			for i := range rs {
+				rs[i] = engine.HoldRequest{EventID: a.events[0], HolderID: fmt.Sprint("buyer-", caller), SeatIDs: a.seats[10*caller+i:][:1]}
+			}
+			for round := range 300 {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Duration(round)*2*time.Microsecond)
+				for i, r := range a.HoldMany(ctx, rs) {
+					if r.Err == nil && !slices.Equal(r.Hold.SeatIDs, rs[i].SeatIDs) {
+						t.Errorf("the claim of %v got %v", rs[i].SeatIDs, r.Hold.SeatIDs)
+					}
+				}
+				cancel()
+				for _, h := range must(a.Holds(t.Context(), engine.HoldQuery{EventID: a.events[0], HolderID: rs[0].HolderID}))(t).Items {
+					wantIs(t, "a release", a.Release(t.Context(), engine.ReleaseRequest{HoldID: h.HoldID}), nil)
+				}
+			}
+		})
+	}
+	callers.Wait()
+}

@@ -47,7 +47,7 @@ type Batch struct {
 	sent     []Claim     // those that this round proposes
 	wait     timing.Wait // for them
 
-	packed propose.Holds
+	packed *propose.Holds
 	// If the claims cannot be packed, or their entry has failed, each is a request of its own.
 	requests []*propose.Request
 	many     *replicas.Many
@@ -56,7 +56,7 @@ type Batch struct {
 	results [BlockSize]shard.Result
 }
 
-var batches = sync.Pool{New: func() any { return new(Batch) }}
+var batches = sync.Pool{New: func() any { return &Batch{packed: new(propose.Holds)} }}
 
 // NewBatch returns an empty batch.
 func NewBatch(ctx context.Context, set *replicas.Set, group int) *Batch {
@@ -115,7 +115,7 @@ func (b *Batch) Propose(ctx context.Context) bool {
 		return false
 	}
 	b.wait = timing.Begin(ctx, timing.Log)
-	if !b.pack() || !b.set.ProposeHolds(ctx, b.group, &b.packed) {
+	if !b.pack() || !b.set.ProposeHolds(ctx, b.group, b.packed) {
 		b.packed.Reset()
 		b.many = b.set.ProposeWithKeys(ctx, b.group, b.unpack())
 	}
@@ -160,7 +160,7 @@ func (b *Batch) Wait(ctx context.Context) {
 func (b *Batch) finishRound(ctx context.Context) {
 	if b.many == nil {
 		if err := b.packed.Await(ctx); err != nil {
-			b.packed = propose.Holds{} // the state machine may still write to the old memory
+			b.packed = new(propose.Holds) // the proposer may still read the old one, and the state machine write to it
 			b.many = b.set.FailedHolds(b.group, b.unpack(), err)
 			b.checking = false // the state may be unusable for long
 		}
