@@ -43,6 +43,8 @@ const (
 	RecoveryVersion = shard.RecoveryVersion
 	// CheckoutVersion has changes to holds, checkout settings and drawings in charts.
 	CheckoutVersion = shard.CheckoutVersion
+	// ConsoleVersion has sessions, timed blocks, blocked standing places and messages to a waiting room.
+	ConsoleVersion = shard.ConsoleVersion
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

@@ -19,6 +19,9 @@ const RecoveryVersion = 12
 // CheckoutVersion is the cluster version of changes to holds, checkout settings and drawings in charts.
 const CheckoutVersion = 13
 
+// ConsoleVersion is the cluster version of sessions, timed blocks, blocked standing places and messages to a waiting room.
+const ConsoleVersion = 14
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }
