@@ -2,6 +2,8 @@ module github.com/usherhq/usher
 
 go 1.26.0
 
+ignore node_modules
+
 require (
 	filippo.io/age v1.4.0
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0

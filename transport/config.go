@@ -30,6 +30,8 @@ type Config struct {
 	// Page is served at /. If it is nil, there is only the documentation, at /docs. A custom page takes over that path
 	// too, and can serve it with [apidocs.Handler].
 	Page http.Handler
+	// Console is served at /console/. If it is nil, that path belongs to Page. Package console has Usher's own.
+	Console http.Handler
 	// Logger receives operational log messages. If it is nil, they are dropped.
 	Logger *slog.Logger
 	// AllowedOrigins lists the origins ("https://shop.example") whose pages may call the API and open the websocket.

@@ -20,7 +20,7 @@ var documentation = []string{"/docs", "/docs/", "/openapi.json", "/asyncapi.json
 const livePath = "/v1/live"
 
 // addRoutes gives the pipeline the routes of the API, and those for websockets, batches and gateways.
-func (s *Server) addRoutes(page http.Handler) {
+func (s *Server) addRoutes(page, console http.Handler) {
 	routes := s.answers.Routes()
 	if s.mirrors != nil {
 		routes = api.Table()
@@ -39,7 +39,8 @@ func (s *Server) addRoutes(page http.Handler) {
 	if s.onlyDocs = page == nil; s.onlyDocs {
 		page = apidocs.Handler()
 	}
-	s.page = dispatch.NewResource(takeover("page", access.See, s.servePage(page)))
+	s.hasConsole = console != nil
+	s.page = dispatch.NewResource(takeover("page", access.See, besideConsole(console, s.servePage(page))))
 
 	// Dashboards need the time series of claims before the first one.
 	claim := dispatch.Request{URL: url.URL{Path: api.ClaimPath}}
@@ -64,9 +65,23 @@ func outsideAPI(r *dispatch.Request) bool {
 	return !strings.HasPrefix(r.URL.Path+"/", "/v1/")
 }
 
-// isPage reports whether a request without a route is for the page or, if there is none, for the documentation.
+// isPage reports whether a request without a route is for the page, the console or the documentation.
 func (s *Server) isPage(r *dispatch.Request) bool {
-	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, r.URL.Path) || strings.HasPrefix(r.URL.Path, "/docs/"))
+	path := r.URL.Path
+	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, path) || strings.HasPrefix(path, "/docs/") || s.hasConsole && inConsole(path))
+}
+
+func inConsole(path string) bool { return path == "/console" || strings.HasPrefix(path, "/console/") }
+
+// besideConsole serves the console, which may be nil, at its paths, and the page at all others.
+func besideConsole(console http.Handler, page handler) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if console == nil || !inConsole(r.URL.Path) {
+			return page(w, r)
+		}
+		console.ServeHTTP(w, r)
+		return nil
+	}
 }
 
 // withDocumentation serves the documentation beside the operators' routes. Its examples then call these.

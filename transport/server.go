@@ -59,6 +59,7 @@ type Server struct {
 	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once
 	page         *dispatch.Resource
 	onlyDocs     bool // Config.Page is nil
+	hasConsole   bool
 	public, ops  http.Handler
 	stopping     chan struct{} // closed when the Server starts to stop
 	stop         func()
@@ -160,7 +161,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		return err
 	}
 	s.relay = s.newRelay(cfg, b)
-	s.addRoutes(cfg.Page)
+	s.addRoutes(cfg.Page, cfg.Console)
 	operators := ops.New(b, s.log, s.stopping)
 	s.public = http.HandlerFunc(s.serveHTTP)
 	if s.mirrors != nil {

@@ -113,3 +113,11 @@ shop() {
 	have firefox-esr || apt_install firefox-esr
 	.ci/shop/run "$WORK/usher" "$WORK/shop"
 }
+
+# console uses every screen of the console in Chromium. Screenshots go into the directory that CONSOLE_SCREENSHOTS names.
+console() {
+	need_usher
+	need_console
+	cd transport/console/app
+	USHER_PROGRAM=$WORK/usher CONSOLE_SCREENSHOTS=${CONSOLE_SCREENSHOTS:-$WORK/screenshots} node_tests 1800 --test-concurrency=1 test/*.test.js
+}

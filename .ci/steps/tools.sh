@@ -91,6 +91,12 @@ need_weblint() {
 	touch "$WORK/weblint"
 }
 
+# need_console installs the console's libraries, and the tools that build and test it.
+need_console() {
+	[ -e "$WORK/console" ] || npm_ci transport/console/app
+	touch "$WORK/console"
+}
+
 # need_client_tools installs the tools that generate and check the clients for backends, in $WORK/clients.
 need_client_tools() {
 	[ ! -d "$WORK/clients/node_modules" ] || return 0

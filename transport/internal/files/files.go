@@ -44,6 +44,8 @@ var types = map[string]string{
 	".js":   "text/javascript; charset=utf-8",
 	".json": "application/json",
 	".svg":  "image/svg+xml",
+	".txt":  "text/plain; charset=utf-8",
+	".wasm": "application/wasm",
 	".ts":   "text/plain; charset=utf-8", // elsewhere a video
 }
 

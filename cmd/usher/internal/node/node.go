@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/console"
 )
 
 // Node is an engine with its HTTP server.
@@ -31,6 +32,7 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 		return errors.Join(err, n.monitor.close())
 	}
 	server := n.serverConfig()
+	server.Console = console.Handler()
 	server.Engine = transport.View(n.Engine)
 	n.server, err = transport.New(server)
 	if err != nil {

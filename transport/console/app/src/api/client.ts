@@ -1,0 +1,64 @@
+// Every call of the console goes through this module. It uses the buyers' client for retries and idempotency keys.
+import { Http, segment } from '../../../../web/static/client/http.js';
+import { Usher, UsherError } from '../../../../web/static/usher.js';
+import type { Method, Options, Pattern, Result } from './types';
+
+export { UsherError };
+
+/** The buyers' client, for websocket subscriptions (`usher.live`), charts and seats. */
+export const usher = new Usher();
+
+/** Few attempts, since a person is waiting and can try again. */
+const ATTEMPTS = 3;
+const TIMEOUT = 20_000;
+
+/** Errors after which only the person may decide to pay again. */
+const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
+
+type Arguments<M extends Method, P extends Pattern<M>> = object extends Options<M, P> ? [options?: Options<M, P>] : [options: Options<M, P>];
+
+interface Untyped {
+  path?: Record<string, string>;
+  query?: Record<string, unknown>;
+  body?: unknown;
+  headers?: Record<string, string>;
+  reason?: string;
+  idempotencyKey?: string;
+  signal?: AbortSignal;
+  attempts?: number;
+  timeout?: number;
+}
+
+/** Calls a route, and returns the JSON of its response. It rejects with an `UsherError`. */
+export function call<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...[options]: Arguments<M, P>): Promise<Result<M, P>> {
+  const { http, target, sent } = prepare(pattern, (options ?? {}) as Untyped);
+  return http.json(method, target, sent);
+}
+
+/** Like `call`, for responses that are not JSON, or whose headers matter. */
+export function send<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...[options]: Arguments<M, P>): Promise<Response> {
+  const { http, target, sent } = prepare(pattern, (options ?? {}) as Untyped);
+  return http.send(method, target, sent);
+}
+
+function prepare(pattern: string, { path, query, reason, headers, timeout = TIMEOUT, ...rest }: Untyped) {
+  const http = new Http({ base: '', fetch: (...request) => fetch(...request), attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
+  const target = pattern.replace(/\{(\w+)\}/g, (_, name: string) => segment(path![name])) + queryString(query);
+  const because = reason ? { 'Usher-Reason': `UTF-8''${encodeURIComponent(reason)}` } : undefined;
+  return { http, target, sent: { ...rest, headers: { ...headers, ...because }, again: (error: UsherError) => !NOT_RETRIED.has(error.code) } };
+}
+
+/** A list becomes a repeated parameter. Empty values are left out. */
+function queryString(query: Record<string, unknown> = {}): string {
+  const pairs = Object.entries(query).flatMap(([name, values]) => [values].flat().filter((v) => v !== undefined && v !== null && v !== '').map((v) => [name, String(v)]));
+  return pairs.length > 0 ? `?${new URLSearchParams(pairs)}` : '';
+}
+
+/** Saves a response as a file. The name that the server gives it comes first. */
+export async function saveAs(response: Response, fallbackName: string): Promise<void> {
+  const link = document.createElement('a');
+  link.download = /filename="([^"]+)"/.exec(response.headers.get('Content-Disposition') ?? '')?.[1] ?? fallbackName;
+  link.href = URL.createObjectURL(await response.blob());
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000); // Safari reads it after the click has returned
+}

@@ -1,0 +1,71 @@
+// Every screen, with the permission that it needs. What a person may not use is neither listed nor routed to.
+import { CalendarDays, ChartColumn, LayoutGrid, ReceiptText, ScanLine, Wallet, Wrench, type LucideIcon } from 'lucide-preact';
+import type { ComponentType } from 'preact';
+import type { Api } from '../api/types';
+import { Charts } from '../charts/Charts';
+import { Counter } from '../counter/Counter';
+import { Till } from '../counter/Till';
+import { Door } from '../door/Door';
+import { Events } from '../events/Events';
+import { Overview } from '../events/Overview';
+import { Prices } from '../events/Prices';
+import { Settings } from '../events/Settings';
+import { LiveMap } from '../map/LiveMap';
+import { OnSale } from '../onsale/OnSale';
+import { Operations } from '../operations/Operations';
+import { EventOrders } from '../orders/EventOrders';
+import { Orders } from '../orders/Orders';
+import { EventReport } from '../reports/EventReport';
+import { Reports } from '../reports/Reports';
+import { may, type Permission } from '../session/caller';
+import { t } from '../text/t';
+
+/** An entry of the main navigation. Its screen gets every address that begins with `path`, and routes those below it itself. */
+interface Section {
+  path: string;
+  label: string;
+  icon: LucideIcon;
+  needs: Permission;
+  Screen: ComponentType;
+}
+
+export function sections(): Section[] {
+  const all: Section[] = [
+    { path: '/events', label: t('Events'), icon: CalendarDays, needs: 'read', Screen: Events },
+    { path: '/orders', label: t('Orders'), icon: ReceiptText, needs: 'read', Screen: Orders },
+    { path: '/till', label: t('Till'), icon: Wallet, needs: 'run', Screen: Till },
+    { path: '/reports', label: t('Reports'), icon: ChartColumn, needs: 'read', Screen: Reports },
+    { path: '/door', label: t('Door'), icon: ScanLine, needs: 'check-in', Screen: Door },
+    { path: '/charts', label: t('Charts'), icon: LayoutGrid, needs: 'make', Screen: Charts },
+    { path: '/operations', label: t('Operations'), icon: Wrench, needs: 'govern', Screen: Operations },
+  ];
+  return all.filter((section) => may(section.needs));
+}
+
+export interface EventTabProps {
+  event: Api['Event'];
+  /** Call it after a write that changes the event: with the event if the response has it, else without, to read it again. */
+  onChange: (event?: Api['Event']) => void;
+}
+
+/** A tab of an event's page. It gets every address that begins with `eventPath(id, tab)`. */
+interface EventTab {
+  tab: string;
+  label: string;
+  needs: Permission;
+  Screen: ComponentType<EventTabProps>;
+}
+
+export function eventTabs(): EventTab[] {
+  const all: EventTab[] = [
+    { tab: '', label: t('Overview'), needs: 'read', Screen: Overview },
+    { tab: 'map', label: t('Map'), needs: 'read', Screen: LiveMap },
+    { tab: 'onsale', label: t('On-sale'), needs: 'read', Screen: OnSale },
+    { tab: 'counter', label: t('Counter'), needs: 'run', Screen: Counter },
+    { tab: 'orders', label: t('Orders'), needs: 'read', Screen: EventOrders },
+    { tab: 'report', label: t('Report'), needs: 'read', Screen: EventReport },
+    { tab: 'prices', label: t('Prices'), needs: 'make', Screen: Prices },
+    { tab: 'settings', label: t('Settings'), needs: 'make', Screen: Settings },
+  ];
+  return all.filter((tab) => may(tab.needs));
+}

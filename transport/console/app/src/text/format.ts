@@ -1,0 +1,64 @@
+// Numbers, money and times, as the browser's locale writes them.
+import { decimalsOf } from '../../../../web/static/event/money.js';
+import type { Api } from '../api/types';
+
+export const formatNumber = (n: number, decimals = 0) => n.toLocaleString(undefined, { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+
+/** Formats a share from 0 to 1. */
+export const formatPercent = (share: number) => share.toLocaleString(undefined, { style: 'percent' });
+
+/** Formats money with its currency's code, which is clearer than a symbol where several currencies meet: 171,200.00 EUR. */
+export function formatMoney({ amount, currency }: Api['Money']): string {
+  const decimals = decimalsOf(currency);
+  return `${formatNumber(amount / 10 ** decimals, decimals)} ${currency}`.trim();
+}
+
+/** Formats minor units for a text field, without grouping. `parseAmount` reads it back. */
+export const amountText = (amount: number, currency: string) => (amount / 10 ** decimalsOf(currency)).toFixed(decimalsOf(currency));
+
+/**
+ * Reads an amount as people type it: 25, 25.5, 25,50, 1,200.00 or 1.200,00. It returns minor units, or undefined if the text is no
+ * amount or could mean two, as 1,200 can.
+ */
+export function parseAmount(text: string, currency: string): number | undefined {
+  const decimals = decimalsOf(currency);
+  const plain = text.normalize('NFKC').replace(/[\s'’]/g, '');
+  const match = /^(\d+)(?:[.,](\d*))?$/.exec(plain) ?? /^(\d{1,3}(?:,\d{3})+)(?:\.(\d*))?$/.exec(plain) ?? /^(\d{1,3}(?:\.\d{3})+)(?:,(\d*))?$/.exec(plain);
+  if (!match) return undefined;
+  const [whole, fraction] = [match[1].replace(/\D/g, ''), match[2] ?? ''];
+  if (decimals === 0 && fraction.length === 3) return Number(whole + fraction); // 1,200 yen can only be grouped
+  if (fraction.length > decimals) return undefined;
+  const amount = Number(whole + fraction.padEnd(decimals, '0'));
+  return Number.isSafeInteger(amount) ? amount : undefined;
+}
+
+type Moment = string | number | Date;
+
+// Making a formatter takes far longer than using it, and a table has a time in every row.
+const formatters = new Map<string, Intl.DateTimeFormat>();
+
+function formatMoment(moment: Moment, options: Intl.DateTimeFormatOptions): string {
+  const key = JSON.stringify(options);
+  if (!formatters.has(key)) formatters.set(key, new Intl.DateTimeFormat(undefined, options));
+  return formatters.get(key)!.format(new Date(moment));
+}
+
+/** These take the event's time zone for times that belong to an event. Without one, they use the browser's. */
+export const formatDateTime = (moment: Moment, timeZone?: string) => formatMoment(moment, { dateStyle: 'medium', timeStyle: 'short', timeZone });
+export const formatTime = (moment: Moment, timeZone?: string) => formatMoment(moment, { timeStyle: 'short', timeZone });
+
+/** Formats a day such as 2030-05-01, with its weekday. */
+export const formatDay = (day: string) => formatMoment(day, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', timeZone: 'UTC' });
+
+/** Returns the value of a `datetime-local` field that shows a moment in a time zone: 2030-05-01T19:30. */
+export function localTimeOf(moment: Moment, timeZone?: string): string {
+  return new Date(moment).toLocaleString('sv-SE', { timeZone }).slice(0, 16).replace(' ', 'T');
+}
+
+export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || event.event_id;
+
+/** Returns when an event begins, in its own time zone. */
+export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'starts_at' | 'timezone'>): string {
+  if (!event.show_time) return formatDay(event.event_date);
+  return formatMoment(event.starts_at, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone });
+}

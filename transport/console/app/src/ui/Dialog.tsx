@@ -1,0 +1,56 @@
+import { X } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
+import { t } from '../text/t';
+import { Button } from './Button';
+import { TextField } from './fields';
+import { Form } from './Form';
+import './dialog.css';
+
+interface Props {
+  title: string;
+  onClose: () => void;
+  wide?: boolean;
+  children?: ComponentChildren;
+}
+
+/** A modal dialog, which is open while it is rendered. The browser moves the focus into it, and back afterwards. */
+export function Dialog({ title, onClose, wide, children }: Props) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const id = useId();
+  useLayoutEffect(() => {
+    const element = dialog.current!;
+    element.showModal();
+    return () => element.close();
+  }, []);
+  return (
+    <dialog ref={dialog} class={wide ? 'dialog wide' : 'dialog'} aria-labelledby={id} onClose={(e) => e.currentTarget.isConnected && onClose()}>
+      <h2 id={id}>{title}</h2>
+      {children}
+      <div class="dialog-close"><Button kind="quiet" icon={X} aria-label={t('Close')} onClick={onClose} /></div>
+    </dialog>
+  );
+}
+
+interface ConfirmProps extends Props {
+  /** The label of the button, such as "Cancel event". */
+  confirm: string;
+  /** Makes the call; spread the argument into its options. The dialog closes when it succeeds. */
+  onConfirm: (attempt: Attempt & { reason: string }) => Promise<unknown>;
+  /** Set it until the consequences are loaded. */
+  disabled?: boolean;
+}
+
+/** Asks before something that cannot be undone. The children state its consequences, and the person gives a reason for the audit log. */
+export function Confirm({ confirm, onConfirm, disabled, children, ...dialog }: ConfirmProps) {
+  const [reason, setReason] = useState('');
+  return (
+    <Dialog {...dialog}>
+      <Form danger submit={confirm} disabled={disabled} onSubmit={(attempt) => onConfirm({ ...attempt, reason: reason.trim() }).then(dialog.onClose)}>
+        {children}
+        <TextField label={t('Reason')} name="reason" hint={t('It is recorded in the audit log.')} required pattern=".*\S.*" maxLength={200} value={reason} onChange={setReason} />
+      </Form>
+    </Dialog>
+  );
+}

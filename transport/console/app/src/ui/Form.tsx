@@ -1,0 +1,45 @@
+import { createContext, type ComponentChildren } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { useAction, type Attempt } from '../api/action';
+import { UsherError } from '../api/client';
+import { t } from '../text/t';
+import { Button } from './Button';
+import { InputError, Problem } from './Problem';
+
+/** The name of the field that the form's error is about. */
+export const FaultyField = createContext('');
+
+interface Props {
+  /** Makes the call. What it throws is shown, and the field that the error names is marked. */
+  onSubmit: (attempt: Attempt) => Promise<unknown>;
+  /** The label of the submit button: a verb, such as "Create event". */
+  submit: string;
+  danger?: boolean;
+  disabled?: boolean;
+  onCancel?: () => void;
+  children?: ComponentChildren;
+}
+
+/** A form that writes. The browser checks its fields first. */
+export function Form({ onSubmit, submit, danger, disabled, onCancel, children }: Props) {
+  const { run, busy, error } = useAction();
+  const form = useRef<HTMLFormElement>(null);
+  const field = (error instanceof UsherError || error instanceof InputError ? error.field : '') ?? '';
+  useEffect(() => form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus(), [error]);
+
+  function submitted(event: Event) {
+    event.preventDefault();
+    event.stopPropagation(); // a dialog's form can be inside another
+    void run(onSubmit);
+  }
+  return (
+    <form ref={form} class="form" onSubmit={submitted}>
+      <FaultyField.Provider value={field}>{children}</FaultyField.Provider>
+      {Boolean(error) && <Problem error={error} />}
+      <div class="row form-actions">
+        <Button type="submit" kind={danger ? 'danger' : 'primary'} busy={busy} disabled={disabled}>{submit}</Button>
+        {onCancel && <Button onClick={onCancel}>{t('Cancel')}</Button>}
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,130 @@
+// Form fields. `name` is the field's path in the API's request, so that the form can mark the one that an error is about.
+import type { ComponentChildren, InputHTMLAttributes, Ref } from 'preact';
+import { useContext, useId, useState } from 'preact/hooks';
+import { amountText, parseAmount } from '../text/format';
+import { t } from '../text/t';
+import { FaultyField } from './Form';
+import './fields.css';
+
+interface Labelled {
+  label: string;
+  /** Shows the label to screen readers only, as in a table's cell. */
+  hideLabel?: boolean;
+  name?: string;
+  hint?: ComponentChildren;
+}
+
+interface Controlled<T> extends Labelled {
+  value: T;
+  onChange: (value: T) => void;
+}
+
+type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, 'required' | 'disabled' | 'readOnly' | 'placeholder' | 'autoFocus' | 'autocomplete' | 'maxLength' | 'pattern' | 'min' | 'max' | 'step' | 'list' | 'inputMode' | 'onKeyDown'> & {
+  inputRef?: Ref<HTMLInputElement>;
+};
+
+interface ControlProps {
+  id: string;
+  name?: string;
+  'aria-invalid'?: true;
+  'aria-describedby'?: string;
+}
+
+/** A label and a hint around any control. */
+export function Field({ label, hideLabel, name, hint, children }: Labelled & { children: (props: ControlProps) => ComponentChildren }) {
+  const id = useId();
+  const faulty = useContext(FaultyField);
+  const invalid = name && (faulty === name || faulty.startsWith(`${name}.`) || faulty.startsWith(`${name}[`));
+  return (
+    <div class="field">
+      <label for={id} class={hideLabel ? 'visually-hidden' : undefined}>{label}</label>
+      {children({ id, name, 'aria-invalid': invalid ? true : undefined, 'aria-describedby': hint ? `${id}-hint` : undefined })}
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  );
+}
+
+type TextType = 'text' | 'email' | 'url' | 'password' | 'search' | 'date' | 'time' | 'datetime-local';
+
+/** With `rows`, it is a text area. */
+export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, inputRef, ...input }: Controlled<string> & InputProps & { type?: TextType; rows?: number }) {
+  const { required, disabled, readOnly, placeholder, maxLength, autoFocus } = input;
+  return (
+    <Field {...{ label, hideLabel, name, hint }}>
+      {(control) => rows
+        ? <textarea {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => onChange(e.currentTarget.value)} />
+        : <input autocomplete="off" {...control} {...input} ref={inputRef} type={type as 'text'} value={value} onInput={(e) => onChange(e.currentTarget.value)} />}
+    </Field>
+  );
+}
+
+export function SearchField(props: Controlled<string> & InputProps) {
+  return <TextField type="search" hideLabel placeholder={props.label} {...props} />;
+}
+
+/** A field for a number. Its value is undefined while it is empty. */
+export function NumberField({ label, hideLabel, name, hint, value, onChange, inputRef, ...input }: Controlled<number | undefined> & InputProps) {
+  const [typed, setTyped] = useState('');
+  const read = (text: string) => (text === '' ? undefined : Number(text));
+  function edited(text: string) {
+    setTyped(text);
+    onChange(read(text));
+  }
+  return (
+    <Field {...{ label, hideLabel, name, hint }}>
+      {(control) => <input min={0} {...control} {...input} ref={inputRef} type="number" value={read(typed) === value ? typed : (value ?? '')} onInput={(e) => edited(e.currentTarget.value)} />}
+    </Field>
+  );
+}
+
+/** A field for money, in minor units. Its value is undefined while it is empty. A text that is no amount keeps the form from being sent. */
+export function AmountField({ label, hideLabel, name, hint, value, onChange, currency, inputRef, ...input }: Controlled<number | undefined> & InputProps & { currency: string }) {
+  const [typed, setTyped] = useState('');
+  const shown = parseAmount(typed, currency) === value ? typed : value === undefined ? '' : amountText(value, currency);
+  function edited(field: HTMLInputElement) {
+    const amount = parseAmount(field.value, currency);
+    const unreadable = amount === undefined && field.value.trim() !== '';
+    field.setCustomValidity(unreadable ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '');
+    setTyped(field.value);
+    onChange(amount);
+  }
+  return (
+    <Field {...{ label, hideLabel, name, hint }}>
+      {(control) => (
+        <span class="with-unit">
+          <input autocomplete="off" inputMode="decimal" {...control} {...input} ref={inputRef} value={shown} onInput={(e) => edited(e.currentTarget)} />
+          <span>{currency}</span>
+        </span>
+      )}
+    </Field>
+  );
+}
+
+export function SelectField<T extends string>({ label, hideLabel, name, hint, value, onChange, options, ...rest }: Controlled<T> & { options: [value: T, label: string][]; required?: boolean; disabled?: boolean }) {
+  return (
+    <Field {...{ label, hideLabel, name, hint }}>
+      {(control) => (
+        <select {...control} {...rest} value={value} onChange={(e) => onChange(e.currentTarget.value as T)}>
+          {options.map(([option, text]) => <option key={option} value={option}>{text}</option>)}
+        </select>
+      )}
+    </Field>
+  );
+}
+
+export function CheckField({ label, name, hint, value, onChange, disabled }: Controlled<boolean> & { disabled?: boolean }) {
+  const id = useId();
+  return (
+    <div class="field">
+      <label class="check">
+        <input type="checkbox" name={name} checked={value} disabled={disabled} aria-describedby={hint ? id : undefined} onChange={(e) => onChange(e.currentTarget.checked)} />
+        {label}
+      </label>
+      {hint && <small id={id}>{hint}</small>}
+    </div>
+  );
+}
+
+export function FileField({ accept, required, onChange, ...labelled }: Labelled & { accept?: string; required?: boolean; onChange: (file: File | undefined) => void }) {
+  return <Field {...labelled}>{(control) => <input {...control} type="file" accept={accept} required={required} onChange={(e) => onChange(e.currentTarget.files?.[0])} />}</Field>;
+}

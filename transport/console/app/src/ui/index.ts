@@ -1,0 +1,12 @@
+// The controls that all screens share. theme.css has their colours, and classes for layout.
+export { ActionButton, Button, LinkButton } from './Button';
+export { Confirm, Dialog } from './Dialog';
+export { Badge, Card, Empty, Facts, Meter, Notice, Stat } from './display';
+export { AmountField, CheckField, Field, FileField, NumberField, SearchField, SelectField, TextField } from './fields';
+export { Form } from './Form';
+export { Loaded, Loading } from './Loaded';
+export { Page, Tabs, useTitle } from './Page';
+export { Plot } from './Plot';
+export { explain, InputError, Problem } from './Problem';
+export { PagedTable, Table, type Column } from './Table';
+export { toast, Toasts } from './Toasts';

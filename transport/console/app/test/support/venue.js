@@ -1,0 +1,36 @@
+// A small venue, and the calls that set a test's scene without the console.
+
+/** Texts that must stay text, on the screen and in a spreadsheet. */
+export const MARKUP = '<b>x</b>';
+export const FORMULA = '=1+1';
+
+export const euros = (/** @type {number} */ amount) => ({ amount: Math.round(amount * 100), currency: 'EUR' });
+
+function section(name, category, rows, top) {
+  const seats = (row, y) => Array.from({ length: 12 }, (_, i) => ({ seat_id: `${row}-${i + 1}`, number: `${i + 1}`, category, x: i, y }));
+  return { name, rows: [...rows].map((row, i) => ({ name: row, seats: seats(row, top + i * 1.3) })) };
+}
+
+/** The seats A-1 to E-12 in the stalls and F-1 to H-12 on the balcony, and 40 standing places in the area `pit`. */
+export const PLAYHOUSE = {
+  name: 'Playhouse',
+  categories: [{ name: 'Stalls' }, { name: 'Balcony' }, { name: 'Standing' }],
+  sections: [section('Stalls', 'Stalls', 'ABCDE', 0), section('Balcony', 'Balcony', 'FGH', 9)],
+  areas: [{ area_id: 'pit', name: 'Pit', category: 'Standing', capacity: 40 }],
+};
+
+/** Creates an event in the playhouse, and returns it. @param {import('./server.js').Server} server @param {object} [settings] */
+export async function createEvent(server, settings = {}) {
+  await server.call('PUT', '/v1/charts/playhouse', PLAYHOUSE);
+  return server.call('POST', '/v1/events', {
+    venue_id: 'playhouse', chart_id: 'playhouse', event_date: '2030-05-01', show_time: '19:30', timezone: 'Europe/Berlin', name: 'Hamlet',
+    prices: { Stalls: euros(40), Balcony: euros(25), Standing: euros(15) },
+    ...settings,
+  });
+}
+
+/** Holds and pays, as a shop does, and returns the booking. @param {import('./server.js').Server} server @param {object} claim @param {object} [booking] */
+export async function sell(server, claim, booking = {}) {
+  const { hold_id } = await server.call('POST', '/v1/reservations', { holder_id: 'ada', ...claim });
+  return server.call('POST', '/v1/bookings', { hold_id, payment: { method: 'sandbox' }, ...booking });
+}

@@ -1,0 +1,69 @@
+// Package console serves the back office for box-office staff, promoters, door staff and admins. It is a page that calls the
+// public API and nothing else. Give [Handler] to [transport.Config] as Console; a program that does not import this package
+// does not carry the console's files.
+//
+// The sources are in app. `.ci/run generate` builds them into dist, which is checked in, so that a build needs only Go.
+package console
+
+import (
+	"io/fs"
+	"net/http"
+	"path"
+	"strings"
+	"sync"
+
+	"github.com/usherhq/usher/transport/internal/files"
+)
+
+// root is where the console is served. Its files name each other by absolute paths.
+const root = "/console/"
+
+// policy also allows the QR decoder, which is WebAssembly, and images that a script has made or read from a file.
+var policy = strings.NewReplacer(
+	"script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'",
+	"img-src 'self'", "img-src 'self' blob:",
+).Replace(files.Policy)
+
+// Handler serves the console at /console/. Every path below it that does not name a file is a screen, and gets the page.
+func Handler() http.Handler { return http.HandlerFunc(serve) }
+
+func serve(w http.ResponseWriter, r *http.Request) {
+	files.Secure(w.Header(), policy, files.NoPopups)
+	w.Header().Set("Permissions-Policy", "camera=(self), geolocation=(), microphone=()") // the door scans tickets
+	all := loaded()
+	switch f, isFile := all[r.URL.Path]; {
+	case isFile:
+		f.ServeHTTP(w, r)
+	case r.URL.Path+"/" == root:
+		http.Redirect(w, r, root, http.StatusMovedPermanently)
+	case strings.HasPrefix(r.URL.Path, root) && !namesFile(r.URL.Path):
+		all[root+"index.html"].ServeHTTP(w, r)
+	default:
+		http.NotFound(w, r)
+	}
+}
+
+// namesFile reports whether a path is that of a file. Further down, a dot can be part of an id: /console/charts/hall.seated.
+func namesFile(urlPath string) bool {
+	dir, name := path.Split(urlPath)
+	return (dir == root || dir == root+"texts/") && path.Ext(name) != ""
+}
+
+// loaded has the files by their paths. They are compressed at the first request, so that a server starts no later for them. It
+// panics only if the build is broken.
+var loaded = sync.OnceValue(func() map[string]*files.File {
+	all, tree := map[string]*files.File{root + "icon.svg": files.New("icon.svg", files.Icon)}, built()
+	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := fs.ReadFile(tree, name)
+		all[root+name] = files.New(name, content)
+		return err
+	})
+	if err != nil {
+		panic("console: " + err.Error())
+	}
+	all[root+"index.html"] = files.New("index.html", files.Versioned(all[root+"index.html"].Plain, all))
+	return all
+})
