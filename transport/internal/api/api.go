@@ -1,7 +1,8 @@
 // Package api has the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define] explains
 // the parts of a route. To follow a claim, start in claims.go.
 //
-// To add a route, list it in its resource's file. A new error gets its status and code in package problem.
+// To add a route, list it in its resource's file. A new resource gets a package below this one, whose routes New lists. A new
+// error gets its status and code in package problem.
 package api
 
 import (
@@ -13,8 +14,16 @@ import (
 
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/people"
+)
+
+// The types in which routes are written.
+type (
+	Route    = dispatch.Route
+	Request  = dispatch.Request
+	Response = dispatch.Response
 )
 
 // API has the routes for one engine. They may be served from many goroutines at once.

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -20,7 +21,7 @@ func (a *API) bookingRoutes() []Route {
 	payOut := backend.Method(e, "PayOut", e.Core.PayOut)
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller)), a.book, bookReply),
-		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, asIs).Costly(),
+		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, parts.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, bookingReply),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
@@ -28,7 +29,7 @@ func (a *API) bookingRoutes() []Route {
 	}
 }
 
-func bookingReply(b engine.Booking) Response { return ok(answer.Booking(b)) }
+func bookingReply(b engine.Booking) Response { return parts.OK(answer.Booking(b)) }
 
 func holdToBook(c *Request, r engine.BookRequest) error { return scope.HoldByID(c, r.HoldID) }
 
@@ -98,7 +99,7 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 // bookReply responds 201 with the booking, or 202 with the hold that is being paid.
 func bookReply(b booked) Response {
 	if b.holdID == "" {
-		return created("/v1/bookings/"+b.booking.BookingID, b.booking)
+		return parts.Created("/v1/bookings/"+b.booking.BookingID, b.booking)
 	}
 	return Response{
 		Status:   http.StatusAccepted,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/exports"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -61,7 +62,7 @@ const exportPage = 100
 func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQuery]) (Response, error) {
 	if r.Media == answer.TypeJSON {
 		page, err := a.bookingPage(ctx, r.query)
-		return ok(page), err
+		return parts.OK(page), err
 	}
 	kind := r.Media
 	if kind == answer.TypeCSV {

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -22,11 +23,11 @@ import (
 )
 
 func (a *API) chartRoutes() []Route {
-	remove := withoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
+	remove := parts.WithoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
 	return []Route{
 		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, chartInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
-		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, deletionInScope, readChartDeletion, remove, noContent),
+		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, deletionInScope, readChartDeletion, remove, parts.NoContent),
 	}
 }
 
@@ -158,9 +159,9 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 
 // chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
 func chartReply(report *chartReport) Response {
-	res := ok(report)
+	res := parts.OK(report)
 	if report.created {
-		res = created("/v1/charts/"+report.ChartID, report)
+		res = parts.Created("/v1/charts/"+report.ChartID, report)
 	}
 	if !report.DryRun {
 		res.Header = http.Header{"Etag": {`"` + report.SHA256 + `"`}}

@@ -4,6 +4,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -16,7 +17,7 @@ func (a *API) disputeRoutes() []Route {
 	record, list := backend.Method(e, "RecordDispute", e.Core.RecordDispute), backend.Method(e, "Disputes", e.Core.Disputes)
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, record, bookingReply),
-		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, list, ok).Costly(),
+		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, list, parts.OK).Costly(),
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/exports"
@@ -43,15 +44,15 @@ func (a *API) doorRoutes() []Route {
 	checkIn := backend.Method(e, "CheckIn", e.Core.CheckIn)
 	undo := backend.Method(e, "UndoCheckin", e.Core.UndoCheckin)
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, tickets, items).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, readID("event_id"), keys, ticketKeys),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, tickets, parts.Items).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, parts.ReadID("event_id"), keys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
-		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, d.drawCode, asIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, d.listGuests, asIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, readID("event_id"), counts, ok),
+		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, d.drawCode, parts.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, d.listGuests, parts.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, parts.ReadID("event_id"), counts, parts.OK),
 		dispatch.Define("POST", "/v1/checkins", access.CheckIn, d.ticketInScope, readCheckin, checkIn, checkinCreated),
-		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, readID("checkin_id"), d.checkinByID, checkinReply),
-		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, readID("checkin_id"), undo, checkinReply),
+		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, parts.ReadID("checkin_id"), d.checkinByID, checkinReply),
+		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, parts.ReadID("checkin_id"), undo, checkinReply),
 	}
 }
 
@@ -97,10 +98,10 @@ func readCheckin(c *Request) engine.CheckinRequest {
 }
 
 func checkinCreated(c engine.Checkin) Response {
-	return created("/v1/checkins/"+c.CheckinID, utcCheckin(c))
+	return parts.Created("/v1/checkins/"+c.CheckinID, utcCheckin(c))
 }
 
-func checkinReply(c engine.Checkin) Response { return ok(utcCheckin(c)) }
+func checkinReply(c engine.Checkin) Response { return parts.OK(utcCheckin(c)) }
 
 func utcCheckin(c engine.Checkin) engine.Checkin {
 	c.CheckedInAt, c.UndoneAt = c.CheckedInAt.UTC(), answer.UTC(c.UndoneAt)
@@ -163,7 +164,7 @@ func (d door) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 	switch r.Media {
 	case answer.TypeJSON:
 		page, err := d.guests(ctx, r.query)
-		return ok(page), err
+		return parts.OK(page), err
 	case answer.TypeNDJSON, answer.TypeXLSX:
 		kind = r.Media
 	case answer.TypeHTML:

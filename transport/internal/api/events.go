@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -21,7 +22,7 @@ func (a *API) eventRoutes() []Route {
 	change := backend.Method(e, "ChangeEvent", e.Core.ChangeEvent)
 	changeChart := backend.Method(e, "ChangeChart", e.Core.ChangeChart)
 	cancel := backend.Method(e, "CancelEvent", e.Core.CancelEvent)
-	remove := withoutResult(backend.Method(e, "DeleteEvent", e.Core.DeleteEvent))
+	remove := parts.WithoutResult(backend.Method(e, "DeleteEvent", e.Core.DeleteEvent))
 	return []Route{
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent),
@@ -29,7 +30,7 @@ func (a *API) eventRoutes() []Route {
 		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
 		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, chartChanged).Costly(),
 		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, eventCancelled),
-		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, noContent),
+		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, parts.NoContent),
 	}
 }
 
@@ -62,7 +63,7 @@ func withWarnings(e engine.Event) warnedEvent {
 }
 
 func eventCreated(e engine.Event) Response {
-	return created("/v1/events/"+url.PathEscape(e.EventID), withWarnings(e))
+	return parts.Created("/v1/events/"+url.PathEscape(e.EventID), withWarnings(e))
 }
 
 // readChange reads a change of an event's settings: a JSON merge patch (RFC 7396) with if_version beside the settings.
@@ -83,7 +84,7 @@ func readChange(c *Request) engine.EventChange {
 	return r
 }
 
-func eventChanged(e engine.Event) Response { return ok(answer.Event(e)) }
+func eventChanged(e engine.Event) Response { return parts.OK(answer.Event(e)) }
 
 // readChartChange reads which chart an event moves to.
 func readChartChange(c *Request) engine.ChartChange {
@@ -106,7 +107,7 @@ func readChartChange(c *Request) engine.ChartChange {
 	return r
 }
 
-func chartChanged(e engine.Event) Response { return ok(withWarnings(e)) }
+func chartChanged(e engine.Event) Response { return parts.OK(withWarnings(e)) }
 
 func readCancellation(c *Request) engine.EventCancellation {
 	r := engine.EventCancellation{EventID: c.Path("event_id")}

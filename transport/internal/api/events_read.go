@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 )
 
 // wantEvents reads a request for a page of events, by date.
@@ -107,7 +108,7 @@ func eventsWanted(name string) *answer.Wanted {
 
 // wantEvent reads a request for one event.
 func (a *API) wantEvent(c *Request) *answer.Wanted {
-	eventID := readID("event_id")(c)
+	eventID := parts.ReadID("event_id")(c)
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprint("event ", level, " ", eventID))
 	want.Now = func(ctx context.Context) (answer.State, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/exports"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -20,7 +21,7 @@ import (
 const maxFeedWait = 30 // seconds
 
 func (a *API) feedRoutes() []Route {
-	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.None, readFeedQuery, a.getFeed, asIs).Costly()}
+	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.None, readFeedQuery, a.getFeed, parts.AsIs).Costly()}
 }
 
 func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/bookinglist"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -24,8 +25,8 @@ import (
 func (a *API) importRoutes() []Route {
 	importer := importer(backend.Method(a.Engine, "ImportBookings", a.Engine.Core.ImportBookings))
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, items).If(importer != nil),
-		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, ok).Long().If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, importer.importAll, parts.Items).If(importer != nil),
+		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, importer.importFile, parts.OK).Long().If(importer != nil),
 	}
 }
 

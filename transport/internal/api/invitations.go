@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/invitations"
@@ -26,9 +27,9 @@ func (a *API) invitationRoutes() []Route {
 	}
 	const path = "/v1/events/{event_id}/room/invitations"
 	return []Route{
-		dispatch.Define("POST", path, access.Run, scope.Event, readInvitations, v.invite, ok).Long().If(v.add != nil),
-		dispatch.Define("GET", path, access.Run, scope.Event, readInvitationQuery, v.list, asIs).Long().Costly().If(v.page != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Run, scope.Event, readInvitation, v.withdraw, noContent).If(v.remove != nil),
+		dispatch.Define("POST", path, access.Run, scope.Event, readInvitations, v.invite, parts.OK).Long().If(v.add != nil),
+		dispatch.Define("GET", path, access.Run, scope.Event, readInvitationQuery, v.list, parts.AsIs).Long().Costly().If(v.page != nil),
+		dispatch.Define("DELETE", path+"/{code}", access.Run, scope.Event, readInvitation, v.withdraw, parts.NoContent).If(v.remove != nil),
 	}
 }
 
@@ -48,8 +49,8 @@ func readInvitation(c *Request) invitationOf {
 	return invitationOf{c.Path("event_id"), c.Path("code")}
 }
 
-func (v invites) withdraw(ctx context.Context, r invitationOf) (none, error) {
-	return none{}, v.remove(ctx, r.event, r.code)
+func (v invites) withdraw(ctx context.Context, r invitationOf) (parts.None, error) {
+	return parts.None{}, v.remove(ctx, r.event, r.code)
 }
 
 func readInvitations(c *Request) uploads.CodeList[engine.Invitation] {
@@ -83,7 +84,7 @@ func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
 func (v invites) list(ctx context.Context, r listRequest[engine.InvitationQuery]) (Response, error) {
 	if r.media == answer.TypeJSON {
 		page, err := v.page(ctx, r.query)
-		return ok(page), err
+		return parts.OK(page), err
 	}
 	return downloadCodes(v.API, "invitations", r.query.EventID, invitations.NewWriter, func(after string) ([]engine.Invitation, string, error) {
 		r.query.After, r.query.Limit = after, 1000

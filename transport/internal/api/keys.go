@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -15,10 +16,10 @@ import (
 // KeyRoutes returns the routes for API keys and for the audit log. The operations listener serves them too.
 func (a *API) KeyRoutes() []Route {
 	return []Route{
-		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, readNothing, a.listKeys, items).Costly(),
+		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, parts.ReadNothing, a.listKeys, parts.Items).Costly(),
 		dispatch.Define("POST", "/v1/keys", access.Govern, scope.None, readNewKey, a.createKey, keyCreated),
-		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, noContent),
-		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.readAudit, ok).Costly(),
+		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, parts.NoContent),
+		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.readAudit, parts.OK).Costly(),
 	}
 }
 
@@ -30,7 +31,7 @@ func (a *API) keys() (*access.Access, error) {
 	return a.Engine.Keys, nil
 }
 
-func (a *API) listKeys(ctx context.Context, _ none) ([]access.Key, error) {
+func (a *API) listKeys(ctx context.Context, _ parts.None) ([]access.Key, error) {
 	keys, err := a.keys()
 	if err != nil {
 		return nil, err
@@ -66,7 +67,7 @@ func (a *API) createKey(ctx context.Context, n access.NewKey) (access.Created, e
 
 // keyCreated has the secret, so it must not be cached, whatever an application's middleware has set.
 func keyCreated(k access.Created) Response {
-	res := created("/v1/keys/"+k.KeyID, k)
+	res := parts.Created("/v1/keys/"+k.KeyID, k)
 	res.Header = http.Header{"Cache-Control": {"no-store"}}
 	return res
 }
@@ -76,12 +77,12 @@ func readKeyID(c *Request) string {
 	return c.Path("key_id")
 }
 
-func (a *API) revokeKey(ctx context.Context, keyID string) (none, error) {
+func (a *API) revokeKey(ctx context.Context, keyID string) (parts.None, error) {
 	keys, err := a.keys()
 	if err == nil {
 		_, err = keys.Revoke(ctx, keyID)
 	}
-	return none{}, err
+	return parts.None{}, err
 }
 
 func readAuditQuery(c *Request) access.AuditQuery {
@@ -106,7 +107,7 @@ func (a *API) readAudit(ctx context.Context, q access.AuditQuery) (access.AuditP
 }
 
 func callerRoutes() []Route {
-	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return ok(CallerShown(c.Context())), c.Decoded() })}
+	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return parts.OK(CallerShown(c.Context())), c.Decoded() })}
 }
 
 // callerShown is the response to GET /v1/caller.

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -80,7 +81,7 @@ type moved struct {
 // movedReply responds 200 with the booking, or 202 while the payment is in progress.
 func movedReply(b moved) Response {
 	if b.Payment == nil {
-		return ok(b)
+		return parts.OK(b)
 	}
 	return Response{Status: http.StatusAccepted, Header: http.Header{"Retry-After": {"1"}}, Value: b}
 }

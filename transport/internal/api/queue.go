@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -22,9 +23,9 @@ const JoinPath = "/v1/events/{event_id}/queue"
 func (a *API) queueRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", JoinPath, access.Buy, joinInScope, readJoin, a.join, joinReply),
-		dispatch.Define("GET", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readTicket, a.place, ok),
-		dispatch.Define("DELETE", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readLeave, withoutResult(a.Engine.LeaveQueue), noContent),
-		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, ok).Unaudited(),
+		dispatch.Define("GET", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readTicket, a.place, parts.OK),
+		dispatch.Define("DELETE", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readLeave, parts.WithoutResult(a.Engine.LeaveQueue), parts.NoContent),
+		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, parts.OK).Unaudited(),
 	}
 }
 
@@ -86,7 +87,7 @@ func (a *API) checkJoiner(ctx context.Context, action people.Action, holderID, e
 
 // joinReply responds 201 with a new place, or 200 with the place that the holder already has.
 func joinReply(p placed) Response {
-	r := created("/v1/queue/"+p.Ticket, p)
+	r := parts.Created("/v1/queue/"+p.Ticket, p)
 	if !p.New {
 		r.Status = http.StatusOK
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -22,13 +23,13 @@ func (a *API) reservationRoutes() []Route {
 	quote := backend.Method(a.Engine, "Quote", a.Engine.Core.Quote)
 	change := backend.Method(a.Engine, "ChangeHold", a.Engine.Core.ChangeHold)
 	return []Route{
-		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), ok).If(quote != nil),
-		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, ok).Costly().If(holds != nil),
-		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, readID("hold_id"), a.holdByID, holdReply),
+		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), parts.OK).If(quote != nil),
+		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, parts.OK).Costly().If(holds != nil),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, parts.ReadID("hold_id"), a.holdByID, holdReply),
 		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.guardHoldChange(change), holdReply).If(change != nil),
-		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, withoutResult(a.Engine.Release), noContent),
+		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, parts.WithoutResult(a.Engine.Release), parts.NoContent),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
-		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, ok),
+		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, parts.OK),
 	}
 }
 
@@ -83,7 +84,7 @@ type pricedHold struct {
 	Price *engine.Price `json:"price,omitempty"`
 }
 
-func holdReply(h engine.Hold) Response { return ok(pricedHold{answer.Hold(h), h.Price()}) }
+func holdReply(h engine.Hold) Response { return parts.OK(pricedHold{answer.Hold(h), h.Price()}) }
 
 func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) {
 	h, err := a.Engine.HoldByID(ctx, holdID)

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -22,10 +23,10 @@ import (
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	routes := []Route{
-		dispatch.Define("GET", path, access.Read, scope.Event, readID("event_id"), a.Engine.Room, roomReply),
+		dispatch.Define("GET", path, access.Read, scope.Event, parts.ReadID("event_id"), a.Engine.Room, roomReply),
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
-		dispatch.Define("GET", path+"/draw", access.See, scope.None, readID("event_id"), a.Engine.DrawOf, drawReply),
-		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readEventOnly, a.entrants, asIs).Long(),
+		dispatch.Define("GET", path+"/draw", access.See, scope.None, parts.ReadID("event_id"), a.Engine.DrawOf, drawReply),
+		dispatch.Define("GET", path+"/entrants", access.See, scope.None, parts.ReadEventOnly, a.entrants, parts.AsIs).Long(),
 	}
 	if read := backend.Method(a.Engine, "Progress", a.Engine.Core.Progress); read != nil {
 		routes = append(routes, a.cached(path+"/progress", func(c *Request) *answer.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
@@ -33,7 +34,7 @@ func (a *API) roomRoutes() []Route {
 	return routes
 }
 
-func roomReply(room engine.Room) Response { return ok(answer.Room(room)) }
+func roomReply(room engine.Room) Response { return parts.OK(answer.Room(room)) }
 
 type roomChange struct {
 	eventID string
@@ -73,7 +74,7 @@ const drawFresh = "public, max-age=3600"
 // everything needed to reproduce it.
 func drawReply(draw engine.Draw) Response {
 	draw.At = answer.UTC(draw.At)
-	r := ok(draw)
+	r := parts.OK(draw)
 	if draw.Done {
 		r.Header = http.Header{"Cache-Control": {drawFresh}}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -28,10 +29,10 @@ func (a *API) voucherRoutes() []Route {
 	const path = "/v1/events/{event_id}/vouchers"
 	return []Route{
 		// A voucher's code is worth money, so it takes more than the permission to read.
-		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, v.list, asIs).Costly().If(v.page != nil),
-		dispatch.Define("POST", path, access.Make, scope.Event, readNewVouchers, v.addAll, ok).Long().If(v.add != nil),
-		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, v.withdrawAll, ok).Long().If(v.remove != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, v.withdraw, noContent).If(v.remove != nil),
+		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, v.list, parts.AsIs).Costly().If(v.page != nil),
+		dispatch.Define("POST", path, access.Make, scope.Event, readNewVouchers, v.addAll, parts.OK).Long().If(v.add != nil),
+		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, v.withdrawAll, parts.OK).Long().If(v.remove != nil),
+		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, v.withdraw, parts.NoContent).If(v.remove != nil),
 	}
 }
 
@@ -66,7 +67,7 @@ func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
 func (v voucherCalls) list(ctx context.Context, r listRequest[engine.VoucherQuery]) (Response, error) {
 	if r.media == answer.TypeJSON {
 		page, err := v.page(ctx, r.query)
-		return ok(page), err
+		return parts.OK(page), err
 	}
 	return downloadCodes(v.API, "vouchers", r.query.EventID, vouchers.NewWriter, func(after string) ([]engine.VoucherUse, string, error) {
 		r.query.After = after
@@ -115,10 +116,10 @@ func readVoucherCode(c *Request) engine.VoucherWithdrawal {
 	return engine.VoucherWithdrawal{EventID: c.Path("event_id"), Codes: []string{c.Path("code")}, IdempotencyKey: c.IdempotencyKey()}
 }
 
-func (v voucherCalls) withdraw(ctx context.Context, r engine.VoucherWithdrawal) (none, error) {
+func (v voucherCalls) withdraw(ctx context.Context, r engine.VoucherWithdrawal) (parts.None, error) {
 	n, err := v.remove(ctx, r)
 	if err == nil && n == 0 {
 		err = engine.ErrUnknownVoucher
 	}
-	return none{}, err
+	return parts.None{}, err
 }

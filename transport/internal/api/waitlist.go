@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -25,11 +26,11 @@ func (a *API) waitlistRoutes() []Route {
 	change := backend.Method(e, "ChangeWaitlistEntry", e.Core.ChangeWaitlistEntry)
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.guardWait(join), waitReply),
-		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, ok).Costly(),
-		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, own, items).If(own != nil),
-		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, ok),
-		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), ok).If(change != nil),
-		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, withoutResult(leave), noContent),
+		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, list, parts.OK).Costly(),
+		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, own, parts.Items).If(own != nil),
+		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, e.WaitlistEntry, parts.OK),
+		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.guardChange(change), parts.OK).If(change != nil),
+		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, parts.WithoutResult(leave), parts.NoContent),
 	}
 }
 
@@ -119,7 +120,7 @@ func (a *API) guardWait(join joinWaitlist) joinWaitlist {
 	}
 }
 
-func waitReply(w engine.WaitlistEntry) Response { return created("/v1/waitlist/"+w.EntryID, w) }
+func waitReply(w engine.WaitlistEntry) Response { return parts.Created("/v1/waitlist/"+w.EntryID, w) }
 
 func readWaitlistQuery(c *Request) engine.WaitlistQuery {
 	q := c.Query()
