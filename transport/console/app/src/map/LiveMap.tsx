@@ -1,6 +1,6 @@
-import { NotOffered } from '../shell/NotFound';
 import type { EventTabProps } from '../shell/screens';
+import { StaffMap } from './StaffMap';
 
-export function LiveMap(_: EventTabProps) {
-  return <NotOffered />;
+export function LiveMap({ event }: EventTabProps) {
+  return <StaffMap eventId={event.event_id} height="34rem" />;
 }
