@@ -68,7 +68,7 @@ export function Canvas(props: Props) {
   }, [house, help, rendererRef]);
 
   const dark = isDark.value;
-  useEffect(() => map?.readColours(), [map, dark]);
+  useLayoutEffect(() => map?.readColours(), [map, dark]);
   useEffect(() => map?.showHeat(heat), [map, heat]);
   useLayoutEffect(() => map?.select(selected), [map, selected]);
 

@@ -126,6 +126,9 @@ export class Renderer extends SeatMap {
   readColours(): void {
     this.#marks.channelColour = parse(getComputedStyle(this.host).getPropertyValue('--series-4'));
     this.readLook();
+    // All tiles at once, or the map would be a patchwork of both themes for some frames.
+    const { view, dpr } = this;
+    for (let more = this.tiles.pitch > 0; more; ) ({ more } = this.tiles.show({ view, goal: view, dpr, moving: false, zooming: false, until: Infinity }));
   }
 
   select(seats: ReadonlySet<number>): void {

@@ -16,7 +16,7 @@ export const PLAYHOUSE = {
   name: 'Playhouse',
   categories: [{ name: 'Stalls' }, { name: 'Balcony' }, { name: 'Standing' }],
   sections: [section('Stalls', 'Stalls', 'ABCDE', 0), section('Balcony', 'Balcony', 'FGH', 9)],
-  areas: [{ area_id: 'pit', name: 'Pit', category: 'Standing', capacity: 40 }],
+  areas: [{ area_id: 'pit', name: 'Pit', category: 'Standing', capacity: 40, x: 17, y: 3 }],
 };
 
 /** Creates an event in the playhouse, and returns it. @param {import('./server.js').Server} server @param {object} [settings] */
