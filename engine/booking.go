@@ -328,6 +328,10 @@ type BookingQuery struct {
 	// gives an *InvalidError. Very rarely, bookings of two events have the same code.
 	Code string
 
+	// SeatID selects the booking that has this seat of the event now. It requires EventID, and cannot be combined with Code or
+	// order details. An unknown seat gives ErrUnknownSeat.
+	SeatID string
+
 	OrderReference string
 	Email          string
 	Name           string // one or more words from the buyer's name, or from one of the names on tickets
@@ -383,6 +387,9 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	if err := cmp.Or(input.PageLimit(&q.Limit), input.OneOf("status", q.Status, BookingBooked, BookingCancelled)); err != nil {
 		return out, err
 	}
+	if q.SeatID != "" && (q.EventID == "" || q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != "") {
+		return out, input.Invalid("seat_id", "requires event_id, and cannot be combined with code, order_reference, email, name or metadata")
+	}
 	if q.EventID+q.HolderID+q.Code+q.OrderReference+q.Email+q.Name+q.Metadata == "" {
 		return out, input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
 	}
@@ -391,7 +398,7 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 			return out, err
 		}
 	}
-	out = records.BookingQuery{EventID: q.EventID, HolderID: q.HolderID, State: bookingStates[q.Status], After: q.After, Limit: q.Limit, Scope: q.Scope}
+	out = records.BookingQuery{EventID: q.EventID, HolderID: q.HolderID, SeatID: q.SeatID, State: bookingStates[q.Status], After: q.After, Limit: q.Limit, Scope: q.Scope}
 	if q.Code != "" {
 		code, err := publicid.ParseCode(q.Code)
 		if err != nil {

@@ -22,6 +22,7 @@ type BookingQuery struct {
 	State             inventory.BookingState // 0: any
 	Order             boxoffice.OrderQuery   // zero: any
 	Code              *publicid.Code         // nil: any
+	SeatID            string                 // empty: any; it requires EventID, and excludes Order and Code
 	After             string
 	Limit             int
 	Scope             *access.Identity
@@ -80,6 +81,8 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 // scan sets found to the next bookings of a group, and advances past them.
 func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) error {
 	switch w.found, w.want = w.found[:0], want; {
+	case w.SeatID != "":
+		return w.scanSeat(ctx)
 	case w.Code != nil:
 		return w.scanCode(ctx, g)
 	case w.Order.IsZero():

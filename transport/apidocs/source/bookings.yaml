@@ -340,6 +340,10 @@ paths:
         in: query
         description: 'A [booking code](#booking-codes), as somebody has typed it.'
         schema: {type: string, minLength: 1}
+      - name: seat_id
+        in: query
+        description: 'The booking that has this seat now, or none. It requires `event_id`, and cannot be combined with `code` or order details.'
+        schema: {type: string, minLength: 1}
       - name: order_reference
         in: query
         schema: {type: string, minLength: 1}
@@ -399,7 +403,7 @@ paths:
               schema: {type: string}
             application/vnd.openxmlformats-officedocument.spreadsheetml.sheet:
               schema: {type: string, format: binary}
-      x-errors: [unknown_event, not_acceptable]
+      x-errors: [unknown_event, unknown_seat, not_acceptable]
   /v1/bookings/import:
     post:
       operationId: importBookings

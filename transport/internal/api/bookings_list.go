@@ -25,6 +25,7 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 		HolderID:       c.Caller.Holder,
 		Status:         engine.BookingStatus(q.Text("status")),
 		Code:           q.Text("code"),
+		SeatID:         q.Text("seat_id"),
 		OrderReference: q.Text("order_reference"),
 		Email:          q.Text("email"),
 		Name:           q.Text("name"),

@@ -137,6 +137,7 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 type bookingsListCmd struct {
 	Code   string `env:"-" placeholder:"CODE" help:"The booking with this code, e.g. 7K3QM-X9TD4. Case, spaces and dashes do not matter."`
 	Event  string `placeholder:"ID" help:"Bookings of this event."`
+	Seat   string `env:"-" placeholder:"ID" help:"With --event: the booking that has this seat now."`
 	Holder string `placeholder:"ID" help:"Bookings of this holder."`
 	Order  string `placeholder:"NUMBER" help:"Bookings with this order number."`
 	Email  string `placeholder:"ADDRESS" help:"Bookings with this e-mail address."`
@@ -162,7 +163,7 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	filters := client.Query{
 		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
-		"owed": client.Flag(c.Owed), "code": c.Code,
+		"owed": client.Flag(c.Owed), "code": c.Code, "seat_id": c.Seat,
 	}
 	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
 }
