@@ -81,6 +81,22 @@ type ClusterNode struct {
 	// Warnings are those of Engine.Warnings on that node. They and Disk are nil when it does not respond.
 	Warnings []string   `json:"warnings,omitempty"`
 	Disk     *DiskSpace `json:"disk,omitempty"`
+	// Gateways are connected to the node directly. They are unknown when it does not respond, or runs an earlier release.
+	Gateways []Gateway `json:"gateways,omitempty"`
+}
+
+// Gateway is a gateway that is connected to a node.
+type Gateway struct {
+	Address string    `json:"address"`            // from which it has connected
+	KeyName string    `json:"key_name,omitempty"` // of its API key
+	Since   time.Time `json:"since"`
+}
+
+func convertGateways[To, From Gateway | raftfsm.Gateway](list []From) (converted []To) {
+	for _, g := range list {
+		converted = append(converted, To(g))
+	}
+	return converted
 }
 
 // ClusterGroup is one group of a ClusterView.
@@ -149,7 +165,7 @@ func clusterView(v *raftfsm.ClusterView) *ClusterView {
 		out.Nodes = append(out.Nodes, ClusterNode{
 			NodeID: n.NodeID, State: n.State, Health: n.Health, Addr: n.Addr, API: n.API, Zone: n.Zone, ReadReplica: n.ReadReplica,
 			Version: n.Version, Leads: n.Leads, Votes: n.Votes, Since: n.Since,
-			Certificate: certificate(n.Certificate), Warnings: n.Warnings, Disk: (*DiskSpace)(n.Disk),
+			Certificate: certificate(n.Certificate), Warnings: n.Warnings, Disk: (*DiskSpace)(n.Disk), Gateways: convertGateways[Gateway](n.Gateways),
 		})
 	}
 	for _, g := range v.Groups {
@@ -426,6 +442,13 @@ func (e *Engine) Warnings() []string {
 func (e *Engine) SetWarning(about, text string) {
 	if e.check(context.Background()) == nil {
 		e.replicas.Node().SetWarning(about, text)
+	}
+}
+
+// SetGateways replaces this node's gateways in the cluster's status. Package transport calls it.
+func (e *Engine) SetGateways(gateways []Gateway) {
+	if e.check(context.Background()) == nil {
+		e.replicas.Node().SetGateways(convertGateways[raftfsm.Gateway](gateways))
 	}
 }
 

@@ -38,9 +38,10 @@ type NodeView struct {
 	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable, has none, or
 	// runs an older release.
 	Certificate *health.Certificate
-	// Warnings and Disk are those of NodeStatus; absent when the node is unreachable.
+	// These are those of NodeStatus; absent when the node is unreachable.
 	Warnings []string
 	Disk     *disk.SpaceStatus
+	Gateways []Gateway
 }
 
 // GroupView is one group of a ClusterView.
@@ -149,7 +150,7 @@ func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 		v.Health = s.Problem
 	}
 	if s != nil {
-		v.Warnings, v.Disk, v.Certificate = s.Warnings, s.Disk, s.Certificate
+		v.Warnings, v.Disk, v.Certificate, v.Gateways = s.Warnings, s.Disk, s.Certificate, s.Gateways
 	}
 	return v
 }

@@ -42,7 +42,7 @@ type Node struct {
 	origin        uint64
 	disk          *disk.Space
 	started       time.Time
-	told          toldWarnings
+	told          toldStatus
 	wg            sync.WaitGroup // goroutines that do not belong to one group
 	jobs          *jobs.Runner   // likewise
 	groups        []*Group

@@ -33,6 +33,15 @@ type NodeStatus struct {
 	Certificate *health.Certificate `json:"certificate,omitempty"`
 	// Started is when the node was opened, in unix milliseconds by its own clock; 0 from older releases.
 	Started int64 `json:"started_ms,omitempty"`
+	// Gateways are those of SetGateways; absent from older releases.
+	Gateways []Gateway `json:"gateways,omitempty"`
+}
+
+// Gateway is engine.Gateway, which documents the fields.
+type Gateway struct {
+	Address string    `json:"address"`
+	KeyName string    `json:"key_name,omitempty"`
+	Since   time.Time `json:"since"`
 }
 
 // Status is the status of one replica of a group.
@@ -68,6 +77,9 @@ func (n *Node) Status() NodeStatus {
 	s := NodeStatus{
 		NodeID: n.cfg.NodeID, Version: ClusterVersion, Warnings: n.Warnings(), Disk: n.disk.Status(), Certificate: n.certificate(), Started: n.started.UnixMilli(),
 	}
+	n.told.mu.Lock()
+	s.Gateways = n.told.gateways
+	n.told.mu.Unlock()
 	if err := n.Ready(); err != nil {
 		s.Problem = err.Error()
 	} else {
@@ -99,10 +111,18 @@ func (n *Node) Warnings() []string {
 	return all
 }
 
-// toldWarnings are those of SetWarning.
-type toldWarnings struct {
-	mu    sync.Mutex
-	texts map[string]string
+// toldStatus is what the application around the node has added to its status.
+type toldStatus struct {
+	mu       sync.Mutex
+	texts    map[string]string // of SetWarning
+	gateways []Gateway
+}
+
+// SetGateways replaces the gateways in the node's status. The list must not change afterwards.
+func (n *Node) SetGateways(gateways []Gateway) {
+	n.told.mu.Lock()
+	defer n.told.mu.Unlock()
+	n.told.gateways = gateways
 }
 
 // SetWarning adds a problem that the application around the node knows of to Warnings, or replaces the earlier one

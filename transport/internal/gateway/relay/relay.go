@@ -65,6 +65,7 @@ type Server struct {
 	Links prometheus.Gauge
 
 	mu       sync.Mutex
+	gateways []*engine.Gateway // oldest first
 	stopping context.Context
 	stop     context.CancelFunc
 	running  sync.WaitGroup
@@ -102,12 +103,36 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() err
 	if err != nil {
 		return refused
 	}
-	s.Links.Inc()
+	gateway := &engine.Gateway{Address: ws.RemoteAddr().String(), Since: time.Now().UTC().Truncate(time.Second)}
+	if i := engine.CallerFrom(r.Context()).Identity; i != nil {
+		gateway.KeyName = i.Name
+	}
+	s.list(gateway, true)
 	s.running.Go(func() {
-		defer s.Links.Dec()
+		defer s.list(gateway, false)
 		s.Log.Debug("the link of a gateway has ended", "address", ws.RemoteAddr(), "error", s.serve(link.New(ws), allowed))
 	})
 	return nil
+}
+
+// maxListed bounds the gateways in a node's status, which all other nodes poll.
+const maxListed = 256
+
+// list adds a gateway to the metric and to the cluster's status, or removes it.
+func (s *Server) list(g *engine.Gateway, connected bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.gateways = slices.DeleteFunc(s.gateways, func(other *engine.Gateway) bool { return other == g }); connected {
+		s.gateways = append(s.gateways, g)
+	}
+	s.Links.Set(float64(len(s.gateways)))
+	if s.Engine.Core != nil {
+		listed := make([]engine.Gateway, min(len(s.gateways), maxListed))
+		for i := range listed {
+			listed[i] = *s.gateways[i]
+		}
+		s.Engine.Core.SetGateways(listed)
+	}
 }
 
 // enter counts the caller in running, unless the Server has been closed.
