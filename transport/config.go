@@ -61,7 +61,8 @@ type Config struct {
 	TrustedProxies []netip.Prefix
 	// People configures bot protection. It is off by default.
 	People PeopleCheck
-	// Checkup runs the go-live checks for GET /doctor on the operations listener. If it is nil, that route does not exist.
+	// Checkup runs the go-live checks for GET /doctor on the operations listener, and for GET /v1/admin/doctor. If it is nil, both
+	// respond with 404.
 	Checkup func(context.Context) Checkup
 	// Registerer gets the metrics. If it is nil, there are none. Gatherer is what /metrics shows. If it is nil, there
 	// is no /metrics.

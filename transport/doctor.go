@@ -34,6 +34,14 @@ const (
 	FindingDone    FindingState = "done"
 )
 
+// untyped adapts Config.Checkup for package api, which cannot import this one. It returns nil for nil.
+func untyped(examine func(context.Context) Checkup) func(context.Context) any {
+	if examine == nil {
+		return nil
+	}
+	return func(ctx context.Context) any { return examine(ctx) }
+}
+
 // withCheckup serves GET /doctor with the findings of examine, if it is set, and passes all other requests to next.
 func withCheckup(examine func(context.Context) Checkup, next http.Handler) http.Handler {
 	if examine == nil {

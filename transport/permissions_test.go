@@ -181,6 +181,16 @@ var rights = []right{
 	{call: "GET /v1/venues/{venue_id}/origins", ask: path("/v1/venues/hall/origins"), want: fmt.Sprintf(venueShops, 200)},
 	{call: "PUT /v1/venues/{venue_id}/origins", ask: (*rightsWorld).newOrigin, want: fmt.Sprintf(venueShops, 200)},
 
+	{call: "GET /v1/admin/doctor", ask: path("/v1/admin/doctor"), want: fmt.Sprintf(admins, 404)}, // this server has no checks
+	{call: "GET /v1/admin/cluster", ask: path("/v1/admin/cluster"), want: fmt.Sprintf(admins, 200)},
+	{call: "GET /v1/admin/backup", ask: path("/v1/admin/backup"), want: fmt.Sprintf(admins, 200), only: "http"},
+	{call: "GET /v1/admin/backup/status", ask: path("/v1/admin/backup/status"), want: fmt.Sprintf(admins, 200)},
+	{call: "GET /v1/admin/payments/open", ask: path("/v1/admin/payments/open"), want: fmt.Sprintf(admins, 200)},
+	{call: "POST /v1/admin/payments/end", ask: (*rightsWorld).endedPayment, want: fmt.Sprintf(admins, 200), idle: true},
+	{call: "GET /v1/admin/hooks/failed", ask: path("/v1/admin/hooks/failed"), want: fmt.Sprintf(admins, 200)},
+	{call: "POST /v1/admin/hooks/retry", ask: allMessages("retry"), want: fmt.Sprintf(admins, 200), idle: true},
+	{call: "POST /v1/admin/hooks/drop", ask: allMessages("drop"), want: fmt.Sprintf(admins, 200), idle: true},
+
 	{call: "GET /v1/keys", ask: path("/v1/keys"), want: fmt.Sprintf(admins, 200)},
 	{call: "POST /v1/keys", ask: func(*rightsWorld) asked { return asked{path: "/v1/keys", body: `{"name":"till","role":"viewer"}`} }, want: fmt.Sprintf(admins, 201)},
 	{call: "DELETE /v1/keys/{key_id}", ask: (*rightsWorld).oldKey, want: fmt.Sprintf(admins, 204)},

@@ -11,7 +11,7 @@ tags:
     Requests that change state require the `Usher-Operator` header, with any value, to prevent cross-site requests from your
     browser. [The audit log](/docs/api/keys#read-the-audit-log) records these requests, as well as backups and reads of a
     waiting room's keys. Errors on this listener always give their cause in `detail`, including causes that are hidden from other
-    callers. Go profiles are at `/debug/pprof/`.
+    callers. Go profiles are at `/debug/pprof/`. A back office finds some of these operations [in the API](/docs/api/admin) too.
 paths:
   /livez:
     get:
@@ -525,6 +525,16 @@ components:
         since: {type: string, format: date-time, description: When it joined.}
         certificate: {$ref: '#/components/schemas/Certificate'}
         warnings: {type: array, items: {type: string}, description: 'Problems that need attention even though the node is working.'}
+        gateways:
+          type: array
+          description: 'The [gateways](/docs/operations/gateways) that are connected to this node directly, at most 256.'
+          items:
+            type: object
+            required: [address, since]
+            properties:
+              address: {type: string, description: Where the connection comes from.}
+              key_name: {type: string, description: The name of the gateway's API key.}
+              since: {type: string, format: date-time}
         disk:
           type: object
           description: The file system that holds its data directory.

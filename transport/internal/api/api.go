@@ -49,6 +49,8 @@ type Config struct {
 	Stopping <-chan struct{}
 	// Reauthenticate returns an error if the credentials of the caller in the context are no longer valid.
 	Reauthenticate func(context.Context) error
+	// Checkup returns the result of the go-live checks. It is nil if there are none.
+	Checkup func(context.Context) any
 
 	CacheBytes  int           // of rendered seat maps, charts and heat reports
 	VersionWait time.Duration // how long a request waits for its min_version

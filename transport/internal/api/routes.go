@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/ops"
 )
 
 // New returns the API of an engine.
@@ -24,6 +25,7 @@ func New(c Config) *API {
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
+		ops.Routes(c.Engine, c.Log, c.Checkup),
 	), func(t Route) bool { return !t.Served() })
 	for i, t := range a.routes {
 		a.routes[i] = a.guardUnpublished(t)

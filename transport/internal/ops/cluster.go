@@ -18,7 +18,7 @@ const clusterWait = 4 * time.Minute
 // clusterRoutes adds the routes for nodes and leaders.
 func (o *Ops) clusterRoutes(mux *http.ServeMux) {
 	e := o.engine
-	mux.HandleFunc("GET /cluster", read(10*time.Second, func(ctx context.Context, _ *http.Request) (any, error) { return e.ClusterStatus(ctx) }))
+	mux.HandleFunc("GET /cluster", read(statusTimeout, func(ctx context.Context, _ *http.Request) (any, error) { return e.ClusterStatus(ctx) }))
 	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(e.AddNode))
 	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(e.DrainNode))
 	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(e.RemoveNode))

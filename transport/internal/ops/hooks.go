@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // hookRoutes adds the routes for dead-lettered webhook messages. An application's own engine may have none.
@@ -22,21 +23,37 @@ func (o *Ops) hookRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("POST /hooks/drop", o.changeMessages(drop))
 }
 
-// changeMessages reads {"message_ids":["msg_…"]} or {"all":true}. Either may have "hook":0, which limits it to one
-// webhook. The response is how many messages were changed. A retry changes nothing.
-func (o *Ops) changeMessages(change func(context.Context, engine.FailedMessageChoice) (int, error)) http.HandlerFunc {
+// messageChange is RetryMessages or DropMessages.
+type messageChange[Result any] = func(context.Context, engine.FailedMessageChoice) (Result, error)
+
+// counted makes the response of a change, which is how many messages it has changed. It returns nil for nil.
+func counted(change messageChange[int]) messageChange[map[string]int] {
+	if change == nil {
+		return nil
+	}
+	return func(ctx context.Context, which engine.FailedMessageChoice) (map[string]int, error) {
+		n, err := change(ctx, which)
+		return map[string]int{"messages": n}, err
+	}
+}
+
+// changeMessages makes the handler of a change. A retry changes nothing.
+func (o *Ops) changeMessages(change messageChange[int]) http.HandlerFunc {
 	return o.write(writeTimeout, func(w http.ResponseWriter, r *http.Request) (action, error) {
 		body := jsonBody(w, r)
-		which := engine.FailedMessageChoice{All: body.Flag("all", false)}
-		if body.Has("message_ids") {
-			which.MessageIDs = body.Texts("message_ids")
-		}
-		if body.Has("hook") {
-			which.Hook = new(int(body.Integer("hook", 0, 1000))) // the engine knows how many there are
-		}
-		return action{do: func(ctx context.Context) (any, error) {
-			n, err := change(ctx, which)
-			return map[string]int{"messages": n}, err
-		}}, body.Done()
+		which := messageChoiceIn(body)
+		return action{do: func(ctx context.Context) (any, error) { return counted(change)(ctx, which) }}, body.Done()
 	})
+}
+
+// messageChoiceIn reads {"message_ids":["msg_…"]} or {"all":true}. Either may have "hook":0, which limits it to one webhook.
+func messageChoiceIn(body *request.Fields) engine.FailedMessageChoice {
+	which := engine.FailedMessageChoice{All: body.Flag("all", false)}
+	if body.Has("message_ids") {
+		which.MessageIDs = body.Texts("message_ids")
+	}
+	if body.Has("hook") {
+		which.Hook = new(int(body.Integer("hook", 0, 1000))) // the engine knows how many there are
+	}
+	return which
 }

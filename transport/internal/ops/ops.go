@@ -1,5 +1,5 @@
 // Package ops serves operators on a listener that only they can reach. It serves probes, metrics and backups, and shows
-// and changes nodes, payments and webhooks.
+// and changes nodes, payments and webhooks. [Routes] has the part of this that admins also get through the API.
 package ops
 
 import (

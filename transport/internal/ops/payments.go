@@ -36,9 +36,13 @@ func mismatchQuery(r *http.Request) (ledger.MismatchQuery, error) {
 	return ledger.MismatchQuery{Since: since, After: q.TextOrEmpty("after")}, q.Done()
 }
 
-// endPayment reads {"checkout_id":"…","by":"…","reason":"…"}. A retry changes nothing.
+func endPaymentIn(body *request.Fields) engine.EndPaymentRequest {
+	return engine.EndPaymentRequest{CheckoutID: body.Text("checkout_id"), By: body.Text("by"), Reason: body.Text("reason")}
+}
+
+// endPayment resolves a payment manually. A retry changes nothing.
 func (o *Ops) endPayment(w http.ResponseWriter, r *http.Request) (action, error) {
 	body := jsonBody(w, r)
-	end := engine.EndPaymentRequest{CheckoutID: body.Text("checkout_id"), By: body.Text("by"), Reason: body.Text("reason")}
+	end := endPaymentIn(body)
 	return action{func(ctx context.Context) (any, error) { return o.engine.EndPayment(ctx, end) }, end.Reason}, body.Done()
 }

@@ -1,0 +1,89 @@
+package transport
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// endedPayment asks to end a payment that has nothing left to do.
+func (w *rightsWorld) endedPayment() asked {
+	b := w.newBooking()
+	must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: b.BookingID}))
+	return asked{path: "/v1/admin/payments/end", body: fmt.Sprintf(`{"checkout_id":%q,"by":"ann","reason":"in cash"}`, b.HoldID)}
+}
+
+func allMessages(change string) func(*rightsWorld) asked {
+	return func(*rightsWorld) asked { return asked{path: "/v1/admin/hooks/" + change, body: `{"all":true}`} }
+}
+
+func TestAdminsEndPaymentsThroughTheAPI(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, provider("sandbox", rejectsRefunds{payment.NewSandbox(0)}))
+		path := h.book("s0")
+		holdID := h.settled(path).str("hold_id")
+		cancelled := later(func() reply { return h.delete(path) })
+		h.eventually("the refund has a problem", func() bool { return h.get("/v1/admin/payments/open?limit=5").str("items.0.problem") != "" })
+		h.get("/v1/admin/payments/open?after=x").invalid("after")
+
+		h.post("/v1/admin/payments/end", `{"checkout_id":"hold_x","by":"ann"}`).invalid("reason")
+		h.post("/v1/admin/payments/end", fmt.Sprintf(`{"checkout_id":%q,"by":"ann","reason":"in cash"}`, holdID)).is(200).field("state", "refunded")
+		(<-cancelled).is(200)
+		h.get("/v1/admin/payments/open").count("items", 0)
+		h.get("/v1/audit?about=/v1/admin/payments/end").field("items.0.reason", "in cash")
+	})
+}
+
+// shipsBadly is an engine whose continuous backup fails.
+type shipsBadly struct{ Engine }
+
+func (shipsBadly) BackupStatus() engine.BackupStatus {
+	at := time.Date(2030, 5, 1, 10, 0, 0, 0, time.UTC)
+	return engine.BackupStatus{Enabled: true, Shipper: "n1", Restorable: true, Lag: 90 * time.Second, Oldest: at, Newest: at, LastSnapshot: at, Error: "the store is away"}
+}
+
+func TestAdminsSeeTheServersState(t *testing.T) {
+	checkup := Checkup{Fit: true, Findings: []Finding{{Check: "clock", State: FindingDone, Text: "The clock is right."}}}
+	h := newServer(t, wrapped(func(e Engine) Engine { return shipsBadly{e} }), config(func(c *Config) {
+		c.Checkup = func(context.Context) Checkup { return checkup }
+	}))
+	h.get("/v1/admin/doctor").is(200).field("findings.0.check", "clock")
+	h.get("/v1/admin/backup/status").is(200).fields(fields{"lag_seconds": 90, "error": "the store is away"})
+	h.get("/v1/admin/hooks/failed?limit=5").is(200).count("items", 0)
+	h.get("/v1/admin/hooks/failed?after=x").invalid("after")
+	h.post("/v1/admin/hooks/drop", `{}`).invalid("message_ids")
+	h.get("/v1/admin/doctor", "Usher-Holder: ada").fails(403, "forbidden")
+}
+
+func TestBackupThroughTheAPINeedsAnAdmin(t *testing.T) {
+	h := newServer(t, config(func(c *Config) { c.TrustCallers = true }))
+	h.get("/v1/admin/backup").fails(403, "forbidden")
+	_, admin, _ := h.key(`{"name":"ann","role":"admin"}`)
+	h.get("/v1/admin/backup").fails(403, "forbidden")
+
+	backup := h.get("/v1/admin/backup", admin, "Usher-Reason: before the upgrade").is(200)
+	if _, err := engine.Restore(t.Context(), bytes.NewReader(backup.body), t.TempDir(), engine.RestoreOptions{}); err != nil {
+		t.Errorf("the backup cannot be restored: %v", err)
+	}
+	h.eventually("the audit log has the backup", func() bool {
+		return h.get("/v1/audit?about=/v1/admin/backup", admin).str("items.0.reason") == "before the upgrade"
+	})
+}
+
+func TestGatewaysAreInTheClusterStatus(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newKeyedNode(t)
+		n.get("/v1/admin/cluster", n.admin).is(200).lacks("gateways")
+		g := n.gateway(n.net, n.relay, "a")
+		g.ops().get("/readyz").is(200)
+		n.get("/v1/admin/cluster", n.admin).count("nodes.0.gateways", 1).field("nodes.0.gateways.0.key_name", "edge")
+		g.server.Close()
+		n.eventually("the gateway is gone", func() bool { return !bytes.Contains(n.get("/v1/admin/cluster", n.admin).body, []byte("gateways")) })
+	})
+}

@@ -1,0 +1,95 @@
+package ops
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api/parts"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
+// left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil.
+func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) any) []dispatch.Route {
+	o := &Ops{engine: e, log: log}
+	backupStatus := backend.Method(e, "BackupStatus", e.Core.BackupStatus)
+	return []dispatch.Route{
+		forAdmins("GET", "/doctor", parts.ReadNothing, func(ctx context.Context, _ parts.None) (any, error) {
+			if checkup == nil {
+				return nil, &problem.Problem{Kind: problem.NotFound, Detail: "the application that embeds this server has no go-live checks"}
+			}
+			return checkup(ctx), nil
+		}),
+		forAdmins("GET", "/cluster", parts.ReadNothing, func(ctx context.Context, _ parts.None) (*engine.ClusterView, error) {
+			ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+			defer cancel()
+			return e.ClusterStatus(ctx)
+		}),
+		forAdmins("GET", "/backup/status", parts.ReadNothing, func(context.Context, parts.None) (engine.BackupStatus, error) {
+			return backupStatus(), nil
+		}).If(backupStatus != nil),
+		dispatch.Define("GET", "/v1/admin/backup", access.Govern, needsCredential, parts.ReadNothing, o.streamBackup, parts.AsIs).Long(),
+		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], e.OpenPayments).Costly(),
+		forAdmins("POST", "/payments/end", readEndPayment, e.EndPayment),
+		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], backend.Method(e, "FailedMessages", e.Core.FailedMessages)).Costly(),
+		forAdmins("POST", "/hooks/retry", readMessageChoice, counted(backend.Method(e, "RetryMessages", e.Core.RetryMessages))),
+		forAdmins("POST", "/hooks/drop", readMessageChoice, counted(backend.Method(e, "DropMessages", e.Core.DropMessages))),
+	}
+}
+
+// statusTimeout bounds the wait for the status of other nodes.
+const statusTimeout = 10 * time.Second
+
+func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In, call func(context.Context, In) (Out, error)) dispatch.Route {
+	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, parts.OK)
+}
+
+// notForBuyers rejects a buyer whom a proxy has authenticated. A server that trusts its callers would take them for an admin.
+func notForBuyers[In any](r *dispatch.Request, _ In) error {
+	if r.Caller.Identity == nil && (r.Caller.Holder != "" || len(r.Header.Values(dispatch.HolderHeader)) > 0) {
+		return &problem.Problem{Kind: problem.Forbidden, Detail: "this is for admins, and the request is a buyer's"}
+	}
+	return nil
+}
+
+// needsCredential rejects even trusted callers, because a backup has the keys that sign tickets and tokens.
+func needsCredential(r *dispatch.Request, _ parts.None) error {
+	if r.Caller.Identity == nil {
+		return &problem.Problem{Kind: problem.Forbidden, Detail: "a backup needs an admin's key or session, or the operations listener"}
+	}
+	return nil
+}
+
+func (o *Ops) streamBackup(context.Context, parts.None) (dispatch.Response, error) {
+	return dispatch.Response{Type: backupType, Stream: func(w http.ResponseWriter, r *http.Request) error {
+		if r.Method == http.MethodHead {
+			w.Header().Set("Content-Type", backupType)
+			return nil
+		}
+		o.backup(w, r)
+		return nil
+	}}, nil
+}
+
+func readPage[Query engine.PaymentQuery | engine.FailedMessageQuery](c *dispatch.Request) Query {
+	after, limit := c.Query().Page()
+	return Query(engine.PaymentQuery{After: after, Limit: limit})
+}
+
+func readEndPayment(c *dispatch.Request) engine.EndPaymentRequest {
+	c.IdempotencyKey() // checked, but not used: a retry changes nothing
+	end := endPaymentIn(c.Body())
+	c.Because(end.Reason)
+	return end
+}
+
+func readMessageChoice(c *dispatch.Request) engine.FailedMessageChoice {
+	c.IdempotencyKey() // as above
+	return messageChoiceIn(c.Body())
+}
