@@ -96,12 +96,20 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 			return fmt.Errorf("check-in %d is %+v, want that of %+v", c.number, has, c.TicketRef)
 		}
 	}
-	inside := 0
-	for _, n := range o.Doors(0) {
-		inside += int(n)
+	came, inside := make(map[boxoffice.TicketRef]bool), 0
+	for _, c := range h.checkins {
+		if !c.exit && !came[c.TicketRef] {
+			if came[c.TicketRef] = true; h.isInside(c.TicketRef) {
+				inside++
+			}
+		}
 	}
-	if inside != len(h.checkins) {
-		return fmt.Errorf("%d people are inside, want %d", inside, len(h.checkins))
+	atDoors := 0
+	for _, n := range o.Doors(0) {
+		atDoors += int(n)
+	}
+	if atDoors != len(came) || o.Inside(0) != inside {
+		return fmt.Errorf("%d people have come and %d are inside, want %d and %d", atDoors, o.Inside(0), len(came), inside)
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ type model struct {
 	resale   []forResale         // in the order in which it was given back
 	moves    map[uint32]*move    // that are being paid, by their checkouts
 	parties  map[uint32]*party   // who wait, by number
-	checkins []checkin           // that count; their tickets may have ended
+	checkins []checkin           // entries and exits that count, in order; their tickets may have ended
 	queue    queue
 }
 
@@ -78,6 +78,7 @@ type party struct {
 type checkin struct {
 	number uint32
 	boxoffice.TicketRef
+	exit bool
 }
 
 // priced returns tickets for seats and places at their present prices. Seats cost more the higher their number is.

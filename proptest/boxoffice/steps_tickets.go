@@ -78,7 +78,16 @@ func (m *model) givenBack(booking uint32) (given []ticket) {
 }
 
 func (m *model) checkinOf(t boxoffice.TicketRef) int {
-	return slices.IndexFunc(m.checkins, func(c checkin) bool { return c.TicketRef == t })
+	return slices.IndexFunc(m.checkins, func(c checkin) bool { return c.TicketRef == t && !c.exit })
+}
+
+func (m *model) isInside(t boxoffice.TicketRef) bool {
+	for _, c := range slices.Backward(m.checkins) {
+		if c.TicketRef == t {
+			return !c.exit
+		}
+	}
+	return false
 }
 
 // giveBack gives some tickets of a booking back for resale.
@@ -143,7 +152,7 @@ func (h *House) takeBack() error {
 	return h.follow()
 }
 
-// checkIn scans a ticket of a booking, or now and then one that it does not have.
+// checkIn scans a ticket of a booking at an entrance or an exit, or now and then one that it does not have.
 func (h *House) checkIn() error {
 	n, b := h.someBooking()
 	if b == nil {
@@ -154,18 +163,33 @@ func (h *House) checkIn() error {
 	if len(has) > 0 && !chance.OneIn(h.Dice, 3) {
 		t.Code = chance.Pick(h.Dice, has...).Seat
 	}
+	if len(h.checkins) > 0 && chance.OneIn(h.Dice, 3) {
+		t, has = chance.Pick(h.Dice, h.checkins...).TicketRef, nil
+		if b := h.bookings[t.Booking]; b != nil {
+			has = places(b.tickets)
+		}
+	}
+	exit, came := chance.OneIn(h.Dice, 3), h.checkinOf(t) >= 0
 	var want error
 	switch {
-	case h.checkinOf(t) >= 0:
+	case exit && came:
+	case !exit && h.isInside(t):
 		want = boxoffice.ErrAlreadyCheckedIn
 	case h.cancelled:
 		want = boxoffice.ErrEventCancelled
 	case !slices.ContainsFunc(has, func(p boxoffice.Place) bool { return p.Seat == t.Code }):
 		want = boxoffice.ErrTicketEnded
 	}
-	out, done, err := h.expect(want, &boxoffice.CheckIn{Ticket: t, Door: chance.Pick(h.Dice, "north", "south"), Once: h.newKey().Hash})
+	scan := boxoffice.CheckIn{Ticket: t, Door: chance.Pick(h.Dice, "north", "south"), Once: h.newKey().Hash}
+	var c boxoffice.Command = &scan
+	if exit {
+		c = &boxoffice.CheckOut{CheckIn: scan}
+	}
+	out, done, err := h.expect(want, c)
 	if done {
-		h.checkins = append(h.checkins, checkin{out.Number, t})
+		if h.checkins = append(h.checkins, checkin{out.Number, t, exit}); came && !exit {
+			h.Seen["came back"]++
+		}
 	}
 	return err
 }

@@ -1,13 +1,17 @@
 package boxoffice
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/passage"
 	"github.com/usherhq/usher/shard/ticket"
 )
 
@@ -63,13 +67,14 @@ func (o *Office) findTicket(t TicketRef) (found ticket.Ticket, known bool) {
 	return found, known
 }
 
-// Checkin records that a ticket was used to enter.
+// Checkin records a scan of a ticket. Office.CheckinOf finds the one with which its holder first came in.
 type Checkin struct {
 	Ticket TicketRef
 	At     int64 // when the ticket was scanned, unix ms
 	Door   string
 	Undone int64    // when the check-in was undone, unix ms; 0: it counts
 	Once   [16]byte // of the request that made it
+	Kind   passage.Kind
 }
 
 // Fields lists the fields of the record.
@@ -79,6 +84,12 @@ func (c *Checkin) Fields(f *fields.Fields) {
 	f.Text(&c.Door, MaxDoor)
 	f.Raw(c.Once[:])
 	f.I64(&c.Undone)
+	fields.Enum(f, &c.Kind, passage.Duplicate)
+}
+
+// Scan returns check-in n as it is in its ticket's timeline.
+func (c *Checkin) Scan(n uint32) passage.Scan {
+	return passage.Scan{Number: n, Kind: c.Kind, At: c.At, Door: c.Door}
 }
 
 func (c *Checkin) keptUntil() int64 {
@@ -88,32 +99,80 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins has an event's check-ins.
+// checkins has an event's scans.
 type checkins struct {
 	*ledger[Checkin, *Checkin]
-	byTicket map[TicketRef]uint32 // those that count
-	byOnce   map[[16]byte]uint32
-	doors    map[string]uint32 // how many count
+	byOnce map[[16]byte]uint32
+	scans  map[TicketRef]passage.Timeline // those that are not undone
+
+	// These follow from scans.
+	byTicket map[TicketRef]uint32 // the first entries
+	doors    map[string]uint32    // how many first entries
+	inside   int
 }
 
 func (c *checkins) init() {
 	c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[string]uint32)
+	c.scans = make(map[TicketRef]passage.Timeline)
 	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
 		if c.byOnce[r.Once] = n; r.Undone == 0 {
-			c.byTicket[r.Ticket] = n
-			c.doors[r.Door]++
+			c.reindex(r.Ticket, passage.Timeline.With, r.Scan(n))
 		}
 	}, func(_ uint32, r *Checkin) { delete(c.byOnce, r.Once) })
 }
 
-// take returns a copy of a check-in that counts, and takes it out of the indexes until it is put again.
+// reindex changes the timeline of a ticket, and what follows from it.
+func (c *checkins) reindex(t TicketRef, change func(passage.Timeline, passage.Scan) passage.Timeline, s passage.Scan) {
+	scans := c.scans[t]
+	if first, came := scans.Arrival(); came {
+		delete(c.byTicket, t)
+		if c.doors[first.Door]--; c.doors[first.Door] == 0 {
+			delete(c.doors, first.Door)
+		}
+	}
+	if scans.Inside() {
+		c.inside--
+	}
+	if scans = change(scans, s); len(scans) == 0 {
+		delete(c.scans, t)
+		return
+	}
+	c.scans[t] = scans
+	if first, came := scans.Arrival(); came {
+		c.byTicket[t] = first.Number
+		c.doors[first.Door]++
+	}
+	if scans.Inside() {
+		c.inside++
+	}
+}
+
+// take returns a copy of a scan that is not undone, and takes it out of the indexes until it is put again.
 func (c *checkins) take(n uint32) Checkin {
 	r := *c.get(n)
-	delete(c.byTicket, r.Ticket)
-	if c.doors[r.Door]--; c.doors[r.Door] == 0 {
-		delete(c.doors, r.Door)
-	}
+	c.reindex(r.Ticket, passage.Timeline.Without, r.Scan(n))
 	return r
+}
+
+// record stores a new scan, and returns its number.
+func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
+	n := c.add(gen, r)
+	if r.Kind == passage.Exit {
+		if reentry, ok := c.scans[r.Ticket].Cleared(r.Scan(n)); ok {
+			c.admit(gen, reentry.Number)
+		}
+	}
+	if oldest, ok := c.scans[r.Ticket].Surplus(); ok {
+		c.undo(gen, now, oldest.Number)
+	}
+	return n
+}
+
+// admit makes a duplicate count as an entry.
+func (c *checkins) admit(gen uint64, n uint32) {
+	r := c.take(n)
+	r.Kind = passage.Entry
+	c.put(gen, n, r)
 }
 
 func (c *checkins) undo(gen uint64, now int64, n uint32) {
@@ -122,8 +181,8 @@ func (c *checkins) undo(gen uint64, now int64, n uint32) {
 	c.put(gen, n, r)
 }
 
-// CheckIn records that a ticket is used to enter. Each ticket is checked in once. A door that was offline may have admitted a code
-// that has been replaced. Somebody is inside then, so such a scan counts for the ticket.
+// CheckIn records that a ticket is used to enter. Each ticket is checked in once, and once more after each exit. A door that was
+// offline may have admitted a code that has been replaced. Somebody is inside then, so such a scan counts for the ticket.
 type CheckIn struct {
 	Ticket TicketRef
 	Door   string
@@ -142,40 +201,102 @@ func (c *CheckIn) Fields(f *fields.Fields) {
 	f.Raw(c.Once[:])
 }
 
-// apply sets out.Number to the check-in's number.
+// apply sets out.Number to the check-in's number. If it has stored a passage.Duplicate, out.Count is the entry that conflicts with it.
 func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
-	if o.find(c.Ticket.Event, out) == nil {
+	r, refusal, ok := c.resolve(o, now, passage.Entry, out)
+	if !ok {
 		return
+	}
+	known := &o.read(r.Ticket.Event).checkins
+	n := known.byOnce[c.Once]
+	if n != 0 {
+		r = *known.get(n)
+		if out.Number, out.Replayed = n, true; r.Kind != passage.Duplicate || r.Undone != 0 {
+			return
+		}
+	}
+	other, conflicts := known.scans[r.Ticket].Conflict(r.Scan(cmp.Or(n, math.MaxUint32)))
+	switch {
+	case conflicts && n != 0:
+		out.Count = other.Number
+		return
+	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
+		r.Kind, out.Count = passage.Duplicate, other.Number
+		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
+		return
+	case conflicts && !refusal.replaced:
+		out.Number, out.Err = other.Number, ErrAlreadyCheckedIn
+		return
+	case refusal.err != nil:
+		out.Err = refusal.err
+		return
+	case n != 0: // the other entry was undone
+		o.write(r.Ticket.Event).checkins.admit(o.gen, n)
+	default:
+		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
+	}
+	o.seats.NoteChange(now, r.Ticket.Event, r.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+}
+
+// refusal says why a code does not admit, regardless of the ticket's scans.
+type refusal struct {
+	err      error
+	replaced bool // the ticket has another code
+}
+
+// resolve returns the record for a scan. ok is false if the command has failed.
+func (c *CheckIn) resolve(o *Office, now int64, kind passage.Kind, out *shard.Result) (r Checkin, why refusal, ok bool) {
+	if o.find(c.Ticket.Event, out) == nil {
+		return r, why, false
 	}
 	out.Event = c.Ticket.Event
-	known := &o.read(c.Ticket.Event).checkins
 	found, _ := o.findTicket(c.Ticket)
-	stored, scanned := c.Ticket, c.Ticket
-	if stored.Code = found.Key; c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
+	r, scanned := Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}, c.Ticket
+	if r.Ticket.Code = found.Key; c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
 		scanned.Code = found.Code
 	}
-	if n := known.byOnce[c.Once]; n != 0 {
-		if out.Number, out.Replayed = n, true; known.get(n).Ticket != stored {
-			out.Err = inventory.ErrIdempotencyMismatch
-		}
-		return
-	}
-	if n := known.byTicket[stored]; n != 0 && scanned.Code == found.Code {
-		out.Number, out.Err = n, ErrAlreadyCheckedIn
-		return
-	}
-	if out.Err = o.RefuseTicket(scanned); out.Err != nil {
-		return
-	}
-	r := Checkin{Ticket: stored, At: now, Door: c.Door, Once: c.Once}
 	if c.At > 0 && c.At < now {
 		r.At = c.At
 	}
-	out.Number = o.write(c.Ticket.Event).checkins.add(o.gen, r)
-	o.seats.NoteChange(now, c.Ticket.Event, c.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+	known := &o.read(c.Ticket.Event).checkins
+	if n := known.byOnce[c.Once]; n != 0 {
+		if first := known.get(n); first.Ticket != r.Ticket || (first.Kind == passage.Exit) != (kind == passage.Exit) {
+			out.Number, out.Replayed, out.Err = n, true, inventory.ErrIdempotencyMismatch
+			return r, why, false
+		}
+	}
+	return r, refusal{o.RefuseTicket(scanned), scanned.Code != found.Code}, true
 }
 
-// UndoCheckIn makes a checked-in ticket valid again. It is idempotent.
+// CheckOut records that a ticket's holder leaves, and so lets the ticket in once more. It needs no entry before it, since a door
+// that is offline may still have that.
+type CheckOut struct{ CheckIn }
+
+var opCheckOut = opcode.Define[CheckOut](opcode.Op{Number: 190, Since: shard.ConsoleVersion, Office: true})
+
+func (*CheckOut) Op() *opcode.Op { return opCheckOut }
+
+// apply sets out.Number to the scan's number.
+func (c *CheckOut) apply(o *Office, now int64, out *shard.Result) {
+	r, refusal, ok := c.resolve(o, now, passage.Exit, out)
+	if !ok {
+		return
+	}
+	known := &o.read(r.Ticket.Event).checkins
+	if n := known.byOnce[c.Once]; n != 0 {
+		out.Number, out.Replayed = n, true
+		return
+	}
+	if refusal.replaced || known.byTicket[r.Ticket] == 0 { // whoever has come in can leave, even if the ticket has ended since
+		if out.Err = refusal.err; out.Err != nil {
+			return
+		}
+	}
+	out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
+	o.seats.NoteChange(now, r.Ticket.Event, r.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+}
+
+// UndoCheckIn takes an entry or an exit back. It is idempotent.
 type UndoCheckIn struct {
 	Event   uint32
 	Checkin uint32
@@ -212,7 +333,7 @@ func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 	return Checkin{}, false
 }
 
-// CheckinOf returns a ticket's current check-in; ok is false if the ticket is unused. Read-only.
+// CheckinOf returns a ticket's first entry; ok is false if the ticket is unused. Read-only.
 func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
 	return o.Checkin(t.Event, o.read(t.Event).checkins.byTicket[t])
 }
@@ -222,20 +343,35 @@ func (o *Office) HasCheckinWith(event uint32, once [16]byte) bool {
 	return o.read(event).checkins.byOnce[once] != 0
 }
 
-// Doors returns how many tickets were checked in at each door of an event. Callers must not change the map. Read-only.
+// ScansOf returns the scans of a ticket that are not undone. Callers must not change or keep them. Read-only.
+func (o *Office) ScansOf(t TicketRef) passage.Timeline { return o.read(t.Event).checkins.scans[t] }
+
+// Inside returns how many tickets of an event have entered, and have not left since. Read-only.
+func (o *Office) Inside(event uint32) int { return o.read(event).checkins.inside }
+
+// Doors returns how many tickets were first checked in at each door of an event. Callers must not change the map. Read-only.
 func (o *Office) Doors(event uint32) map[string]uint32 { return o.read(event).checkins.doors }
 
 func (c *checkins) check(e *inventory.Event) error {
-	counted := 0
+	counted, inside := 0, 0
 	for n, r := range c.all() {
 		if r.Ticket.Event != e.No() || !hasBooking(e, r.Ticket.Booking) || r.At <= 0 {
 			return fmt.Errorf("check-in %d is of booking %d of event %d, at %d", n, r.Ticket.Booking, r.Ticket.Event, r.At)
 		}
-		if r.Undone == 0 {
-			if counted++; c.byTicket[r.Ticket] != n {
-				return fmt.Errorf("check-in %d counts, but its ticket has check-in %d", n, c.byTicket[r.Ticket])
-			}
+		if r.Undone == 0 && !slices.Contains(c.scans[r.Ticket], r.Scan(n)) {
+			return fmt.Errorf("check-in %d counts, but its ticket has the scans %v", n, c.scans[r.Ticket])
 		}
+	}
+	for _, scans := range c.scans {
+		if _, came := scans.Arrival(); came {
+			counted++
+		}
+		if scans.Inside() {
+			inside++
+		}
+	}
+	if inside != c.inside {
+		return fmt.Errorf("%d tickets are inside, and %d are counted", inside, c.inside)
 	}
 	atDoors := 0
 	for _, n := range c.doors {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/passage"
 )
 
 // sell books seats and returns the booking's number.
@@ -119,5 +120,68 @@ func TestScansWithoutANetworkKeepTheirTime(t *testing.T) {
 		if c, _ := w.o.Checkin(0, out.Number); c.At != min(at, w.now) {
 			t.Errorf("scanned at %d, now %d: %+v", at, w.now, c)
 		}
+	}
+}
+
+// TestLateScansAreJudgedByTheirTime: three offline doors report an entry, an exit and a re-entry in each order.
+func TestLateScansAreJudgedByTheirTime(t *testing.T) {
+	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
+		w := newWorld(t)
+		w.s.Apply(w.now, &shard.Upgrade{Version: shard.ConsoleVersion}, new(shard.Result))
+		ticket := TicketRef{Booking: w.sell(3), Code: 3}
+		scan := func(i byte, door string) CheckIn {
+			return CheckIn{Ticket: ticket, Door: door, At: w.now - 9000 + 1000*int64(i), Once: [16]byte{i + 1}}
+		}
+		scans := []Command{new(scan(0, "north")), &CheckOut{scan(1, "west")}, new(scan(2, "south"))}
+		for step, i := range order {
+			lacksExit := step == 1 && order[2] == 1
+			if out := w.do(scans[i]); out.Err != nil || (out.Count != 0) != lacksExit {
+				t.Errorf("%v, step %d: %+v", order, step, out)
+			}
+		}
+		for i, c := range scans {
+			if out := w.do(c); out.Err != nil || out.Count != 0 || !out.Replayed {
+				t.Errorf("%v, the retry of %d: %+v", order, i, out)
+			}
+		}
+		if first, _ := w.o.CheckinOf(ticket); first.Door != "north" || w.o.Inside(0) != 1 || len(w.o.Doors(0)) != 1 {
+			t.Errorf("%v: first in at %q, %d inside, at the doors %v", order, first.Door, w.o.Inside(0), w.o.Doors(0))
+		}
+		if out := w.checkIn(ticket.Booking, 3, "east", 9); !errors.Is(out.Err, ErrAlreadyCheckedIn) {
+			t.Errorf("%v, a copy of the ticket: %+v", order, out)
+		}
+	}
+}
+
+// TestADuplicateDoesNotOutliveAnUndo: the ticket is valid again, as it was when such a scan was not stored.
+func TestADuplicateDoesNotOutliveAnUndo(t *testing.T) {
+	w := newWorld(t)
+	w.s.Apply(w.now, &shard.Upgrade{Version: shard.ConsoleVersion}, new(shard.Result))
+	b := w.sell(3)
+	first, late := w.checkIn(b, 3, "north", 1), &CheckIn{Ticket: TicketRef{Booking: b, Code: 3}, At: w.now - 1, Once: [16]byte{2}}
+	for range 2 {
+		if out := w.do(late); out.Count != first.Number {
+			t.Fatalf("%+v", out)
+		}
+	}
+	if w.do(&UndoCheckIn{Checkin: first.Number, Booking: b}); w.o.Inside(0) != 0 || len(w.o.Doors(0)) != 0 {
+		t.Errorf("after the undo: %d inside, %v", w.o.Inside(0), w.o.Doors(0))
+	}
+	if out := w.do(late); out.Err != nil || out.Count != 0 || w.o.Inside(0) != 1 {
+		t.Errorf("sent again: %+v", out)
+	}
+}
+
+func TestATicketKeepsItsArrivalAndItsNewestScans(t *testing.T) {
+	w := newWorld(t)
+	ticket := TicketRef{Booking: w.sell(3), Code: 3}
+	for i := range byte(passage.MaxScans) {
+		in, out := w.do(&CheckIn{Ticket: ticket, Once: [16]byte{1, i}}), w.do(&CheckOut{CheckIn{Ticket: ticket, Once: [16]byte{2, i}}})
+		if in.Err != nil || out.Err != nil {
+			t.Fatalf("%d: %v, %v", i, in.Err, out.Err)
+		}
+	}
+	if scans := w.o.ScansOf(ticket); len(scans) != passage.MaxScans || scans[0].Number != 1 || scans.Inside() {
+		t.Errorf("%d scans, from %+v", len(scans), scans[0])
 	}
 }

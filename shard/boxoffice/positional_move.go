@@ -243,15 +243,15 @@ func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pa
 	}
 	var all []moving
 	for _, p := range pairs {
-		if n := c.byTicket[TicketRef{event, booking, p.From}]; n != 0 {
-			m := moving{n, c.take(n)}
+		for _, s := range slices.Clone(c.scans[TicketRef{event, booking, p.From}]) {
+			m := moving{s.Number, c.take(s.Number)}
 			m.r.Ticket.Code = p.To
 			all = append(all, m)
 		}
 	}
 	for _, p := range pairs {
-		if n := c.byTicket[TicketRef{event, booking, p.To}]; n != 0 {
-			c.undo(gen, now, n) // it is of an earlier time when the booking had this seat
+		for _, s := range slices.Clone(c.scans[TicketRef{event, booking, p.To}]) {
+			c.undo(gen, now, s.Number) // it is of an earlier time when the booking had this seat
 		}
 	}
 	for _, m := range all {
