@@ -11,9 +11,11 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/records"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
@@ -22,6 +24,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/passage"
 )
 
 // Errors at the door.
@@ -62,16 +65,21 @@ type CheckinRequest struct {
 	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
 	// checked in.
 	IdempotencyKey string
+	// Exit means that the holder leaves, so that the ticket admits once more. It needs cluster version 14.
+	Exit bool
 }
 
-// Checkin records that a ticket was used to enter.
+// Checkin records that a ticket was used to enter or, with Exit, that its holder has left.
 type Checkin struct {
 	CheckinID string `json:"checkin_id"`
 	BookingID string `json:"booking_id"`
 	Ticket
 	Door        string     `json:"door,omitempty"`
-	CheckedInAt time.Time  `json:"checked_in_at"`
+	CheckedInAt time.Time  `json:"checked_in_at"`       // the time of this scan
 	UndoneAt    *time.Time `json:"undone_at,omitempty"` // nil unless it was undone
+	Exit        bool       `json:"exit,omitempty"`
+	Reentry     bool       `json:"reentry,omitempty"`    // the ticket had come in before
+	NotInside   bool       `json:"not_inside,omitempty"` // of an exit: as far as is known, the ticket was not inside
 	// ScannerFault tells staff what to correct if the ticket was typed with the wrong keyboard layout. Only CheckIn sets it.
 	ScannerFault keyboard.Fault `json:"scanner_fault,omitempty"`
 }
@@ -87,8 +95,8 @@ func checkDoor(name string) error {
 	return nil
 }
 
-// CheckIn admits the holder of a ticket. If one ticket is checked in concurrently, even at different doors, exactly one
-// request succeeds. Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError,
+// CheckIn admits the holder of a ticket, or records an exit. If one ticket is checked in concurrently, even at different doors,
+// exactly one request succeeds. Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError,
 // *InvalidError.
 func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
 	cmd := &boxoffice.CheckIn{Door: input.NFC(strings.TrimSpace(r.Door))}
@@ -105,19 +113,29 @@ func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error)
 	if r.EventID != "" && r.EventID != ref.ID {
 		return Checkin{}, fmt.Errorf("%w: %s (%s)", ErrTicketForeign, ref.ID, ref.Settings.Title())
 	}
-	return commit(ctx, txn.Op[Checkin]{
+	var duplicate error // the log stores a late scan that conflicts with another, since an exit may still come between them
+	in, err := commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd.Once = key.Hash
+			if cmd.Once = key.Hash; r.Exit {
+				return &boxoffice.CheckOut{CheckIn: *cmd}, nil
+			}
 			return cmd, checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) },
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
+			if res.Count != 0 {
+				other, err := localCheckin(ctx, ref, res.Count)
+				other.CheckedInAt = ref.Settings.Local(other.CheckedInAt)
+				duplicate = &CheckedInError{other}
+				return Checkin{}, err
+			}
 			c, err := localCheckin(ctx, ref, res.Number)
 			_, c.ScannerFault = keyboard.Recover(strings.TrimSpace(r.Ticket))
 			return c, err
 		},
 	})
+	return in, cmp.Or(err, duplicate)
 }
 
 // checkOtherEvents returns ErrTicketEnded for a ticket that its own event takes for valid, although its multi-event booking is
@@ -149,7 +167,7 @@ const (
 	maxScanLead = time.Minute // how far a scanner's clock may be ahead
 )
 
-// UndoCheckin makes a checked-in ticket usable again. Undoing twice is not an error. Errors: ErrUnknownCheckin.
+// UndoCheckin makes a checked-in ticket usable again, or takes an exit back. Undoing twice is not an error. Errors: ErrUnknownCheckin.
 func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, error) {
 	cmd := new(boxoffice.UndoCheckIn)
 	ref, n, err := e.find(ctx, tickets.CheckinID(checkinID, &cmd.Booking))
@@ -181,6 +199,10 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 		CheckinID: v.Ciphers.Checkin(v.Group, v.No, n, c.Ticket.Booking, c.At), BookingID: v.BookingID(c.Ticket.Booking),
 		Door: c.Door, CheckedInAt: unixMilli(c.At), UndoneAt: localtime.Optional(c.Undone),
 	}
+	before := v.Office.ScansOf(c.Ticket).Before(c.Scan(n))
+	_, came := before.Arrival()
+	out.Exit = c.Kind == passage.Exit
+	out.Reentry, out.NotInside = !out.Exit && came, out.Exit && !before.Inside()
 	out.Ticket, err = ticketWithCode(v, c.Ticket)
 	return out, err
 }
@@ -189,11 +211,12 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 type CheckinCounts struct {
 	EventID   string       `json:"event_id"`
 	Tickets   int          `json:"tickets"`    // the currently valid ones
-	CheckedIn int          `json:"checked_in"` // including tickets that were cancelled since
+	CheckedIn int          `json:"checked_in"` // including tickets that have left, or were cancelled since
+	Inside    int          `json:"inside"`     // those of CheckedIn that have not left
 	Doors     []DoorCounts `json:"doors"`      // by name
 }
 
-// DoorCounts counts the check-ins at one door.
+// DoorCounts counts the tickets that first came in at one door.
 type DoorCounts struct {
 	Door      string `json:"door"`
 	CheckedIn int    `json:"checked_in"`
@@ -203,7 +226,7 @@ type DoorCounts struct {
 func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, error) {
 	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (CheckinCounts, error) {
 		ev := v.Inventory()
-		counts := CheckinCounts{EventID: v.ID, Tickets: int(ev.Counts().Booked), Doors: []DoorCounts{}}
+		counts := CheckinCounts{EventID: v.ID, Tickets: int(ev.Counts().Booked), Inside: v.Office.Inside(v.No), Doors: []DoorCounts{}}
 		for i := range ev.Areas() {
 			counts.Tickets += int(ev.Area(i).Booked)
 		}
@@ -232,6 +255,8 @@ type Guest struct {
 	HolderID       string `json:"holder_id"`
 	OrderReference string `json:"order_reference,omitempty"` // as in OrderDetails
 	Door           string `json:"door,omitempty"`            // where the ticket was checked in
+	// LeftAt is the time of the ticket's exit, if it has not come in since.
+	LeftAt *time.Time `json:"left_at,omitempty"`
 }
 
 // GuestPage is one page of the list.
@@ -253,10 +278,14 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 			if v.Inventory().Booking(t.Booking).Bundle != 0 {
 				bundled[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
 			}
-			in, _ := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: t.Booking, Code: t.Key})
+			ticket := boxoffice.TicketRef{Event: v.No, Booking: t.Booking, Code: t.Key}
+			in, _ := v.Office.CheckinOf(ticket)
 			page.Items[i] = Guest{
 				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), BookingCode: v.BookingCode(t.Booking), Door: in.Door,
 				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(v.No, t.Booking).Reference,
+			}
+			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == passage.Exit {
+				page.Items[i].LeftAt = new(unixMilli(last.At))
 			}
 		}
 		return page, err
@@ -278,4 +307,117 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 		}
 	}
 	return page, err
+}
+
+// DoorListQuery selects a page of the list that a scanner keeps.
+type DoorListQuery struct {
+	EventID string
+	After   string // DoorList.Next of the previous page; empty: from the beginning
+	Name    string // if set, one page with the bookings whose buyer or attendee has each word of it
+	Limit   int    // the page ends with the booking that reaches this many tickets: 1…1000; 0 means 100
+}
+
+// DoorList is a page of bookings that a scanner adds to its copy of the list, or replaces in it.
+type DoorList struct {
+	Items []DoorBooking `json:"items"`
+	Next  string        `json:"next,omitempty"`  // of the next page or, after the last one, of later changes; empty in a search
+	More  bool          `json:"more,omitempty"`  // the next page is there already
+	Reset bool          `json:"reset,omitempty"` // the list begins again, and the scanner must empty its copy first
+	// SoldAfter is on the last page. The ids of tickets that are sold later sort after it, and all others before.
+	SoldAfter string `json:"sold_after,omitempty"`
+	Cancelled bool   `json:"cancelled,omitempty"` // the event is cancelled, so no ticket admits
+	// SectionNames and AreaNames come with Reset. They have what buyers see in place of Ticket.Section and Ticket.AreaID.
+	SectionNames map[string]string `json:"section_names,omitempty"`
+	AreaNames    map[string]string `json:"area_names,omitempty"`
+}
+
+// DoorBooking is what door staff may know of a booking.
+type DoorBooking struct {
+	BookingID   string       `json:"booking_id"`
+	BookingCode string       `json:"booking_code,omitempty"`
+	BuyerName   string       `json:"buyer_name,omitempty"`
+	Tickets     []DoorTicket `json:"tickets"` // the valid ones
+}
+
+// DoorTicket is a valid ticket with its newest scan.
+type DoorTicket struct {
+	Ticket
+	LastScan *DoorScan `json:"last_scan,omitempty"`
+}
+
+// DoorScan is an entry or an exit.
+type DoorScan struct {
+	At   time.Time `json:"at"`
+	Door string    `json:"door,omitempty"`
+	Exit bool      `json:"exit,omitempty"`
+}
+
+// DoorList lists an event's bookings with their valid tickets, and then those that have changed, so that a scanner keeps its
+// copy current without downloading it again. Errors: ErrUnknownEvent, *InvalidError, read errors.
+func (e *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
+	invalid := input.PageLimit(&q.Limit)
+	if q.Name != "" && q.After != "" {
+		invalid = input.Invalid("after", "cannot be used with name")
+	}
+	bundled := make(map[int]records.Ref) // by index in the page
+	list, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (list DoorList, err error) {
+		list.Items, list.Cancelled = []DoorBooking{}, v.Office.IsCancelled(v.No)
+		room := q.Limit
+		add := func(booking uint32) bool {
+			if v.Inventory().Booking(booking).Bundle != 0 {
+				bundled[len(list.Items)] = records.Ref{Event: v.Event, Number: booking}
+			}
+			var b DoorBooking
+			b, err = doorBooking(v, booking)
+			list.Items, room = append(list.Items, b), room-max(len(b.Tickets), 1)
+			return room > 0 && err == nil
+		}
+		if q.Name != "" {
+			tickets.Named(v, q.Name, add)
+			return list, err
+		}
+		pass, err := tickets.Resume(v, q.After)
+		if err != nil {
+			return list, err
+		}
+		if pass.Changed(v, add); pass.Reset {
+			list.SectionNames, list.AreaNames = tickets.DisplayNames(v.Chart.Chart())
+		}
+		if list.Next, list.More, list.Reset = pass.Cursor(v), !pass.Done, pass.Reset; pass.Done {
+			list.SoldAfter = publicid.TicketsFrom(v.Group, v.No, v.Inventory().Bookings()+1)
+		}
+		return list, err
+	}, invalid)
+	if err != nil {
+		return DoorList{}, err
+	}
+	for i, b := range bundled {
+		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
+			return DoorList{}, err
+		} else if cancelled {
+			list.Items[i].Tickets = []DoorTicket{}
+		}
+		if list.Items[i].BookingCode, err = records.Code(ctx, b); err != nil {
+			return DoorList{}, err
+		}
+	}
+	return list, nil
+}
+
+func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
+	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}}
+	if v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
+		return b, nil
+	}
+	lead := tickets.Lead(v, booking)
+	b.BuyerName = v.Office.Order(lead.Event, lead.Booking).BuyerName
+	all, err := billing.Tickets(v, booking)
+	for _, t := range all.List.Valid() {
+		listed := DoorTicket{Ticket: ticketAtDoor(v, booking, &t)}
+		if last, ok := v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
+			listed.LastScan = &DoorScan{At: unixMilli(last.At), Door: last.Door, Exit: last.Kind == passage.Exit}
+		}
+		b.Tickets = append(b.Tickets, listed)
+	}
+	return b, err
 }

@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 // tickets books seats, and returns the booking's path and its signed tickets.
@@ -39,7 +41,7 @@ func TestTheDoor(t *testing.T) {
 	scan(tickets[1]["ticket"], "", "Idempotency-Key: scan-1").fails(422, "idempotency_mismatch")
 	scan(tickets[0]["ticket_id"], `,"door":"south"`).fails(409, "already_checked_in").
 		field("door", "north").field("checked_in_at", in.at("checked_in_at"))
-	h.get(testEvent + "/checkins").is(200).equals(`{"event_id":"` + testEventID + `","tickets":2,"checked_in":1,"doors":[{"door":"north","checked_in":1}]}` + "\n")
+	h.get(testEvent + "/checkins").is(200).equals(`{"event_id":"` + testEventID + `","tickets":2,"checked_in":1,"inside":1,"doors":[{"door":"north","checked_in":1}]}` + "\n")
 	h.get(path).is(200)
 	h.get("/v1/feed").is(200).has(`"type":"booking.checked_in"`).occurs(`"checked_in_at":`, 1)
 	for range 2 {
@@ -51,6 +53,90 @@ func TestTheDoor(t *testing.T) {
 	scan(tickets[0]["ticket"], `,"event_id":"hall:2030-05-02"`).fails(409, "ticket_foreign")
 	h.delete(booking).is(200)
 	scan(tickets[0]["ticket"], "").fails(409, "ticket_ended")
+}
+
+func TestExitAndReentry(t *testing.T) {
+	h := newServer(t)
+	_, tickets := h.tickets("ada", "s0", "s1")
+	scan := func(ticket int, more string, headers ...string) reply {
+		return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q%s}`, tickets[ticket]["ticket"], more), headers...)
+	}
+	counts := func(came, inside int) {
+		t.Helper()
+		h.get(testEvent + "/checkins").is(200).fields(fields{"checked_in": came, "inside": inside})
+	}
+	first := scan(0, `,"door":"north"`, "Idempotency-Key: in").is(201).field("reentry", nil)
+	scan(0, `,"exit":true`, "Idempotency-Key: in").fails(422, "idempotency_mismatch")
+	out := scan(0, `,"exit":true`, "Idempotency-Key: out").is(201).fields(fields{"exit": true, "not_inside": nil})
+	scan(0, `,"exit":true`, "Idempotency-Key: out").is(201).field("checkin_id", out.at("checkin_id"))
+	counts(1, 0)
+	h.get(testEvent+"/tickets").is(200).field("items.0.left_at", out.at("checked_in_at"))
+	h.delete(out.location()).is(200).present("undone_at")
+	counts(1, 1)
+	scan(0, "").fails(409, "already_checked_in")
+	scan(0, `,"exit":true`).is(201)
+	scan(0, `,"door":"south"`).is(201).field("reentry", true)
+	scan(0, "").fails(409, "already_checked_in").field("door", "south")
+	h.get(testEvent + "/tickets").is(200).fields(fields{"items.0.left_at": nil, "items.0.checked_in_at": first.at("checked_in_at"), "items.0.door": "north"})
+
+	// Offline doors report two entries before the exit between them.
+	now := must(time.Parse(time.RFC3339, first.str("checked_in_at")))
+	ago := func(minutes time.Duration) string {
+		return fmt.Sprintf(`,"scanned_at":%q`, now.Add(-minutes*time.Minute).Format(time.RFC3339))
+	}
+	scan(1, `,"exit":true`+ago(40)).is(201).field("not_inside", true)
+	scan(1, `,"door":"north"`+ago(30)).is(201)
+	scan(1, ago(10), "Idempotency-Key: back").fails(409, "already_checked_in").field("door", "north")
+	scan(1, `,"exit":true`+ago(20)).is(201)
+	counts(2, 2)
+	scan(1, ago(10), "Idempotency-Key: back").is(201).field("reentry", true)
+}
+
+// TestTheDoorListStaysCurrent: after the first pages it has only what has changed, and nothing that door staff may not know.
+func TestTheDoorListStaysCurrent(t *testing.T) {
+	h := familyServer(t)
+	const shop, event, list = "Usher-Holder: ann", testEventID, testEvent + "/door-list"
+	sell := func(what, details string) reply {
+		return h.settled(h.order(h.claim(event, "ann", what).is(201).str("hold_id"), details, shop).is(201).location())
+	}
+	ann := sell(`"seats":[{"seat_id":"s0"},{"seat_id":"s4","ticket_type":"child"}]`, `,"email":"ann@example.org","buyer_name":"Ann Lée","names":{"s4":"Kim Ito"}`)
+	bob := sell(`"areas":[{"area_id":"pit","quantity":1}]`, "")
+	first := h.get(list+"?limit=1").is(200).count("items", 1).occurs("example.org", 0).occurs("holder", 0).fields(fields{
+		"reset": true, "area_names.pit": "Pit", "more": true, "sold_after": nil, "items.0.buyer_name": "Ann Lée", "items.0.booking_code": ann.at("code"),
+		"items.0.tickets.1.name": "Kim Ito", "items.0.tickets.1.ticket_type": "child",
+	})
+	last := h.get(list+"?after="+first.str("next")).is(200).count("items", 1).fields(fields{"reset": nil, "more": nil, "items.0.tickets.0.area_id": "pit"})
+	changes := func(want int) reply {
+		t.Helper()
+		last = h.get(list+"?after="+last.str("next")).is(200).count("items", want)
+		return last
+	}
+	mark := changes(0).str("sold_after")
+	if late := sell(`"seat_ids":["s2"]`, ""); bob.str("tickets.0.ticket_id") > mark || late.str("tickets.0.ticket_id") < mark {
+		t.Errorf("%s is not between %s and %s", mark, bob.str("tickets.0.ticket_id"), late.str("tickets.0.ticket_id"))
+	}
+	changes(1).field("items.0.tickets.0.seat_id", "s2")
+	for _, exit := range []bool{false, true} {
+		h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north","exit":%t}`, ann.str("tickets.0.ticket_id"), exit)).is(201)
+	}
+	changes(1).fields(fields{"items.0.tickets.0.last_scan.door": "north", "items.0.tickets.0.last_scan.exit": true}).present("items.0.tickets.0.checked_in_at")
+	h.delete("/v1/bookings/" + bob.str("booking_id")).is(200)
+	changes(1).field("items.0.booking_id", bob.at("booking_id")).count("items.0.tickets", 0)
+
+	for name, want := range map[string]int{"lee": 1, "ito+kim": 1, "bob": 0} {
+		h.get(list+"?name="+name).is(200).count("items", want)
+	}
+	h.get(list+"?name=lee&after="+last.str("next")).fails(400, "bad_request")
+	h.get("/v1/events/"+h.event("2030-05-03", "")+"/door-list?after="+last.str("next")).fails(400, "bad_request")
+	h.get("/v1/events/hall:2031-01-01/door-list").fails(404, "unknown_event")
+	h.post(testEvent+"/cancel", `{"reason":"flood"}`).is(202)
+	h.get(list).is(200).field("cancelled", true).occurs("ticket_id", 0)
+
+	h.putChart("named", &chart.Chart{Name: "Named", Categories: []chart.Category{{Name: "gold"}}, Sections: []chart.Section{
+		{Name: "s", DisplayName: "Stalls", Rows: []chart.Row{{Name: "A", Seats: []chart.Seat{{SeatID: "a1", Number: "1", Category: "gold"}}}}},
+	}})
+	named := h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-05-04","chart_id":"named"}`).is(201)
+	h.get(named.location()+"/door-list").is(200).field("section_names.s", "Stalls")
 }
 
 func TestCodesOfTickets(t *testing.T) {
@@ -97,7 +183,7 @@ func TestADoorsKey(t *testing.T) {
 	w := newRightsWorld(t)
 	made := must(w.e.Access().Create(w.Context(), access.NewKey{Name: "scanner", Role: access.Door}))
 	key := "Authorization: Bearer " + made.Secret
-	atDoor := []string{"GET /v1/events/{event_id}/tickets", "GET /v1/events/{event_id}/checkins", "POST /v1/checkins", "GET /v1/checkins/{checkin_id}", "DELETE /v1/checkins/{checkin_id}"}
+	atDoor := []string{"GET /v1/events/{event_id}/tickets", "GET /v1/events/{event_id}/door-list", "GET /v1/events/{event_id}/checkins", "POST /v1/checkins", "GET /v1/checkins/{checkin_id}", "DELETE /v1/checkins/{checkin_id}"}
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
 		if row.call == "GET /v1/live" {

@@ -137,6 +137,7 @@ var rights = []right{
 	{call: "GET /v1/tickets/{ticket}/code", ask: (*rightsWorld).ticketCode, want: everybody, only: "http"},
 	{call: "GET /v1/events/{event_id}/ticket-keys", ask: event("/ticket-keys"), want: everybody},
 	{call: "GET /v1/events/{event_id}/tickets", ask: event("/tickets"), want: "401 401   403 403 403   200 200 200 200   404 404 404", only: "http"},
+	{call: "GET /v1/events/{event_id}/door-list", ask: event("/door-list"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/checkins", ask: event("/checkins"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "POST /v1/checkins", ask: (*rightsWorld).scan, want: "401 401   403 403 403   403 201 201 201   403 409 409"},
 	{call: "GET /v1/checkins/{checkin_id}", ask: (*rightsWorld).checkin, want: "401 401   403 403 403   403 200 200 200   403 404 404"},

@@ -30,3 +30,12 @@ func (c *Ciphers) Ticket(group int, event, booking, code uint32) string {
 	encode(text[copy(text[:], ticketPrefix):], raw[:])
 	return string(text[:])
 }
+
+// TicketsFrom returns a text that sorts after the ticket ids of an event's earlier bookings, and before those of this booking and
+// all later ones.
+func TicketsFrom(group int, event, booking uint32) string {
+	var raw [plainLen + 2]byte // the whole number of digits
+	binary.BigEndian.PutUint32(raw[:], uint32(group)<<24|event)
+	binary.BigEndian.PutUint32(raw[4:], booking)
+	return ticketPrefix + Encoding.EncodeToString(raw[:])
+}

@@ -6,7 +6,7 @@ tags:
 
     ## Check in
 
-    A ticket can be checked in only once. If it is scanned concurrently, even at different doors, exactly one scan gets 201. The
+    A ticket can be checked in only once, unless it [leaves](#exit-and-re-entry). If it is scanned concurrently, even at different doors, exactly one scan gets 201. The
     others get 409 [`already_checked_in`](/docs/api/errors#already_checked_in) with the time and place of the check-in. This applies
     even seconds later at the same door, because two people can carry copies of the same code.
 
@@ -15,6 +15,26 @@ tags:
 
     A check-in carries over when a booking is [moved](/docs/api/bookings#move-a-booking-to-other-seats): the ticket for the new seat
     is checked in too. Tickets for a cancelled event are rejected.
+
+    ## Exit and re-entry
+
+    A scan with `"exit": true` records that the holder has left, and lets the ticket in once more. The next check-in has
+    `reentry`. [The counts](#count-check-ins) tell who has come (`checked_in`) from who is there now (`inside`). A ticket's
+    `checked_in_at` stays the time of its first entry. [Undo](#undo-a-check-in) takes back an entry or an exit. Exits need
+    [cluster version](/docs/operations/upgrade) 14.
+
+    The scans of a ticket are ordered by when they were made, not by when they arrive. In whatever order offline doors send theirs,
+    the ticket is inside if its newest scan was at an entrance.
+
+    | scan | result |
+    |---|---|
+    | an entry, with an exit between it and each other entry | 201 |
+    | an entry without such an exit | 409 `already_checked_in`, which names the other entry |
+    | the same, with `scanned_at` | 409 too, but the scan is kept. If the missing exit arrives, it counts as a re-entry, and a retry gets 201 |
+    | an exit of a ticket that is not inside | 201 with `not_inside`, since an offline door may still have the entry |
+    | an exit of a ticket that came in, and has ended since | 201. It cannot come in again |
+
+    Usher keeps a ticket's first entry and its newest scans, 200 in all.
 
     ## Offline scanning
 
@@ -38,6 +58,9 @@ tags:
     Tickets do not expire, and a signature remains valid after cancellation. Scanners should therefore reject any `ticket_id` that
     is not in the list, and record the tickets they admit. Once back online, send those scans with `scanned_at`. A 409 then
     identifies a ticket that was used at two doors.
+
+    A scanner that is mostly online can do better with the [door list](#keep-a-scanners-list-current). It fetches only what has
+    changed, and tells a ticket that was sold after the last download from one that has ended.
 
     ## A key for scanners
 
@@ -150,6 +173,33 @@ paths:
             application/vnd.openxmlformats-officedocument.spreadsheetml.sheet: {schema: {type: string, format: binary}}
             text/html: {schema: {type: string}}
       x-errors: [unknown_event, unknown_section, not_acceptable]
+  /v1/events/{event_id}/door-list:
+    get:
+      operationId: doorList
+      tags: [At the door]
+      x-right: read-door
+      summary: Keep a scanner's list current
+      description: |
+        Returns the event's bookings with their valid tickets, names and newest scans, but no email addresses, holders or
+        payments. Follow `next` while `more` is set. Then keep `next`, and ask with it every few seconds: the response has only the
+        bookings that have changed since. Each replaces the scanner's copy, and one without tickets has been cancelled.
+
+        If a ticket has a valid signature and is not in the copy, compare its id with `sold_after`, character by character. An id
+        that sorts after it was sold since. Any other has ended, or has replaced a listed one since.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {name: after, in: query, description: 'The `next` cursor from the previous response.', schema: {type: string}}
+      - {name: limit, in: query, description: 'The page ends with the booking that reaches this many tickets.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: name, in: query, description: 'Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is found only in its first event. Not with `after`.', schema: {type: string}}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: A page of bookings.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DoorList'}
+              example: {items: [{booking_id: book_9x2m, buyer_name: Ada Lovelace, tickets: [{ticket_id: tkt_4h8w, event_id: 'metalist:2030-05-01:19:30', seat_id: west-1-1-1, section: west-1, row: '1', number: '1', category: premium, checked_in_at: '2030-05-01T18:40:11Z', last_scan: {at: '2030-05-01T18:40:11Z', door: north}}]}], next: AQx7, reset: true, sold_after: tkt_4h90}
+      x-errors: [unknown_event]
   /v1/events/{event_id}/checkins:
     get:
       operationId: checkins
@@ -158,13 +208,14 @@ paths:
       summary: Count check-ins
       parameters:
       - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
           description: The counts.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CheckinCounts'}
-              example: {event_id: 'metalist:2030-05-01:19:30', tickets: 38112, checked_in: 20415, doors: [{door: north, checked_in: 12007}, {door: south, checked_in: 8408}]}
+              example: {event_id: 'metalist:2030-05-01:19:30', tickets: 38112, checked_in: 20415, inside: 20302, doors: [{door: north, checked_in: 12007}, {door: south, checked_in: 8408}]}
       x-errors: [unknown_event]
   /v1/checkins:
     post:
@@ -172,7 +223,7 @@ paths:
       tags: [At the door]
       x-right: check-in
       summary: Check a ticket in
-      description: '[Checks in](#check-in) a ticket, provided that its booking still includes the seat or place.'
+      description: '[Checks in](#check-in) a ticket, provided that its booking still includes the seat or place. With `exit`, it [lets the ticket out](#exit-and-re-entry).'
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
@@ -183,7 +234,7 @@ paths:
             example: {ticket: eyJhbGciOiJFZERTQSIs…, door: north}
       responses:
         '201':
-          description: The ticket is checked in, and the person may enter.
+          description: The person may enter, or the exit is recorded.
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -210,7 +261,7 @@ paths:
       tags: [At the door]
       x-right: check-in
       summary: Undo a check-in
-      description: 'Allows the ticket to be checked in again, for example after the person has left. The operation is idempotent.'
+      description: 'Takes a mistaken scan back. After an entry, the ticket can be checked in again. After an exit, it is inside again. The operation is idempotent.'
       parameters:
       - {$ref: '#/components/parameters/CheckinID'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -273,13 +324,60 @@ components:
         order_reference: {type: string, description: 'The shop''s order number.'}
         checked_in_at: {type: string, format: date-time, description: Absent if the ticket is not checked in.}
         door: {type: string, description: Where the ticket was checked in.}
+        left_at: {type: string, format: date-time, description: 'When the ticket [left](#exit-and-re-entry), if it has not come in since.'}
+    DoorList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/DoorBooking'}}
+        next: {type: string, description: 'Pass this as `after` to get the next page or, after the last one, later changes. Absent with `name`.'}
+        more: {type: boolean, description: The next page is there already.}
+        reset: {type: boolean, description: 'The list begins again, so empty the copy first. Set on the first page, and after a change of the chart or a restore.'}
+        sold_after: {type: string, description: 'On the last page. The ids of tickets that are sold later sort after it, and all others before it.'}
+        cancelled: {type: boolean, description: 'The event is cancelled, so no ticket admits.'}
+        section_names: {type: object, additionalProperties: {type: string}, description: 'With `reset`: the display names of sections, by `section`. An unnamed section has an empty one.'}
+        area_names: {type: object, additionalProperties: {type: string}, description: 'With `reset`: the names of standing areas, by `area_id`.'}
+    DoorBooking:
+      type: object
+      description: What door staff may know of a booking.
+      required: [booking_id, tickets]
+      properties:
+        booking_id: {type: string}
+        booking_code: {type: string, description: 'The booking''s [short code](/docs/api/bookings#booking-codes).'}
+        buyer_name: {type: string}
+        tickets: {type: array, description: The valid tickets., items: {$ref: '#/components/schemas/DoorTicket'}}
+    DoorTicket:
+      type: object
+      description: A valid ticket with its newest scan.
+      required: [ticket_id, event_id]
+      properties:
+        ticket_id: {type: string}
+        event_id: {$ref: '#/components/schemas/EventID'}
+        seat_id: {type: string, description: Set for a seat.}
+        area_id: {type: string, description: Set for a place in a standing area.}
+        section: {type: string}
+        row: {type: string}
+        number: {type: string}
+        category: {type: string}
+        ticket_type: {type: string, description: 'For example, `child`. Absent if the ticket has no type.'}
+        name: {type: string, description: 'The attendee''s name, from the booking''s `names`.'}
+        checked_in_at: {type: string, format: date-time, description: The time of the first entry.}
+        last_scan:
+          type: object
+          description: The newest entry or exit.
+          required: [at]
+          properties:
+            at: {type: string, format: date-time}
+            door: {type: string}
+            exit: {type: boolean}
     CheckinCounts:
       type: object
       required: [event_id, tickets, checked_in, doors]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
         tickets: {type: integer, description: The number of currently valid tickets.}
-        checked_in: {type: integer, description: 'The number of check-ins, including tickets that were later cancelled.'}
+        checked_in: {type: integer, description: 'The number of tickets that have come in, including those that have left or were later cancelled.'}
+        inside: {type: integer, description: 'How many of these have not [left](#exit-and-re-entry). Earlier releases omit it.'}
         doors:
           type: array
           items:
@@ -287,7 +385,7 @@ components:
             required: [door, checked_in]
             properties:
               door: {type: string, description: Empty for check-ins that did not name a door.}
-              checked_in: {type: integer}
+              checked_in: {type: integer, description: The number of tickets that first came in at this door.}
     CheckinRequest:
       type: object
       additionalProperties: false
@@ -296,10 +394,11 @@ components:
         ticket: {type: string, minLength: 1, description: 'The scanned text, or a manually entered `ticket_id`.'}
         door: {type: string, maxLength: 64, description: The name of the door.}
         event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.'}
+        exit: {type: boolean, default: false, description: 'The holder [leaves](#exit-and-re-entry).'}
         scanned_at: {type: string, description: 'The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door''s list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.'}
     Checkin:
       type: object
-      description: The check-in of a ticket.
+      description: An entry or an exit of a ticket.
       required: [ticket_id, event_id, checkin_id, booking_id, checked_in_at]
       properties:
         ticket_id: {type: string}
@@ -315,6 +414,9 @@ components:
         checkin_id: {type: string}
         booking_id: {type: string}
         door: {type: string}
-        checked_in_at: {type: string, format: date-time}
+        checked_in_at: {type: string, format: date-time, description: The time of this scan.}
+        exit: {type: boolean, description: The holder has left.}
+        reentry: {type: boolean, description: The ticket had come in before.}
+        not_inside: {type: boolean, description: 'With `exit`: as far as the server knows, the ticket was not inside.'}
         undone_at: {type: string, format: date-time, description: Absent unless the check-in was undone.}
         scanner_fault: {type: string, description: 'What staff should correct, if the ticket was typed with [the wrong keyboard layout](/docs/guides/door#if-the-scanner-has-the-wrong-keyboard-layout) or Caps Lock. Only in the response to the check-in.'}

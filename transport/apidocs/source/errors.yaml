@@ -626,7 +626,7 @@ already_checked_in:
   title: The ticket is already checked in
   group: At the door
   cause: 'The ticket was checked in at `checked_in_at`, at the entrance named in `door`. This may be only seconds ago, because two people can carry copies of the same code.'
-  do: 'Check the person and the time of the check-in. To readmit someone who has left, first undo the check-in `checkin_id`.'
+  do: 'Check the person and the time of the check-in. To let people come back, [scan their exit](/docs/api/door#exit-and-re-entry). If the check-in was a mistake, undo `checkin_id`.'
   fields: {checkin_id: chk_2m9d, event_id: 'metalist:2030-05-01:19:30', checked_in_at: '2030-05-01T18:40:11Z', door: north}
 ticket_ended:
   status: 409

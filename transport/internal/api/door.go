@@ -41,6 +41,7 @@ func (a *API) doorRoutes() []Route {
 	tickets := backend.Method(e, "SignedTickets", e.Core.SignedTickets)
 	keys := backend.Method(e, "TicketKeys", e.Core.TicketKeys)
 	counts := backend.Method(e, "Checkins", e.Core.Checkins)
+	list := backend.Method(e, "DoorList", e.Core.DoorList)
 	checkIn := backend.Method(e, "CheckIn", e.Core.CheckIn)
 	undo := backend.Method(e, "UndoCheckin", e.Core.UndoCheckin)
 	return []Route{
@@ -49,6 +50,7 @@ func (a *API) doorRoutes() []Route {
 		// Whoever has a ticket may see its code, as with a paper ticket.
 		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, d.drawCode, parts.AsIs).Long().Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, d.listGuests, parts.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, list, parts.OK).Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, parts.ReadID("event_id"), counts, parts.OK),
 		dispatch.Define("POST", "/v1/checkins", access.CheckIn, d.ticketInScope, readCheckin, checkIn, checkinCreated),
 		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, d.checkinInScope, parts.ReadID("checkin_id"), d.checkinByID, checkinReply),
@@ -92,6 +94,7 @@ func readCheckin(c *Request) engine.CheckinRequest {
 	if at := body.TimeIn("scanned_at", ""); at != nil {
 		r.ScannedAt = *at
 	}
+	r.Exit = body.Flag("exit", false)
 	c.Uses(dispatch.CheckIn)
 	r.IdempotencyKey = c.IdempotencyKey()
 	return r
@@ -140,6 +143,14 @@ func (d door) drawCode(ctx context.Context, r codeRequest) (Response, error) {
 		image = code.SVG()
 	}
 	return Response{Status: http.StatusOK, Type: r.media, Header: http.Header{"Cache-Control": {"private, max-age=300"}}, Body: image}, nil
+}
+
+func readDoorListQuery(c *Request) engine.DoorListQuery {
+	q := c.Query()
+	query := engine.DoorListQuery{EventID: c.Path("event_id"), Name: q.Text("name")}
+	query.After, query.Limit = q.Page()
+	c.Consistency()
+	return query
 }
 
 func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {

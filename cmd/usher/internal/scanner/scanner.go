@@ -28,11 +28,12 @@ const (
 	scansFile = "scans.ndjson"
 )
 
-// Scan is a ticket with which somebody came in.
+// Scan is a ticket with which somebody came in or left.
 type Scan struct {
 	Ticket string    `json:"ticket"`
 	Door   string    `json:"door,omitempty"`
 	At     time.Time `json:"scanned_at"`
+	Exit   bool      `json:"exit,omitempty"`
 	// Listed is the ticket as the list had it. Scans of older releases lack it.
 	Listed engine.Ticket `json:"listed,omitzero"`
 }
@@ -158,20 +159,20 @@ func (s *Scanner) idIn(text string) (string, error) {
 	return said.ID, nil
 }
 
-// CheckIn lets somebody in, or returns a *RefusedError. Other errors mean that the scan could not be stored.
-func (s *Scanner) CheckIn(text, door string) (*engine.Checkin, error) {
+// CheckIn lets somebody in or out, or returns a *RefusedError. Other errors mean that the scan could not be stored.
+func (s *Scanner) CheckIn(text, door string, exit bool) (*engine.Checkin, error) {
 	text, fault := keyboard.Recover(strings.TrimSpace(text))
-	g, err := s.admit(text, door)
+	g, err := s.admit(text, door, exit)
 	switch refused, ok := errors.AsType[*RefusedError](err); {
 	case ok && fault != "":
 		return nil, &RefusedError{fmt.Sprintf("%s; %s", refused.Why, fault)}
 	case err != nil:
 		return nil, err
 	}
-	return &engine.Checkin{Ticket: g.Ticket, ScannerFault: fault}, nil
+	return &engine.Checkin{Ticket: g.Ticket, Exit: exit, ScannerFault: fault}, nil
 }
 
-func (s *Scanner) admit(text, door string) (*engine.Guest, error) {
+func (s *Scanner) admit(text, door string, exit bool) (*engine.Guest, error) {
 	id, err := s.idIn(text)
 	if err != nil {
 		return nil, err
@@ -180,14 +181,14 @@ func (s *Scanner) admit(text, door string) (*engine.Guest, error) {
 	switch {
 	case g == nil:
 		return nil, &RefusedError{"the ticket is not in the list: it was cancelled or moved, or sold after the list was made"}
-	case g.CheckedInAt != nil:
+	case !exit && g.CheckedInAt != nil && g.LeftAt == nil:
 		where := ""
 		if g.Door != "" {
 			where = " at " + g.Door
 		}
 		return nil, &RefusedError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*g.CheckedInAt)))}
 	}
-	scan := Scan{Ticket: text, Door: door, At: s.now().UTC(), Listed: g.Ticket}
+	scan := Scan{Ticket: text, Door: door, At: s.now().UTC(), Exit: exit, Listed: g.Ticket}
 	line, err := json.Marshal(scan)
 	if err != nil {
 		return nil, err
@@ -199,4 +200,10 @@ func (s *Scanner) admit(text, door string) (*engine.Guest, error) {
 	return g, nil
 }
 
-func (s *Scanner) enter(g *engine.Guest, scan Scan) { g.CheckedInAt, g.Door = &scan.At, scan.Door }
+func (s *Scanner) enter(g *engine.Guest, scan Scan) {
+	if scan.Exit {
+		g.LeftAt = &scan.At
+	} else {
+		g.CheckedInAt, g.Door, g.LeftAt = &scan.At, scan.Door, nil
+	}
+}

@@ -24,13 +24,14 @@ import (
 type CheckinCmd struct {
 	Scan  checkinScanCmd  `cmd:"" help:"Check tickets in, reading them line by line, as scanners type them."`
 	Send  checkinSendCmd  `cmd:"" help:"Upload the check-ins that were scanned offline."`
-	Undo  checkinUndoCmd  `cmd:"" help:"Undo a check-in, so that the ticket is valid again."`
+	Undo  checkinUndoCmd  `cmd:"" help:"Undo a check-in, so that the ticket is valid again, or an exit."`
 	Count checkinCountCmd `cmd:"" help:"Show how many people have checked in, by door."`
 }
 
 type checkinScanCmd struct {
 	Event   string `placeholder:"ID" help:"The event at this door. Tickets for other events are refused."`
 	Door    string `placeholder:"NAME" help:"The name of this door."`
+	Exit    bool   `help:"Scan the people who leave, so that their tickets admit once more."`
 	Offline string `placeholder:"DIR" help:"Work without a server, from the directory that usher tickets download created."`
 	client.ServerFlag
 }
@@ -44,7 +45,7 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 			return fmt.Errorf("--offline: %w", err)
 		}
 		defer s.Close()
-		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) { return s.CheckIn(text, c.Door) }
+		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) { return s.CheckIn(text, c.Door, c.Exit) }
 	}
 	if err != nil {
 		return err
@@ -60,7 +61,11 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 		var problem *client.Problem
 		switch {
 		case err == nil:
-			t.Line("IN  %s", withCheckin(placeOf(&in.Ticket), in.CheckinID))
+			way := "IN "
+			if in.Exit {
+				way = "OUT"
+			}
+			t.Line("%s %s", way, withCheckin(placeOf(&in.Ticket), in.CheckinID))
 			if in.ScannerFault != "" {
 				t.Notef("warning: %s", in.ScannerFault)
 			}
@@ -85,7 +90,7 @@ func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checki
 		return nil, err
 	}
 	return func(ctx context.Context, text string) (*engine.Checkin, error) {
-		return postCheckin(ctx, server.Keyed(rand.Text()), checkinBody{Ticket: text, Door: c.Door, Event: c.Event})
+		return postCheckin(ctx, server.Keyed(rand.Text()), checkinBody{Ticket: text, Door: c.Door, Event: c.Event, Exit: c.Exit})
 	}, nil
 }
 
@@ -94,6 +99,7 @@ type checkinBody struct {
 	Door    string    `json:"door,omitempty"`
 	Event   string    `json:"event_id,omitempty"`
 	Scanned time.Time `json:"scanned_at,omitzero"`
+	Exit    bool      `json:"exit,omitempty"`
 }
 
 func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engine.Checkin, error) {
@@ -138,7 +144,7 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *term.Term) error {
 	refused, local := 0, scanner.VenueTime(c.Folder)
 	for _, s := range scans {
 		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
-		in, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At})
+		in, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At, Exit: s.Exit})
 		var problem *client.Problem
 		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
 			refused++
@@ -160,8 +166,13 @@ type checkinUndoCmd struct {
 
 // Run undoes the check-in. Undoing it again changes nothing.
 func (c *checkinUndoCmd) Run(ctx context.Context, t *term.Term) error {
-	if _, err := client.Send(ctx, c, client.Delete("/v1/checkins/"+url.PathEscape(c.Checkin)), nil); err != nil {
+	var undone engine.Checkin
+	if _, err := client.Send(ctx, c, client.Delete("/v1/checkins/"+url.PathEscape(c.Checkin)), &undone); err != nil {
 		return err
+	}
+	if undone.Exit {
+		t.Printf("%s undone: the exit no longer counts\n", c.Checkin)
+		return nil
 	}
 	t.Printf("%s undone: the ticket is valid again\n", c.Checkin)
 	return nil
@@ -177,9 +188,18 @@ func (c *checkinCountCmd) Run(ctx context.Context, t *term.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCounts)
 }
 
-func printCounts(t *term.Term, counts *engine.CheckinCounts) {
+// checkinCounts tells a server that does not count who is inside from one that counts nobody.
+type checkinCounts struct {
+	engine.CheckinCounts
+	Inside *int `json:"inside,omitempty"`
+}
+
+func printCounts(t *term.Term, counts *checkinCounts) {
 	t.Printf("%d checked in, %d tickets are valid\n", counts.CheckedIn, counts.Tickets)
 	for _, d := range counts.Doors {
 		t.Line("%7d  %s", d.CheckedIn, cmp.Or(d.Door, "(no door named)"))
+	}
+	if inside := counts.Inside; inside != nil && *inside < counts.CheckedIn {
+		t.Printf("%d inside, %d have left\n", *inside, counts.CheckedIn-*inside)
 	}
 }
