@@ -221,6 +221,7 @@ type PayoutRequest struct {
 	Method         string // only the refunds of payments by this method; empty: all
 	Amount         *Money // what the caller pays out, which must be all that is owed; nil: not checked
 	By             string // who pays it out, as BookRequest.Seller
+	With           string // "cash" or "card"; empty: by the method of each payment
 	IdempotencyKey string
 }
 
@@ -228,19 +229,24 @@ type PayoutRequest struct {
 // error if nothing is owed. Errors: ErrBookingChanged if another amount is owed, ErrUnknownBooking, *InvalidError, idempotency
 // errors, and consensus errors.
 func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	with, err := billing.Tender(r.With)
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), err)
 	if err != nil {
 		return Booking{}, err
+	}
+	fields := []string{r.BookingID, r.Method, fmt.Sprint(r.Amount), r.By}
+	if r.With != "" {
+		fields = append(fields, "with "+r.With)
 	}
 	by, err := e.payments.Seller(identityFrom(ctx), "by", r.By)
 	if err != nil {
 		return Booking{}, err
 	}
 	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: []string{r.BookingID, r.Method, fmt.Sprint(r.Amount), r.By}, Optimistic: true,
+		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: fields, Optimistic: true,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.PayOut{Event: ref.No, Booking: n, Key: key}
-			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by) })
+			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by, with) })
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 			b, err := readBooking(ctx, ref, n, txn.AsIs, false)

@@ -34,6 +34,8 @@ type Entry struct {
 	Voucher   string    `json:"voucher,omitempty"`    // of the sale: the code that was used
 	PaidOutAt time.Time `json:"paid_out_at,omitzero"` // of a refund that was made without a provider
 	PaidOutBy string    `json:"paid_out_by,omitempty"`
+	// PaidOutWith is "cash" or "card" if whoever paid the refund out has said so. Otherwise it was paid out by Method.
+	PaidOutWith string `json:"paid_out_with,omitempty"`
 }
 
 // Type says what an entry does.

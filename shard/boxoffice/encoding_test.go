@@ -36,6 +36,7 @@ var encodings = []struct {
 	{&LimitHolds{Event: 1, IfVersion: 2, Limits: inventory.HoldLimits{Life: 3, BuyerSeats: 4}}, "01020304"},
 	{&DropCharts{Sums: shard.Sums{{3}}}, "0103"},
 	{&ChangeVouchers{Event: 1, IfVersion: 2, Limit: 3, List: []Voucher{{Code: "A", InSettings: true, Withdrawn: true, Uses: 4, Percent: 5, Amount: 6, Currency: [3]byte{'E', 'U', 'R'}}}, Key: inventory.Key{Hash: [16]byte{7}}}, "010203010a0000000141010104050c45555207"},
+	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Reason: journal.InCash, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030408000a016106"},
 	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
 	{&ChangeVouchers{List: []Voucher{{Code: "A", Limits: VoucherLimits{Until: 1, Tickets: 3, PerUse: 4}}}}, "000000010d00000001410000000000000000020304"},
 	{&SetPartyTerms{Event: 1, Party: 2, Terms: Terms{Events: []EventTerms{{

@@ -21,9 +21,17 @@ type PayOut struct {
 	Key            inventory.Key
 }
 
-var opPayOut = opcode.Define[PayOut](opcode.Op{Number: 90, Since: shard.TicketsVersion, Office: true})
+var (
+	opPayOut       = opcode.Define[PayOut](opcode.Op{Number: 90, Since: shard.TicketsVersion, Office: true})
+	opPayOutTender = opcode.Define[PayOut](opcode.Op{Number: 195, Since: shard.ConsoleVersion, Office: true}) // says how it was paid out
+)
 
-func (*PayOut) Op() *opcode.Op { return opPayOut }
+func (c *PayOut) Op() *opcode.Op {
+	if slices.ContainsFunc(c.Payouts, func(e journal.Entry) bool { return e.NamesTender() }) {
+		return opPayOutTender
+	}
+	return opPayOut
+}
 
 func (c *PayOut) Fields(f *fields.Fields) {
 	f.U32(&c.Event)

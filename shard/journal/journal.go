@@ -28,7 +28,7 @@ const (
 	Covered Kind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry counts no more
 )
 
-// Reason says why money is refunded or kept.
+// Reason says why money is refunded or kept, or how it was paid out.
 type Reason uint8
 
 // The reasons. The numbers are in snapshots and never change.
@@ -36,13 +36,17 @@ const (
 	ForCancellation Reason = 1
 	ForMove         Reason = 2 // or another change of tickets
 	ForResale       Reason = 3
+
+	// A Payout may have one of these, from cluster version 14 on.
+	InCash Reason = 4
+	ByCard Reason = 5
 )
 
 // Entry is a fact about one payment.
 type Entry struct {
 	Payment uint32 // the number of its booking record
 	Kind    Kind
-	Reason  Reason // only for Refund and Kept
+	Reason  Reason // 0 for Covered, and for a Payout by the method of the payment
 	Amount  int64  // minor units, above 0
 	At      int64  // unix ms
 	// A Payout settles, and Covered replaces, Amount of the payment's refunds, after the first From minor units of them.
@@ -54,7 +58,7 @@ type Entry struct {
 func (e *Entry) Fields(f *fields.Fields) {
 	f.U32(&e.Payment)
 	fields.Enum(f, &e.Kind, Covered)
-	fields.Enum(f, &e.Reason, ForResale)
+	fields.Enum(f, &e.Reason, ByCard)
 	f.I64(&e.Amount)
 	f.I64(&e.At)
 	f.I64(&e.From)
@@ -63,8 +67,15 @@ func (e *Entry) Fields(f *fields.Fields) {
 
 // Valid reports whether the entry's values are in range.
 func (e *Entry) Valid() bool {
-	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && (e.Reason == 0) == (e.Kind >= Payout) && len(e.By) <= MaxName
+	reasonFits := (e.Reason == 0) == (e.Kind >= Payout)
+	if e.NamesTender() {
+		reasonFits = e.Kind == Payout
+	}
+	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && reasonFits && len(e.By) <= MaxName
 }
+
+// NamesTender reports whether the entry says how money was paid out.
+func (e *Entry) NamesTender() bool { return e.Reason == InCash || e.Reason == ByCard }
 
 // Sum adds up the entries of one kind.
 func Sum(entries iter.Seq[*Entry], kind Kind) (amount int64) {

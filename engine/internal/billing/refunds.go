@@ -110,7 +110,7 @@ func (r *refunds) payOut(p *journal.Entry) {
 		}
 		e := &r.entries[i]
 		if p.From <= from {
-			e.State, e.PaidOutAt, e.PaidOutBy = ledger.Succeeded, localtime.FromLog(p.At), p.By
+			e.State, e.PaidOutAt, e.PaidOutBy, e.PaidOutWith = ledger.Succeeded, localtime.FromLog(p.At), p.By, tenders[p.Reason]
 		}
 		from += e.Amount
 	}
@@ -127,15 +127,30 @@ func (r *refunds) debt(payment uint32) journal.Entry {
 	return p
 }
 
+var tenders = map[journal.Reason]string{journal.InCash: "cash", journal.ByCard: "card"}
+
+// Tender returns how the journal records a way of paying out; 0 for the empty name.
+func Tender(name string) (journal.Reason, error) {
+	for reason, known := range tenders {
+		if known == name {
+			return reason, nil
+		}
+	}
+	if name != "" {
+		return 0, input.Invalid("with", "%q is not cash or card", name)
+	}
+	return 0, nil
+}
+
 // PlanPayout fills in the command that settles what is owed for payments by a method; empty: by any. amount may be nil.
-func PlanPayout(v txn.View, cmd *boxoffice.PayOut, method string, amount *payment.Money, by string) error {
+func PlanPayout(v txn.View, cmd *boxoffice.PayOut, method string, amount *payment.Money, by string, with journal.Reason) error {
 	if !v.Seats().BookingIsShown(v.No, cmd.Booking) {
 		return inventory.ErrUnknownBooking
 	}
 	a := AccountOf(v, cmd.Booking)
 	var owed payment.Money
 	for _, d := range a.Debts {
-		if d.Payout.By = by; method == "" || method == d.Method {
+		if d.Payout.By, d.Payout.Reason = by, with; method == "" || method == d.Method {
 			cmd.Payouts, owed = append(cmd.Payouts, d.Payout), *Money(owed.Amount+d.Payout.Amount, a.Currency)
 		}
 	}

@@ -175,7 +175,7 @@ func readPayout(c *Request) engine.PayoutRequest {
 	body := c.Body()
 	return engine.PayoutRequest{
 		BookingID: c.Path("booking_id"), Method: body.OptionalText("method"), Amount: optionalMoney(body, "amount"), By: body.OptionalText("by"),
-		IdempotencyKey: c.IdempotencyKey(),
+		With: body.OptionalText("with"), IdempotencyKey: c.IdempotencyKey(),
 	}
 }
 

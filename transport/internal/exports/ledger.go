@@ -29,7 +29,7 @@ func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 var entryColumns = slices.Concat([]string{
 	"booking_id", "event_id", "order_reference", "at", "type", "reason", "state", "method", "payment_id", "seller", "voucher",
 	"paid_out_at", "paid_out_by", "currency", "amount",
-}, totalColumns, []string{"at_local", "paid_out_local"})
+}, totalColumns, []string{"at_local", "paid_out_local", "paid_out_with"})
 
 // Ledgers writes the head of a sheet with a row for each entry of the bookings' ledgers, and returns a writer for them. Each row
 // has what it adds to the totals, so that any selection of rows can be added up.
@@ -48,7 +48,7 @@ func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error
 			all = append(all, slices.Concat([]any{
 				b.BookingID, e.EventID, b.OrderReference, timeCell(&e.At), e.Type, e.Reason, e.State, e.Method, e.PaymentID, e.Seller, e.Voucher,
 				timeCell(&e.PaidOutAt), e.PaidOutBy, l.Currency, engine.Money{Amount: e.Amount, Currency: l.Currency},
-			}, totals(ledger.New(l.Currency, l.Entries[i:i+1])), local))
+			}, totals(ledger.New(l.Currency, l.Entries[i:i+1])), local, []any{e.PaidOutWith}))
 		}
 		return all, nil
 	})

@@ -3,6 +3,7 @@ package sales
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -25,13 +26,14 @@ type bookingsPayOutCmd struct {
 	Amount  string `env:"-" placeholder:"AMOUNT" help:"What you pay, e.g. 20.00EUR. Nothing is recorded if another amount is owed."`
 	Method  string `env:"-" placeholder:"NAME" help:"Only the refunds of payments by this method, e.g. cash or imported."`
 	By      string `placeholder:"NAME" help:"Who pays, e.g. 'till 2'. Default: the name of your key."`
+	With    string `env:"-" placeholder:"cash|card" help:"How you pay. Default: as the buyer has paid."`
 	client.WriteFlags
 }
 
 // Run records the payout, and prints the ledger.
 func (c *bookingsPayOutCmd) Run(ctx context.Context, t *term.Term) error {
 	body := map[string]any{}
-	for field, text := range map[string]string{"method": c.Method, "by": c.By} {
+	for field, text := range map[string]string{"method": c.Method, "by": c.By, "with": c.With} {
 		if text != "" {
 			body[field] = text
 		}
@@ -64,6 +66,9 @@ func printLedger(t *term.Term, b *engine.Booking) {
 	text := func(amount int64) string { return engine.Money{Amount: amount, Currency: l.Currency}.String() }
 	table := term.Table{Header: "TIME\tTYPE\tREASON\tAMOUNT\tSTATE\tMETHOD\tSELLER\tPAID OUT BY"}
 	for _, e := range l.Entries {
+		if e.PaidOutWith != "" {
+			e.PaidOutBy = strings.TrimSpace(e.PaidOutBy + " (" + e.PaidOutWith + ")")
+		}
 		table.Add(t.Time(b.EventID, e.At), e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy)
 	}
 	table.Print(t)
