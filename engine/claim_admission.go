@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/replicas"
@@ -47,6 +48,10 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	}
 	a, token := claimAdmission{ok: true, shown: true}, r.AdmissionToken
 	switch {
+	case r.AtCounter && c.slab != nil:
+		err = errMustWait // ctx is not the caller's
+	case r.AtCounter && identityFrom(ctx).May(access.Run):
+		a.shown = false
 	case token == "":
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
 	case c.slab != nil && (c.e.cfg.Admission != nil || ref.Room.Load() == nil):

@@ -60,6 +60,10 @@ type HoldRequest struct {
 	// same Best, and all events the same chart.
 	SameSeats bool
 
+	// AtCounter is for staff who serve a customer in person: the claim needs no admission to a waiting room. It needs the
+	// permission to run sales.
+	AtCounter bool
+
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. The same request with the same key returns the
 	// original response, for 24 h of log time.
 	IdempotencyKey string

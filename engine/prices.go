@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/billing"
@@ -78,6 +79,7 @@ type QuoteRequest struct {
 
 	HolderID       string // optional; AdmissionToken must then be theirs
 	AdmissionToken string // needed for an event with a waiting room, if NeedsAdmission
+	AtCounter      bool
 }
 
 // NeedsAdmission reports whether the quote tells more than the event's public prices do: whether a code or a key is right, or
@@ -139,9 +141,9 @@ func (e *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err error)
 func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) (q Quote, err error) {
 	wanted := HoldRequest{
 		EventID: ref.ID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
-		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken,
+		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter,
 	}
-	if ref.Gated && r.NeedsAdmission() && c.e.cfg.Admission != nil {
+	if ref.Gated && r.NeedsAdmission() && c.e.cfg.Admission != nil && !(r.AtCounter && identityFrom(ctx).May(access.Run)) {
 		return q, fmt.Errorf("%w: %s checks admissions only when seats are held", ErrAdmissionRequired, ref.ID)
 	} else if r.NeedsAdmission() {
 		if err := c.admit(ctx, ref, &wanted); err != nil {

@@ -110,6 +110,9 @@ var rights = []right{
 	{call: "POST /v1/reservations", about: "a ticket for staff", ask: (*rightsWorld).claimForStaff, want: "401 401   400 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "for 45 days", ask: (*rightsWorld).claimForLong, want: "401 401   400 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations/{hold_id}/extend", about: "by 45 days", ask: hold("/extend", `{"ttl_seconds":3888000,"fencing_token":%d}`), want: "401 401   400 404 404   403 200 200 200   403 404 404"},
+	{call: "GET /v1/counter", ask: path("/v1/counter"), want: "401 401   403 403 403   403 200 200 200   403 200 200"},
+	{call: "POST /v1/counter/reservations", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/reservations", body: w.claim().body} }, want: "401 401   403 403 403   403 201 201 201   403 404 404"},
+	{call: "POST /v1/counter/quotes", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/quotes", body: w.claim().body} }, want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "POST /v1/quotes", ask: (*rightsWorld).quote, want: "401 401   200 403 404   403 200 200 200   403 404 404", idle: true},
 	{call: "PATCH /v1/reservations/{hold_id}", ask: hold("", `{"reprice":true}`), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
 	{call: "GET /v1/reservations/{hold_id}", ask: hold("", ""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
@@ -268,7 +271,7 @@ func TestWhoMayCall(t *testing.T) {
 // needsOperator reports whether a call that the row's buyer may not make changes something. The audit log must have it.
 func (r right) needsOperator() bool {
 	buyer := strings.Fields(r.want)[slices.Index(rightsColumns, "buyer")]
-	return (buyer == "400" || buyer == "403") && r.call != "POST /v1/admissions" // which only verifies
+	return (buyer == "400" || buyer == "403") && r.call != "POST /v1/admissions" && r.call != "POST /v1/counter/quotes" // which only read
 }
 
 // TestNamingAHolderDoesNotAvoidTheAudit makes each change that needs an operator, for a holder.

@@ -34,6 +34,7 @@ var retriedWrites = []retriedWrite{
 	{"reserve", "POST", "/v1/reservations", wants(`"seat_ids":["s10"]`), "hold_id"},
 	{"reserve", "POST", "/v1/reservations", wants(`"seats":[{"seat_id":"s12","ticket_type":"child"}],"voucher":"TEN"`), "hold_id"},
 	{"reserve", "POST", "/v1/reservations", wants(`"areas":[{"area_id":"pit","quantity":2}]`), "hold_id"},
+	{"reserveAtCounter", "POST", "/v1/counter/reservations", wants(`"areas":[{"area_id":"pit","quantity":1}]`), "hold_id"},
 	{"changeHold", "PATCH", "/v1/reservations/{standing}", `{"areas":[{"area_id":"pit","quantity":3,"ticket_types":{"child":1}}],"voucher":"TEN"}`, "hold_id"},
 	{"extend", "POST", "/v1/reservations/{hold}/extend", `{"fencing_token":{token},"ttl_seconds":120}`, "expires_at"},
 	{"book", "POST", "/v1/bookings", `{"hold_id":"{hold}","payment":{"method":"external","reference":"1"},"names":{"s8":"Ann"}}`, "booking_id"},

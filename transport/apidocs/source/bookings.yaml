@@ -40,7 +40,7 @@ tags:
     ### Cash and cards at a counter
 
     `cash` and `card` work like `external`, but need no `reference`: `"payment": {"method": "cash"}`. They keep the cash drawer and the
-    card terminal apart in the [ledger](#the-ledger).
+    card terminal apart in the [ledger](#the-ledger). See [Counter and till](/docs/api/counter).
 
     ### Cards with Stripe
 
@@ -1081,6 +1081,7 @@ components:
         voucher: {type: string, description: 'For the payment of the sale: the voucher that was used.'}
         paid_out_at: {type: string, format: date-time, description: 'When a [payout](#record-a-payout) was recorded, or an operator [resolved the refund manually](/docs/operations/payments#resolve-a-payment-manually).'}
         paid_out_by: {type: string}
+        paid_out_with: {type: string, enum: [cash, card], description: 'How the refund was paid out, if the payout says so. Otherwise it was by `method`.'}
     PayoutRequest:
       type: object
       additionalProperties: false
@@ -1088,6 +1089,7 @@ components:
         amount: {$ref: '#/components/schemas/Money', description: 'The amount that you pay. If given, it must be all that is owed.'}
         method: {type: string, description: 'Only the refunds of payments by this method, such as `cash` or `imported`.'}
         by: {type: string, maxLength: 128, description: 'Who pays. Defaults to the name of your key.'}
+        with: {type: string, enum: [cash, card], description: 'How you pay, for the [till''s report](/docs/api/counter). By default, each refund counts as paid out by the method of its payment.'}
     BookingPage:
       type: object
       required: [items]

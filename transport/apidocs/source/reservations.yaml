@@ -78,7 +78,8 @@ tags:
 
     ### Require an admission
 
-    If the event has a [waiting room](/docs/api/waiting-room), every reservation requires an admission token, regardless of mode.
+    If the event has a [waiting room](/docs/api/waiting-room), every reservation requires an admission token, regardless of mode,
+    except those at the [counter](/docs/api/counter).
     `"mode":"queue"` requires one for any event.
 
     ```http

@@ -24,6 +24,8 @@ func (a *API) reservationRoutes() []Route {
 	change := backend.Method(a.Engine, "ChangeHold", a.Engine.Core.ChangeHold)
 	return []Route{
 		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), parts.OK).If(quote != nil),
+		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
+		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.guardQuote(quote), parts.OK).Unaudited().If(quote != nil),
 		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, parts.OK).Costly().If(holds != nil),
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, parts.ReadID("hold_id"), a.holdByID, holdReply),
 		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.guardHoldChange(change), holdReply).If(change != nil),
@@ -106,6 +108,28 @@ func readQuote(c *Request) engine.QuoteRequest {
 		c.Costly()
 	}
 	return r
+}
+
+// The counter has routes of its own, and not fields in a claim, because shops pass their buyers' claims on with their own key.
+
+func readCounterClaim(c *Request) engine.HoldRequest {
+	c.Uses(dispatch.Override)
+	r := readClaim(c)
+	r.AtCounter, r.Channels = true, readChannel(c)
+	return r
+}
+
+func readCounterQuote(c *Request) engine.QuoteRequest {
+	r := readQuote(c)
+	r.AtCounter, r.Channels = true, readChannel(c)
+	return r
+}
+
+func readChannel(c *Request) []string {
+	if name := c.Query().Text("channel"); name != "" {
+		return []string{name}
+	}
+	return nil
 }
 
 func quoteInScope(c *Request, r engine.QuoteRequest) error {

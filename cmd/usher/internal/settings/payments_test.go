@@ -43,7 +43,7 @@ func TestPaymentFlags(t *testing.T) {
 		methods string
 		hooks   int
 	}{
-		{"nothing", PaymentFlags{}, "sandbox", 0},
+		{"nothing", PaymentFlags{}, "card cash sandbox", 0},
 		{"external", PaymentFlags{Payments: []string{"external"}, ExternalWebhookSecretFile: two}, "external", 0},
 		{"stripe alone", PaymentFlags{Payments: []string{"stripe"}, StripeKeyFile: key, StripeWebhookSecretFile: two, StripeURL: "http://127.0.0.1:1"}, "stripe", 0},
 		{"all", PaymentFlags{Payments: []string{"stripe", "sandbox", "external"}, StripeKeyFile: key, SandboxWebhookSecretFile: one}, "external sandbox stripe", 0},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/url"
 	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -36,8 +37,10 @@ type selectionFlags struct {
 
 type holdsCreateCmd struct {
 	selectionFlags
-	Holder string        `required:"" placeholder:"ID" help:"Whom the seats are for."`
-	For    values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
+	Holder  string        `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	For     values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
+	Counter bool          `env:"-" help:"For a customer at the counter, who need not pass the waiting room."`
+	Channel string        `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
 	client.WriteFlags
 }
 
@@ -71,7 +74,13 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	body.HolderID, body.TTLSeconds = c.Holder, c.For.Seconds()
-	return client.Show(ctx, t, c, client.Post("/v1/reservations", body), printPricedHold)
+	path := "/v1/reservations"
+	if c.Channel != "" {
+		path = "/v1/counter/reservations?channel=" + url.QueryEscape(c.Channel)
+	} else if c.Counter {
+		path = "/v1/counter/reservations"
+	}
+	return client.Show(ctx, t, c, client.Post(path, body), printPricedHold)
 }
 
 // pricedHold is a hold with the parts of its amount.
