@@ -1,6 +1,69 @@
-import { NotOffered } from '../shell/NotFound';
+import { CalendarClock } from 'lucide-preact';
+import { useEffect, useMemo } from 'preact/hooks';
+import { Link } from 'wouter-preact';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { useHouse } from '../map/live';
+import { useChart } from '../map/seats';
+import { may } from '../session/caller';
+import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
+import { formatDateTime } from '../text/format';
+import { t } from '../text/t';
+import { Empty, LinkButton, Loaded, Notice } from '../ui';
+import { Choose } from './Choose';
+import { tillName } from './desk';
+import { Pay } from './Pay';
+import { NoTenders, useTenders, type Tender } from './payment';
+import { Sale } from './sale';
+import { Sold } from './Sold';
 
-export function Counter(_: EventTabProps) {
-  return <NotOffered />;
+/** Returns why nothing can be held now; '' if the event is on sale. */
+function whyClosed({ status, onsale_at, offsale_at, timezone }: Api['Event']): string {
+  if (status === 'cancelled') return t('This event is cancelled');
+  if (offsale_at && Date.parse(offsale_at) <= Date.now()) return t('The sale ended on {time}', { time: formatDateTime(offsale_at, timezone) });
+  if (onsale_at && Date.parse(onsale_at) > Date.now()) return t('The sale begins on {time}', { time: formatDateTime(onsale_at, timezone) });
+  return status === 'ended' ? t('The sale has ended') : '';
+}
+
+function Closed({ event }: { event: Api['Event'] }) {
+  const open = event.status !== 'cancelled';
+  return (
+    <Empty icon={CalendarClock} title={whyClosed(event)}>
+      {open && <p>{t('The dates of the sale apply at the counter too.')}</p>}
+      {open && may('make') && <LinkButton href={eventPath(event.event_id, 'settings')}>{t('Change the dates')}</LinkButton>}
+    </Empty>
+  );
+}
+
+export function Counter(props: EventTabProps) {
+  return <Loaded load={useTenders()}>{(tenders) => (tenders.length > 0 ? <Desk {...props} tenders={tenders} /> : <NoTenders />)}</Loaded>;
+}
+
+function Desk({ event, onChange, tenders }: EventTabProps & { tenders: Tender[] }) {
+  const sale = useMemo(() => new Sale(event.event_id), [event.event_id]);
+  useEffect(() => () => sale.leave(), [sale]);
+  const resumed = useLoad(() => sale.resume().then(() => undefined), [event.event_id]);
+  const house = useHouse(event, () => onChange());
+  const chart = useChart(event);
+  const stage = sale.stage.value;
+  if (stage.at === 'resuming') return <Loaded load={resumed}>{() => null}</Loaded>;
+  if (stage.at === 'choosing' && whyClosed(event)) return <Closed event={event} />;
+
+  return (
+    <>
+      {event.unpublished && <Notice tone="warn">{t('This event is unpublished. You can sell its tickets here, but buyers cannot see it online.')}</Notice>}
+      <Loaded load={house}>
+        {(seats) => chart.value && (
+          stage.at === 'paying' ? <Pay key={stage.hold.hold_id} {...{ event, sale, tenders }} chart={chart.value} hold={stage.hold} endsAt={stage.endsAt} />
+            : stage.at === 'sold' ? <Sold {...{ event, sale }} chart={chart.value} booking={stage.booking} received={stage.received} />
+              : <Choose {...{ event, sale }} chart={chart.value} house={seats} />
+        )}
+      </Loaded>
+      <p class="muted counter-foot">
+        <span>{t('Till: {name}', { name: tillName() })} · <Link href="/till">{t('Open the till')}</Link></span>
+        <span class="counter-keyboard">{t('In a text field, hold Alt for a shortcut.')}</span>
+      </p>
+    </>
+  );
 }

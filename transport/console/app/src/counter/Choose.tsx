@@ -1,0 +1,109 @@
+import { Map as MapIcon } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { useAction } from '../api/action';
+import { useLoad, useSettled } from '../api/load';
+import type { Api } from '../api/types';
+import type { House } from '../map/house';
+import type { NamedChart } from '../map/seats';
+import { StaffMap } from '../map/StaffMap';
+import { t } from '../text/t';
+import { Button, Card, CheckField, Notice, TextField } from '../ui';
+import { countOf, EMPTY, isEmpty, withCount, withSeats, type Basket } from './basket';
+import { Bill } from './Bill';
+import { blocksOf, quote } from './holding';
+import { NamedSeats } from './NamedSeats';
+import { Quantities } from './Quantities';
+import { Refusal } from './Refusal';
+import type { Sale } from './sale';
+import { focusField, Key, Step } from './shortcuts';
+
+interface Props {
+  event: Api['Event'];
+  chart: NamedChart;
+  house: House;
+  sale: Sale;
+}
+
+const FIRST_FIELD = '.counter-grid input:enabled';
+
+/** The first step: what the customer wants, with its price. Nothing is held yet. */
+export function Choose({ event, chart, house, sale }: Props) {
+  const basket = sale.basket.value;
+  const [showMap, setShowMap] = useState(false);
+  const [deliberate, setDeliberate] = useState(false);
+  const [submitted, setSubmitted] = useState<Basket>();
+  const holding = useAction();
+  void house.revision.value; // renders again when seats change
+  const blocks = blocksOf(house, basket);
+  const settled = useSettled(basket);
+  const price = useLoad(async (signal) => (isEmpty(settled) ? null : quote(event, settled, blocksOf(house, settled), signal)), [settled, event.settings_version]);
+  const change = (next: Basket) => holding.busy || (sale.basket.value = next);
+  const error = (submitted === basket && holding.error) || (settled === basket && price.error);
+
+  function submit(e: Event) {
+    e.preventDefault();
+    const now = sale.basket.value;
+    setSubmitted(now);
+    void holding.run(async () => {
+      const offSale = blocksOf(house, now);
+      if (isEmpty(now)) throw new Error(t('Enter a quantity, or name a seat.'));
+      if (offSale.length > 0 && !deliberate) throw new Error(t('Some of these seats are not on general sale. Confirm that you want to sell them.'));
+      await sale.hold(event, offSale);
+    });
+  }
+  const toQuantities = () => document.querySelector<HTMLElement>(FIRST_FIELD)?.focus();
+  function clear() {
+    change(EMPTY);
+    setDeliberate(false);
+    toQuantities();
+  }
+  const keys = {
+    Q: toQuantities,
+    S: () => focusField('seats'),
+    V: () => focusField('voucher'),
+    M: () => setShowMap(!showMap),
+    A: () => change({ ...basket, apart: !basket.apart }),
+    H: () => setDeliberate(blocks.length > 0 && !deliberate),
+    Escape: clear,
+  };
+  function addPlace(id: string) {
+    const cell = { of: 'area', id, type: '' } as const;
+    change(withCount(basket, cell, countOf(basket, cell) + 1));
+  }
+  const soldOut = house.seats.known && house.seats.total[0] === 0 && house.seats.free.every((left) => left === 0);
+
+  return (
+    <Step keys={keys} start={FIRST_FIELD}>
+      <form class="counter-columns" onSubmit={submit}>
+        <div class="stack">
+          {soldOut && <Notice tone="warn">{t('Nothing is left on general sale. You can still name blocked seats and those of channels.')}</Notice>}
+          <Card title={t('Best available')} actions={<Key name="Q" />}>
+            <Quantities {...{ event, house, basket }} onChange={change} />
+            {house.chart.n > 0 && <div class="row"><CheckField label={t('Seats may be apart')} value={basket.apart} onChange={keys.A} /><Key name="A" /></div>}
+          </Card>
+          {house.chart.n > 0 && (
+            <Card title={t('Particular seats')} actions={<Button icon={MapIcon} aria-pressed={showMap} aria-keyshortcuts="M" onClick={keys.M}>{t('Map')}<Key name="M" /></Button>}>
+              <NamedSeats {...{ event, chart, house, basket }} onChange={change} />
+              {blocks.length > 0 && <div class="row"><CheckField label={t('Sell these seats although they are not on general sale')} value={deliberate} onChange={setDeliberate} /><Key name="H" /></div>}
+              {showMap && <StaffMap eventId={event.event_id} height="24rem" selected={basket.seats.map(({ seat_id }) => seat_id)} onSelect={(ids) => change(withSeats(basket, ids))} onArea={addPlace} />}
+            </Card>
+          )}
+        </div>
+        <Card title={t('This sale')}>
+          {price.value && !isEmpty(basket) ? <Bill {...{ event, chart }} priced={price.value} /> : !error && <p class="muted">{isEmpty(basket) ? t('Enter a quantity, or name a seat.') : t('Asking for the price…')}</p>}
+          {event.has_vouchers && (
+            <div class="counter-keyed">
+              <TextField label={t('Voucher')} name="voucher" maxLength={128} value={basket.voucher} onChange={(voucher) => change({ ...basket, voucher })} />
+              <Key name="V" />
+            </div>
+          )}
+          {Boolean(error) && <Refusal {...{ error, chart }} />}
+          <div class="row">
+            <Button type="submit" kind="primary" busy={holding.busy} aria-keyshortcuts="Enter">{t('Hold seats')}<Key name="Enter" /></Button>
+            <Button aria-keyshortcuts="Escape" onClick={clear}>{t('Clear')}<Key name="Esc" /></Button>
+          </div>
+        </Card>
+      </form>
+    </Step>
+  );
+}

@@ -1,0 +1,123 @@
+import { useEffect, useLayoutEffect, useReducer, useState } from 'preact/hooks';
+import { useAction, type Attempt } from '../api/action';
+import type { Api } from '../api/types';
+import type { NamedChart } from '../map/seats';
+import { formatMoney } from '../text/format';
+import { t } from '../text/t';
+import { AmountField, Badge, Button, Card, Notice, Problem, TextField } from '../ui';
+import { Bill } from './Bill';
+import { Customer, NO_DETAILS, orderDetails } from './Customer';
+import { hasCode } from './holding';
+import { PaymentChoice, paymentOf, type Tender } from './payment';
+import type { Sale } from './sale';
+import { focusField, Key, Step } from './shortcuts';
+
+/** From this many seconds on, the countdown warns. */
+const SOON = 60;
+
+function useSecondsLeft(endsAt: number): number {
+  const [, tick] = useReducer<number, void>((n) => n + 1, 0);
+  useEffect(() => {
+    const timer = setInterval(tick, 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return Math.max(0, Math.ceil((endsAt - Date.now()) / 1000));
+}
+
+interface Props {
+  event: Api['Event'];
+  chart: NamedChart;
+  sale: Sale;
+  hold: Api['Hold'];
+  endsAt: number;
+  tenders: Tender[];
+}
+
+/** The second step: the seats are held, and the customer pays. Enter alone sells nothing, so pressing it twice in the basket does no harm. */
+export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
+  const due = hold.amount?.amount ? hold.amount : undefined;
+  const [tender, setTender] = useState<Tender>('cash');
+  const [received, setReceived] = useState<number>();
+  const [reference, setReference] = useState('');
+  const [details, setDetails] = useState(NO_DETAILS);
+  const [free, setFree] = useState(false);
+  const { run, busy, error } = useAction();
+  const extension = useAction();
+  const left = useSecondsLeft(endsAt);
+  const expired = left === 0 || hasCode(error, 'hold_expired');
+  const chosen = tenders.includes(tender) ? tender : undefined;
+  useLayoutEffect(() => focusField(tender === 'cash' ? 'received' : 'reference'), [tender]);
+
+  function fail(field: string, text: string): never {
+    focusField(field);
+    throw new Error(text);
+  }
+  function pay(attempt: Attempt) {
+    const method = due ? chosen : tenders[0];
+    if (!method) throw new Error(t('Choose how the customer pays.'));
+    if (!due && !free) fail('free', t('Confirm that these tickets are free of charge.'));
+    if (due && method === 'cash' && received === undefined) fail('received', t('Enter the cash that you have received.'));
+    if (due && method === 'cash' && received! < due.amount) fail('received', t('That is {amount} too little.', { amount: formatMoney({ ...due, amount: due.amount - received! }) }));
+    if (event.checkout?.terms_url && !details.accepted) fail('accepted_terms', t('The customer must accept the terms.'));
+    return sale.pay(hold, { ...orderDetails(details, event), payment: paymentOf(method, due, method === 'card' ? reference : '') }, due && received, attempt);
+  }
+  function submit(e: Event) {
+    e.preventDefault();
+    void run(async (attempt) => pay(attempt));
+  }
+  function exact() {
+    setTender('cash');
+    setReceived(due?.amount);
+    focusField('received');
+  }
+  function confirmFree() {
+    setFree(true);
+    focusField('free');
+  }
+  const back = () => run(() => sale.back());
+  const extend = () => extension.run(() => sale.extend(hold, event.hold_seconds));
+  const keys = { C: () => setTender('cash'), K: () => setTender('card'), E: exact, F: confirmFree, D: () => focusField('buyer_name'), T: extend, Escape: back };
+  const clock = `${Math.floor(left / 60)}:${String(left % 60).padStart(2, '0')}`;
+
+  return (
+    <Step keys={keys} start="[name=received], [name=free]">
+      <form class="counter-columns" onSubmit={submit}>
+        <div class="stack">
+          <Card title={due ? t('To pay: {amount}', { amount: formatMoney(due) }) : t('Nothing to pay')}>
+            {due ? <PaymentChoice value={tender} onChange={setTender} offered={tenders} keys={{ cash: 'C', card: 'K' }} /> : (
+              <div class="row">
+                <label class="check"><input type="checkbox" name="free" checked={free} onChange={(e) => setFree(e.currentTarget.checked)} />{t('Issue these tickets free of charge')}</label>
+                <Key name="F" />
+              </div>
+            )}
+            {due && chosen === 'cash' && (
+              <div class="counter-cash">
+                <AmountField label={t('Cash received')} name="received" currency={due.currency} value={received} onChange={setReceived} />
+                <Button aria-keyshortcuts="E" onClick={exact}>{t('Exact amount')}<Key name="E" /></Button>
+                <output>{received !== undefined && received >= due.amount && t('Change: {amount}', { amount: formatMoney({ ...due, amount: received - due.amount }) })}</output>
+              </div>
+            )}
+            {due && chosen === 'card' && (
+              <TextField
+                label={t('Receipt number')} name="reference" placeholder={t('Optional')} maxLength={64} pattern="[ -~]*" value={reference} onChange={setReference}
+                hint={t('Charge the card on your terminal first, and complete the sale once it is approved.')}
+              />
+            )}
+          </Card>
+          <Card title={t('Customer')}><Customer {...{ event, chart, hold }} value={details} onChange={setDetails} /></Card>
+        </div>
+        <Card title={t('This sale')} actions={!expired && <span role="timer"><Badge tone={left > SOON ? 'info' : 'warn'}>{t('Held for {time}', { time: clock })}</Badge></span>}>
+          <Bill {...{ event, chart }} priced={hold} />
+          {expired && <Notice tone="bad">{t('The hold has expired, and the seats are on sale again. Go back to hold them again.')}</Notice>}
+          {Boolean(error) && !hasCode(error, 'hold_expired') && <Problem error={error} />}
+          {Boolean(extension.error) && !expired && <Problem error={extension.error} />}
+          <div class="row">
+            <Button type="submit" kind="primary" busy={busy} aria-keyshortcuts="Enter">{t('Complete sale')}<Key name="Enter" /></Button>
+            <Button aria-keyshortcuts="Escape" onClick={back}>{t('Back')}<Key name="Esc" /></Button>
+            {!expired && <Button kind="quiet" busy={extension.busy} aria-keyshortcuts="T" onClick={extend}>{t('More time')}<Key name="T" /></Button>}
+          </div>
+        </Card>
+      </form>
+    </Step>
+  );
+}

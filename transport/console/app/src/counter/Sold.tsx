@@ -1,0 +1,60 @@
+import { Link, useLocation } from 'wouter-preact';
+import type { Api } from '../api/types';
+import type { NamedChart } from '../map/seats';
+import { orderPath } from '../shell/paths';
+import { formatMoney } from '../text/format';
+import { plural, t } from '../text/t';
+import { Button, Card, Stat } from '../ui';
+import { placeName, typeName } from './names';
+import { tenderName } from './payment';
+import { PrintButton } from './print';
+import type { Sale } from './sale';
+import { PaperField } from './sheet';
+import { Key, Step } from './shortcuts';
+
+interface Props {
+  event: Api['Event'];
+  chart: NamedChart;
+  sale: Sale;
+  booking: Api['Booking'];
+  received?: number;
+}
+
+/** The last step. The focus is on no button, so that a second Enter neither prints nor hides the change. */
+export function Sold({ event, chart, sale, booking, received }: Props) {
+  const [, navigate] = useLocation();
+  const { booking_id, amount, tickets = [] } = booking;
+  const keys = { P: () => document.getElementById('counter-print')?.click(), N: () => sale.next(), O: () => navigate(orderPath(booking_id)) };
+  return (
+    <Step keys={keys} start=".counter-result">
+      <div class="counter-columns">
+        <Card title={plural('Sold {n} ticket', 'Sold {n} tickets', tickets.length)}>
+          <div class="counter-result" tabIndex={-1} role="status">
+            <dl class="stats">
+              {amount && received !== undefined && <Stat label={t('Change')} tone="good" value={formatMoney({ ...amount, amount: received - amount.amount })} note={t('from {amount}', { amount: formatMoney({ ...amount, amount: received }) })} />}
+              <Stat label={t('Paid')} value={amount?.amount ? formatMoney(amount) : t('Free')} note={amount?.amount ? tenderName(booking.payment_method ?? '') : ''} />
+              <Stat label={t('Booking code')} value={booking.code} note={booking.buyer_name} />
+            </dl>
+          </div>
+          <div class="toolbar">
+            <PrintButton id="counter-print" kind="primary" bookingId={booking_id} aria-keyshortcuts="P"><Key name="P" /></PrintButton>
+            <Button aria-keyshortcuts="N" onClick={keys.N}>{t('Next customer')}<Key name="N" /></Button>
+            <div class="counter-paper"><PaperField /></div>
+          </div>
+        </Card>
+        <Card title={t('Tickets')} actions={<><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></>}>
+          <table class="counter-bill" aria-label={t('Tickets')}>
+            <tbody>
+              {tickets.map((ticket) => (
+                <tr key={ticket.ticket_id}>
+                  <th scope="row">{placeName(chart, ticket)} {ticket.ticket_type && <span class="muted">{typeName(event, ticket.ticket_type)}</span>}</th>
+                  <td>{ticket.price && formatMoney(ticket.price)}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </Card>
+      </div>
+    </Step>
+  );
+}

@@ -1,0 +1,85 @@
+// The calls that price, hold and release a basket.
+import { newKey } from '../../../../web/static/client/backoff.js';
+import { call, UsherError } from '../api/client';
+import type { Api } from '../api/types';
+import type { Block, House } from '../map/house';
+import { t } from '../text/t';
+import { placesOf, type Basket, type FindBest } from './basket';
+
+/** Blocked seats are moved to this channel to be sold. Unblocking them would put them on general sale for a moment. */
+const HOUSE_CHANNEL = 'counter.house-seats';
+
+/** How often a claim for seats that were searched first is tried, if others are faster. */
+const SEARCHES = 3;
+
+export const hasCode = (error: unknown, ...codes: string[]): error is UsherError => error instanceof UsherError && codes.includes(error.code);
+
+/** Returns the blocks and channels that the named seats are in, each with only these seats. */
+export function blocksOf(house: House, basket: Basket): Block[] {
+  const blocks = new Map<Block, string[]>();
+  for (const { seat_id } of basket.seats) {
+    const seat = house.chart.indexOf(seat_id);
+    const block = ['blocked', 'channel'].includes(house.kindOf(seat)) && house.blockOf(seat);
+    if (block) blocks.set(block, [...(blocks.get(block) ?? []), seat_id]);
+  }
+  return [...blocks].map(([block, seat_ids]) => ({ ...block, seat_ids }));
+}
+
+function channelOf(blocks: Block[]): string | undefined {
+  const channels = new Set(blocks.map((block) => block.channel || HOUSE_CHANNEL));
+  if (channels.size > 1) throw new Error(t('One sale can have either blocked seats, or seats of one channel. Sell the others separately.'));
+  return [...channels][0];
+}
+
+function searcher({ event_id, limits }: Api['Event'], signal?: AbortSignal): FindBest {
+  return async (best) => {
+    const quantity = Math.max(best.quantity, limits?.min_per_claim ?? 1); // the minimum is meant for the whole basket
+    return (await call('POST', '/v1/counter/quotes', { body: { event_id, best: { ...best, quantity } }, signal })).seat_ids;
+  };
+}
+
+export async function quote(event: Api['Event'], basket: Basket, blocks: Block[], signal: AbortSignal): Promise<Api['Quote']> {
+  const query = { channel: channelOf(blocks) };
+  return call('POST', '/v1/counter/quotes', { query, body: { event_id: event.event_id, ...await placesOf(basket, searcher(event, signal)) }, signal });
+}
+
+/** What one attempt to hold a basket may have taken. */
+export interface Taken {
+  event_id: string;
+  /** Each customer is a holder of their own, so that limits per holder apply to them and not to the counter. */
+  holder_id: string;
+  /** The blocks that seats were taken from. */
+  borrowed: Block[];
+  hold_id?: string;
+}
+
+export const newAttempt = ({ event_id }: Api['Event'], blocks: Block[]): Taken => ({ event_id, holder_id: `counter-${newKey()}`, borrowed: blocks.filter((block) => !block.channel) });
+
+/** Holds a basket. If it fails, call `giveBack`. */
+export async function hold(event: Api['Event'], basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
+  const query = { channel: channelOf(blocks) };
+  for (const { seat_ids, reason } of borrowed) {
+    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'allot', seat_ids, reason, channel: HOUSE_CHANNEL, channel_key: newKey() } });
+  }
+  const named = new Set(basket.seats.map(({ seat_id }) => seat_id));
+  for (let search = 1; ; search++) {
+    const places = await placesOf(basket, searcher(event));
+    try {
+      return await call('POST', '/v1/counter/reservations', { query, body: { event_id, holder_id, mode: 'direct', ...places }, idempotencyKey: newKey() });
+    } catch (error) {
+      const lost = hasCode(error, 'seats_unavailable') ? (error.conflicts ?? []) : [];
+      if (search === SEARCHES || lost.length === 0 || lost.some(({ seat_id }) => named.has(seat_id))) throw error;
+    }
+  }
+}
+
+/** Releases what an attempt holds, also if its response was lost, and blocks borrowed seats again. It fails if they are sold. */
+export async function giveBack({ event_id, holder_id, hold_id, borrowed }: Taken): Promise<void> {
+  const holds = hold_id ? [{ hold_id }] : (await call('GET', '/v1/reservations', { query: { event_id, holder_id, consistency: 'linearizable' } })).items;
+  for (const { hold_id } of holds) await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id } });
+  for (const { seat_ids, reason } of borrowed) {
+    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'block', seat_ids, reason } }).catch((error: unknown) => {
+      if (!hasCode(error, 'seats_unavailable')) throw error; // another counter has them by now
+    });
+  }
+}

@@ -1,0 +1,64 @@
+import { Printer } from 'lucide-preact';
+import type { ComponentProps } from 'preact';
+import { readCode } from '../../../../web/static/tickets/codes.js';
+import { call, send } from '../api/client';
+import type { Api } from '../api/types';
+import { loadChart, type NamedChart } from '../map/seats';
+import { eventName, eventStart, formatMoney } from '../text/format';
+import { t } from '../text/t';
+import { ActionButton } from '../ui';
+import { placeName, typeName } from './names';
+import { printOnly } from './sheet';
+
+interface Printable {
+  ticket: Api['SignedTicket'];
+  event: Api['Event'];
+  chart: NamedChart;
+  code: ReturnType<typeof readCode>;
+}
+
+/** How many QR codes are requested at once. A coach party has a hundred. */
+const AT_ONCE = 6;
+
+async function loadTickets(booking_id: string): Promise<Printable[]> {
+  const { items } = await call('GET', '/v1/bookings/{booking_id}/tickets', { path: { booking_id }, query: { consistency: 'linearizable' } });
+  const events = new Map<string, Promise<Api['Event']>>();
+  async function load(ticket: Api['SignedTicket']): Promise<Printable> {
+    const { event_id } = ticket;
+    if (!events.has(event_id)) events.set(event_id, call('GET', '/v1/events/{event_id}', { path: { event_id } }));
+    const [event, image] = await Promise.all([events.get(event_id)!, send('GET', '/v1/tickets/{ticket}/code', { path: { ticket: ticket.ticket_id }, query: { format: 'svg' } })]);
+    return { ticket, event, chart: await loadChart(event), code: readCode(await image.text()) };
+  }
+  const all: Printable[] = [];
+  for (let i = 0; i < items.length; i += AT_ONCE) all.push(...await Promise.all(items.slice(i, i + AT_ONCE).map(load)));
+  return all;
+}
+
+function Ticket({ ticket, event, chart, code, number, count }: Printable & { number: number; count: number }) {
+  const details = [typeName(event, ticket.ticket_type), ticket.price && formatMoney(ticket.price)];
+  return (
+    <article class="print-ticket">
+      <div>
+        <h2>{eventName(event)}</h2>
+        <p>{eventStart(event)}</p>
+        <p>{chart.chart.name || event.venue_id}</p>
+        <p class="print-place">{placeName(chart, ticket)}</p>
+        {ticket.name && <p>{ticket.name}</p>}
+        <p>{details.filter(Boolean).join(' · ')}</p>
+        <p>{t('Booking {code}', { code: ticket.booking_code ?? '' })} · {t('Ticket {number} of {count}', { number, count })}</p>
+      </div>
+      <svg role="img" aria-label={t('QR code')} viewBox={`0 0 ${code.side} ${code.side}`} shape-rendering="crispEdges"><path d={code.path} /></svg>
+    </article>
+  );
+}
+
+/** Prints a booking's valid tickets on the desk's paper. It prints all of them or, if a code cannot be loaded, none. */
+export async function printTickets(bookingId: string): Promise<void> {
+  const all = await loadTickets(bookingId);
+  if (all.length === 0) throw new Error(t('This booking has no valid tickets.'));
+  printOnly(all.map((one, i) => <Ticket key={one.ticket.ticket_id} {...one} number={i + 1} count={all.length} />));
+}
+
+export function PrintButton({ bookingId, children, ...button }: { bookingId: string } & Omit<ComponentProps<typeof ActionButton>, 'action'>) {
+  return <ActionButton icon={Printer} {...button} action={() => printTickets(bookingId)}>{t('Print tickets')}{children}</ActionButton>;
+}
