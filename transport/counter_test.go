@@ -39,9 +39,9 @@ func TestCounterNeedsNoAdmission(t *testing.T) {
 func TestCounterSellsSeatsOfAChannel(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
-	h.post(testEvent+"/seats", `{"action":"allot","seat_ids":["s1"],"channel":"house","channel_key":"nobody knows"}`).is(200)
+	h.post(testEvent+"/seats", `{"action":"allot","seat_ids":["s0"],"channel":"house","channel_key":"nobody knows"}`).is(200)
 	h.patch(testEvent, `{"channel_prices":{"house":{"prices":{"gold":{"amount":700,"currency":"EUR"}}}}}`).is(200)
-	body := wants(`"seat_ids":["s1"]`)
+	body := wants(`"seat_ids":["s0"]`)
 	h.post("/v1/counter/reservations", body).fails(409, "seats_unavailable")
 	h.post("/v1/counter/reservations?channel=other", body).fails(409, "seats_unavailable")
 	h.post("/v1/counter/quotes?channel=house", body).is(200).field("amount.amount", 700)

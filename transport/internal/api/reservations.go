@@ -114,22 +114,17 @@ func readQuote(c *Request) engine.QuoteRequest {
 
 func readCounterClaim(c *Request) engine.HoldRequest {
 	c.Uses(dispatch.Override)
+	channels := c.Query().Texts("channel") // before the body
 	r := readClaim(c)
-	r.AtCounter, r.Channels = true, readChannel(c)
+	r.AtCounter, r.Channels = true, channels
 	return r
 }
 
 func readCounterQuote(c *Request) engine.QuoteRequest {
+	channels := c.Query().Texts("channel")
 	r := readQuote(c)
-	r.AtCounter, r.Channels = true, readChannel(c)
+	r.AtCounter, r.Channels = true, channels
 	return r
-}
-
-func readChannel(c *Request) []string {
-	if name := c.Query().Text("channel"); name != "" {
-		return []string{name}
-	}
-	return nil
 }
 
 func quoteInScope(c *Request, r engine.QuoteRequest) error {
