@@ -5,7 +5,7 @@ import { Notice, Problem } from '../ui';
 
 function unavailable({ conflicts = [], areas = [], alternatives = [] }: UsherError, chart: NamedChart): string[] {
   const list = (ids: string[]) => ids.map(chart.label).join('; ');
-  const texts = areas.map(({ area_id, left }) => plural('{area} has {n} place left.', '{area} has {n} places left.', left, { area: chart.areaLabel(area_id) }));
+  const texts = areas.map(({ area_id, left = 0 }) => plural('{area} has {n} place left.', '{area} has {n} places left.', left, { area: chart.areaLabel(area_id) }));
   if (conflicts.length > 0) texts.push(t('Not available: {seats}.', { seats: list(conflicts.map(({ seat_id }) => seat_id)) }));
   if (alternatives.length > 0) texts.push(t('Free nearby: {seats}.', { seats: list(alternatives[0]) }));
   return texts.length > 0 ? texts : [t('There are not that many free seats side by side. Let them be apart, take fewer, or name seats.')];
