@@ -2,6 +2,7 @@ package shard
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
@@ -294,7 +295,9 @@ func (s *State) checkFeed() error {
 func (s *State) checkCheckouts() error {
 	t := &s.checkouts
 	busy, keyed, newest := 0, 0, make(map[holdRef]uint32)
+	var failures failureIndex
 	for n, r := range t.All() {
+		failures.count(r, 1)
 		if err := s.checkCheckout(n, r); err != nil {
 			return fmt.Errorf("checkout %d: %w", n, err)
 		}
@@ -318,6 +321,9 @@ func (s *State) checkCheckouts() error {
 	}
 	if busy != t.busy || keyed != len(t.keys) || len(newest) != len(t.index) {
 		return fmt.Errorf("checkouts: %d of %d open, %d of %d keys, %d of %d holds are indexed", t.busy, busy, len(t.keys), keyed, len(t.index), len(newest))
+	}
+	if !maps.Equal(failures, t.failures) {
+		return fmt.Errorf("checkouts: the index of failures has %v, recomputed %v", t.failures, failures)
 	}
 	for k, n := range newest {
 		if t.index[k] != n || t.tries[n].newer != 0 {

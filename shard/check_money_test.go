@@ -50,6 +50,7 @@ var plantedSales = map[string]struct {
 	"reason":                   {func(s *State, _ *inventory.Event) { s.checkouts.Get(4).reason = "x" }, "digest sum"},
 	"state":                    {func(s *State, _ *inventory.Event) { rewrite(s, 1, func(r *checkout) { r.state = 12 }) }, "state 12"},
 	"open too few":             {func(s *State, _ *inventory.Event) { s.checkouts.busy-- }, "open"},
+	"failure too many":         {func(s *State, _ *inventory.Event) { s.checkouts.failures.count(&checkout{state: CheckoutFailed}, 1) }, "failures"},
 	"open too many":            {func(s *State, _ *inventory.Event) { s.checkouts.busy++ }, "open"},
 	"not indexed":              {func(s *State, _ *inventory.Event) { delete(s.checkouts.index, holdRef{0, 2}) }, "indexed"},
 	"indexed elsewhere":        {func(s *State, _ *inventory.Event) { s.checkouts.index[holdRef{0, 2}] = 1 }, "indexed"},

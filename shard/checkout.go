@@ -2,6 +2,7 @@ package shard
 
 import (
 	"iter"
+	"strings"
 
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
@@ -166,11 +167,12 @@ type adjacentTries struct{ older, newer uint32 }
 // checkouts has a group's checkouts. Once one is forgotten, its booking has everything that is still needed.
 type checkouts struct {
 	checkoutTable
-	busy  int                      // how many checkouts are busy; derived
-	keys  map[[16]byte]uint32      // checkouts that are paying or have expired, by the hash of their key; derived
-	index map[holdRef]uint32       // the newest stored checkout of each hold; derived
-	tries map[uint32]adjacentTries // only checkouts of holds with several; derived
-	step  step                     // scratch memory of applyReport
+	busy     int                      // how many checkouts are busy; derived
+	keys     map[[16]byte]uint32      // checkouts that are paying or have expired, by the hash of their key; derived
+	index    map[holdRef]uint32       // the newest stored checkout of each hold; derived
+	tries    map[uint32]adjacentTries // only checkouts of holds with several; derived
+	failures failureIndex             // derived
+	step     step                     // scratch memory of applyReport
 }
 
 type checkoutTable = table.Table[checkout, *checkout]
@@ -208,6 +210,7 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	if was.state.busy() {
 		s.checkouts.busy--
 	}
+	s.checkouts.failures.count(was, -1)
 	s.checkouts.indexState(n, s.checkouts.Put(n, r, s.gen))
 	s.changes.add(n)
 	if s.extra.followed[n] {
@@ -231,6 +234,7 @@ func (t *checkouts) indexState(n uint32, r *checkout) {
 	if r.state.busy() {
 		t.busy++
 	}
+	t.failures.count(r, 1)
 }
 
 // indexHold makes a checkout the newest of its hold.
@@ -276,6 +280,7 @@ func (r *checkout) KeptUntil() int64 {
 func (t *checkouts) unindex(n uint32, r *checkout) {
 	b, k := t.tries[n], holdRef{r.event, r.hold}
 	delete(t.tries, n)
+	t.failures.count(r, -1)
 	t.link(b.older, b.newer)
 	switch {
 	case b.newer != 0:
@@ -338,4 +343,54 @@ func (s *State) DropOptions(n uint32) {
 		pending.options, r.pending = nil, &pending
 		s.putCheckout(n, r)
 	}
+}
+
+// KeptDecline begins the reason of a CheckoutFailed whose payment was in fact declined, but whose hold was to stay held.
+const KeptDecline = "declined: "
+
+// Failures counts checkouts that have ended without money.
+type Failures struct {
+	Declined int // by the provider
+	Failed   int // for another reason, or when the money was to be captured
+}
+
+const minuteMS = 60_000
+
+type eventMinute struct {
+	event  uint32
+	minute int64 // counted from 1970
+}
+
+// failureIndex counts the stored checkouts that have failed, by when they ended. It has no entries that are zero.
+type failureIndex map[eventMinute]Failures
+
+// count adds a checkout to the index with by = 1, or takes it out with -1, if it has failed.
+func (x *failureIndex) count(r *checkout, by int) {
+	if r.state != CheckoutDeclined && r.state != CheckoutFailed && r.state != CheckoutUncollected {
+		return
+	}
+	if *x == nil {
+		*x = failureIndex{}
+	}
+	at := eventMinute{r.event, r.endedAt / minuteMS}
+	f := (*x)[at]
+	if r.state == CheckoutDeclined || r.state == CheckoutFailed && strings.HasPrefix(r.reason, KeptDecline) {
+		f.Declined += by
+	} else {
+		f.Failed += by
+	}
+	if (*x)[at] = f; f == (Failures{}) {
+		delete(*x, at)
+	}
+}
+
+// FailuresSince counts the checkouts of an event that have failed since the start of the minute that has since, in unix ms. It
+// costs one lookup for each minute, and is complete for the last inventory.Retention. A checkout that was paid late does not count.
+func (s *State) FailuresSince(event uint32, since int64) (sum Failures) {
+	for minute := since / minuteMS; minute <= s.now/minuteMS; minute++ {
+		f := s.checkouts.failures[eventMinute{event, minute}]
+		sum.Declined += f.Declined
+		sum.Failed += f.Failed
+	}
+	return sum
 }

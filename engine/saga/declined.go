@@ -8,7 +8,7 @@ import (
 
 // A declined payment ends its hold in the log. If the decline is temporary, or the event lets the buyer try again, the
 // payment is recorded as failed instead, which keeps the hold, and this stored prefix marks it as a decline.
-const keptWords = "declined: "
+const keptWords = shard.KeptDecline
 
 // KeepHold changes the report of a declined payment so that its hold stays held until it expires. It changes no other report.
 func KeepHold(s *shard.Settle) {
