@@ -228,11 +228,22 @@ type Set struct {
 	State        State
 	Reason       string // human-readable; only with Paused or Closed
 	// SetNewKey needs no value: a new key signs tokens, and the one before stays valid.
+
+	Announce bool   // Message replaces the room's message. Mask may then be 0
+	Message  string // for everybody who waits; empty: there is none
 }
 
-var opSet = opcode.Define[Set](opcode.Op{Number: 25, Since: 3})
+var (
+	opSet      = opcode.Define[Set](opcode.Op{Number: 25, Since: 3})
+	opAnnounce = opcode.Define[Set](opcode.Op{Number: 185, Since: 14})
+)
 
-func (*Set) Op() *opcode.Op { return opSet }
+func (c *Set) Op() *opcode.Op {
+	if c.Announce {
+		return opAnnounce
+	}
+	return opSet
+}
 
 func (c *Set) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
@@ -242,6 +253,12 @@ func (c *Set) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Pace)
 	fields.Fixed8(f, &c.State)
 	fields.Blob(f, fields.Len8, &c.Reason, MaxReason)
+	if f.Reading() {
+		c.Announce = f.Variant() == opAnnounce.Number
+	}
+	if c.Announce {
+		fields.Blob(f, fields.Len16, &c.Message, MaxMessage)
+	}
 }
 
 func (c *Set) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Set(now, c)} }

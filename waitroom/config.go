@@ -2,12 +2,13 @@ package waitroom
 
 // Limits of a room.
 const (
-	MaxNights = 16 // events of a room
-	MaxTiers  = 16
-	MaxID     = 200           // bytes
-	MaxReason = 200           // bytes
-	MaxCount  = 1_000_000_000 // of MaxActive and NewPerMinute
-	MaxRatio  = 1000
+	MaxNights  = 16 // events of a room
+	MaxTiers   = 16
+	MaxID      = 200           // bytes
+	MaxReason  = 200           // bytes
+	MaxMessage = 500           // bytes
+	MaxCount   = 1_000_000_000 // of MaxActive and NewPerMinute
+	MaxRatio   = 1000
 
 	maxRooms   = 1 << 16
 	maxTickets = 1 << 27                // of a room in all its life

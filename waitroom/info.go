@@ -10,6 +10,7 @@ type RoomInfo struct {
 	Config  Config // with the present MaxActive and NewPerMinute
 	State   State
 	Reason  string
+	Message string // to everybody who waits
 	Phase   Phase
 	Pace    uint32 // admissions a minute that the room aims at: NewPerMinute, or less with Auto
 	Version uint64 // number of changes of the room and its tickets
@@ -46,7 +47,7 @@ type Era struct {
 // Info returns the room's state at now.
 func (r *Room) Info(now int64) RoomInfo {
 	i := RoomInfo{
-		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Phase: r.phase,
+		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Message: r.message, Phase: r.phase,
 		Pace: r.pace, Version: r.version, KeyNo: r.keyNo, Epoch: r.epoch, Secret: r.secret, Eras: slices.Clone(r.eras),
 		Joined: r.tickets, InLobby: r.states[InLobby], Waiting: r.states[Waiting], Possible: r.countPossible(r.eventsWithSeats(now)),
 		Admitted: r.states[Admitted], InShop: r.states[InShop],

@@ -69,6 +69,13 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	f.Done()
 	f.Restart(frameRoom)
 	kind := f.Read()
+	if f.Err == nil && kind == frameMessage {
+		if r.message = string(f.Str(MaxMessage)); r.message == "" {
+			f.Fail("room %s has an empty message", r.id)
+		}
+		f.Done()
+		kind = f.Read()
+	}
 	for ; f.Err == nil && (kind == frameTickets || kind == frameActive || kind == frameGuests); kind = f.Read() {
 		switch kind {
 		case frameTickets:

@@ -48,6 +48,7 @@ type head struct {
 	eras        []Era
 	state       State
 	reason      string
+	message     string // to everybody who waits
 	pace        uint32
 	keyNo       uint32
 	version     uint64

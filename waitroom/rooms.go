@@ -180,6 +180,9 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	if c.Mask&SetState != 0 {
 		r.setState(now, c)
 	}
+	if c.Announce {
+		r.message = c.Message
+	}
 	r.credit = min(r.credit, creditCap(r.pace))
 	r.version++
 	r.admit(now, admitOnTheWay)
@@ -188,7 +191,9 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 
 func (c *Set) valid(r *Room) bool {
 	switch {
-	case c.Mask == 0 || c.Mask >= SetNewKey<<1:
+	case c.Mask == 0 && !c.Announce || c.Mask >= SetNewKey<<1:
+		return false
+	case c.Announce && len(c.Message) > MaxMessage:
 		return false
 	case c.Mask&SetMaxActive != 0 && (c.MaxActive < 1 || c.MaxActive > MaxCount):
 		return false

@@ -18,6 +18,7 @@ const (
 	frameActive  frame.Kind = 4
 	frameTrailer frame.Kind = 5
 	frameGuests  frame.Kind = 6 // only of a room with Config.Invited, which has at least one
+	frameMessage frame.Kind = 7 // directly after frameRoom, and only of a room with a message
 )
 
 const maxFrame = 1 << 20
@@ -99,6 +100,11 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 		f.U64(s.served)
 	}
 	f.End()
+	if z.message != "" {
+		f.Begin(frameMessage)
+		f.Str([]byte(z.message))
+		f.End()
+	}
 	sum := z.head.headSum(z.sched)
 	for i, p := range z.pages {
 		used := min(ticketsInPage, z.tickets-uint32(i)*ticketsInPage)
@@ -289,6 +295,9 @@ func (h *head) headSum(sched []schedule) uint64 {
 	}
 	if h.cfg.Invited {
 		f.U32(h.invitations)
+	}
+	if h.message != "" {
+		f.Str([]byte(h.message))
 	}
 	return frame.MixBytes(frame.K2, f.Frame())
 }

@@ -3,6 +3,7 @@ package rooms
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/waitroom"
@@ -154,6 +155,16 @@ func (x *Run) set() error {
 	}
 	if chance.OneIn(x.Dice, 4) {
 		c.Reason = "why not"
+	}
+	return x.setTo(m, c)
+}
+
+// announce sends or withdraws a message, at times together with another change.
+func (x *Run) announce() error {
+	no, m := x.room()
+	c := &waitroom.Set{Room: no, Announce: true, Message: chance.Pick(x.Dice, "", "the stalls are sold out", strings.Repeat("x", 500), strings.Repeat("x", 501))}
+	if chance.OneIn(x.Dice, 4) {
+		c.Mask, c.MaxActive = waitroom.SetMaxActive, chance.Pick[uint32](x.Dice, 0, 9, 40)
 	}
 	return x.setTo(m, c)
 }

@@ -45,7 +45,7 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 	got := r.Info(now)
 	want := waitroom.RoomInfo{
-		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Phase: m.Phase, Pace: m.Pace,
+		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Message: m.Message, Phase: m.Phase, Pace: m.Pace,
 		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint32(len(m.Tickets)),
 		InLobby: uint32(m.count(waitroom.InLobby)), Waiting: uint32(m.count(waitroom.Waiting)), Possible: uint32(m.countPossible()),
 		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)),

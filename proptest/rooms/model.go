@@ -17,6 +17,7 @@ type Model struct {
 	Seed, Salt  [32]byte
 	State       waitroom.State
 	Reason      string
+	Message     string
 	Phase       waitroom.Phase
 	Pace, KeyNo uint32
 	Eras        []uint32 // first ticket of each era

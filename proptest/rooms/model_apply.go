@@ -161,6 +161,9 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 	if c.Mask&waitroom.SetNewKey != 0 {
 		m.KeyNo++
 	}
+	if c.Announce {
+		m.Message = c.Message
+	}
 	if c.Mask&waitroom.SetState != 0 {
 		did := m.isAdmitting()
 		m.State, m.Reason = c.State, c.Reason
@@ -179,7 +182,7 @@ func (m *Model) validSet(c *waitroom.Set) bool {
 	in := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
 	has := func(field uint8) bool { return c.Mask&field != 0 }
 	silent := c.State == waitroom.Open || c.State == waitroom.Draining
-	return c.Mask >= 1 && c.Mask <= 31 && (!has(waitroom.SetMaxActive) || in(c.MaxActive)) &&
+	return (c.Mask >= 1 || c.Announce) && c.Mask <= 31 && (!c.Announce || len(c.Message) <= 500) && (!has(waitroom.SetMaxActive) || in(c.MaxActive)) &&
 		(!has(waitroom.SetNewPerMinute) || in(c.NewPerMinute)) && (!has(waitroom.SetPace) || in(c.Pace) && m.Cfg.Auto) &&
 		(!has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == ""))
 }

@@ -179,6 +179,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.RedactAudit{Number: 1, Action: "{}"}},
 		{Cmd: &directory.NotePurged{NodeID: "n1", Groups: []directory.Purged{{Erasures: 1, Removals: 2}}}},
 		{Cmd: &directory.PlaceEvent{ChartID: "a", Create: until, Avoid: 1<<63 | 2}},
+		{Cmd: &waitroom.Set{Room: 1, Mask: waitroom.SetState, State: waitroom.Paused, Announce: true, Message: "a storm"}},
 	}
 }
 
