@@ -54,6 +54,7 @@ type Place struct {
 	Phase        string     `json:"phase"`                   // before, drawing, line
 	Paused       bool       `json:"paused,omitempty"`        // nobody is admitted at the moment
 	PausedReason string     `json:"paused_reason,omitempty"` // the operator's message to buyers
+	Message      string     `json:"message,omitempty"`       // Room.Message, while the holder is in the lobby or in line
 	NothingLeft  bool       `json:"nothing_left,omitempty"`  // nothing is left of the wanted events at the moment
 	SaleOver     bool       `json:"sale_over,omitempty"`     // the sale of all wanted events has ended: nobody is admitted for them any more
 	InLobby      int        `json:"in_lobby,omitempty"`      // how many holders wait for the draw
@@ -111,10 +112,10 @@ func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place
 	}
 	switch p.State {
 	case QueueLobby:
-		p.InLobby = int(info.InLobby)
+		p.InLobby, p.Message = int(info.InLobby), info.Message
 	case QueueWaiting:
 		ahead, position := int(t.Position)-1, int(t.Position)
-		p.Ahead, p.Position = &ahead, &position
+		p.Ahead, p.Position, p.Message = &ahead, &position, info.Message
 	default:
 		p.NothingLeft, p.SaleOver = false, false
 	}

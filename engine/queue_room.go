@@ -9,15 +9,18 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/figures"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
@@ -47,12 +50,13 @@ func (e *Engine) findTicket(ctx context.Context, ticket string) (*queue.Room, ui
 // Room has a waiting room's counts and settings, for operators.
 // InLobby + Waiting + Admitted + InShop + Over == Joined.
 type Room struct {
-	RoomID string     `json:"room_id"`            // event/… or series/…
-	Events []string   `json:"events"`             // ids
-	State  string     `json:"state"`              // open; paused: nobody is admitted; draining: nobody may join; closed: neither
-	Reason string     `json:"reason,omitempty"`   // of the State, as the operator gave it; shown to waiting holders
-	Phase  string     `json:"phase"`              // before, drawing, line
-	Opens  *time.Time `json:"opens_at,omitempty"` // when the sale begins, and with it the draw; nil: the waiting room is open since it was made
+	RoomID  string     `json:"room_id"`            // event/… or series/…
+	Events  []string   `json:"events"`             // ids
+	State   string     `json:"state"`              // open; paused: nobody is admitted; draining: nobody may join; closed: neither
+	Reason  string     `json:"reason,omitempty"`   // of the State, as the operator gave it; shown to waiting holders
+	Message string     `json:"message,omitempty"`  // to everybody who waits, in any State
+	Phase   string     `json:"phase"`              // before, drawing, line
+	Opens   *time.Time `json:"opens_at,omitempty"` // when the sale begins, and with it the draw; nil: the waiting room is open since it was made
 
 	MaxActive       int    `json:"max_active"` // this and NewPerMinute are as in WaitingRoom, or as SetRoom has changed them
 	NewPerMinute    int    `json:"new_per_minute"`
@@ -87,7 +91,13 @@ type RoomChange struct {
 	State        *string // as in Room
 	Reason       string  // shown to waiting holders; only with State
 	RotateKey    bool    // sign new tokens with a new key; tokens signed with the previous key stay valid
+	// Message is shown to everybody in the lobby and in line, also to those who join later, until it is replaced. "" withdraws it. It is
+	// one line of at most MaxRoomMessage bytes, and needs cluster version 14.
+	Message *string
 }
+
+// MaxRoomMessage is the longest RoomChange.Message, in bytes.
+const MaxRoomMessage = waitroom.MaxMessage
 
 var roomStates = []string{waitroom.Open: "open", waitroom.Paused: "paused", waitroom.Closed: "closed", waitroom.Draining: "draining"}
 
@@ -109,7 +119,7 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		return Room{}, err
 	}
 	out := Room{
-		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
+		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Message: info.Message, Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting), Possible: int(info.Possible),
@@ -135,6 +145,42 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	return out, nil
 }
 
+// OnSale has the live figures of an event's sale. Package [onsale] says what each covers.
+type OnSale struct {
+	onsale.Figures
+	Room *Room `json:"room,omitempty"` // nil without a waiting room
+}
+
+// OnSale returns the live figures of an event's sale. It may be polled every second: its cost does not depend on how many have
+// booked or wait. [Engine.Stale] says whether they may be old. Errors: ErrUnknownEvent, and read errors.
+func (e *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return OnSale{}, err
+	}
+	m, err := e.SeatMap(ctx, eventID, 0)
+	if err != nil {
+		return OnSale{}, err
+	}
+	var out OnSale
+	if out.Figures, err = figures.Read(ctx, ref, e.payments.ClaimLatency); err != nil {
+		return OnSale{}, err
+	}
+	areas := make([]onsale.Places, len(m.Areas))
+	for i, a := range m.Areas {
+		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
+	}
+	out.Places, out.Categories = figures.ByCategory(m.Chart, m.Packed, areas)
+	if ref.Settings.WaitingRoom != nil {
+		room, err := e.Room(ctx, eventID)
+		if err != nil {
+			return OnSale{}, err
+		}
+		out.Room = &room
+	}
+	return out, nil
+}
+
 // SetRoom changes an event's waiting room and returns its new state. Errors: *InvalidError, ErrUnknownEvent,
 // ErrNoWaitingRoom, and consensus errors. Do not retry a call with RotateKey whose outcome is unknown: it could rotate
 // the keys twice.
@@ -151,7 +197,7 @@ func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Roo
 	switch {
 	case err != nil:
 		return Room{}, err
-	case set.Mask == 0:
+	case set.Mask == 0 && !set.Announce:
 		return e.Room(ctx, eventID)
 	}
 	return commit(ctx, txn.Op[Room]{
@@ -199,6 +245,11 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 		return input.Invalid("reason", "can only be given with state")
 	case !input.Printable(c.Reason, waitroom.MaxReason):
 		return input.Invalid("reason", "has control characters, or more than %d bytes", waitroom.MaxReason)
+	case c.Message != nil && !input.Printable(*c.Message, MaxRoomMessage):
+		return input.Invalid("message", "has line breaks or other control characters, or more than %d bytes", MaxRoomMessage)
+	}
+	if c.Message != nil {
+		set.Announce, set.Message = true, strings.TrimSpace(*c.Message)
 	}
 	if c.RotateKey {
 		set.Mask |= waitroom.SetNewKey

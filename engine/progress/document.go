@@ -21,9 +21,10 @@ type Document struct {
 	OpensAt       *time.Time `json:"opens_at,omitempty"`
 	Paused        bool       `json:"paused,omitempty"`
 	PausedReason  string     `json:"paused_reason,omitempty"`
-	InLobby       int        `json:"in_lobby"`        // how many holders wait for the draw
-	Waiting       int        `json:"waiting"`         // how many wait in line
-	RatePerMinute int        `json:"rate_per_minute"` // how many are admitted in a minute
+	Message       string     `json:"message,omitempty"` // from the operator, to everybody who waits
+	InLobby       int        `json:"in_lobby"`          // how many holders wait for the draw
+	Waiting       int        `json:"waiting"`           // how many wait in line
+	RatePerMinute int        `json:"rate_per_minute"`   // how many are admitted in a minute
 
 	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder
 	PollSeconds     int `json:"poll_seconds"`      // the longest safe interval between two reads of the document

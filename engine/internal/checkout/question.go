@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"github.com/usherhq/usher/shard"
 )
@@ -16,6 +17,8 @@ type Question struct {
 	// Refunds, in place of Checkout, asks about all refunds of the event with number Event.
 	Refunds bool   `json:"refunds,omitempty"`
 	Event   uint32 `json:"event,omitempty"`
+	// Latency, in place of Checkout, asks for the latency of the group's claims.
+	Latency bool `json:"latency,omitempty"`
 }
 
 // Answer is what that node knows beyond the log.
@@ -23,6 +26,8 @@ type Answer struct {
 	Driven bool            `json:"driven"`           // false: that node does not drive the checkout
 	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants from the buyer; empty: nothing
 	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not on their way
+	// Latency is that of raftfsm.Group.ClaimLatency. A node before cluster version 14 leaves it 0.
+	Latency time.Duration `json:"latency,omitempty"`
 }
 
 // answerOtherNodes installs the handler for Questions from other nodes.
@@ -50,7 +55,19 @@ func (s *Service) AskDriver(ctx context.Context, group int, q Question) (a Answe
 	return a, err
 }
 
+// ClaimLatency returns what the leader of a group has measured of its claims; 0 if it has measured nothing.
+func (s *Service) ClaimLatency(ctx context.Context, group int) (time.Duration, error) {
+	a, err := s.AskDriver(ctx, group, Question{Latency: true})
+	return a.Latency, err
+}
+
 func (w *worker) answer(q Question) Answer {
+	if q.Latency {
+		if g := w.s.Replicas.Leader(w.group); g != nil {
+			return Answer{Latency: g.ClaimLatency()}
+		}
+		return Answer{}
+	}
 	if q.Refunds {
 		return Answer{Driven: true, Failed: w.failedRefunds(q.Event)}
 	}

@@ -107,6 +107,7 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 		Epoch: hex.EncodeToString(info.Epoch[:]), Version: info.Version, ServerTime: time.UnixMilli(now).UTC(),
 		Phase: PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
 		InLobby: int(info.InLobby), Waiting: int(info.Waiting), RatePerMinute: rate, Pace: f.pace(), Nights: []progress.Night{},
+		Message:         info.Message,
 		FirstUseSeconds: firstUse,
 		PollSeconds:     max(min(firstUse/4, maxPollSeconds), 1),
 		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/placesPerSecond, firstUse/2), 1),

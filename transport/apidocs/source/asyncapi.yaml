@@ -159,6 +159,7 @@ channels:
       waitlist: {$ref: '#/components/messages/waitlist'}
       queue: {$ref: '#/components/messages/queue'}
       lobby: {$ref: '#/components/messages/lobby'}
+      announcement: {$ref: '#/components/messages/announcement'}
       gone: {$ref: '#/components/messages/gone'}
       heat: {$ref: '#/components/messages/heat'}
 operations:
@@ -197,6 +198,7 @@ operations:
     - {$ref: '#/channels/live/messages/waitlist'}
     - {$ref: '#/channels/live/messages/queue'}
     - {$ref: '#/channels/live/messages/lobby'}
+    - {$ref: '#/channels/live/messages/announcement'}
     - {$ref: '#/channels/live/messages/gone'}
     - {$ref: '#/channels/live/messages/heat'}
     - {$ref: '#/channels/live/messages/recognised'}
@@ -682,8 +684,24 @@ components:
               rate_per_minute: {type: integer}
               paused: {type: boolean}
               paused_reason: {type: string}
+              message: {type: string, description: The message to everybody who waits.}
               server_time: {type: string, format: date-time}
       examples: [{name: lobby, payload: {queue: {event_id: 'hall:2030-05-01', state: lobby, phase: before, opens_at: '2026-12-24T10:30:00Z', in_lobby: 48211, rate_per_minute: 0, server_time: '2026-12-24T10:00:00Z'}}}]
+    announcement:
+      title: A message to the line
+      summary: 'Sent as a single shared frame when the [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait) changes. It replaces `message` in the places of all tickets of its `event_id` that are `waiting`. The lobby gets the message in its own frame.'
+      payload:
+        type: object
+        required: [announcement]
+        properties:
+          announcement:
+            type: object
+            required: [event_id, message, server_time]
+            properties:
+              event_id: {type: string}
+              message: {type: string, description: 'Plain text. Empty if the message was withdrawn.'}
+              server_time: {type: string, format: date-time}
+      examples: [{name: announcement, payload: {announcement: {event_id: 'hall:2030-05-01', message: The stalls are sold out., server_time: '2026-12-24T10:00:00Z'}}}]
     gone:
       title: A ticket that is gone
       summary: The final frame for a ticket that no longer exists because the server was restored from an earlier backup.

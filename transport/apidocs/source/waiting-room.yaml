@@ -159,6 +159,41 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Room'}
       x-errors: [unknown_event, no_waiting_room]
+  /v1/events/{event_id}/onsale:
+    get:
+      operationId: onSale
+      tags: [Waiting room]
+      x-right: read
+      summary: Read the live figures of a sale
+      description: |
+        For operators, with or without a waiting room. Poll it every second or two: its cost does not depend on how many people have
+        booked or wait. It is behind the console's [on-sale room](/docs/console/onsale).
+
+        All figures but `latency` come from the replicated state. Every node gives the same, also after a restart, and they cover only
+        this event, except that a series can share `room`. For other rates, divide the difference of a count between two responses by
+        that of `server_time`.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The figures
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OnSale'}
+              example:
+                event_id: 'metalist:2030-06-01'
+                server_time: '2030-03-01T10:04:30Z'
+                places: {total: 5000, free: 3100, held: 260, booked: 1600, blocked: 40}
+                categories:
+                - {name: Stalls, total: 3000, free: 1500, held: 200, booked: 1260, blocked: 40, standing: 0}
+                - {name: Floor, total: 2000, free: 1600, held: 60, booked: 340, blocked: 0, standing: 2000}
+                bookings: 702
+                bookings_last_minute: 180
+                recent: {since: '2030-03-01T10:00:00Z', booked: 702, declined: 21, failed: 1}
+                last_day: {since: '2030-02-28T10:05:00Z', booked: 702, declined: 21, failed: 1}
+                latency: {p99_ms: 4.2, window_seconds: 5}
+      x-errors: [unknown_event]
   /v1/events/{event_id}/room/invitations:
     post:
       operationId: invite
@@ -401,6 +436,7 @@ components:
         phase: {type: string, enum: [before, drawing, line], description: 'The waiting room''s phase: before the opening, during the draw, or after it.'}
         paused: {type: boolean, description: 'Admissions are paused. Like all flags in this object, it is absent when false.'}
         paused_reason: {type: string, description: 'The operator''s message to buyers.'}
+        message: {type: string, description: 'The [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait), as plain text. Only in the states `lobby` and `waiting`.'}
         nothing_left: {type: boolean, description: 'The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.'}
         sale_over: {type: boolean, description: 'The sale has ended for all requested events, so nobody else is admitted for them.'}
         in_lobby: {type: integer, format: int64, description: 'The number of people in the lobby. Only in state `lobby`.'}
@@ -439,6 +475,7 @@ components:
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: The events that share the waiting room.}
         state: {type: string, enum: [open, paused, closed, draining], description: 'See [`state`](#change-the-settings) in the settings for the meaning of each value.'}
         reason: {type: string, description: The message shown to buyers while the room is `paused` or `closed`.}
+        message: {type: string, description: 'The message to everybody who waits, in any state.'}
         phase: {type: string, enum: [before, drawing, line], description: 'Before the opening, during the draw, or after it.'}
         opens_at: {type: string, format: date-time}
         max_active: {type: integer, format: int64}
@@ -481,7 +518,58 @@ components:
           enum: [open, paused, closed, draining]
           description: '`paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.'
         reason: {type: string, maxLength: 200, description: 'The message to show to buyers. Only with `paused` and `closed`.'}
+        message: {type: string, maxLength: 500, description: 'A [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait): one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 14.'}
         rotate_key: {type: boolean, default: false, description: 'Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.'}
+    OnSale:
+      type: object
+      required: [event_id, server_time, places, categories, bookings, bookings_last_minute, recent, last_day]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        server_time: {type: string, format: date-time}
+        stale_seconds: {type: integer, format: int64, description: 'For how long this node has had no contact with the leader. Absent unless the figures may be old.'}
+        places: {$ref: '#/components/schemas/OnSalePlaces'}
+        categories: {type: array, items: {$ref: '#/components/schemas/OnSaleCategory'}, description: 'The categories that have places, in chart order.'}
+        bookings: {type: integer, format: int64, description: 'All bookings ever made, including imported ones and those that were cancelled since.'}
+        bookings_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
+        recent: {$ref: '#/components/schemas/OnSaleCheckouts'}
+        last_day: {$ref: '#/components/schemas/OnSaleCheckouts'}
+        latency:
+          type: object
+          description: 'The time from a claim''s arrival at the leader to its result, without the network and the HTTP server. The leader measures it on a sample of the claims for all events in this event''s Raft group, since those wait for each other. Absent if this event has granted no hold within the window, or if the leader does not respond within 500 ms.'
+          required: [p99_ms, window_seconds]
+          properties:
+            p99_ms: {type: number, format: double, description: 'The 99th percentile, in milliseconds.'}
+            window_seconds: {type: integer, format: int64, description: 'How far back the sample goes.'}
+        room: {$ref: '#/components/schemas/Room'}
+    OnSalePlaces:
+      type: object
+      required: [total, free, held, booked, blocked]
+      properties:
+        total: {type: integer, format: int64, description: 'Seats and standing places. The next four add up to it.'}
+        free: {type: integer, format: int64}
+        held: {type: integer, format: int64}
+        booked: {type: integer, format: int64}
+        blocked: {type: integer, format: int64, description: 'Including the unsold seats of channels.'}
+    OnSaleCategory:
+      type: object
+      required: [name, total, free, held, booked, blocked, standing]
+      properties:
+        name: {type: string, description: 'Empty for places without a category.'}
+        total: {type: integer, format: int64, description: 'Seats and standing places. The next four add up to it.'}
+        free: {type: integer, format: int64}
+        held: {type: integer, format: int64}
+        booked: {type: integer, format: int64}
+        blocked: {type: integer, format: int64, description: 'Including the unsold seats of channels.'}
+        standing: {type: integer, format: int64, description: 'How many of `total` are standing places.'}
+    OnSaleCheckouts:
+      type: object
+      description: 'How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count.'
+      required: [since, booked, declined, failed]
+      properties:
+        since: {type: string, format: date-time, description: 'When the window begins: a whole minute.'}
+        booked: {type: integer, format: int64, description: 'Bookings, as in `bookings`.'}
+        declined: {type: integer, format: int64, description: 'Payments that the provider has declined.'}
+        failed: {type: integer, format: int64, description: 'Payments that the provider has rejected as invalid, has cancelled, or could not capture.'}
     NewInvitation:
       type: object
       additionalProperties: false
@@ -528,6 +616,7 @@ components:
         opens_at: {type: string, format: date-time, description: 'When the sale and the draw begin.'}
         paused: {type: boolean, description: 'Nobody is being admitted.'}
         paused_reason: {type: string, description: 'The message from the operator.'}
+        message: {type: string, description: 'The message to everybody who waits, as plain text.'}
         in_lobby: {type: integer, format: int64, description: 'The number of people who wait for the draw.'}
         waiting: {type: integer, format: int64, description: 'The number of people in line.'}
         rate_per_minute: {type: integer, format: int64, description: 'Admissions per minute.'}

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
+	"strings"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -19,7 +21,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// roomRoutes returns the routes of an event's waiting room, for operators, and of its draw and progress, for everybody.
+// roomRoutes returns the routes of an event's waiting room and of its sale's figures, for operators, and of its draw and progress, for everybody.
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	routes := []Route{
@@ -31,7 +33,31 @@ func (a *API) roomRoutes() []Route {
 	if read := backend.Method(a.Engine, "Progress", a.Engine.Core.Progress); read != nil {
 		routes = append(routes, a.cached(path+"/progress", func(c *Request) *answer.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
 	}
+	if read := backend.Method(a.Engine, "OnSale", a.Engine.Core.OnSale); read != nil {
+		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, parts.ReadID("event_id"), a.withStaleness(read), parts.OK))
+	}
 	return routes
+}
+
+// onSale is the body of the response with a sale's figures.
+type onSale struct {
+	engine.OnSale
+	StaleSeconds int `json:"stale_seconds,omitempty"` // rounded up
+}
+
+// withStaleness adds to a sale's figures whether they may be old.
+func (a *API) withStaleness(read func(context.Context, string) (engine.OnSale, error)) func(context.Context, string) (onSale, error) {
+	return func(ctx context.Context, eventID string) (onSale, error) {
+		sale, err := read(ctx, eventID)
+		if err != nil {
+			return onSale{}, err
+		}
+		if sale.Room != nil {
+			sale.Room = new(answer.Room(*sale.Room))
+		}
+		stale, err := a.Engine.Stale(ctx, eventID)
+		return onSale{sale, int(math.Ceil(stale.Seconds()))}, err
+	}
 }
 
 func roomReply(room engine.Room) Response { return parts.OK(answer.Room(room)) }
@@ -55,8 +81,26 @@ func readRoomChange(c *Request) roomChange {
 	if state := request.Choice(body, "state", "open", "paused", "closed", "draining"); state != "" {
 		change.State = &state
 	}
-	c.Because(change.Reason)
+	if body.Has("message") {
+		change.Message = new(body.TextOrEmpty("message"))
+	}
+	c.Because(auditReason(change))
 	return roomChange{c.Path("event_id"), change}
+}
+
+// auditReason returns all that a change says to buyers, for the audit log.
+func auditReason(change engine.RoomChange) string {
+	if change.Message == nil {
+		return change.Reason
+	}
+	said := "Message: " + *change.Message
+	if strings.TrimSpace(*change.Message) == "" {
+		said = "Message withdrawn"
+	}
+	if change.Reason != "" {
+		return change.Reason + " · " + said
+	}
+	return said
 }
 
 // changeRoom changes the settings that the request names.

@@ -58,7 +58,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	frames := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "usher_live_frames_total", Help: "Frames put into the queues of websockets, by kind.",
 	}, []string{"type"})
-	for _, label := range []string{"snapshot", "recovered", "delta", "heat", "hold", "waitlist", "holder", "settings", "queue", "ok", "error", "stale", "fresh", "auth", "answer"} {
+	for _, label := range []string{"snapshot", "recovered", "delta", "heat", "hold", "waitlist", "holder", "settings", "queue", "announcement", "ok", "error", "stale", "fresh", "auth", "answer"} {
 		m.frames[label] = frames.WithLabelValues(label)
 	}
 	if r == nil {

@@ -10,7 +10,7 @@ import (
 // roomFacts is what is the same for everyone who queues for an event.
 type roomFacts struct {
 	shared
-	revision    uint64 // 1, and one more for each change of shared
+	revision    uint64 // 1, and one more for each change of shared, except of its message
 	lobbyBehind bool   // someone in the lobby may not have been sent shared
 	inLobby     int
 	lobbySentAt time.Time // when the lobby was last sent a frame
@@ -25,10 +25,11 @@ type shared struct {
 	reason      string
 	nothingLeft bool
 	saleOver    bool
+	message     string
 }
 
 func sharedOf(p engine.Place) shared {
-	return shared{p.Phase, p.Paused, p.PausedReason, p.NothingLeft, p.SaleOver}
+	return shared{p.Phase, p.Paused, p.PausedReason, p.NothingLeft, p.SaleOver, p.Message}
 }
 
 // compareFacts compares the facts in a new follower's first frame with those that the other followers have. The waiting
@@ -104,6 +105,10 @@ func (h *roomHub) noteFacts(eventID string, p engine.Place) {
 		known = newRoomFacts(now)
 		h.facts[eventID] = known
 	}
+	if known.message != now.message {
+		known.message, known.lobbyBehind = now.message, true
+		h.sendToAll(eventID, engine.QueueWaiting, announcementFrame(eventID, p))
+	}
 	if known.shared != now {
 		known.shared, known.lobbyBehind = now, true
 		known.revision++
@@ -122,9 +127,13 @@ func (h *roomHub) sendToLobby(eventID string, known *roomFacts, p engine.Place) 
 		return
 	}
 	known.inLobby, known.lobbySentAt, known.lobbyBehind = p.InLobby, time.Now(), false
-	f := lobbyFrame(p)
+	h.sendToAll(eventID, engine.QueueLobby, lobbyFrame(p))
+}
+
+// sendToAll sends one frame to all followers of an event whose ticket is in a state.
+func (h *roomHub) sendToAll(eventID string, state engine.QueueState, f frame) {
 	for _, s := range h.subs {
-		if s.ticket.state == engine.QueueLobby && s.ticket.eventID == eventID {
+		if s.ticket.state == state && s.ticket.eventID == eventID {
 			h.send(s, f)
 		}
 	}

@@ -29,7 +29,18 @@ type (
 		RatePerMinute int               `json:"rate_per_minute"`
 		Paused        bool              `json:"paused,omitempty"`
 		PausedReason  string            `json:"paused_reason,omitempty"`
+		Message       string            `json:"message,omitempty"`
 		ServerTime    time.Time         `json:"server_time"`
+	}
+	// announcementMessage gives everyone in an event's line a new message from the operator. It is no queue frame, because clients
+	// replace their place with one of those.
+	announcementMessage struct {
+		Announcement announcementBody `json:"announcement"`
+	}
+	announcementBody struct {
+		EventID    string    `json:"event_id"`
+		Message    string    `json:"message"` // empty: it was withdrawn
+		ServerTime time.Time `json:"server_time"`
 	}
 	// goneMessage is the last frame about a ticket that no longer exists: a restored backup may not have it.
 	goneMessage struct {
@@ -56,7 +67,11 @@ func queueFrame(id *uint64, p engine.Place, milestone string) frame {
 func lobbyFrame(p engine.Place) frame {
 	p = answer.Place(p)
 	return jsonFrame("queue", lobbyMessage{lobbyBody{p.EventID, p.State, p.Phase, p.OpensAt, p.InLobby, p.RatePerMinute,
-		p.Paused, p.PausedReason, p.ServerTime}})
+		p.Paused, p.PausedReason, p.Message, p.ServerTime}})
+}
+
+func announcementFrame(eventID string, p engine.Place) frame {
+	return jsonFrame("announcement", announcementMessage{announcementBody{eventID, p.Message, p.ServerTime.UTC()}})
 }
 
 func goneFrame(f *ticketFollow) frame {

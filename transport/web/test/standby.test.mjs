@@ -42,6 +42,31 @@ test('near the front it connects with its ticket, reports the milestone and stop
   assert.deepEqual([queue.token, sale.requests], ['ua1', []]);
 });
 
+test('the message to those who wait comes from the document, and near the front from a frame that keeps the place', async (t) => {
+  const sale = new OnSale(t);
+  const queue = await sale.join();
+  for (const message of ['Stalls sold out', undefined]) {
+    sale.routes.progress = () => json({ ...sale.document(), message });
+    await sale.pass(31);
+    assert.deepEqual([queue.message, Socket.all.length], [message ?? '', 0]);
+  }
+  sale.front = sale.drawn - 499;
+  for (let i = 0; i < 31 && Socket.all.length === 0; i++) await sale.pass(1);
+  const [socket] = Socket.all;
+  socket.open();
+  socket.say({ id: 1, queue: sale.place() });
+  const announce = (event_id, message) => socket.say({ announcement: { event_id, message, server_time: sale.place().server_time } });
+  announce('e', 'Balcony too');
+  announce('another', 'Not for this line');
+  assert.deepEqual([queue.message, queue.place.position], ['Balcony too', 500]);
+  announce('e', '');
+  assert.deepEqual(queue.place, sale.place());
+  sale.front = sale.drawn + 1;
+  socket.say({ queue: sale.place() });
+  announce('e', 'Too late');
+  assert.deepEqual([queue.state, queue.message], ['admitted', '']);
+});
+
 test('a large lobby reads each drawn place once, spread over the window', async (t) => {
   const sale = new OnSale(t);
   sale.opensAt = sale.now + 100_000;

@@ -72,7 +72,7 @@ func (f *follower) compute(d *progress.Document, lobby int) engine.Place {
 	p := engine.Place{
 		Ticket: f.ticket, State: f.state, Entrant: f.entrant, Tier: f.place.Tier, Drawn: f.place.Drawn,
 		EventID: night.EventID, NothingLeft: night.NothingLeft, SaleOver: night.SaleOver,
-		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, RatePerMinute: d.RatePerMinute,
+		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
 	}
 	if f.series {
 		p.Events = f.place.Events

@@ -649,7 +649,7 @@ export class Live {
   /** @param {any} message */
   #text(message) {
     if (this.calls.take(message)) return;
-    const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, settings, holder, queue, stale, fresh, error, ok, auth } = message;
+    const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, settings, holder, queue, announcement, stale, fresh, error, ok, auth } = message;
     if (snapshot) this.#event(id, snapshot)?.resetFrom(snapshot);
     else if (recovered) this.#event(id, recovered)?.resume(recovered);
     else if (delta) this.#delta(this.#event(id, delta), delta);
@@ -660,6 +660,7 @@ export class Live {
     else if (settings) this.topics.get(`settings ${settings.event_id}`)?.handle(settings);
     else if (holder) this.byId.get(id)?.handle(holder);
     else if (queue) for (const topic of this.#tickets(id, queue)) topic.handle(queue);
+    else if (announcement) for (const topic of this.#allTickets) topic.announce(announcement);
     else if (stale) this.#event(id, stale)?.lag(true, stale.seconds);
     else if (fresh) this.#event(id, fresh)?.lag(false);
     else if (auth) this.#tokenEnds(auth);

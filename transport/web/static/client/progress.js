@@ -95,12 +95,12 @@ export const isEstimate = (place) => estimates.has(place);
  * @returns {Place}
  */
 export function estimate(doc, place, { night, position, eta }, now) {
-  const { opens_at, paused, paused_reason, rate_per_minute } = doc;
+  const { opens_at, paused, paused_reason, message, rate_per_minute } = doc;
   const before = doc.phase === 'before' && !(now >= Date.parse(opens_at ?? ''));
   const own = position
     ? { phase: doc.phase, position, ahead: position - 1, eta_seconds: eta }
     : { phase: before ? 'before' : 'drawing', in_lobby: doc.in_lobby || undefined, eta_seconds: before && eta };
-  const fields = { ...place, ...night, ...own, opens_at, paused, paused_reason, rate_per_minute, milestone: undefined, server_time: new Date(now).toISOString() };
+  const fields = { ...place, ...night, ...own, opens_at, paused, paused_reason, message, rate_per_minute, milestone: undefined, server_time: new Date(now).toISOString() };
   const made = /** @type {any} */ (Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined && value !== false)));
   estimates.add(made);
   return made;

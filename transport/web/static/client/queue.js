@@ -99,6 +99,11 @@ export class Queue {
     return (this.state === 'admitted' && this.place?.admission_token) || '';
   }
 
+  /** The organizer's message to everybody who waits, as plain text; '' if there is none, or the buyer does not wait. @returns {string} */
+  get message() {
+    return (this.waits && this.place?.message) || '';
+  }
+
   /** The progress through the queue, 0…1: 0 at the first position that was seen, 1 when admitted. */
   get progress() {
     if (this.state === 'admitted') return 1;

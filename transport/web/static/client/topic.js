@@ -117,6 +117,8 @@ export class TicketTopic extends Topic {
     this.position = Infinity;
     /** Follows the ticket while it is far back. @type {import('./standby.js').Standby|undefined} */
     this.standby = undefined;
+    /** The latest place from a server. @type {any} */
+    this.place = null;
   }
 
   /** Whether the buyer is admitted, or soon will be, by the rule of the server's reserve. Other tickets would use up its lookups. */
@@ -131,8 +133,17 @@ export class TicketTopic extends Topic {
     this.report(body);
   }
 
+  /** Takes the operator's new message, which everybody in an event's line gets in one frame. @param {{event_id: string, message: string, server_time: string}} news */
+  announce({ event_id, message, server_time }) {
+    if (this.state !== 'waiting' || this.eventId !== event_id) return;
+    const { message: _, milestone, ...place } = this.place;
+    this.note({ ...place, ...(message && { message }), server_time });
+    this.report(this.place);
+  }
+
   /** Takes a place from a server, over the websocket or HTTP. @param {any} place */
   note(place) {
+    this.place = place;
     this.eventId = place.event_id ?? this.eventId;
     this.state = place.state;
     this.position = place.position ?? this.position;

@@ -56,6 +56,7 @@ export class QueueView {
     this.shown = {};
     this.spokenAt = -Infinity;
     this.spokenState = '';
+    this.spokenMessage = '';
     host.replaceChildren(h('div.head', {}, this.title, this.facts), h('div.details', {}, this.notes, this.form, this.proof, this.leave.element), this.foot);
     every(() => this.#tick(), 500, o.signal);
   }
@@ -115,7 +116,7 @@ export class QueueView {
     const opens = queue.state === 'lobby' ? queue.place.phase !== 'drawing' : queue.state === 'none' && this.#early() && !this.over();
     const opensAt = queue.place?.opens_at ?? this.opensAt;
     this.countdown = opens && opensAt ? untilSalesOpen(words, () => this.clock.left(opensAt)) : turnCountdown(words, queue, this.clock);
-    return [this.countdown?.element, ...this.#state(), queue.error && h('p.notice.warn', {}, words.explain(queue.error))];
+    return [this.countdown?.element, ...this.#state(), queue.message && h('p.notice.info.queue-message', { dir: 'auto' }, queue.message), queue.error && h('p.notice.warn', {}, words.explain(queue.error))];
   }
 
   #state() {
@@ -198,7 +199,7 @@ export class QueueView {
     this.announce(this.words.text('queue.last_minute'), true);
   }
 
-  /** Announces changes of state and milestones at once, and positions now and then. */
+  /** Announces changes of state, milestones and messages at once, and positions now and then. */
   #speak() {
     const { queue } = this;
     const state = [queue.state, queue.place?.phase, Boolean(queue.place?.paused), Boolean(queue.place?.sale_over), queue.milestone].join(' ');
@@ -207,12 +208,15 @@ export class QueueView {
       return;
     }
     const now = performance.now();
-    if (state === this.spokenState && (queue.state !== 'waiting' || now - this.spokenAt < SPEAK_EVERY)) return;
+    const message = queue.message !== this.spokenMessage && queue.message;
+    this.spokenMessage = queue.message;
+    const same = state === this.spokenState && !message;
+    if (same && (queue.state !== 'waiting' || now - this.spokenAt < SPEAK_EVERY)) return;
     const text = spoken(this.words, queue);
     this.spokenAt = now;
-    if (state === this.spokenState && text === this.spokenText) return;
+    if (same && text === this.spokenText) return;
     this.spokenState = state;
     this.spokenText = text;
-    this.announce(text, queue.state === 'admitted');
+    this.announce(message ? this.words.sentences(message, text) : text, queue.state === 'admitted');
   }
 }

@@ -1,0 +1,100 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/onsale"
+)
+
+// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale.
+type eventOnsaleCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"The event."`
+	client.ReadFlags
+}
+
+// Run prints the figures once.
+func (c *eventOnsaleCmd) Run(ctx context.Context, t *term.Term) error {
+	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/onsale"), printOnSale)
+}
+
+type onSale struct {
+	engine.OnSale
+	StaleSeconds int `json:"stale_seconds"`
+}
+
+func printOnSale(t *term.Term, s *onSale) {
+	if s.StaleSeconds > 0 {
+		t.Notef("warning: the figures may be old: this node has had no contact with the leader for %d s", s.StaleSeconds)
+	}
+	if s.Room != nil {
+		printRoom(t, s.Room)
+	}
+	t.Field("bookings", fmt.Sprintf("%d, %d in the last minute", s.Bookings, s.BookingsLastMinute))
+	t.Field("places", placesWords(s.Places))
+	for _, c := range s.Categories {
+		t.Field("category", cmp.Or(c.Name, "none")+": "+placesWords(c.Places))
+	}
+	t.Field("payments", fmt.Sprintf("%d declined and %d failed in the last 5 minutes, %d and %d in 24 hours",
+		s.Recent.Declined, s.Recent.Failed, s.LastDay.Declined, s.LastDay.Failed))
+	if l := s.Latency; l != nil {
+		t.Field("latency", fmt.Sprintf("%.1f ms (p99 of the group's claims in the last %d s)", l.P99MS, l.WindowSeconds))
+	}
+}
+
+func placesWords(p onsale.Places) string {
+	return fmt.Sprintf("%d of %d free, %d held, %d booked, %d blocked", p.Free, p.Total, p.Held, p.Booked, p.Blocked)
+}
+
+func printRoom(t *term.Term, r *engine.Room) {
+	t.Field("room", strings.TrimSuffix(r.State+": "+r.Reason, ": "))
+	if len(r.Events) > 1 {
+		t.Field("shared", "by "+term.Counted(len(r.Events), "event"))
+	}
+	t.Field("people", fmt.Sprintf("%d in the lobby, %d in line, %d inside", r.InLobby, r.Waiting, r.Admitted+r.InShop))
+	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", r.Pace, r.MaxActive, r.AdmittedMinute))
+	if r.Message != "" {
+		t.Field("message", r.Message)
+	}
+}
+
+// eventRoomCmd sends PATCH /v1/events/{event_id}/room.
+type eventRoomCmd struct {
+	Event           string  `arg:"" placeholder:"ID" help:"The event. A change applies to all events that share its waiting room."`
+	PerMinute       *int    `placeholder:"N" help:"Admit at most N people a minute."`
+	MaxActive       *int    `placeholder:"N" help:"Let at most N people be inside at once."`
+	State           *string `enum:"open,paused,draining,closed" placeholder:"STATE" help:"open; paused: nobody is admitted; draining: nobody can join; closed: both."`
+	Notice          string  `placeholder:"TEXT" help:"With paused or closed: what buyers are told, at most 200 bytes."`
+	Message         *string `xor:"message" placeholder:"TEXT" help:"Show this to everybody who waits, also to those who join later. At most 500 bytes."`
+	WithdrawMessage bool    `xor:"message" help:"Stop showing the message."`
+	client.WriteFlags
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *eventRoomCmd) Validate() error {
+	if c.PerMinute == nil && c.MaxActive == nil && c.State == nil && c.Message == nil && !c.WithdrawMessage {
+		return errors.New("give --per-minute, --max-active, --state, --message or --withdraw-message; usher event onsale shows the waiting room")
+	}
+	return nil
+}
+
+// Run changes the waiting room, and prints it.
+func (c *eventRoomCmd) Run(ctx context.Context, t *term.Term) error {
+	if c.WithdrawMessage {
+		c.Message = new("")
+	}
+	body := struct {
+		PerMinute *int    `json:"new_per_minute,omitempty"`
+		MaxActive *int    `json:"max_active,omitempty"`
+		State     *string `json:"state,omitempty"`
+		Reason    string  `json:"reason,omitempty"`
+		Message   *string `json:"message,omitempty"`
+	}{c.PerMinute, c.MaxActive, c.State, c.Notice, c.Message}
+	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event)+"/room", body), printRoom)
+}

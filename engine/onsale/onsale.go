@@ -1,0 +1,58 @@
+// Package onsale has the live figures of one event's sale, which engine.Engine.OnSale returns.
+//
+// All but [Latency] come from the replicated state, so every node gives the same, also after a restart, and they say nothing
+// about other events. Other rates follow from two readings: divide the difference of a count by that of ServerTime.
+package onsale
+
+import "time"
+
+// Figures is an event's sale at one moment.
+type Figures struct {
+	EventID    string    `json:"event_id"`
+	ServerTime time.Time `json:"server_time"`
+
+	Places     Places     `json:"places"`
+	Categories []Category `json:"categories"` // those that have places, in chart order
+
+	// Bookings counts all that were ever made, including imported ones and those that were cancelled since.
+	Bookings           int `json:"bookings"`
+	BookingsLastMinute int `json:"bookings_last_minute"` // in the last 60 s
+
+	Recent  Checkouts `json:"recent"`   // of the last 4 to 5 minutes
+	LastDay Checkouts `json:"last_day"` // of the last 24 hours, less at most a minute
+
+	// Latency is nil if the event has granted no hold within its window, or if the leader does not respond in time.
+	Latency *Latency `json:"latency,omitempty"`
+}
+
+// Places counts seats and standing places. The others add up to Total.
+type Places struct {
+	Total   int `json:"total"`
+	Free    int `json:"free"`
+	Held    int `json:"held"`
+	Booked  int `json:"booked"`
+	Blocked int `json:"blocked"` // including the unsold seats of channels
+}
+
+// Category has the places of a price category.
+type Category struct {
+	Name string `json:"name"` // empty for places without a category
+	Places
+	Standing int `json:"standing"` // how many of Total are standing places
+}
+
+// Checkouts counts how the attempts to buy have ended since a whole minute. The payment of a booking for several events counts
+// for one of them.
+type Checkouts struct {
+	Since    time.Time `json:"since"`
+	Booked   int       `json:"booked"`   // bookings, as in Figures.Bookings
+	Declined int       `json:"declined"` // payments that the provider has declined
+	Failed   int       `json:"failed"`   // payments that it has rejected as invalid, cancelled, or could not capture
+}
+
+// Latency is the time from a claim's arrival at the leader to its result. The leader measures it on a sample of the claims for all
+// events in the event's Raft group, since those wait for each other. It does not include the network or the HTTP server.
+type Latency struct {
+	P99MS         float64 `json:"p99_ms"`
+	WindowSeconds int     `json:"window_seconds"`
+}

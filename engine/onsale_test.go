@@ -1,0 +1,64 @@
+package engine_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+)
+
+// TestOnSaleAtAnyNode: only the leader times claims, and only one node drives a checkout.
+func TestOnSaleAtAnyNode(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 1)
+	event := newEvent(t, nodes[0], "2027-05-01")
+	ctx := engine.WithConsistency(t.Context(), engine.Leader)
+	hold := func(seat string) engine.Hold {
+		return must(nodes[0].Hold(ctx, engine.HoldRequest{EventID: event, SeatIDs: []string{seat}, HolderID: "ada"}))(t)
+	}
+	must(nodes[0].Book(ctx, bookRequest(hold("A-1"), "")))(t)
+	for i, e := range nodes {
+		eventually(t, fmt.Sprint("node ", i, " has the leader's latency"), func() bool {
+			noError(t, nodes[0].Release(ctx, engine.ReleaseRequest{HoldID: hold("B-1").HoldID}))
+			return must(e.OnSale(ctx, event))(t).Latency != nil
+		})
+		if sale := must(e.OnSale(ctx, event))(t); sale.BookingsLastMinute != 1 || sale.Places.Booked != 1 {
+			t.Errorf("node %d: %+v", i, sale)
+		}
+	}
+}
+
+// BenchmarkOnSale reads an event with 100,000 seats, 50,000 bookings and a million people in line.
+func BenchmarkOnSale(b *testing.B) {
+	e, ctx := enginetest.Open(b), context.Background()
+	x := enginetest.Chart(enginetest.Layout{Seats: 100_000, PerSection: 1000, PerRow: 50})
+	if _, _, err := e.PutChart(ctx, "stadium", x); err != nil {
+		b.Fatal(err)
+	}
+	room := &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1, SessionSeconds: 3600}
+	event := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "stadium", EventDate: "2099-01-01", ChartID: "stadium", WaitingRoom: room}))(b).EventID
+	joins := make([]engine.JoinRequest, 1000)
+	for batch := range 1000 {
+		for i := range joins {
+			joins[i].HolderID = fmt.Sprint(batch, "-", i)
+		}
+		must(e.JoinMany(ctx, event, joins))(b)
+	}
+	seats := must(e.SeatMap(ctx, event, 0))(b).Chart
+	items := make([]engine.ImportItem, 100)
+	for batch := range 500 {
+		for i := range items {
+			seat := seats.ID(uint32(batch*len(items) + i))
+			items[i] = engine.ImportItem{EventID: event, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}}
+		}
+		must(e.ImportBookings(ctx, engine.ImportRequest{Items: items}))(b)
+	}
+	if sale := must(e.OnSale(ctx, event))(b); sale.Bookings != 50_000 || sale.Room.Joined != 1_000_000 {
+		b.Fatalf("%d bookings, %d have joined", sale.Bookings, sale.Room.Joined)
+	}
+	for b.Loop() {
+		must(e.OnSale(ctx, event))(b)
+	}
+}
