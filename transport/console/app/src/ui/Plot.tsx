@@ -20,10 +20,12 @@ interface Props {
   format?: (value: number) => string;
   /** Pixels. */
   height?: number;
+  /** Of the times on the axis; by default the browser's. */
+  timeZone?: string;
 }
 
 /** Plots series over time as lines, or one series over names as bars. */
-export function Plot({ label, x, series, format = formatNumber, height = 180 }: Props) {
+export function Plot({ label, x, series, format = formatNumber, height = 180, timeZone }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>();
   const names = typeof x[0] === 'string' ? (x as string[]) : undefined;
@@ -34,14 +36,14 @@ export function Plot({ label, x, series, format = formatNumber, height = 180 }: 
 
   useLayoutEffect(() => {
     const element = host.current!;
-    const made = (plot.current = new uPlot(optionsOf(element, height, () => latest.current), latest.current.data, element));
+    const made = (plot.current = new uPlot(optionsOf(element, height, timeZone, () => latest.current), latest.current.data, element));
     const resizes = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height }));
     resizes.observe(element);
     return () => {
       resizes.disconnect();
       made.destroy();
     };
-  }, [shape, height]);
+  }, [shape, height, timeZone]);
   useLayoutEffect(() => plot.current?.setData(data));
 
   return <div ref={host} class="plot" role="img" aria-label={label} />;
@@ -49,13 +51,13 @@ export function Plot({ label, x, series, format = formatNumber, height = 180 }: 
 
 type Content = () => { series: Series[]; names?: string[]; format: (value: number) => string };
 
-function optionsOf(element: HTMLElement, height: number, content: Content): uPlot.Options {
+function optionsOf(element: HTMLElement, height: number, timeZone: string | undefined, content: Content): uPlot.Options {
   const style = getComputedStyle(element);
   const colour = (name: string) => style.getPropertyValue(name).trim();
   const bars = Boolean(content().names);
   const axis: uPlot.Axis = { stroke: colour('--muted'), font: `12px ${style.fontFamily}`, grid: { stroke: colour('--line'), width: 1 }, ticks: { show: false } };
   const nameAt = (i: number | null) => content().names?.[i ?? -1] ?? '';
-  const clock = (seconds: number | null) => (seconds === null ? '' : new Date(seconds * 1000).toLocaleTimeString());
+  const clock = (seconds: number | null) => (seconds === null ? '' : new Date(seconds * 1000).toLocaleTimeString(undefined, { timeZone }));
   const wholeSteps = Array.from({ length: 14 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
   return {
     width: element.clientWidth,
