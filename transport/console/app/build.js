@@ -1,6 +1,7 @@
-// Builds ../dist from src and public, and generated/api.d.ts from the API's description.
+// Builds ../dist from src and public, and generated from the API's description and engine/keyboard.
 //
 //   node build.js [DIR]    DIR replaces ../dist
+import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -50,10 +51,42 @@ async function writeApiTypes() {
   writeFileSync(join(app, 'generated/api.d.ts'), astToString(await openapiTS(description, { defaultNonNullable: false })));
 }
 
+/** Copies the keyboard layouts that the server can undo, for doors that are offline. */
+function writeKeyboardTables() {
+  const source = ['keyboard.go', 'layouts.go'].map((name) => readFileSync(join(app, '../../../engine/keyboard', name), 'utf8')).join('');
+  const text = (/** @type {string} */ name) => new RegExp(`^const ${name} = .(.*).$`, 'm').exec(source)[1];
+  const list = (/** @type {string} */ name) => [...new RegExp(`^var ${name} = [^]*?^}`, 'm').exec(source)[0].matchAll(/`(.*)`/g)].map(([, layout]) => layout);
+  writeFileSync(join(app, 'generated/keyboard.json'), JSON.stringify({ header: text('header'), alphabet: text('alphabet'), layouts: list('layouts'), shiftLocked: list('shiftLocked') }));
+}
+
+/** Returns a hash of built files. @param {string[]} names */
+const hashOf = (names) => names.reduce((hash, name) => hash.update(readFileSync(join(out, name))), createHash('sha256')).digest('hex').slice(0, 16);
+
+const WASM = 'node_modules/zxing-wasm/dist/reader/zxing_reader.wasm';
+
+/** The package's own licence does not cover the library that it compiles. */
+const WASM_LICENCE = `zxing-cpp, https://github.com/zxing-cpp/zxing-cpp, and zxing-wasm's bindings for it, in decoder.wasm (Apache-2.0)\n\n${readFileSync(join(app, 'licenses/Apache-2.0.txt'), 'utf8').trim()}\n`;
+
+/** Builds the QR decoder, which only the door's camera loads. Its script and its WebAssembly must be of one release. */
+async function buildDecoder() {
+  const built = await esbuild.build({ ...BUNDLE, entryPoints: { decoder: 'src/door/decoder.ts' }, format: 'esm', outdir: out, metafile: true });
+  cpSync(join(app, WASM), join(out, 'decoder.wasm'));
+  const version = hashOf(['decoder.js', 'decoder.wasm']);
+  return { inputs: [...Object.keys(built.metafile.inputs), WASM], urls: { script: `/console/decoder.js?v=${version}`, wasm: `/console/decoder.wasm?v=${version}` } };
+}
+
+/** Builds the service worker, last. It changes with any file, which is how browsers notice a release. @param {string[]} files  to keep besides the page's own */
+function buildWorker(files) {
+  const hash = hashOf(readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) => name.includes('.')).sort());
+  return esbuild.build({ ...BUNDLE, entryPoints: { worker: 'src/door/worker.ts' }, outdir: out, define: { RELEASE: JSON.stringify({ hash, files }) } });
+}
+
 await writeApiTypes();
+writeKeyboardTables();
 rmSync(out, { recursive: true, force: true });
 cpSync(join(app, 'public'), out, { recursive: true });
 const languages = readdirSync(join(app, 'texts')).filter((name) => name.endsWith('.json')).map((name) => name.replace('.json', ''));
+const decoder = await buildDecoder();
 const { metafile } = await esbuild.build({
   ...BUNDLE,
   entryPoints: { console: 'src/main.tsx' },
@@ -61,10 +94,11 @@ const { metafile } = await esbuild.build({
   outdir: out,
   metafile: true,
   plugins: [stylesAsText],
-  define: { LANGUAGES: JSON.stringify(languages) },
+  define: { LANGUAGES: JSON.stringify(languages), DECODER: JSON.stringify(decoder.urls) },
 });
 const inputs = Object.keys(metafile.inputs);
-writeFileSync(join(out, 'licenses.txt'), licences(inputs));
+writeFileSync(join(out, 'licenses.txt'), [licences([...inputs, ...decoder.inputs]), WASM_LICENCE].join('\n----\n\n'));
 mkdirSync(join(out, 'texts'));
 writeFileSync(join(out, 'texts/en.json'), `${JSON.stringify(englishTexts(inputs), null, 1)}\n`);
 for (const language of languages) cpSync(join(app, `texts/${language}.json`), join(out, `texts/${language}.json`));
+await buildWorker([...Object.values(decoder.urls), '/console/icon.svg', ...languages.map((language) => `/console/texts/${language}.json`)]);

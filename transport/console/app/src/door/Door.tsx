@@ -1,5 +1,22 @@
-import { NotFound } from '../shell/NotFound';
+import { useEffect } from 'preact/hooks';
+import { useLocation } from 'wouter-preact';
+import { ChooseEvent } from './ChooseEvent';
+import { startHousekeeping } from './housekeeping';
+import { keepFiles } from './offline';
+import { Scanner } from './Scanner';
+import { setting } from './storage';
+import './door.css';
+
+// Unsent scans must go out, and names must go away, whichever screen a phone opens next.
+if (setting('used')) startHousekeeping();
 
 export function Door() {
-  return <NotFound />;
+  const [location] = useLocation();
+  useEffect(() => {
+    setting('used', 'yes');
+    startHousekeeping();
+    void keepFiles();
+  }, []);
+  const eventId = location.split('/')[2]?.replace(/%3A/gi, ':');
+  return eventId ? <Scanner key={eventId} eventId={eventId} /> : <ChooseEvent />;
 }

@@ -14,11 +14,14 @@ const AXE_TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-
 
 const SCREENSHOTS = process.env.CONSOLE_SCREENSHOTS ?? 'screenshots';
 
-/** Starts the system's Chromium. It can resolve no name, so it reaches only this machine. @param {string[]} [flags] */
-export function startBrowser(flags = []) {
+/** Returns the options for the system's Chromium. It can resolve no name, so it reaches only this machine. @param {string[]} [flags] */
+export function launchOptions(flags = []) {
   const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
-  return chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', ...flags] });
+  return { executablePath, args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', ...flags] };
 }
+
+/** @param {string[]} [flags] */
+export const startBrowser = (flags) => chromium.launch(launchOptions(flags));
 
 /** The browser that the tests of a file share. @type {ReturnType<typeof startBrowser>|undefined} */
 let shared;

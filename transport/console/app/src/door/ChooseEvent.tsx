@@ -1,0 +1,92 @@
+import { CalendarOff, ChevronRight, Trash2 } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { Link } from 'wouter-preact';
+import { call } from '../api/client';
+import { useLoad, useSettled } from '../api/load';
+import type { Api } from '../api/types';
+import { caller } from '../session/caller';
+import { doorPath } from '../shell/paths';
+import { eventName, eventStart, localTimeOf } from '../text/format';
+import { plural, t } from '../text/t';
+import { ActionButton, Card, Empty, Loaded, Notice, Page, SearchField, TextField } from '../ui';
+import { isPending } from './model';
+import { mayScanFor, scans } from './queue';
+import { readKits, removeList, setting } from './storage';
+
+type Event = Api['Event'];
+
+const MOST = 30;
+const HOUR = 3_600_000;
+
+/** Returns the caller's next events, from yesterday on. A search also finds earlier ones, such as a festival that has begun. */
+async function nextEvents(q: string, signal: AbortSignal): Promise<Event[]> {
+  const { venues = [], events = [] } = caller.value ?? {};
+  const from = new Date(Date.now() - (q ? 31 * 24 : 36) * HOUR).toISOString().slice(0, 10);
+  const lists = await Promise.all([
+    ...(venues.length + events.length === 0 ? [undefined] : venues).map(async (venue_id) => (await call('GET', '/v1/events', { query: { venue_id, from, q, limit: MOST }, signal })).items),
+    ...events.map(async (event_id) => (await call('GET', '/v1/events', { query: { q: event_id, limit: MOST }, signal })).items.filter((event) => event.event_id === event_id && eventName(event).toLowerCase().includes(q.toLowerCase()))),
+  ]);
+  const byId = new Map(lists.flat().filter(({ status }) => status !== 'cancelled').map((event) => [event.event_id, event]));
+  return [...byId.values()].sort((a, b) => Date.parse(a.starts_at) - Date.parse(b.starts_at));
+}
+
+/** An event that began last night is still today's at its door. */
+function dayOf(event: Event): 'today' | 'later' | 'earlier' {
+  const [today, sinceStart] = [localTimeOf(Date.now(), event.timezone).slice(0, 10), Date.now() - Date.parse(event.starts_at)];
+  if (event.event_date === today || (sinceStart > 0 && sinceStart < 10 * HOUR)) return 'today';
+  return event.event_date > today ? 'later' : 'earlier';
+}
+
+function Events({ title, events, onRemove }: { title: string; events: Event[]; onRemove?: (event: Event) => Promise<void> }) {
+  if (events.length === 0) return null;
+  return (
+    <Card title={title}>
+      <ul class="door-rows door-events">
+        {events.map((event) => (
+          <li key={event.event_id}>
+            <div>
+              <Link href={doorPath(event.event_id)}>{eventName(event)}</Link>
+              <small class="muted">{eventStart(event)} · {event.venue_id}</small>
+            </div>
+            {onRemove && <ActionButton kind="quiet" icon={Trash2} aria-label={t('Remove the list of {event} from this phone', { event: eventName(event) })} action={() => onRemove(event)} />}
+            <ChevronRight size={18} aria-hidden />
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+export function ChooseEvent() {
+  const [door, setDoor] = useState(() => setting('name'));
+  const [query, setQuery] = useState('');
+  const q = useSettled(query.trim());
+  const events = useLoad((signal) => nextEvents(q, signal), [q]);
+  const stored = useLoad(async () => (await readKits()).map(({ event }) => event).filter(({ event_id }) => mayScanFor(event_id)), []);
+  const unsent = scans.value.filter((scan) => isPending(scan) && !scan.stray).length;
+
+  function rename(name: string) {
+    setDoor(name);
+    setting('name', name.trim().normalize());
+  }
+  return (
+    <div class="door-choice">
+      <Page title={t('Door')} subtitle={t('Name this door, and choose the event.')}>
+        {unsent > 0 && <Notice tone="warn">{plural('{n} scan is not sent yet. Keep this page open until the phone is online.', '{n} scans are not sent yet. Keep this page open until the phone is online.', unsent)}</Notice>}
+        <TextField label={t('Name of this door')} hint={t('Staff at other doors see it if a ticket is used twice.')} placeholder={t('Main entrance')} maxLength={64} value={door} onChange={rename} />
+        <Events title={t('On this phone')} events={stored.value ?? []} onRemove={({ event_id }) => removeList(event_id).then(stored.reload)} />
+        <SearchField label={t('Search events')} value={query} onChange={setQuery} />
+        <Loaded load={events}>
+          {(all) => (
+            <>
+              {all.length === 0 && <Empty icon={CalendarOff} title={q ? t('No event matches') : t('No upcoming events')}>{t('Only the events of your venues are listed.')}</Empty>}
+              <Events title={t('Today')} events={all.filter((event) => dayOf(event) === 'today')} />
+              <Events title={t('Later')} events={all.filter((event) => dayOf(event) === 'later').slice(0, MOST)} />
+              <Events title={t('Earlier')} events={all.filter((event) => dayOf(event) === 'earlier').reverse()} />
+            </>
+          )}
+        </Loaded>
+      </Page>
+    </div>
+  );
+}

@@ -1,0 +1,75 @@
+// Decides a scan: the server does if it responds at once, and otherwise the phone.
+import { newKey } from '../../../../web/static/client/backoff.js';
+import { t } from '../text/t';
+import { isPending, placeOf, type Guest, type Refusal, type Scan, type Verdict } from './model';
+import { accepted, addScan, connected, postScan, refusalIn, scans, whoSends } from './queue';
+import { readTicket, type Reading } from './signature';
+import type { Station } from './station';
+
+/** How long a guest waits for the server, milliseconds: if the phone would let them pass, and if it would turn them away. */
+const WAIT = 1200;
+const WAIT_TO_REFUSE = 4000;
+
+export interface Gate {
+  door: string;
+  exit: boolean;
+}
+
+/** Returns what the phone makes of a ticket by itself. */
+function judge(station: Station, reading: Reading, exit: boolean): Verdict {
+  if (reading.why) return { refusal: { why: reading.why } };
+  const { soldAfter, cancelled } = station.kit.value;
+  const listed = station.list.find(reading.guest.id);
+  const guest = typeof listed === 'object' ? listed : reading.guest;
+  const last = station.lastPassage(guest);
+  const isInside = Boolean(last && !last.exit);
+  const refused = (refusal: Refusal) => ({ guest, refusal });
+
+  if (exit && (isInside || reading.verified)) return { guest, notInside: !isInside };
+  if (cancelled) return refused({ why: 'cancelled' });
+  if (listed === 'ended') return refused({ why: 'ended' });
+  if (!listed && soldAfter && guest.id < soldAfter) return refused({ why: 'unlisted' });
+  if (!listed && !reading.verified) return refused({ why: 'unchecked' });
+  if (exit) return { guest, notInside: true };
+  return isInside ? refused({ why: 'duplicate', other: last! }) : { guest, reentry: Boolean(last && guest.came) || hasEntered(guest) };
+}
+
+const hasEntered = ({ id }: Guest) => scans.value.some((scan) => scan.ticketId === id && !scan.exit && !scan.undo);
+
+/** Decides a scanned text, or the id of a ticket. Call it for one at a time. */
+export async function decide(station: Station, text: string, { door, exit }: Gate): Promise<Verdict> {
+  const local = judge(station, await readTicket(text, station.eventId, station.kit.value.keys), exit);
+  const { guest } = local;
+  if (!guest) return local; // the server would say the same
+  const at = Math.max(station.now(), (station.lastPassage(guest)?.at ?? 0) + 1); // whatever the clock says, it follows the last one
+  const scan: Scan = { key: newKey(), eventId: station.eventId, ticketId: guest.id, place: guest.place, text, door, exit, at, first: !exit && !local.reentry };
+
+  if (connected.value && !scans.value.some((other) => other.ticketId === guest.id && isPending(other))) {
+    scan.triedAs = whoSends();
+    const verdict = await askServer(scan, guest, local.refusal ? WAIT_TO_REFUSE : WAIT);
+    if (verdict) return verdict;
+    connected.value = false;
+    station.refreshSoon();
+  }
+  if (local.refusal) {
+    if (scan.triedAs) await addScan({ ...scan, stray: true, undo: 'wanted' }).catch(() => {});
+    return { ...local, offline: true };
+  }
+  return addScan(scan).then(
+    () => ({ ...local, scan, offline: true }),
+    () => ({ guest, refusal: { why: 'error', detail: t('The phone is offline and cannot store the scan. Free some space, or leave private browsing.') } }),
+  );
+}
+
+/** Returns undefined if the server has not decided in time. */
+async function askServer(unsent: Scan, guest: Guest, timeout: number): Promise<Verdict | undefined> {
+  try {
+    const checkin = await postScan(unsent, false, timeout);
+    const scan = { ...unsent, ...accepted(checkin), first: !checkin.exit && !checkin.reentry };
+    await addScan(scan);
+    return { scan, guest: { ...guest, place: placeOf(checkin), name: checkin.name ?? guest.name }, reentry: checkin.reentry, notInside: checkin.not_inside };
+  } catch (error) {
+    const refusal = refusalIn(error);
+    return refusal && { guest, refusal };
+  }
+}

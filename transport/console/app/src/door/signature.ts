@@ -1,0 +1,36 @@
+// Reads the text of a ticket's code without the server. docs/api/door.md has the format.
+import type { Api } from '../api/types';
+import type { Guest } from './model';
+
+export type Reading =
+  /** `verified` is false for a typed id, and where the browser has no Ed25519. The id is a secret too, so the list can vouch for it. */
+  | { guest: Guest; verified: boolean; why?: undefined }
+  | { why: 'invalid' | 'foreign'; guest?: undefined };
+
+const bytesOf = (base64url: string) => Uint8Array.from(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')), (character) => character.charCodeAt(0));
+const jsonOf = (part: string) => JSON.parse(new TextDecoder().decode(bytesOf(part)));
+
+export const isTicketId = (text: string) => /^tkt_[0-9a-z]{20,}$/i.test(text);
+
+export async function readTicket(text: string, eventId: string, keys: Api['TicketKey'][]): Promise<Reading> {
+  if (isTicketId(text)) return { guest: { id: text.toLowerCase(), place: {} }, verified: false };
+  const parts = text.split('.');
+  let header, claims, signature;
+  try {
+    [header, claims, signature] = [jsonOf(parts[0]), jsonOf(parts[1]), bytesOf(parts[2])];
+  } catch {
+    return { why: 'invalid' };
+  }
+  if (parts.length !== 3 || header?.alg !== 'EdDSA' || typeof claims?.jti !== 'string' || !isTicketId(claims.jti)) return { why: 'invalid' };
+  if (claims.aud !== eventId) return { why: 'foreign' };
+  const key = keys.find(({ kid }) => kid === header.kid);
+  const verified = key && (await verify(key, signature, `${parts[0]}.${parts[1]}`));
+  if (keys.length > 0 && (!key || verified === false)) return { why: 'invalid' };
+  return { guest: { id: claims.jti, place: verified ? { seat: claims.seat, area: claims.area, type: claims.type } : {} }, verified: Boolean(verified) };
+}
+
+/** Returns undefined if the browser cannot tell: it is too old, or the page is not on HTTPS. */
+async function verify(key: Api['TicketKey'], signature: BufferSource, signed: string): Promise<boolean | undefined> {
+  const imported = await crypto.subtle?.importKey('raw', bytesOf(key.x), 'Ed25519', false, ['verify']).catch(() => undefined);
+  return imported && crypto.subtle.verify('Ed25519', imported, signature, new TextEncoder().encode(signed)).catch(() => false);
+}

@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { chromium } from 'playwright-core';
+import { Camera, scanByHand } from './support/camera.js';
+import { launchOptions, Person, PHONE } from './support/person.js';
+import { Server, until } from './support/server.js';
+import { createEvent, sell } from './support/venue.js';
+
+const NETWORK_ERRORS = /ERR_INTERNET_DISCONNECTED|ERR_CONNECTION_|ERR_FAILED|ERR_EMPTY_RESPONSE|fetching the script/;
+
+/** Creates an event, and returns what a test does with it. */
+async function evening(t) {
+  const server = await Server.start(t);
+  const { event_id } = await createEvent(server);
+  return {
+    server,
+    event_id,
+    counts: () => server.call('GET', `/v1/events/${event_id}/checkins`),
+    async ticket(seat, buyer_name = 'Ada Lovelace') {
+      const { booking_id } = await sell(server, { event_id, seat_ids: [seat] }, { buyer_name });
+      return { booking_id, ...(await server.call('GET', `/v1/bookings/${booking_id}/tickets`)).items[0] };
+    },
+    /** @param {string} name @param {import('./support/person.js').Arrival} [arrival] */
+    async door(name, arrival) {
+      const staff = await Person.arrive(t, server, { role: 'door', name, device: PHONE, ...arrival });
+      staff.expected.push(NETWORK_ERRORS);
+      await staff.open('/door');
+      await staff.fill({ 'Name of this door': name });
+      await staff.follow('Hamlet');
+      await staff.sees('ready to work offline');
+      return staff;
+    },
+  };
+}
+
+/** Returns all that the door has stored on a phone, as JSON. @param {Person} person */
+function stored({ page }) {
+  return page.evaluate(async () => {
+    const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const all = [];
+    for (const { name } of await indexedDB.databases()) {
+      const database = await done(indexedDB.open(name));
+      for (const store of database.objectStoreNames) all.push(await done(database.transaction(store).objectStore(store).getAll()));
+      database.close();
+    }
+    return JSON.stringify(all);
+  });
+}
+
+test('of two doors, one goes offline, is reloaded, and sends its scans later', async (t) => {
+  const { server, counts, ticket, door } = await evening(t);
+  const [early, shared, own, mistaken, cancelledBefore, cancelledLater] = await Promise.all(['A-1', 'A-2', 'A-3', 'A-4', 'A-5', 'A-6'].map((seat) => ticket(seat)));
+  await server.call('DELETE', `/v1/bookings/${cancelledBefore.booking_id}`);
+  const [north, south] = [await door('North'), await door('South')];
+  const camera = await Camera.of(south);
+  await server.call('DELETE', `/v1/bookings/${cancelledLater.booking_id}`);
+  assert.match(await scanByHand(north, early.ticket), /^go: Welcome/);
+  await until('South’s list to have the entry', async () => (await stored(south)).includes(String.raw`\"door\":\"North\"`));
+
+  await south.page.context().setOffline(true);
+  const late = await ticket('B-1');
+  await south.page.reload();
+  await south.sees('Offline, with the list of');
+  await south.press('Start camera');
+  assert.equal(await camera.scan(own.ticket), 'go: Welcome | Stalls, row A, seat 3 | Ada Lovelace | Checked on this phone only');
+  const afterFirstScan = Date.now();
+  assert.match(await camera.scan(late.ticket), /^go: Welcome \| seat B-1/);
+  await south.press('Stop camera');
+  assert.match(await scanByHand(south, early.ticket), /^wait: Already in .* Came in at \d\d:\d\d, North/);
+  for (const ended of [cancelledBefore, cancelledLater]) assert.match(await scanByHand(south, ended.ticket), /^stop: Not valid/);
+  assert.match(await scanByHand(south, `${late.ticket.slice(0, -20)}${own.ticket.slice(-20)}`), /^stop: Not a ticket/);
+  assert.match(await scanByHand(north, shared.ticket), /^go: Welcome/);
+  assert.match(await scanByHand(south, shared.ticket), /^go: Welcome/);
+  assert.match(await scanByHand(south, mistaken.ticket), /^go: Welcome/);
+  await south.page.getByRole('listitem').filter({ hasText: 'seat 4' }).getByRole('button', { name: 'Undo' }).click();
+  await south.press('Exit');
+  assert.match(await scanByHand(south, early.ticket), /^go: Checked out/);
+
+  await south.page.reload();
+  await south.sees('4 scans to send');
+  assert.match(await scanByHand(south, own.ticket), /^wait: Already in .* South/);
+  assert.match(await scanByHand(south, early.ticket), /^go: Welcome back/);
+  await south.inspect('door-offline');
+  assert.equal((await counts()).checked_in, 2);
+
+  await south.page.context().setOffline(false);
+  await south.sees('1 conflict');
+  await south.sees(/^Already in: Came in at \d\d:\d\d, North$/);
+  await south.page.getByText('to send').waitFor({ state: 'detached' });
+  await south.inspect('door-conflict');
+  const { inside, doors } = await counts();
+  assert.deepEqual({ inside, doors }, { inside: 4, doors: [{ door: 'North', checked_in: 2 }, { door: 'South', checked_in: 2 }] });
+  const { checked_in_at } = (await server.call('GET', `/v1/bookings/${own.booking_id}/tickets`)).items[0];
+  assert.ok(Date.parse(checked_in_at) <= afterFirstScan, 'the check-in has the time at which it was sent');
+  const cached = await south.page.evaluate(async () => (await (await caches.open((await caches.keys())[0])).keys()).map(({ url }) => new URL(url).pathname));
+  assert.deepEqual(cached.filter((path) => !path.startsWith('/console/')), []);
+});
+
+test('a slow server does not hold up the line, and a scan whose response is lost counts once', async (t) => {
+  const { server, event_id, counts, ticket, door } = await evening(t);
+  const [ada, moved] = [await ticket('A-1'), await ticket('A-2')];
+  const staff = await door('North');
+  const { page } = staff;
+  await page.route('**/door-list?*', (route) => route.fulfill({ json: { items: [], sold_after: 'tkt_z' } }));
+  await page.route('**/v1/checkins', (route) => route.fetch().catch(() => {})); // the server gets it, and the phone no response
+  assert.match(await scanByHand(staff, ada.ticket), /^go: Welcome .* Checked on this phone only$/);
+  await until('the server to have the scan', async () => (await counts()).checked_in === 1);
+  await page.unroute('**/v1/checkins');
+  await page.getByText('to send').waitFor({ state: 'detached' });
+  await staff.sees('ready to work offline');
+  assert.equal(await page.getByText('conflict').count(), 0);
+
+  // The phone turns away a ticket that is newer than its list, which the server has checked in. That check-in must not stay.
+  await server.call('POST', `/v1/bookings/${moved.booking_id}/move`, { seat_ids: ['A-9'] });
+  const [replacement] = (await server.call('GET', `/v1/bookings/${moved.booking_id}/tickets`)).items;
+  let applied = 0;
+  await page.route('**/v1/checkins', (route) => route.fetch().then((response) => (applied = response.status())).then(() => route.abort()), { times: 1 });
+  assert.match(await scanByHand(staff, replacement.ticket), /^stop: Not valid .* find the guest by name/);
+  assert.equal(applied, 201);
+  await until('the undo', async () => (await counts()).checked_in === 1);
+  assert.equal((await server.call('GET', `/v1/events/${event_id}/tickets`)).items.filter((one) => one.checked_in_at).length, 1);
+});
+
+test('scans outlast a restart of the browser without a server, and the end of the session; names do not', async (t) => {
+  const { server, event_id, counts, ticket, door } = await evening(t);
+  const [ada, bob] = [await ticket('A-1'), await ticket('A-2')];
+  const profile = mkdtempSync(join(tmpdir(), 'usher-phone-'));
+  const browser = /** @type {any} */ ({ newContext: (options) => chromium.launchPersistentContext(profile, { ...launchOptions(), ...options }) });
+  const before = await door('North', { browser });
+  await server.kill();
+  assert.match(await scanByHand(before, ada.ticket), /^go: Welcome/);
+  await before.page.context().close();
+
+  const staff = await Person.arrive(t, server, { role: null, device: PHONE, browser });
+  t.after(() => rmSync(profile, { recursive: true }));
+  staff.expected.push(NETWORK_ERRORS);
+  await staff.open('/');
+  await staff.sees('1 scan is not sent yet');
+  await staff.inspect('door-choice-offline');
+  await staff.follow('Hamlet');
+  assert.match(await scanByHand(staff, ada.ticket), /^wait: Already in/);
+  assert.match(await scanByHand(staff, bob.ticket), /^go: Welcome \| Stalls, row A, seat 2 \| Ada Lovelace/);
+
+  await staff.page.context().clearCookies();
+  await server.run();
+  await until('the names to be removed', async () => !(await stored(staff)).includes('Lovelace'));
+  assert.equal((await counts()).checked_in, 0);
+  await staff.signIn((await server.createKey('box-office')).secret);
+  await staff.open('/events');
+  await until('the scans', async () => (await counts()).checked_in === 2);
+
+  await staff.open(`/door/${event_id}`);
+  await until('the list', async () => (await stored(staff)).includes('Lovelace'));
+  await staff.page.goto('about:blank');
+  await staff.page.clock.setFixedTime('2030-05-02T12:00:00Z');
+  await staff.open('/events');
+  await until('the phone to forget the event', async () => !(await stored(staff)).includes(event_id));
+});
