@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 )
@@ -113,6 +114,14 @@ func (e *Engine) Quotas() *quota.Quotas {
 		return nil
 	}
 	return quota.New(e.replicas, e.checkReady, callerVenues)
+}
+
+// Reports returns the sums of the engine's sales and check-ins.
+func (e *Engine) Reports() *report.Service {
+	if !e.isOpened() {
+		return nil
+	}
+	return e.reports
 }
 
 // callerVenues returns the venues that share the quotas of the caller in the context; none: it has all. A page's origin

@@ -35,7 +35,7 @@
 //     [Engine.GiveBack].
 //   - Check tickets in: [Engine.SignedTickets], [Engine.CheckIn], [Engine.Guests].
 //   - Follow what was sold: [Engine.Bookings] and [Engine.Feed], or [Config.Hooks], which sends each change to a shop.
-//     [Engine.Integrations] has the webhooks of single venues.
+//     [Engine.Integrations] has the webhooks of single venues, and [Engine.Reports] the sums of sales and attendance.
 //   - Queue buyers: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
 //     gives a place in the queue, and [Engine.QueuePlace] the token that a claim must carry.
 //   - Operate: [Engine.Ready], [Engine.Warnings], [Engine.ClusterStatus], [Engine.Backup], [Restore],
@@ -86,6 +86,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/routing"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/watch"
+	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/ship"
@@ -145,6 +146,7 @@ import (
 //	access       keys, roles, and the audit log
 //	integration  the webhooks and allowed origins of venues
 //	objectstore  where a continuous backup is kept
+//	report       sums of sales and attendance
 //	quota        what the events and charts of one organizer may take
 //
 // enginetest has an engine in memory, for the tests of applications. examples/member is an application with a node built
@@ -175,6 +177,7 @@ type Engine struct {
 	outbox     *outbox.Outbox
 
 	integrations *integration.Service
+	reports      *report.Service
 
 	lock   *disk.DirLock   // on the data directory, if the nodes have directories of their own
 	ctx    context.Context // cancelled by Close, for goroutines that outlive a call

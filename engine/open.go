@@ -28,6 +28,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/testhook"
 	"github.com/usherhq/usher/engine/internal/watch"
 	"github.com/usherhq/usher/engine/internal/webhooks"
+	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -97,6 +98,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		return nil, errors.Join(err, e.Close())
 	}
 	e.integrations = integration.New(e.outbox, e.checkReady)
+	e.reports = report.New(e.catalog, e.checkReady)
 	e.payments.Open()
 	close(e.opened)
 	e.startJobs()

@@ -62,6 +62,14 @@ func (s *State) Facts(no uint32) EventFacts {
 	return factsOf(s.events[no])
 }
 
+// DigestOf returns the digest of event no, which must exist, without reading the archive.
+func (s *State) DigestOf(no uint32) uint64 {
+	if a := s.archive.get(no); a != nil {
+		return a.digest
+	}
+	return s.events[no].Digest()
+}
+
 // Meta returns the Meta of event no, which must exist. It does not read the rest of an archived event.
 func (s *State) Meta(no uint32) []byte {
 	if a := s.archive.get(no); a != nil {

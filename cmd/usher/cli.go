@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/commands/admin"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/door"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/events"
+	"github.com/usherhq/usher/cmd/usher/internal/commands/reports"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/sales"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/venues"
 	"github.com/usherhq/usher/cmd/usher/internal/demo"
@@ -52,6 +53,7 @@ type cli struct {
 	Waitlist sales.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
 	Tickets  door.TicketsCmd   `cmd:"" help:"Signed tickets, and lists of them for the doors."`
 	Checkin  door.CheckinCmd   `cmd:"" help:"Check tickets in at the door."`
+	Report   reports.Cmd       `cmd:"" help:"Add up sales and attendance."`
 	Payments admin.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
 	Hooks    admin.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
 	Venue    venues.Cmd        `cmd:"" help:"Manage what belongs to one venue."`

@@ -163,6 +163,19 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 // SplitByEvent gives each event of a bundle its share of the entries. Money that leaves the payment, or is kept, uses up the
 // shares of the first events first, and the last event bears what exceeds the payment.
 func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
+	a.split(bundle, func(part int) string { return parts[part].Event.ID })
+}
+
+// KeepShare is SplitByEvent, but leaves only the entries of one part of the bundle in the ledger.
+func (a *Account) KeepShare(bundle *shard.BundleInfo, part int, eventID string) {
+	ids := make([]string, len(bundle.Parts))
+	ids[part] = eventID
+	if a.split(bundle, func(part int) string { return ids[part] }); a.Ledger != nil {
+		a.Ledger = a.Ledger.OfEvent(eventID)
+	}
+}
+
+func (a *Account) split(bundle *shard.BundleInfo, eventID func(part int) string) {
 	if a.Ledger == nil {
 		return
 	}
@@ -188,7 +201,7 @@ func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
 			if i == len(bundle.Parts)-1 {
 				end = to
 			}
-			e.EventID, e.Amount = parts[i].Event.ID, max(end-max(from, 0), 0)
+			e.EventID, e.Amount = eventID(i), max(end-max(from, 0), 0)
 			if from, to = from-p.Amount, to-p.Amount; e.Amount > 0 || e.Type == ledger.Payment {
 				split = append(split, e)
 			}

@@ -3,9 +3,9 @@ package api
 import (
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/exports"
 )
@@ -23,14 +23,7 @@ type exportRequest[Query any] struct {
 	entries bool // a row for each entry of the bookings' ledgers
 }
 
-// readFormat reads which of the offered formats a list is to have.
-func readFormat(c *Request, offers ...string) exports.Format {
-	f := exports.Format{Media: c.Format(offers...), BOM: c.Query().Flag("bom")}
-	if f.BOM && f.Media != answer.TypeCSV {
-		c.Query().Refuse("bom", "is only for CSV")
-	}
-	return f
-}
+var readFormat, attachment = parts.ReadFormat, parts.Attachment
 
 // download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
 // client sees that the file is incomplete. what names the content in the log. The pipeline gives each download a slot.
@@ -49,20 +42,7 @@ func (a *API) download(what, kind string, header http.Header, write func(io.Writ
 	}}
 }
 
-// attachment returns the header that makes a browser save a CSV, XLSX or NDJSON file under this name.
-func attachment(name, media string) http.Header {
-	extension := ".ndjson"
-	switch media {
-	case answer.TypeCSV:
-		extension = ".csv"
-	case answer.TypeXLSX:
-		extension = ".xlsx"
-	}
-	return http.Header{"Content-Disposition": {`attachment; filename="` + strings.ReplaceAll(name, ":", "-") + extension + `"`}}
-}
-
-// csvWithHeader is the content type of CSV whose first line names the columns.
-const csvWithHeader = answer.TypeCSV + "; charset=utf-8; header=present"
+const csvWithHeader = parts.CSVWithHeader
 
 // readPaging reads the page of a list of codes. The list as CSV has no pages.
 func readPaging(c *Request, media string) (after string, limit int) {

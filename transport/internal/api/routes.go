@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/counter"
+	"github.com/usherhq/usher/transport/internal/api/reports"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/ops"
 )
@@ -24,6 +25,7 @@ func New(c Config) *API {
 	a.routes = slices.DeleteFunc(slices.Concat(
 		a.chartRoutes(), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
+		reports.Routes(a.Engine, a.download),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
 		counter.Routes(a.Engine),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),

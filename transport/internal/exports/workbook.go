@@ -83,6 +83,10 @@ func (w *workbook) row(cells []any) error {
 			fmt.Fprintf(&w.buf, `><v>%s</v></c>`, number)
 			continue
 		}
+		if n, ok := cell.(count); ok {
+			fmt.Fprintf(&w.buf, `><v>%d</v></c>`, n)
+			continue
+		}
 		w.buf.WriteString(` t="inlineStr"><is><t xml:space="preserve">`)
 		text := looksEscaped.ReplaceAll(fmt.Appendf(nil, "%.*s", maxCell, cell), []byte("_x005F$0"))
 		_ = xml.EscapeText(&w.buf, text) // a buffer does not fail

@@ -1,0 +1,93 @@
+// Package reports has usher report.
+package reports
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/url"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine/report"
+)
+
+// Cmd is usher report.
+type Cmd struct {
+	Event      eventCmd      `cmd:"" help:"Show an event's tickets and money."`
+	Venue      venueCmd      `cmd:"" help:"Show the tickets and money of a venue's events."`
+	Attendance attendanceCmd `cmd:"" help:"Show how many of an event's tickets are checked in."`
+}
+
+// output has the flags that all reports share.
+type output struct {
+	Format string `enum:",csv,xlsx" default:"" placeholder:"csv|xlsx" help:"Write a file for a spreadsheet, with all columns."`
+	BOM    bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
+	client.ReadFlags
+}
+
+func show[T any](ctx context.Context, t *term.Term, o *output, path string, q client.Query, print func(*term.Term, *T)) error {
+	switch q["bom"] = client.Flag(o.BOM); {
+	case o.Format == "":
+		return client.Show(ctx, t, o, client.Get(q.On(path)), print)
+	case o.WantsJSON():
+		return errors.New("--format and --json cannot be used together")
+	}
+	return client.Download(ctx, t, o, q.On(path), o.Format)
+}
+
+type eventCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"The event."`
+	By    string `placeholder:"WHAT" help:"Add a row for each category, section, ticket_type, channel, voucher, payment_method, seller or day."`
+	output
+}
+
+// Run prints the report.
+func (c *eventCmd) Run(ctx context.Context, t *term.Term) error {
+	return show(ctx, t, &c.output, client.EventPath(c.Event)+"/report", client.Query{"by": c.By}, printReport)
+}
+
+type venueCmd struct {
+	Venue string `arg:"" name:"venue_id" help:"The venue's id."`
+	From  string `placeholder:"YYYY-MM-DD" help:"Only events on this date or later."`
+	To    string `placeholder:"YYYY-MM-DD" help:"Only events on this date or earlier."`
+	By    string `placeholder:"WHAT" help:"Add a row for each event, category, section, ticket_type, channel, voucher, payment_method, seller or day."`
+	output
+}
+
+// Run prints the report.
+func (c *venueCmd) Run(ctx context.Context, t *term.Term) error {
+	return show(ctx, t, &c.output, "/v1/venues/"+url.PathEscape(c.Venue)+"/report", client.Query{"from": c.From, "to": c.To, "by": c.By}, printReport)
+}
+
+type attendanceCmd struct {
+	Event string `arg:"" placeholder:"ID" help:"The event."`
+	By    string `placeholder:"WHAT" help:"Add a row for each door, time, category, section or ticket_type."`
+	output
+}
+
+// Run prints the counts.
+func (c *attendanceCmd) Run(ctx context.Context, t *term.Term) error {
+	return show(ctx, t, &c.output, client.EventPath(c.Event)+"/attendance", client.Query{"by": c.By}, printAttendance)
+}
+
+func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by, "of"))) }
+
+func printReport(t *term.Term, r *report.Report) {
+	table := term.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET"}
+	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
+		for _, it := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
+			table.Add(it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String())
+		}
+	}
+	table.Print(t)
+}
+
+func printAttendance(t *term.Term, a *report.Attendance) {
+	table := term.Table{Header: firstColumn(a.By) + "\tTICKETS\tCHECKED_IN"}
+	for _, it := range append(a.Items, report.AttendanceItem{Name: "total", Turnout: a.Total}) {
+		table.Add(it.Name, it.Tickets, it.CheckedIn)
+	}
+	table.Print(t)
+}

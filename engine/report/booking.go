@@ -1,0 +1,197 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/ticket"
+)
+
+// booking has what reports need of a booking's record in one event. It shares no memory that the state changes.
+type booking struct {
+	number  uint32
+	sale    ledger.Entry   // see billing.SaleOf
+	ledger  *ledger.Ledger // the event's share; nil if nothing has a price
+	voucher string
+	tickets []soldTicket // at least one, so that the money has a place
+	part    *part        // nil unless the booking is over several events. Then sale and ledger are set later: see readParts
+}
+
+// soldTicket is a ticket that a booking has or had.
+type soldTicket struct {
+	sums
+	category, section, kind, channel string
+
+	amount    int64 // as in ticket.Ticket
+	forMoves  int64 // the part of refunded that is not for its end
+	exchanged bool  // it has had another code
+	cancelled bool  // it has ended, and its refund does not depend on a resale
+	resale    resaleState
+
+	door      string
+	enteredAt int64 // unix ms
+}
+
+type resaleState uint8
+
+const (
+	notForResale resaleState = iota
+	forResale
+	resold
+)
+
+// readBooking reads a record that is not an extra payment.
+func readBooking(v txn.View, n uint32) (booking, error) {
+	record := v.Inventory().Booking(n)
+	sold, err := billing.TicketsToChange(v, n)
+	if err != nil {
+		return booking{}, err
+	}
+	terms := v.Office.PriceTerms(v.No, sold.SoldAs)
+	fees, bookingFees, err := billing.Fees(v, n, sold.List, &terms)
+	if err != nil {
+		return booking{}, err
+	}
+	b := booking{number: n, voucher: terms.Voucher, tickets: make([]soldTicket, max(len(sold.List), 1))}
+	if record.Bundle == 0 {
+		b.sale, b.ledger = billing.SaleOf(v, n), billing.AccountOf(v, n).Ledger
+	} else {
+		b.part = partOf(v, record)
+	}
+	booked := record.State == inventory.BookingBooked
+	admits := booked && !v.Office.IsCancelled(v.No)
+	for i := range sold.List {
+		from, t := &sold.List[i], &b.tickets[i]
+		t.describe(v, from, &terms)
+		if t.cancelled = from.Ended || !booked; from.Ended || !admits {
+			continue
+		}
+		if t.tickets, t.fees = 1, fees[i]; terms.Voucher != "" {
+			t.discounts = from.Off
+		}
+		if in, used := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: n, Code: from.Key}); used {
+			t.checkedIn, t.door, t.enteredAt = 1, in.Door, in.At
+		}
+	}
+	if booked {
+		b.tickets[max(slices.IndexFunc(b.tickets, func(t soldTicket) bool { return !t.cancelled }), 0)].bookings = 1
+	}
+	b.noteResales(v.Office.Resales(v.No, n), booked)
+	if admits && bookingFees > 0 {
+		divider{b.tickets, make([]int64, len(b.tickets))}.all(bookingFees, func(t *soldTicket, share int64) { t.fees += share },
+			func(t *soldTicket) int64 { return t.amount })
+	}
+	return b, nil
+}
+
+// describe sets where the ticket is now, and how it was sold.
+func (t *soldTicket) describe(v txn.View, from *ticket.Ticket, terms *boxoffice.PriceTerms) {
+	t.kind, t.amount, t.exchanged = from.Type, from.Amount, from.Code != from.Key
+	if no, _, inArea := inventory.SplitCode(from.Seat); inArea {
+		area := &v.Chart.Areas()[no]
+		t.category, t.section = area.Category, area.AreaID
+	} else {
+		t.category, t.section = v.Chart.Category(from.Seat), v.Chart.Section(from.Seat)
+	}
+	// A ticket's key is the seat that it was sold with. A sale without terms has stored no channel, but its seats keep theirs,
+	// even one that has ended.
+	if _, through := slices.BinarySearch(terms.Channel.Seats, from.Key); through {
+		t.channel = terms.Channel.Name
+	} else if ev := v.Inventory(); terms.Seats == nil && from.Key < ev.Seats() {
+		t.channel = ev.Channel(from.Key)
+	}
+}
+
+// noteResales marks the tickets that were given back. Those of a cancelled booking that were not sold count as cancelled.
+func (b *booking) noteResales(all []boxoffice.Listing, booked bool) {
+	for _, r := range all {
+		if r.Ticket == 0 {
+			continue
+		}
+		switch t := &b.tickets[r.Ticket-1]; {
+		case r.Status == boxoffice.ResaleSold:
+			t.resale, t.cancelled = resold, false
+		case r.Status == boxoffice.ResaleOpen && booked:
+			t.resale, t.cancelled = forResale, false
+		}
+	}
+}
+
+// entryPeriod is the length of the items of ByTime. All time zones differ from UTC by a multiple of it.
+const entryPeriod = 5 * time.Minute
+
+// adder adds bookings up.
+type adder struct {
+	cells
+	zone     *time.Location
+	currency string // of the event
+	latest   int64  // when money last moved, unix ms
+
+	day            string // the last result of dayOf, which holds from dayFrom until before dayTo
+	dayFrom, dayTo time.Time
+}
+
+func (a *adder) addBooking(b *booking) {
+	currency := a.currency
+	if b.ledger != nil {
+		currency = b.ledger.Currency
+		splitMoney(b.ledger, b.tickets)
+	}
+	add := func(by By, key string, s *sums) { a.add(heading{by, key, currency}, s) }
+	addPayment := func(e *ledger.Entry, s *sums) {
+		add(ByPaymentMethod, e.Method, s)
+		add(BySeller, e.Seller, s)
+		add(ByDay, a.dayOf(cmp.Or(e.At, b.sale.At)), s)
+	}
+	var whole sums
+	for i := range b.tickets {
+		t := &b.tickets[i]
+		whole.add(&t.sums)
+		add(ByCategory, t.category, &t.sums)
+		add(BySection, t.section, &t.sums)
+		add(ByTicketType, t.kind, &t.sums)
+		add(ByChannel, t.channel, &t.sums)
+		if t.checkedIn > 0 {
+			entered := &sums{tickets: 1, checkedIn: 1}
+			add(ByDoor, t.door, entered)
+			add(ByTime, localtime.FromLog(t.enteredAt).Truncate(entryPeriod).In(a.zone).Format(time.RFC3339), entered)
+		}
+	}
+	add("", "", &whole)
+	add(ByVoucher, b.voucher, &whole)
+	whole.setMoney(&ledger.Ledger{})
+	addPayment(&b.sale, &whole)
+	if b.ledger == nil {
+		return
+	}
+	for i := range b.ledger.Entries {
+		var one sums
+		one.setMoney(ledger.New(currency, b.ledger.Entries[i:i+1]))
+		addPayment(&b.ledger.Entries[i], &one)
+	}
+	a.latest = max(a.latest, lastMovement(b.ledger))
+}
+
+// dayOf returns a time's date in the event's zone. Most bookings were made within minutes of the one before.
+func (a *adder) dayOf(t time.Time) string {
+	if t.Before(a.dayFrom) || !t.Before(a.dayTo) {
+		a.dayFrom = t.Truncate(entryPeriod)
+		a.dayTo, a.day = a.dayFrom.Add(entryPeriod), t.In(a.zone).Format(time.DateOnly)
+	}
+	return a.day
+}
+
+// lastMovement returns the time of a ledger's last entry or payout, in unix ms.
+func lastMovement(l *ledger.Ledger) (at int64) {
+	for i := range l.Entries {
+		at = max(at, l.Entries[i].At.UnixMilli(), l.Entries[i].PaidOutAt.UnixMilli())
+	}
+	return at
+}

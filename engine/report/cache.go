@@ -1,0 +1,141 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+)
+
+const (
+	// maxCells bounds the memory of all tallies, at about 120 bytes for each cell.
+	maxCells = 400_000
+	// maxLayouts is how many charts' layouts are kept for the events that are read next.
+	maxLayouts = 256
+)
+
+// cache has the last tally of each event. Its methods are safe for concurrent use.
+type cache struct {
+	mu      sync.Mutex
+	events  map[string]*entry
+	cells   int
+	layouts map[[32]byte]*layout
+}
+
+// entry is an event's place in the cache.
+type entry struct {
+	turn  chan struct{} // full while the tally is renewed, so that callers share one walk
+	tally *tally        // guarded by turn
+	size  int           // guarded by cache.mu
+}
+
+// renew calls fn with an event's tally, which may be nil, and stores the result.
+func (c *cache) renew(ctx context.Context, eventID string, fn func(old *tally) (*tally, error)) (*tally, error) {
+	e := c.entry(eventID)
+	select {
+	case e.turn <- struct{}{}:
+		defer func() { <-e.turn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	t, err := fn(e.tally)
+	if err == nil && t != e.tally {
+		e.tally = t
+		c.resize(eventID, e, t.size())
+	}
+	return t, err
+}
+
+func (c *cache) entry(eventID string) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.events == nil {
+		c.events = make(map[string]*entry)
+	}
+	if c.events[eventID] == nil {
+		c.events[eventID] = &entry{turn: make(chan struct{}, 1)}
+	}
+	return c.events[eventID]
+}
+
+// resize notes an entry's new size, and evicts others at random while the cache is too large. If it evicted the least recently used
+// ones, a venue that does not quite fit would find none of its events.
+func (c *cache) resize(eventID string, e *entry, size int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.events[eventID] != e {
+		return // it was evicted meanwhile
+	}
+	c.cells, e.size = c.cells+size-e.size, size
+	for id, other := range c.events {
+		if c.cells <= maxCells {
+			break
+		}
+		if other != e {
+			c.cells -= other.size
+			delete(c.events, id)
+		}
+	}
+}
+
+// layout has the categories and sections of a chart, in its order.
+type layout struct {
+	capacity int
+	places   map[By][]place
+}
+
+// place is a category or a section.
+type place struct {
+	key, name string
+	capacity  int
+}
+
+func (c *cache) layoutOf(ref *catalog.Event) *layout {
+	c.mu.Lock()
+	l := c.layouts[ref.ChartSum]
+	c.mu.Unlock()
+	if l != nil {
+		return l
+	}
+	l = newLayout(ref)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.layouts == nil || len(c.layouts) == maxLayouts {
+		c.layouts = make(map[[32]byte]*layout)
+	}
+	c.layouts[ref.ChartSum] = l
+	return l
+}
+
+func newLayout(ref *catalog.Event) *layout {
+	c, l, ofCategory := ref.Chart.Shown().Chart(), &layout{places: make(map[By][]place)}, make(map[string]int)
+	add := func(by By, key, name string, capacity int) {
+		l.places[by] = append(l.places[by], place{key, cmp.Or(name, key), capacity})
+	}
+	for _, s := range c.Sections {
+		seats := 0
+		for _, row := range s.Rows {
+			seats += len(row.Seats)
+			for i := range row.Seats {
+				ofCategory[row.Seats[i].Category]++
+			}
+		}
+		add(BySection, s.Name, s.DisplayName, seats)
+		l.capacity += seats
+	}
+	for _, a := range c.Areas {
+		add(BySection, a.AreaID, a.Name, a.Capacity)
+		ofCategory[a.Category] += a.Capacity
+		l.capacity += a.Capacity
+	}
+	for _, k := range c.Categories {
+		if ofCategory[k.Name] > 0 {
+			add(ByCategory, k.Name, k.DisplayName, ofCategory[k.Name])
+		}
+	}
+	if ofCategory[""] > 0 {
+		add(ByCategory, "", "", ofCategory[""])
+	}
+	return l
+}

@@ -1,0 +1,74 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+// LedgerQuery selects ledgers among those of the events that the caller may see.
+type LedgerQuery struct {
+	VenueID string    // empty: all venues
+	Since   time.Time // only ledgers with an entry or a payout at this time or later; zero: all
+}
+
+// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
+type Share struct {
+	EventID, BookingID string
+	Tickets            int // that the booking has in this event, and that are valid now
+	Sold               int // likewise, with those that have ended
+	*ledger.Ledger         // with all its entries, also those before LedgerQuery.Since
+}
+
+// Ledgers calls fn once for each selected ledger, by event, for sums that no report has. fn runs under no lock, and may keep its
+// argument. Bookings that are made meanwhile may be left out. Errors: *invalid.Error, read errors.
+func (s *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) error {
+	if err := s.ready(ctx, input.CheckOptionalID("venue_id", q.VenueID)); err != nil {
+		return err
+	}
+	r, since := s.newReading(), q.Since.UnixMilli()
+	return r.eachEvent(ctx, catalog.Filter{VenueID: q.VenueID}, func(t *tally) error {
+		for i := 0; t.latest >= since && uint32(i)*blockSize < t.records; i++ {
+			if t.blocks != nil && t.blocks[i].latest < since {
+				continue
+			}
+			if err := cmp.Or(ctx.Err(), r.sharesOf(ctx, t, i, since, fn)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (r *reading) sharesOf(ctx context.Context, t *tally, block int, since int64, fn func(Share)) error {
+	ref, err := r.catalog.Event(ctx, t.id)
+	if err != nil {
+		return err
+	}
+	list, err := txn.Get(ctx, ref, func(v txn.View) ([]booking, error) { return readBlock(v, block, t.records) })
+	if err == nil {
+		list, err = r.readParts(ctx, ref, list, make(sources))
+	}
+	if err != nil {
+		return err
+	}
+	for _, b := range list {
+		if b.ledger == nil || lastMovement(b.ledger) < since {
+			continue
+		}
+		share := Share{EventID: ref.ID, BookingID: ref.BookingID(b.number), Sold: len(b.tickets), Ledger: b.ledger}
+		if b.part != nil {
+			share.BookingID = b.part.bookingID
+		}
+		for i := range b.tickets {
+			share.Tickets += int(b.tickets[i].tickets)
+		}
+		fn(share)
+	}
+	return nil
+}

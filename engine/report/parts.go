@@ -1,0 +1,132 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// A booking over several events has one ledger, with the record of its first event, which may be in another group. The other
+// events read their shares from there, and so their sums also depend on that event.
+
+// part says where the ledger of a booking over several events is.
+type part struct {
+	group        int    // that decides about the bundle
+	bundle, hold uint32 // the bundle's number in that group, and the hold of this event's part
+
+	first     catalog.Key // the first event; zero until its group has booked the bundle
+	record    uint32      // the booking in the first event
+	index     int         // of this event's part
+	bookingID string
+}
+
+func partOf(v txn.View, record *inventory.Booking) *part {
+	p := &part{group: v.Group, bundle: record.Bundle, hold: record.Hold}
+	if b, _ := v.Seats().Bundle(record.Bundle); b.Home != 0 {
+		p.group, p.bundle = int(b.Home), b.At
+	}
+	return p
+}
+
+// find looks the part up in the state of the deciding group.
+func (p *part) find(s *shard.State, of *catalog.Event) {
+	b, _ := s.Bundle(p.bundle)
+	p.index = slices.IndexFunc(b.Parts, func(q shard.Part) bool { // after a recovery, another booking may have this number
+		return (int(q.Group) == of.Group || q.Group == 0 && p.group == of.Group) && q.Event == of.No && q.Hold == p.hold
+	})
+	if p.index >= 0 && b.Parts[0].Booking != 0 {
+		p.first, p.record = catalog.Key{Group: p.group, No: b.Parts[0].Event}, b.Parts[0].Booking
+	}
+}
+
+// sources has the digests that the first events of an event's bookings had when their ledgers were read. The zero key stands for
+// a group that did not know its booking yet.
+type sources map[catalog.Key]uint64
+
+// changed reports whether a ledger that was read from one of the events may have changed.
+func (all sources) changed(ctx context.Context, r *reading) (changed bool, err error) {
+	for event, digest := range all {
+		if event.Group == 0 {
+			return true, nil
+		}
+		if err = r.awaitGroup(ctx, event.Group); err == nil {
+			err = txn.Group(r.catalog.Replicas, event.Group, func(s *shard.State) {
+				changed = int(event.No) >= s.Events() || s.DigestOf(event.No) != digest
+			})
+		}
+		if changed || err != nil {
+			break
+		}
+	}
+	return changed, err
+}
+
+// readParts completes those of an event's bookings that are over several events, and notes where it has read. It removes those
+// that their first event lacks, as the event's list of bookings does.
+func (r *reading) readParts(ctx context.Context, ref *catalog.Event, list []booking, from sources) ([]booking, error) {
+	byGroup := make(map[int][]*booking)
+	for i := range list {
+		if p := list[i].part; p != nil {
+			byGroup[p.group] = append(byGroup[p.group], &list[i])
+		}
+	}
+	byEvent := make(map[catalog.Key][]*booking)
+	for group, bookings := range byGroup {
+		if err := r.awaitGroup(ctx, group); err != nil {
+			return nil, err
+		}
+		if err := txn.Group(ref.Replicas, group, func(s *shard.State) {
+			for _, b := range bookings {
+				b.part.find(s, ref)
+				byEvent[b.part.first] = append(byEvent[b.part.first], b)
+			}
+		}); err != nil {
+			return nil, err
+		}
+	}
+	for event, bookings := range byEvent {
+		if event.Group == 0 {
+			continue
+		}
+		first, err := r.catalog.ByNumber(ctx, event.Group, event.No)
+		if err == nil {
+			err = txn.Local(ctx, first, func(v txn.View) error {
+				readShares(v, ref.ID, bookings, from)
+				return nil
+			})
+		}
+		if err != nil && !errors.Is(err, shard.ErrUnknownEvent) {
+			return nil, err
+		}
+	}
+	return slices.DeleteFunc(list, func(b booking) bool {
+		unknown := b.part != nil && b.part.bookingID == ""
+		if unknown {
+			from[catalog.Key{}] = 0
+		}
+		return unknown
+	}), nil
+}
+
+// readShares reads an event's share of some bookings from their first event.
+func readShares(first txn.View, eventID string, bookings []*booking, from sources) {
+	if _, known := from[catalog.Key{Group: first.Group, No: first.No}]; !known { // the oldest reading counts
+		from[catalog.Key{Group: first.Group, No: first.No}] = first.Seats().DigestOf(first.No)
+	}
+	for _, b := range bookings {
+		p := b.part
+		bundle, _ := first.Seats().Bundle(p.bundle)
+		if p.record > first.Inventory().Bookings() || p.index >= len(bundle.Parts) {
+			continue // this view is of a replica that is behind the last one
+		}
+		account := billing.AccountOf(first, p.record)
+		account.KeepShare(&bundle, p.index, eventID)
+		b.sale, b.ledger, p.bookingID = billing.SaleOf(first, p.record), account.Ledger, first.BookingID(p.record)
+	}
+}

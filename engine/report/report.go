@@ -1,0 +1,120 @@
+// Package report adds up what was sold, paid, refunded and checked in. Engine.Reports returns an engine's [Service].
+//
+// Every amount comes from the bookings' ledgers, so a report's total is their sum, and its items add up to its total.
+// docs/reference/reports.md has the rules by which money is divided among the items.
+//
+// For developers of this package: booking.go reads what one booking adds, and split.go divides its money among its tickets.
+// tally.go keeps the sums of one event up to date without holding its group's lock for long, and cache.go remembers them.
+// service.go and sheet.go turn tallies into reports.
+package report
+
+import (
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// By says what the items of a report are.
+type By string
+
+// What tickets have. A booking's money is divided among its tickets.
+const (
+	ByCategory   By = "category"
+	BySection    By = "section" // a standing area is a section of its own, whose key is its id
+	ByTicketType By = "ticket_type"
+	ByChannel    By = "channel"
+)
+
+// What bookings have.
+const (
+	ByVoucher By = "voucher"
+	ByEvent   By = "event" // only for a venue
+)
+
+// What the entries of ledgers have. Tickets count where the payment of their sale does.
+const (
+	ByPaymentMethod By = "payment_method"
+	BySeller        By = "seller"
+	ByDay           By = "day" // YYYY-MM-DD in the event's time zone
+)
+
+// What check-ins have. These are only for attendance.
+const (
+	ByDoor By = "door"
+	ByTime By = "time" // the start of a period of five minutes, in RFC 3339 with the offset of the event's time zone
+)
+
+// NoCurrency is the currency of a report in which nothing has a price, as ISO 4217 defines it.
+const NoCurrency = "XXX"
+
+// EventQuery asks for a report about one event.
+type EventQuery struct {
+	EventID string
+	By      By // empty: the report has no items
+}
+
+// VenueQuery asks for a report about the events of a venue that the caller may see.
+type VenueQuery struct {
+	VenueID  string
+	From, To string // the events' dates as YYYY-MM-DD, inclusive; empty: no limit
+	By       By     // empty: the report has no items
+}
+
+// Report has the sales of an event or a venue. Amounts in different currencies are never added up: Sales is in the currency
+// of most bookings, and OtherCurrencies has the rest.
+type Report struct {
+	By     By  `json:"by,omitempty"`
+	Events int `json:"events"` // how many it covers
+	Sales
+	OtherCurrencies []Sales `json:"other_currencies,omitempty"`
+}
+
+// Sales has the sums of the bookings in one currency.
+type Sales struct {
+	Total Figures `json:"total"`
+	Items []Item  `json:"items"` // never nil
+}
+
+// Item has the sums for one category, seller, day and so on.
+type Item struct {
+	Key  string `json:"key"`  // empty for what has none, such as the sales without a voucher
+	Name string `json:"name"` // for people: the display name, or else Key
+	Figures
+}
+
+// Figures are sums over bookings. Paid to Kept are as in ledger.Ledger.
+type Figures struct {
+	Tickets   int `json:"tickets"`            // that are valid now; a cancelled event has none
+	CheckedIn int `json:"checked_in"`         // of Tickets
+	Capacity  int `json:"capacity,omitempty"` // seats and standing places; only in totals, categories, sections and events
+	// Bookings counts those that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
+	Bookings int `json:"bookings"`
+
+	Paid        payment.Money `json:"paid"`
+	Refunded    payment.Money `json:"refunded"`
+	ChargedBack payment.Money `json:"charged_back"`
+	Net         payment.Money `json:"net"`
+	Owed        payment.Money `json:"owed"`
+	Kept        payment.Money `json:"kept"`
+	Fees        payment.Money `json:"fees"`      // in the prices of Tickets, and of their bookings
+	Discounts   payment.Money `json:"discounts"` // how much more Tickets would have cost without vouchers
+}
+
+// Attendance compares an event's valid tickets with their check-ins.
+type Attendance struct {
+	By    By               `json:"by,omitempty"`
+	Total Turnout          `json:"total"`
+	Items []AttendanceItem `json:"items"` // never nil
+}
+
+// AttendanceItem has the counts for one door, period, category and so on. Key and Name are as in [Item].
+type AttendanceItem struct {
+	Key  string `json:"key"`
+	Name string `json:"name"`
+	Turnout
+}
+
+// Turnout has the counts of [Figures]. An unused ticket has no door and no time, so it is in no such item.
+type Turnout struct {
+	Tickets   int `json:"tickets"`
+	CheckedIn int `json:"checked_in"`
+	Capacity  int `json:"capacity,omitempty"`
+}

@@ -1,0 +1,167 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Service makes reports. Its methods are safe for concurrent use, and read at the consistency level of their context.
+type Service struct {
+	catalog *catalog.Catalog
+	ready   func(context.Context, ...error) error
+	cache   cache
+}
+
+// New is for package engine. ready returns why the engine cannot serve a call.
+func New(c *catalog.Catalog, ready func(context.Context, ...error) error) *Service {
+	return &Service{catalog: c, ready: ready}
+}
+
+var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay}
+
+// Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *invalid.Error, read errors.
+func (s *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
+	t, err := s.ofEvent(ctx, q, salesBy...)
+	if err != nil {
+		return Report{}, err
+	}
+	return newReport(q.By, []*tally{t}), nil
+}
+
+// Attendance returns how many of an event's valid tickets are checked in. q.By is ByDoor, ByTime, ByCategory, BySection,
+// ByTicketType or empty. Errors: as for Event.
+func (s *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, error) {
+	t, err := s.ofEvent(ctx, q, ByDoor, ByTime, ByCategory, BySection, ByTicketType)
+	if err != nil {
+		return Attendance{}, err
+	}
+	return newAttendance(q.By, t), nil
+}
+
+// Venue returns the sales of a venue's events, each as they were at one moment. A venue needs no creation, so an unknown one has
+// sold nothing. Errors: *invalid.Error, read errors.
+func (s *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
+	invalid := cmp.Or(input.CheckID("venue_id", q.VenueID), checkDates(q.From, q.To), input.OneOf("by", q.By, append([]By{ByEvent}, salesBy...)...))
+	if err := s.ready(ctx, invalid); err != nil {
+		return Report{}, err
+	}
+	var tallies []*tally
+	err := s.newReading().eachEvent(ctx, catalog.Filter{VenueID: q.VenueID, From: q.From, To: q.To}, func(t *tally) error {
+		tallies = append(tallies, t)
+		return nil
+	})
+	if err != nil {
+		return Report{}, err
+	}
+	return newReport(q.By, tallies), nil
+}
+
+func checkDates(from, to string) error {
+	for _, date := range [][2]string{{"from", from}, {"to", to}} {
+		if _, err := input.ParseDate(date[0], date[1]); date[1] != "" && err != nil {
+			return err
+		}
+	}
+	if to != "" && to < from {
+		return input.Invalid("to", "%s is before %s", to, from)
+	}
+	return nil
+}
+
+func (s *Service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*tally, error) {
+	if err := s.ready(ctx, input.OneOf("by", q.By, allowed...)); err != nil {
+		return nil, err
+	}
+	ref, _, err := catalog.EventID(q.EventID)(ctx, s.catalog)
+	if err != nil {
+		return nil, err
+	}
+	return s.newReading().tallyOf(ctx, ref.ID, ref.Group)
+}
+
+// reading is one call of the service.
+type reading struct {
+	catalog *catalog.Catalog
+	cache   *cache
+	fresh   map[int]bool // the groups that have reached the call's consistency level
+}
+
+func (s *Service) newReading() *reading { return &reading{s.catalog, &s.cache, make(map[int]bool)} }
+
+func (r *reading) awaitGroup(ctx context.Context, group int) error {
+	if r.fresh[group] {
+		return nil
+	}
+	r.fresh[group] = true
+	return r.catalog.Replicas.AwaitFreshness(ctx, group)
+}
+
+// eachEvent calls fn with the tallies of the events that the caller is staff of, by date.
+func (r *reading) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tally) error) error {
+	if err := r.catalog.AwaitFreshness(ctx); err != nil {
+		return err
+	}
+	events, err := r.catalog.List(f)
+	if err != nil {
+		return err
+	}
+	caller := r.catalog.Identity(ctx)
+	for l := range events {
+		if !caller.IsStaffOf(l.ID) {
+			continue
+		}
+		if l.Halted {
+			return outcome.ErrHalted // a sum that lacks some money would be taken for the whole
+		}
+		r.fresh[int(l.Group)] = true
+		t, err := r.tallyOf(ctx, l.ID, int(l.Group))
+		if err == nil {
+			err = fn(t)
+		}
+		if err != nil && !errors.Is(err, shard.ErrUnknownEvent) { // an event that was deleted meanwhile has had no bookings
+			return err
+		}
+	}
+	return nil
+}
+
+// tallyOf returns the current sums of an event. If it has not changed, it is not loaded, and stays in the archive.
+func (r *reading) tallyOf(ctx context.Context, eventID string, group int) (*tally, error) {
+	if err := r.awaitGroup(ctx, group); err != nil {
+		return nil, err
+	}
+	return r.cache.renew(ctx, eventID, func(old *tally) (_ *tally, err error) {
+		var now stamp
+		var partsChanged bool
+		if old != nil {
+			if partsChanged, err = old.sources.changed(ctx, r); err == nil {
+				now, err = r.stampOf(eventID, group)
+			}
+			if err != nil || !partsChanged && now == old.stamp && now != (stamp{}) {
+				return old, err
+			}
+		}
+		ref, err := r.catalog.Event(ctx, eventID)
+		if err != nil {
+			return nil, err
+		}
+		return r.newTally(ctx, ref, old, partsChanged)
+	})
+}
+
+// stampOf returns an event's stamp; zero if the group lacks the event.
+func (r *reading) stampOf(eventID string, group int) (s stamp, _ error) {
+	err := r.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+		if no, found := o.Seats().Find(eventID); found {
+			s = stampOf(o, no)
+		}
+	})
+	return s, err
+}

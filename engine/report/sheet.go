@@ -1,0 +1,157 @@
+package report
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+// sheet adds tallies up, in one currency.
+type sheet struct {
+	by    By
+	total row
+	rows  []*row // the places of charts and the events in their order, among others
+	byKey map[string]*row
+}
+
+type row struct {
+	sums
+	key, name string
+	capacity  int
+	ordered   bool // it has its place from a chart, or from the list of events
+}
+
+func (s *sheet) row(key string) *row {
+	r := s.byKey[key]
+	if r == nil {
+		r = &row{key: key, name: key}
+		s.byKey[key], s.rows = r, append(s.rows, r)
+	}
+	return r
+}
+
+// addEvent adds the capacity of an event, and the items that it has even if nothing was sold.
+func (s *sheet) addEvent(t *tally) {
+	s.total.capacity += t.layout.capacity
+	places := t.layout.places[s.by]
+	if s.by == ByEvent {
+		places = []place{{t.id, t.title, t.layout.capacity}}
+	}
+	for _, p := range places {
+		r := s.row(p.key)
+		r.name, r.capacity, r.ordered = p.name, r.capacity+p.capacity, true
+	}
+}
+
+func (s *sheet) addCell(t *tally, c *cell) {
+	switch {
+	case c.by == "" && s.by == ByEvent:
+		r := s.row(t.id)
+		r.name, r.ordered = t.title, true
+		r.add(&c.sums)
+		fallthrough
+	case c.by == "":
+		s.total.add(&c.sums)
+	case c.by == s.by:
+		r := s.row(c.key)
+		if r.add(&c.sums); c.by == ByTicketType {
+			r.name = cmp.Or(t.types[c.key].DisplayName, r.name)
+		}
+	}
+}
+
+// sorted returns the rows: those with a place of their own first, then the others by key, and last the one without a key.
+func (s *sheet) sorted() []*row {
+	rank := func(r *row) int {
+		switch {
+		case r.key == "":
+			return 2
+		case r.ordered:
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(s.rows, func(a, b *row) int {
+		switch {
+		case rank(a) != rank(b) || a.ordered:
+			return rank(a) - rank(b)
+		case s.by == ByTime: // when clocks go back, the order of the texts is not that of the times
+			x, _ := time.Parse(time.RFC3339, a.key)
+			y, _ := time.Parse(time.RFC3339, b.key)
+			return x.Compare(y)
+		}
+		return cmp.Compare(a.key, b.key)
+	})
+	return s.rows
+}
+
+func (s *sheet) sales(currency string) Sales {
+	out := Sales{Total: s.total.figures(currency, s.total.capacity), Items: make([]Item, len(s.rows))}
+	for i, r := range s.sorted() {
+		out.Items[i] = Item{r.key, r.name, r.figures(currency, r.capacity)}
+	}
+	return out
+}
+
+// newReport adds up the tallies of some events.
+func newReport(by By, tallies []*tally) Report {
+	main := mainCurrency(tallies)
+	sheets := make(map[string]*sheet)
+	in := func(currency string) *sheet {
+		if currency = cmp.Or(currency, main); sheets[currency] == nil {
+			sheets[currency] = &sheet{by: by, byKey: make(map[string]*row)}
+		}
+		return sheets[currency]
+	}
+	for _, t := range tallies {
+		in(t.currency).addEvent(t)
+		for i := range t.cells {
+			if c := &t.cells[i]; c.by == "" || c.by == by {
+				in(c.currency).addCell(t, c)
+			}
+		}
+	}
+	r := Report{By: by, Events: len(tallies), Sales: in(main).sales(main)}
+	for _, currency := range slices.Sorted(maps.Keys(sheets)) {
+		if currency != main {
+			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency))
+		}
+	}
+	return r
+}
+
+// mainCurrency returns the currency of most bookings. Each event counts like one, so that a report without sales has a currency.
+func mainCurrency(tallies []*tally) string {
+	weights := make(map[string]int)
+	for _, t := range tallies {
+		weights[t.currency]++
+		for i := range t.cells {
+			if c := &t.cells[i]; c.by == "" {
+				weights[c.currency] += int(c.bookings)
+			}
+		}
+	}
+	delete(weights, "")
+	if len(weights) == 0 {
+		return NoCurrency
+	}
+	return slices.MaxFunc(slices.Sorted(maps.Keys(weights)), func(a, b string) int { return weights[a] - weights[b] })
+}
+
+// newAttendance counts the tickets of an event, whatever their currency.
+func newAttendance(by By, t *tally) Attendance {
+	s := &sheet{by: by, byKey: make(map[string]*row)}
+	s.addEvent(t)
+	for i := range t.cells {
+		if t.cells[i].tickets > 0 {
+			s.addCell(t, &t.cells[i])
+		}
+	}
+	turnout := func(r *row) Turnout { return Turnout{int(r.tickets), int(r.checkedIn), r.capacity} }
+	a := Attendance{By: by, Total: turnout(&s.total), Items: make([]AttendanceItem, len(s.rows))}
+	for i, r := range s.sorted() {
+		a.Items[i] = AttendanceItem{r.key, r.name, turnout(r)}
+	}
+	return a
+}

@@ -1,0 +1,116 @@
+package report
+
+import (
+	"math/bits"
+
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+// A ledger does not say which ticket an entry is for. But each ticket has the amount that it has cost, and says what has become
+// of it, and each refund has a reason. splitMoney works the rest out from these.
+
+// splitMoney gives each ticket its share of the ledger's totals. The shares add up to the totals.
+func splitMoney(l *ledger.Ledger, tickets []soldTicket) {
+	if len(tickets) == 1 {
+		tickets[0].setMoney(l)
+		return
+	}
+	forMoves, forResales := refundsFor(l, ledger.Move), refundsFor(l, ledger.Resale)
+	d := divider{tickets, make([]int64, len(tickets))}
+	paid := func(t *soldTicket, share int64) { t.paid += share }
+	refunded := func(t *soldTicket, share int64) { t.refunded += share }
+
+	// What a move has refunded is no longer in any ticket's amount. What else exceeds the amounts is the fees per booking.
+	d.all(l.Paid-forMoves, paid, func(t *soldTicket) int64 { return t.amount })
+	d.all(forMoves, func(t *soldTicket, share int64) { t.paid, t.refunded, t.forMoves = t.paid+share, share, share },
+		func(t *soldTicket) int64 { return onlyIf(t.exchanged, 1) })
+
+	rest := d.upTo(forResales, refunded, func(t *soldTicket) int64 { return onlyIf(t.resale == resold, t.amount) })
+	d.takeBack(l.Refunded-forMoves-forResales+rest, refunded)
+	d.takeBack(l.Kept, func(t *soldTicket, share int64) { t.kept += share })
+	d.takeBack(l.ChargedBack, func(t *soldTicket, share int64) { t.chargedBack += share })
+	d.all(l.Owed, func(t *soldTicket, share int64) { t.owed += share }, func(t *soldTicket) int64 { return t.refunded })
+}
+
+func refundsFor(l *ledger.Ledger, why ledger.Reason) (sum int64) {
+	for i := range l.Entries {
+		if e := &l.Entries[i]; e.Type == ledger.Refund && e.Reason == why && e.State != ledger.Cancelled {
+			sum += e.Amount
+		}
+	}
+	return sum
+}
+
+func onlyIf(applies bool, weight int64) int64 {
+	if applies {
+		return weight
+	}
+	return 0
+}
+
+// divider divides amounts among the tickets of a booking, in proportion to weights.
+type divider struct {
+	tickets []soldTicket
+	weights []int64
+}
+
+// takeBack divides money that was refunded, kept or charged back. It is first that of the cancelled tickets, and then whatever
+// is left of each ticket's. Only a chargeback can exceed that.
+func (d divider) takeBack(amount int64, give func(*soldTicket, int64)) {
+	amount = d.upTo(amount, give, func(t *soldTicket) int64 {
+		return onlyIf(t.cancelled, t.amount-(t.refunded-t.forMoves)-t.kept-t.chargedBack)
+	})
+	amount = d.upTo(amount, give, func(t *soldTicket) int64 { return t.paid - t.refunded - t.kept - t.chargedBack })
+	amount = d.upTo(amount, give, func(t *soldTicket) int64 { return t.paid - t.refunded - t.chargedBack })
+	d.all(amount, give, func(t *soldTicket) int64 { return t.paid })
+}
+
+// upTo gives no ticket more than its weight, and returns what is left of the amount.
+func (d divider) upTo(amount int64, give func(*soldTicket, int64), weight func(*soldTicket) int64) (rest int64) {
+	if amount == 0 {
+		return 0
+	}
+	sum := d.weigh(weight)
+	part := max(min(amount, sum), 0)
+	d.spread(part, sum, give)
+	return amount - part
+}
+
+// all divides the whole amount: evenly, if no ticket has a weight.
+func (d divider) all(amount int64, give func(*soldTicket, int64), weight func(*soldTicket) int64) {
+	if amount == 0 {
+		return
+	}
+	sum := d.weigh(weight)
+	if sum == 0 {
+		sum = d.weigh(func(*soldTicket) int64 { return 1 })
+	}
+	d.spread(amount, sum, give)
+}
+
+func (d divider) weigh(weight func(*soldTicket) int64) (sum int64) {
+	for i := range d.tickets {
+		d.weights[i] = max(weight(&d.tickets[i]), 0)
+		sum += d.weights[i]
+	}
+	return sum
+}
+
+// spread rounds the running total, and not each share, so that no minor unit is lost. sum is that of the weights.
+func (d divider) spread(amount, sum int64, give func(*soldTicket, int64)) {
+	if amount == 0 {
+		return
+	}
+	sign := int64(1)
+	if amount < 0 {
+		sign, amount = -1, -amount
+	}
+	var weighed, given int64
+	for i := range d.tickets {
+		weighed += d.weights[i]
+		high, low := bits.Mul64(uint64(weighed), uint64(amount)) // two large amounts overflow 64 bits
+		until, _ := bits.Div64(high, low, uint64(sum))
+		give(&d.tickets[i], sign*(int64(until)-given))
+		given = int64(until)
+	}
+}

@@ -1,0 +1,287 @@
+package report
+
+import (
+	"context"
+	"hash/maphash"
+	"maps"
+	"runtime"
+	"slices"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// An event's bookings are added up in blocks, each under one lock of the group, so sales go on in between. Before each block, the
+// group's feed tells which bookings have changed meanwhile, and their blocks are read again. The walk ends under a lock in which
+// no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold again during the walk counts once.
+// The next report continues from there.
+const (
+	blockSize = 64 // booking records
+	// lastBlocks is how many blocks are read under one lock if they are the last ones. Without that, sales could stay ahead.
+	lastBlocks = 4
+	// changesAtOnce is how many changes are read from the feed under one lock.
+	changesAtOnce = 1024
+	// maxBehind is how many changes of the whole group are searched for those of the event. Beyond it, all blocks are read again.
+	maxBehind = 1 << 16
+	// keptBlocks is the number of blocks from which an event's are kept. Smaller events are read again as a whole.
+	keptBlocks = 8
+)
+
+// stamp changes whenever the sums of an event may have, except for its shares of other events' ledgers.
+type stamp struct {
+	digest    uint64
+	settings  uint32
+	cancelled bool
+}
+
+func stampOf(o *boxoffice.Office, event uint32) stamp {
+	return stamp{o.Seats().DigestOf(event), o.SettingsVersion(event), o.IsCancelled(event)}
+}
+
+// tally has the sums of one event. It never changes.
+type tally struct {
+	id, title, currency string
+	layout              *layout
+	types               map[string]eventspec.TicketTypeInfo
+	cells               []cell
+	latest              int64 // when money last moved, unix ms
+
+	stamp   stamp // zero if the sums are not those of one moment
+	sources sources
+
+	// These let the next walk continue.
+	basis   basis
+	seq     uint64 // the blocks include the feed's changes up to here
+	records uint32
+	blocks  []block // nil for a small event
+}
+
+// block has the sums of blockSize records.
+type block struct {
+	cells    []cell
+	latest   int64
+	hasParts bool
+}
+
+// basis is what all blocks depend on.
+type basis struct {
+	epoch     [16]byte
+	era       uint64
+	settings  uint32
+	cancelled bool
+	channels  uint64
+}
+
+// walk makes an event's next tally.
+type walk struct {
+	tally
+	ref      *catalog.Event
+	outdated []bool // by block
+	left     int    // how many are
+	next     int    // none before this one is
+	adder    adder
+	changes  []inventory.FeedEntry
+}
+
+// newTally returns an event's current sums. old may be nil. partsChanged says whether its sources have changed.
+func (r *reading) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
+	w := &walk{ref: ref}
+	if w.sources = make(sources); old != nil {
+		w.resume(old, partsChanged)
+	}
+	// If changes outpace the walk, it stops following them. Each booking then still counts once, as it was when it was read.
+	for steps, following, done := 0, true, false; !done; steps++ {
+		following = following && steps <= 3*len(w.blocks)+32
+		var read map[int][]booking
+		err := txn.Local(ctx, w.ref, func(v txn.View) (err error) {
+			caughtUp := !following || w.follow(v, steps == 0)
+			read, err = w.readNext(v)
+			if done = caughtUp && w.left == 0; done && following {
+				w.stamp = stampOf(v.Office, v.No)
+			}
+			return err
+		})
+		for i, list := range read {
+			if err == nil {
+				err = w.addUp(ctx, r, i, list)
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		if runtime.Gosched(); ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+	}
+	return w.finish(r.cache), nil
+}
+
+func (w *walk) resume(old *tally, partsChanged bool) {
+	if old.blocks == nil {
+		return
+	}
+	w.basis, w.seq, w.records = old.basis, old.seq, old.records
+	w.blocks, w.outdated = slices.Clone(old.blocks), make([]bool, len(old.blocks))
+	if !partsChanged {
+		maps.Copy(w.sources, old.sources)
+		return
+	}
+	for i := range w.blocks {
+		if w.blocks[i].hasParts {
+			w.outdate(i)
+		}
+	}
+}
+
+func (w *walk) outdate(block int) {
+	if !w.outdated[block] {
+		w.outdated[block], w.left, w.next = true, w.left+1, min(w.next, block)
+	}
+}
+
+func blockOf(record uint32) int { return int((record - 1) / blockSize) }
+
+// follow marks the blocks that have changed, and reports whether it has seen all changes.
+func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
+	s, ev := v.Seats(), v.Inventory()
+	now := basis{ev.Epoch(), s.FeedEra(), v.Version, v.Office.IsCancelled(v.No), w.basis.channels}
+	if first {
+		now.channels = channelsOf(ev)
+	}
+	// A feed that is behind is that of another replica. One that has not begun tells nothing.
+	if end := s.FeedEnd(); now != w.basis || end < w.seq || end-w.seq > maxBehind || end == 0 && first || ev.Bookings() < w.records {
+		w.basis, w.seq, w.records, w.blocks, w.outdated, w.left, w.next = now, end, 0, nil, nil, 0, 0
+		clear(w.sources)
+	}
+	w.ref = v.Event
+	if ev.Bookings() > w.records {
+		more := blockOf(ev.Bookings()) + 1 - len(w.blocks)
+		w.blocks, w.outdated = append(w.blocks, make([]block, more)...), append(w.outdated, make([]bool, more)...)
+		for i := blockOf(w.records + 1); i < len(w.blocks); i++ {
+			w.outdate(i)
+		}
+		w.records = ev.Bookings()
+	}
+	if w.seq == s.FeedEnd() {
+		return true
+	}
+	only := make(shard.EventSet, v.No+1)
+	only[v.No] = true
+	w.changes = s.FeedOf(only, w.seq, changesAtOnce, w.changes[:0])
+	for _, c := range w.changes {
+		if w.seq = c.Seq; c.Booking == 0 {
+			continue
+		}
+		w.outdate(blockOf(c.Booking))
+		if of := s.PaidFor(v.No, c.Booking); of != 0 {
+			w.outdate(blockOf(of))
+		}
+	}
+	if caughtUp = len(w.changes) < changesAtOnce; caughtUp {
+		w.seq = s.FeedEnd()
+	}
+	return caughtUp
+}
+
+var channelSeed = maphash.MakeSeed()
+
+// channelsOf returns a hash of which seats are in which channel. That can change without any booking or setting.
+func channelsOf(ev *inventory.Event) (hash uint64) {
+	if ev.Channels() == 0 {
+		return 0
+	}
+	type run struct {
+		from uint32
+		name string
+	}
+	var last run
+	for seat := range ev.Seats() {
+		if name := ev.Channel(seat); name != last.name {
+			last = run{seat, name}
+			hash += maphash.Comparable(channelSeed, last)
+		}
+	}
+	return hash
+}
+
+// readNext reads the bookings of the first outdated block, or of all if they are few.
+func (w *walk) readNext(v txn.View) (map[int][]booking, error) {
+	n, read := 1, make(map[int][]booking)
+	if w.left <= lastBlocks {
+		n = w.left
+	}
+	for range n {
+		w.next += slices.Index(w.outdated[w.next:], true)
+		list, err := readBlock(v, w.next, w.records)
+		if err != nil {
+			return nil, err
+		}
+		read[w.next], w.outdated[w.next], w.left = list, false, w.left-1
+	}
+	return read, nil
+}
+
+// readBlock reads the bookings of a block, up to the record last.
+func readBlock(v txn.View, block int, last uint32) ([]booking, error) {
+	from := uint32(block)*blockSize + 1
+	last = min(last, from+blockSize-1, v.Inventory().Bookings())
+	list := make([]booking, 0, max(last+1, from)-from)
+	for n := from; n <= last; n++ {
+		if v.Seats().PaidFor(v.No, n) != 0 {
+			continue // it is in the ledger of the booking that it is for
+		}
+		b, err := readBooking(v, n)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, b)
+	}
+	return list, nil
+}
+
+// addUp replaces the sums of block i. It needs no lock, except for short ones to read the ledgers of other events.
+func (w *walk) addUp(ctx context.Context, r *reading, i int, list []booking) (err error) {
+	hasParts := slices.ContainsFunc(list, func(b booking) bool { return b.part != nil })
+	if hasParts {
+		if list, err = r.readParts(ctx, w.ref, list, w.sources); err != nil {
+			return err
+		}
+	}
+	a := &w.adder
+	*a = adder{cells: a.cells, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
+	for i := range list {
+		a.addBooking(&list[i])
+	}
+	w.blocks[i] = block{a.take(), a.latest, hasParts}
+	return nil
+}
+
+func (w *walk) finish(c *cache) *tally {
+	t := w.tally
+	t.id, t.title, t.currency, t.layout = w.ref.ID, w.ref.Settings.Title(), w.ref.Prices.Currency, c.layoutOf(w.ref)
+	t.types = w.ref.Settings.TicketTypeInfo
+	for _, b := range t.blocks {
+		for i := range b.cells {
+			w.adder.add(b.cells[i].heading, &b.cells[i].sums)
+		}
+		t.latest = max(t.latest, b.latest)
+	}
+	if t.cells = w.adder.take(); len(t.blocks) < keptBlocks {
+		t.blocks = nil
+	}
+	return &t
+}
+
+// size returns about how much memory the tally takes, in cells.
+func (t *tally) size() int {
+	n := 4 + len(t.cells)
+	for _, b := range t.blocks {
+		n += len(b.cells)
+	}
+	return n
+}

@@ -1,0 +1,60 @@
+package exports
+
+import (
+	"io"
+
+	"github.com/usherhq/usher/engine/report"
+)
+
+// count is a cell that a workbook stores as a number.
+type count int
+
+// capacity returns an empty cell for an item that has none.
+func capacity(n int) any {
+	if n == 0 {
+		return nil
+	}
+	return count(n)
+}
+
+// Report writes a row for each item of a report, in all its currencies. There is no row of sums, so that columns can be added up.
+// A report without items has a row for each total.
+func Report(f Format, to io.Writer, r *report.Report) error {
+	var rows [][]any
+	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
+		if r.By == "" {
+			sales.Items = []report.Item{{Figures: sales.Total}}
+		}
+		for _, it := range sales.Items {
+			rows = append(rows, []any{
+				it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
+				it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
+			})
+		}
+	}
+	return Rows(f, to, []string{
+		"key", "name", "tickets", "checked_in", "capacity", "bookings", "currency",
+		"paid", "refunded", "charged_back", "net", "owed", "kept", "fees", "discounts",
+	}, rows)
+}
+
+// Attendance is Report for attendance.
+func Attendance(f Format, to io.Writer, a *report.Attendance) error {
+	items := a.Items
+	if a.By == "" {
+		items = []report.AttendanceItem{{Turnout: a.Total}}
+	}
+	var rows [][]any
+	for _, it := range items {
+		rows = append(rows, []any{it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity)})
+	}
+	return Rows(f, to, []string{"key", "name", "tickets", "checked_in", "capacity"}, rows)
+}
+
+// Rows writes a whole sheet. A cell is a string, which never becomes a formula, an engine.Money, or nil.
+func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
+	open := func(w io.Writer) (Writer[[]any], error) {
+		return newRows(f, w, columns, func(cells *[]any) ([][]any, error) { return [][]any{*cells}, nil })
+	}
+	return Pages(to, open, func(string) ([][]any, string, error) { return rows, "", nil })
+}
