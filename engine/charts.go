@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -165,4 +166,45 @@ func (e *Engine) findChart(ctx context.Context, chartID, sha256 string) (info Ch
 	info = chartInfo(chartID, x.Chart(), sum)
 	info.Private = private
 	return info, sum, nil
+}
+
+// ChartFilter selects a page of charts.
+type ChartFilter struct {
+	Query string // part of the id or name, case-insensitive; of the name also without accents
+	Limit int    // 1…1000; 0 means 100
+	After string // ChartPage.Next of the previous page
+}
+
+// ListedChart is the current version of a chart.
+type ListedChart struct {
+	ChartInfo
+	Name     string `json:"name,omitempty"`
+	Standing int    `json:"standing"` // places in its areas
+	Events   int    `json:"events"`   // how many of the caller's events are on any of its versions, and so prevent its deletion
+}
+
+// ChartPage is one page of charts; Next is empty on the last page.
+type ChartPage struct {
+	Items []ListedChart `json:"items"`
+	Next  string        `json:"next,omitempty"`
+}
+
+// Charts lists the charts that the caller's venues own, by id. Errors: *InvalidError, read errors.
+func (e *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error) {
+	if err := e.checkReady(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
+		return ChartPage{}, err
+	}
+	list, err := e.catalog.OwnCharts(ctx, callerVenues(ctx), f.Query, f.After, f.Limit+1)
+	if err != nil {
+		return ChartPage{}, err
+	}
+	page := ChartPage{Items: []ListedChart{}}
+	if len(list) > f.Limit {
+		list, page.Next = list[:f.Limit], list[f.Limit-1].ChartID
+	}
+	for _, c := range list {
+		info := ChartInfo{ChartID: c.ChartID, Seats: c.Seats, Sections: c.Sections, Categories: c.Categories, Areas: c.Areas, SHA256: hex.EncodeToString(c.Sum[:])}
+		page.Items = append(page.Items, ListedChart{ChartInfo: info, Name: c.Name, Standing: c.Standing, Events: c.Events})
+	}
+	return page, nil
 }

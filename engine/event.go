@@ -299,6 +299,10 @@ type EventFilter struct {
 	Query   string      // part of the name, venue or event id, case-insensitive; of the name also without accents
 	Limit   int         // 1…1000; 0 means 100
 	After   string      // EventPage.Next of the previous page
+	// Own leaves out the events that the caller has no key for, such as other organizers' public ones: see access.Identity.IsStaffOf.
+	Own         bool
+	Unpublished bool // only unpublished events
+	Descending  bool // reverses the order
 }
 
 // EventPage is one page of events; Next is empty on the last page.
@@ -325,9 +329,49 @@ func (e *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
 	return e.firstMatching(ctx, list, &f)
 }
 
+// VenueFilter selects a page of venues.
+type VenueFilter struct {
+	Limit int    // 1…1000; 0 means 100
+	After string // VenuePage.Next of the previous page
+}
+
+// Venue is a venue in a list.
+type Venue struct {
+	VenueID string `json:"venue_id"`
+	Events  int    `json:"events"` // also ended and cancelled ones
+}
+
+// VenuePage is one page of venues; Next is empty on the last page.
+type VenuePage struct {
+	Items []Venue `json:"items"`
+	Next  string  `json:"next,omitempty"`
+}
+
+// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event. Errors: *InvalidError, read errors.
+func (e *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
+	if err := e.checkReady(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
+		return VenuePage{}, err
+	}
+	list, err := e.catalog.OwnVenues(ctx, callerVenues(ctx), f.After, f.Limit+1)
+	if err != nil {
+		return VenuePage{}, err
+	}
+	page := VenuePage{Items: []Venue{}}
+	if len(list) > f.Limit {
+		list, page.Next = list[:f.Limit], list[f.Limit-1].ID
+	}
+	for _, v := range list {
+		page.Items = append(page.Items, Venue{VenueID: v.ID, Events: v.Events})
+	}
+	return page, nil
+}
+
 // matches reports whether an event has the filter's name and status. folded is its Query after spelling.Fold.
 func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded string, now time.Time) bool {
 	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) && !containsFolded(s.FoldedName, folded) {
+		return false
+	}
+	if f.Unpublished && !s.Unpublished {
 		return false
 	}
 	if l.Cancelled {
@@ -341,6 +385,9 @@ func (e *Engine) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listi
 	page, last := EventPage{Items: []Event{}}, ""
 	caller, now, folded := identityFrom(ctx), e.cfg.Clock.Wall(), spelling.Fold(f.Query)
 	for l := range list {
+		if f.Own && !caller.IsStaffOf(l.ID) {
+			continue
+		}
 		if l.Halted {
 			page.Incomplete = true
 			continue
@@ -402,7 +449,7 @@ func (f *EventFilter) check() error {
 
 // listed returns the part of a checked filter that needs no settings.
 func (f *EventFilter) listed() catalog.Filter {
-	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After}
+	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending}
 }
 
 // finds reports whether an event has the filter's Query in its id or name.

@@ -9,10 +9,12 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/events"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -168,6 +170,25 @@ func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) 
 	})
 }
 
+// PreviewChartChange returns what ChangeChart would do now, or its error, and changes nothing. It does not check quotas.
+func (e *Engine) PreviewChartChange(ctx context.Context, r ChartChange) (preview.ChartChange, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+	if err == nil {
+		ref, err = e.catalog.Current(ctx, ref)
+	}
+	if err != nil {
+		return preview.ChartChange{}, err
+	}
+	if r.IfVersion != 0 && r.IfVersion != ref.Version {
+		return preview.ChartChange{}, ErrSettingsChanged
+	}
+	p, res, err := e.events.PreviewChart(ctx, ref, r.ChartID, r.Renamed, r.Prices)
+	if err == nil && res.Err != nil {
+		return preview.ChartChange{}, rejection(ref, &res, nil)
+	}
+	return p, err
+}
+
 // EventCancellation cancels an event.
 type EventCancellation struct {
 	EventID string
@@ -194,6 +215,16 @@ func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, e
 			return e.describe(ctx, ref, txn.Fresh, false)
 		},
 	})
+}
+
+// PreviewCancellation returns what CancelEvent without KeepBookings would do now, and changes nothing. It reads every booking of
+// the event, a few at a time. Errors: ErrUnknownEvent, read errors.
+func (e *Engine) PreviewCancellation(ctx context.Context, eventID string) (preview.Cancellation, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return preview.Cancellation{}, err
+	}
+	return events.PreviewCancellation(ctx, ref)
 }
 
 var (

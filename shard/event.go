@@ -196,14 +196,22 @@ func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, f
 		return seating.ErrBadPlan
 	}
 	s.EndExpired(now, event)
+	if err := s.RefuseChart(event, plan, forResale, out); err != nil {
+		return err
+	}
+	c.Plan = plan
+	s.own(event).ChangeChart(c)
+	return nil
+}
+
+// RefuseChart returns the error of ChangeChart for a plan that lacks seats or places, and sets out.Conflicts. Read-only.
+func (s *State) RefuseChart(event uint32, plan *seating.Plan, forResale []uint32, out *Result) error {
 	if err := s.Event(event).RefuseChart(plan, &out.Outcome); err != nil {
 		return err
 	}
 	if out.Conflicts = lacking(s.Event(event), plan, forResale); len(out.Conflicts) > 0 {
 		return inventory.ErrSeatsUnavailable
 	}
-	c.Plan = plan
-	s.own(event).ChangeChart(c)
 	return nil
 }
 

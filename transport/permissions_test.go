@@ -94,6 +94,8 @@ var rights = []right{
 	{call: "DELETE /v1/charts/{chart_id}", ask: (*rightsWorld).unusedChart, want: "401 401   403 403 403   403 403 204 204   403 403 403"},
 	{call: "POST /v1/erasures", ask: (*rightsWorld).eraseEvent, want: "401 401   403 403 403   403 403 202 202   403 403 404"},
 	{call: "GET /v1/erasures/{erasure_id}", ask: (*rightsWorld).erasure, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "GET /v1/charts", ask: func(*rightsWorld) asked { return asked{path: "/v1/charts?q=hall", shows: `"chart_id":"hall"`} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
+	{call: "GET /v1/venues", ask: func(*rightsWorld) asked { return asked{path: "/v1/venues", shows: `"hall"`} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
 	{call: "GET /v1/venues/{venue_id}/usage", ask: path("/v1/venues/hall/usage"), want: "401 401   403 403 403   200 200 200 200   403 403 403"},
 	{call: "GET /v1/venues/{venue_id}/report", ask: path("/v1/venues/hall/report"), want: "401 401   403 403 403   200 200 200 200   403 403 403"},
 	{call: "GET /v1/events/{event_id}/report", ask: event("/report"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},

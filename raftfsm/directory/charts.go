@@ -105,6 +105,17 @@ func (d *Directory) OwnsChart(chartID string, by Scope) bool {
 	return by.has(d.chartOwners(by).of(chartID))
 }
 
+// OwnedCharts returns the current versions of the charts that a caller's venues own, in no order. Read-only.
+func (d *Directory) OwnedCharts(by Scope) (current []ChartVersion) {
+	owners := d.chartOwners(by)
+	for id, at := range d.byName {
+		if len(at) > 0 && by.has(owners.of(id)) {
+			current = append(current, d.names[at[len(at)-1]])
+		}
+	}
+	return current
+}
+
 // ownChart returns the venue that owns a chart id, or ErrForeignChart.
 func (d *Directory) ownChart(chartID string, by Scope) (venue string, err error) {
 	if venue = d.chartOwners(by).of(chartID); !by.has(venue) {

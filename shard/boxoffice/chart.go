@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // ErrChartChanged means that an event has another plan than the one that a command continues.
@@ -110,4 +111,12 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		out.Count = o.noteNewSettings(now, c.Event, r)
 		c.noteRenamed(o, now, e)
 	})
+}
+
+// RefuseChart returns why the state of an event's sale keeps it from moving to a plan now, and sets out.Conflicts. Read-only.
+func (o *Office) RefuseChart(event uint32, plan *seating.Plan, out *shard.Result) error {
+	if o.IsCancelled(event) {
+		return ErrEventCancelled
+	}
+	return o.seats.RefuseChart(event, plan, o.read(event).resale.unsold(o.seats.Event(event)), out)
 }

@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"iter"
+	"slices"
 	"sort"
 )
 
@@ -11,6 +12,7 @@ type Filter struct {
 	Series, VenueID string
 	From, To        string // YYYY-MM-DD, inclusive
 	After           string // a Listing.Key
+	Descending      bool
 }
 
 // Selects reports whether a filter without After selects an event.
@@ -26,21 +28,29 @@ func (f Filter) hasDate(date string) bool {
 	return date >= f.From && (f.To == "" || date <= f.To)
 }
 
-// List returns the events that have a filter's series, venue and dates, and come after its position, in the order of their keys.
-// It loads none of them. Those of halted groups come first, whatever their dates and keys, since these may have been changed.
+// List returns the events that have a filter's series, venue and dates, and come after its position, in the order of their keys
+// or its reverse. It loads none of them. Those of halted groups come first, whatever their dates and keys, since these may
+// have been changed.
 func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	x, err := c.index()
 	if err != nil {
 		return nil, err
 	}
 	first := sort.Search(len(x.listings), func(i int) bool { return x.listings[i].Key > f.After && x.listings[i].date >= f.From })
+	inOrder := slices.All(x.listings[first:])
+	if f.Descending {
+		end := sort.Search(len(x.listings), func(i int) bool {
+			return f.After != "" && x.listings[i].Key >= f.After || f.To != "" && x.listings[i].date > f.To
+		})
+		inOrder = slices.Backward(x.listings[:end])
+	}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
 			if f.hasPlace(l.Series, l.Venue()) && !yield(l) {
 				return
 			}
 		}
-		for _, l := range x.listings[first:] {
+		for _, l := range inOrder {
 			if !f.hasDate(l.date) || f.hasPlace(l.Series, l.venue) && !yield(l) {
 				return
 			}

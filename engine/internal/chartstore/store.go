@@ -44,6 +44,9 @@ type Store struct {
 	shapes   sync.Map // *chart.Index → *heat.Shape
 	numbered sync.Map // numberedBy → *grown
 
+	names     sync.Map // Sum → string
+	summaries sync.Map // Sum → Summary
+
 	building singleflight.Group // see cached
 }
 
@@ -52,7 +55,7 @@ func New(set *replicas.Set) *Store { return &Store{replicas: set} }
 
 // Forget clears the cache.
 func (s *Store) Forget() {
-	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered} {
+	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.names, &s.summaries} {
 		m.Clear()
 	}
 }
@@ -70,6 +73,12 @@ func (s *Store) Prune(inUse map[*chart.Index]bool) {
 			if !kept[x] && !inUse[x.(*chart.Index)] {
 				m.Delete(x)
 			}
+		}
+	}
+	for sum := range s.names.Range { // a list reads the name before the summary
+		if !s.hasDocument(0, sum.(Sum)) {
+			s.names.Delete(sum)
+			s.summaries.Delete(sum)
 		}
 	}
 	for key, g := range s.numbered.Range {
@@ -206,23 +215,16 @@ func Unknown(chartID, hexSum string) error {
 
 // Document returns a chart's canonical JSON from the directory. The caller may change the bytes.
 func (s *Store) Document(sum Sum) ([]byte, error) {
-	var packed []byte
-	if err := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		if c := d.Chart(sum); c != nil {
-			packed = c.Data // never modified in place
-		}
-	}); err != nil {
+	packed, err := s.stored(sum)
+	if err != nil {
 		return nil, err
-	}
-	if packed == nil {
-		return nil, directory.ErrUnknownChart
 	}
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(1<<30))
 	if err != nil {
 		return nil, err
 	}
 	defer z.Close()
-	canonical, err := z.DecodeAll(packed, nil)
+	canonical, err := z.DecodeAll(packed.Data, nil)
 	if err == nil && chart.Sum(canonical) != sum {
 		err = fmt.Errorf("%w: chart %x does not match its checksum", disk.ErrDamaged, sum[:4])
 	}
@@ -297,12 +299,9 @@ func (s *Store) Copy(ctx context.Context, group int, sum Sum) error {
 	if sum == (Sum{}) || s.hasDocument(group, sum) {
 		return nil
 	}
-	var doc *shard.Chart
-	if err := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { doc = d.Chart(sum) }); err != nil {
+	doc, err := s.stored(sum)
+	if err != nil {
 		return err
-	}
-	if doc == nil {
-		return directory.ErrUnknownChart
 	}
 	return s.Send(ctx, group, doc)
 }

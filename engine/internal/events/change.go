@@ -143,37 +143,17 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 	}
 	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum}
 	randomize(cmd.Epoch[:])
-	if cmd.Chart, err = m.Catalog.ChartForEvent(ctx, chartID); err != nil {
-		return nil, nil, err
-	}
 	done, err := m.planAlone(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer done()
-	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, cmd.Chart, renamed)
-	switch {
-	case errors.Is(err, chart.ErrBadRename):
-		return nil, nil, input.Invalid("renamed", "%v", err)
-	case errors.Is(err, chart.ErrTooMany):
-		return nil, nil, input.Invalid("chart_id", "%v", err)
-	case err != nil:
-		return nil, nil, err
-	case x == nil:
-		return nil, nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
-	}
-	next := ref.Settings.OnChart(chartID, x, renamed, prices)
-	if err := next.CheckPrices(x.Shown()); err != nil {
+	move, err := m.checkChart(ctx, ref, chartID, renamed, prices)
+	if err != nil {
 		return nil, nil, err
 	}
-	if err := m.checkCharges(next.Pricing()); err != nil {
-		return nil, nil, err
-	}
-	if currency := next.Pricing().Currency(); currency != "" && currency != ref.Prices.Currency {
-		if err := txn.Local(ctx, ref, func(v txn.View) error { return vouchers.CheckCurrency(v, currency) }); err != nil {
-			return nil, nil, err
-		}
-	}
+	plan, x, next := move.plan, move.index, move.next
+	cmd.Chart = move.sum
 	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, x)
 	if cmd.Meta, err = next.Encode(); err != nil {
 		return nil, nil, err
@@ -192,6 +172,46 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 		}
 		return m.Charts.Send(ctx, ref.Group, plan)
 	})
+}
+
+// chartMove is an event on another chart.
+type chartMove struct {
+	sum   [32]byte
+	plan  *shard.Chart
+	index *chart.Index // continues the numbers of the event's chart
+	next  *settings.Settings
+}
+
+// checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
+func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, chartID string, renamed map[string]string, prices map[string]payment.Money) (*chartMove, error) {
+	sum, err := m.Catalog.ChartForEvent(ctx, chartID)
+	if err != nil {
+		return nil, err
+	}
+	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, sum, renamed)
+	switch {
+	case errors.Is(err, chart.ErrBadRename):
+		return nil, input.Invalid("renamed", "%v", err)
+	case errors.Is(err, chart.ErrTooMany):
+		return nil, input.Invalid("chart_id", "%v", err)
+	case err != nil:
+		return nil, err
+	case x == nil:
+		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
+	}
+	next := ref.Settings.OnChart(chartID, x, renamed, prices)
+	if err := next.CheckPrices(x.Shown()); err != nil {
+		return nil, err
+	}
+	if err := m.checkCharges(next.Pricing()); err != nil {
+		return nil, err
+	}
+	if currency := next.Pricing().Currency(); currency != "" && currency != ref.Prices.Currency {
+		if err := txn.Local(ctx, ref, func(v txn.View) error { return vouchers.CheckCurrency(v, currency) }); err != nil {
+			return nil, err
+		}
+	}
+	return &chartMove{sum, plan, x, next}, nil
 }
 
 // setRenamed lists the seats and areas that have other ids in the chart next, which continues the numbers of the chart was.

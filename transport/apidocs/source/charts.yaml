@@ -4,6 +4,29 @@ tags:
     A chart is a venue's seat map, and can be shared by many events. [Charts from files](/docs/reference/chart-files) describes how
     spreadsheets, seats.io charts and pretix plans are imported.
 paths:
+  /v1/charts:
+    get:
+      operationId: charts
+      tags: [Charts]
+      x-right: read
+      summary: List charts
+      description: |
+        Returns the current version of each chart, sorted by id. A key for some venues gets only the charts that
+        [they own](/docs/operations/organizers#charts).
+      parameters:
+      - {name: q, in: query, description: 'A case-insensitive substring of the name or id. Accents in the name do not matter.', schema: {type: string}}
+      - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: A page of charts.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChartPage'}
+              example:
+                items:
+                - {chart_id: metalist, seats: 39616, sections: 40, categories: 3, areas: 0, sha256: cf6efdc5be19ac1932c0059ec954197386ecf8da9467b0c10a5b53fae34e9587, standing: 0, events: 1}
   /v1/charts/{chart_id}:
     put:
       operationId: putChart
@@ -44,6 +67,7 @@ paths:
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {name: with_chart, in: query, description: 'Adds the imported chart to the response, so that a page can draw the result of a dry run.', schema: {type: boolean, default: false}}
       requestBody:
         required: true
         description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected.'
@@ -229,6 +253,34 @@ paths:
       x-errors: [unknown_event, unknown_chart, seats_unavailable, settings_changed, too_many_changes, quota_exceeded, idempotency_mismatch]
 components:
   schemas:
+    ChartPage:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ListedChart'}}
+        next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+    ListedChart:
+      type: object
+      required: [chart_id, seats, sections, categories, areas, sha256, standing, events]
+      properties:
+        chart_id: {type: string}
+        name: {type: string, description: Absent if the chart has none.}
+        seats: {type: integer, format: int64}
+        standing: {type: integer, format: int64, description: Places in areas.}
+        sections: {type: integer, format: int64}
+        categories: {type: integer, format: int64}
+        areas: {type: integer, format: int64}
+        sha256: {type: string, description: 'Of the current version. An event whose `chart_sha256` differs is on an earlier one.'}
+        events: {type: integer, format: int64, description: 'How many of the caller''s events are on any version. They prevent its [deletion](#delete-a-chart).'}
+    ChartMovePreview:
+      type: object
+      description: 'What a move to another chart would do. A renamed seat is neither added nor removed.'
+      required: [seats, standing, added_seats, removed_seats]
+      properties:
+        seats: {type: integer, format: int64, description: Of the new chart.}
+        standing: {type: integer, format: int64, description: Places in its areas.}
+        added_seats: {type: integer, format: int64}
+        removed_seats: {type: integer, format: int64}
     ChartMove:
       type: object
       required: [chart_id]
@@ -244,6 +296,7 @@ components:
           description: 'Prices for categories of the new chart. Other categories keep their prices.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
+        dry_run: {type: boolean, default: false, description: 'Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.'}
     Chart:
       type: object
       additionalProperties: false
@@ -467,6 +520,7 @@ components:
           items: {$ref: '#/components/schemas/Warning'}
         contents: {$ref: '#/components/schemas/ChartContents'}
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}
+        chart: {$ref: '#/components/schemas/Chart', description: 'With `with_chart`: the chart in Usher''s format, with its layout.'}
     ChartContents:
       type: object
       description: Its lists are in chart order, with at most 5,000 entries each.

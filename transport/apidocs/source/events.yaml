@@ -122,6 +122,9 @@ paths:
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {$ref: '#/components/parameters/Consistency'}
       - {$ref: '#/components/parameters/IfNoneMatch'}
+      - {name: own, in: query, description: 'Only events that the caller has a key for. Without it, a key for some venues gets the public events of all others too.', schema: {type: boolean, default: false}}
+      - {name: unpublished, in: query, description: Only unpublished events., schema: {type: boolean, default: false}}
+      - {name: descending, in: query, description: The latest event first., schema: {type: boolean, default: false}}
       responses:
         '200':
           description: A page of events.
@@ -304,6 +307,7 @@ paths:
           send the request again without this option.
         - A multi-event booking is cancelled as a whole, including its seats at the other events.
         - Cancelling the event again succeeds, and keeps the original `reason`.
+        - With `"dry_run":true`, nothing changes, and `cancellation` in the response says what would be cancelled and refunded.
       parameters:
       - {name: event_id, in: path, required: true, schema: {$ref: '#/components/schemas/EventID'}, example: 'metalist:2030-05-02:19:30'}
       requestBody:
@@ -316,6 +320,7 @@ paths:
               properties:
                 reason: {type: string, minLength: 1, maxLength: 500, description: 'A human-readable reason, visible to anyone who can read the event.'}
                 refund: {type: boolean, default: true, description: Cancel and refund the bookings.}
+                dry_run: {type: boolean, default: false, description: 'Only previews the cancellation. `reason` is then ignored.'}
             example: {reason: The singer is ill}
       responses:
         '202':
@@ -344,6 +349,11 @@ paths:
                 cancelled_at: '2026-12-24T18:00:00Z'
                 cancel_reason: The singer is ill
                 refunds: {total: 21, done: 3, failed: 0}
+        '200':
+          description: 'After a dry run: the unchanged event, with `cancellation`.'
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Event'}
       x-errors: [unknown_event]
   /v1/events/{event_id}/seats:
     get:
@@ -1046,6 +1056,29 @@ components:
           type: array
           description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, vouchers or chart.'
           items: {$ref: '#/components/schemas/Warning'}
+        dry_run: {type: boolean, description: 'True in the response to a dry run, absent otherwise.'}
+        cancellation: {$ref: '#/components/schemas/CancellationPreview', description: 'Only after a dry run of [cancelling](#cancel-an-event) the event.'}
+        chart_move: {$ref: '#/components/schemas/ChartMovePreview', description: 'Only after a dry run of [a move to another chart](/docs/api/charts#move-an-event-to-another-chart).'}
+    CancellationPreview:
+      type: object
+      description: 'What cancelling an event would do now. Sales and refunds that follow the preview change it.'
+      required: [bookings, tickets, multi_event_bookings, refunds]
+      properties:
+        bookings: {type: integer, format: int64, description: 'How many would be cancelled, including free ones.'}
+        tickets: {type: integer, format: int64, description: Their tickets for this event.}
+        multi_event_bookings: {type: integer, format: int64, description: 'How many of them would lose their tickets for other events too. The refunds include those tickets.'}
+        refunds:
+          type: array
+          description: 'One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one.'
+          items:
+            type: object
+            required: [currency, bookings, amount, by_provider, by_staff]
+            properties:
+              currency: {type: string}
+              bookings: {type: integer, format: int64, description: How many would get a refund.}
+              amount: {type: integer, format: int64, description: The sum of the next two.}
+              by_provider: {type: integer, format: int64, description: 'What payment providers would refund, or release if they have not captured it yet.'}
+              by_staff: {type: integer, format: int64, description: 'What the shop, the box office or an earlier system has collected, and would have to pay out.'}
     EventPage:
       type: object
       required: [items]

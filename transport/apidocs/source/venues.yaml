@@ -4,6 +4,25 @@ tags:
     A venue is the unit of ownership: keys are scoped to venues, and events and charts belong to one. A venue needs no creation.
     [Several organizers](/docs/operations/organizers) explains how they share a server.
 paths:
+  /v1/venues:
+    get:
+      operationId: venues
+      tags: [Venues]
+      x-right: read
+      summary: List venues
+      description: Returns the venues of the caller's key, sorted by id. A key for all venues gets those that have an event.
+      parameters:
+      - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: A page of venues.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/VenuePage'}
+              example:
+                items: [{venue_id: metalist, events: 2}]
   /v1/venues/{venue_id}/usage:
     get:
       operationId: venueUsage
@@ -55,6 +74,19 @@ paths:
               schema: {$ref: '#/components/schemas/VenueUsage'}
 components:
   schemas:
+    VenuePage:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [venue_id, events]
+            properties:
+              venue_id: {type: string}
+              events: {type: integer, format: int64, description: 'How many events it has, including ended and cancelled ones.'}
+        next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
     QuotaChange:
       type: object
       additionalProperties: false

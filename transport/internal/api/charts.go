@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -19,16 +20,26 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
 	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
 func (a *API) chartRoutes() []Route {
 	remove := parts.WithoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
+	list := backend.Method(a.Engine, "Charts", a.Engine.Core.Charts)
 	return []Route{
+		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, list, parts.OK).Costly(),
 		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, chartInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
 		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, deletionInScope, readChartDeletion, remove, parts.NoContent),
 	}
+}
+
+func readChartFilter(c *Request) engine.ChartFilter {
+	c.Consistency()
+	f := engine.ChartFilter{Query: c.Query().TextOrEmpty("q")}
+	f.After, f.Limit = c.Query().Page()
+	return f
 }
 
 // chartReport is the JSON of transport.ChartReport: a summary of the imported chart, whether it was stored or only
@@ -40,6 +51,7 @@ type chartReport struct {
 	Warnings []chart.Problem `json:"warnings"` // never null
 	Contents chart.Contents  `json:"contents"`
 	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
+	Chart    json.RawMessage `json:"chart,omitempty"`   // if the caller has asked for it
 
 	created bool
 }
@@ -63,15 +75,16 @@ func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
 }
 
 type chartUpload struct {
-	chartID  string
-	dryRun   bool
-	drawings *bool // whether to keep what chart.Plain removes; nil: see storeChart
+	chartID   string
+	dryRun    bool
+	withChart bool
+	drawings  *bool // whether to keep what chart.Plain removes; nil: see storeChart
 	*charts.Reading
 }
 
 func readChartUpload(c *Request) chartUpload {
 	format := c.Query().Text("format")
-	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run")}
+	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
 	if c.Query().Has("drawings") {
 		r.drawings = new(c.Query().Flag("drawings"))
 	}
@@ -125,6 +138,9 @@ func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err 
 	}
 	report := reportOn(info, r.Reading)
 	report.DryRun, report.created = r.dryRun, created
+	if r.withChart {
+		report.Chart = r.Chart.Encode()
+	}
 	return report, nil
 }
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"math"
 	"net/http"
 	"net/url"
@@ -8,11 +9,13 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -20,16 +23,17 @@ import (
 func (a *API) eventRoutes() []Route {
 	e := a.Engine
 	change := backend.Method(e, "ChangeEvent", e.Core.ChangeEvent)
-	changeChart := backend.Method(e, "ChangeChart", e.Core.ChangeChart)
-	cancel := backend.Method(e, "CancelEvent", e.Core.CancelEvent)
+	changeChart, cancel := chartChanger(e), canceller(e)
+	venues := backend.Method(e, "Venues", e.Core.Venues)
 	remove := parts.WithoutResult(backend.Method(e, "DeleteEvent", e.Core.DeleteEvent))
 	return []Route{
+		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, venues, parts.OK).Costly(),
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent),
 		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated).Costly(),
 		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
-		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, chartChanged).Costly(),
-		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, eventCancelled),
+		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, parts.AsIs).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, parts.AsIs),
 		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, parts.NoContent),
 	}
 }
@@ -86,8 +90,43 @@ func readChange(c *Request) engine.EventChange {
 
 func eventChanged(e engine.Event) Response { return parts.OK(answer.Event(e)) }
 
+// dryRunnable is a request that may be only a dry run. That is a field of the body, because earlier releases reject unknown
+// fields, and so never mistake it for the real thing.
+type dryRunnable[T any] struct {
+	request T
+	dryRun  bool
+}
+
+// readDryRun reports whether a request is a dry run, which the audit log leaves out.
+func readDryRun(c *Request, body *request.Fields) bool {
+	dryRun := body.Flag("dry_run", false)
+	if dryRun {
+		c.SkipAudit()
+		c.Costly()
+	}
+	return dryRun
+}
+
+// errNoDryRun is for an application's own engine that has an operation, but not its preview.
+var errNoDryRun = problem.BadField("dry_run", "is not supported by this server")
+
+// previewedEvent is the response to a dry run: the event as it is, and what would happen to it.
+type previewedEvent struct {
+	engine.Event
+	DryRun       bool                  `json:"dry_run"`
+	Cancellation *preview.Cancellation `json:"cancellation,omitempty"`
+	ChartMove    *preview.ChartChange  `json:"chart_move,omitempty"`
+	Warnings     []chart.Problem       `json:"warnings,omitzero"`
+}
+
+func previewed(ctx context.Context, e *backend.Backend, eventID string, p previewedEvent) (Response, error) {
+	event, err := e.Event(ctx, eventID)
+	p.Event, p.DryRun = answer.Event(event), true
+	return parts.OK(p), err
+}
+
 // readChartChange reads which chart an event moves to.
-func readChartChange(c *Request) engine.ChartChange {
+func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	body := c.Body()
 	r := engine.ChartChange{
 		EventID: c.Path("event_id"), ChartID: body.Text("chart_id"),
@@ -104,22 +143,62 @@ func readChartChange(c *Request) engine.ChartChange {
 	if body.Has("prices") {
 		r.Prices = bodies.Prices(body.Object("prices"))
 	}
-	return r
+	return dryRunnable[engine.ChartChange]{r, readDryRun(c, body)}
 }
 
-func chartChanged(e engine.Event) Response { return parts.OK(withWarnings(e)) }
+// chartChanger returns the call that moves an event to a chart, or previews that; nil if the engine cannot.
+func chartChanger(e *backend.Backend) func(context.Context, dryRunnable[engine.ChartChange]) (Response, error) {
+	change, try := backend.Method(e, "ChangeChart", e.Core.ChangeChart), backend.Method(e, "PreviewChartChange", e.Core.PreviewChartChange)
+	if change == nil {
+		return nil
+	}
+	return func(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
+		if !r.dryRun {
+			event, err := change(ctx, r.request)
+			return parts.OK(withWarnings(event)), err
+		}
+		if try == nil {
+			return Response{}, errNoDryRun
+		}
+		move, err := try(ctx, r.request)
+		if err != nil {
+			return Response{}, err
+		}
+		return previewed(ctx, e, r.request.EventID, previewedEvent{ChartMove: &move, Warnings: answer.NeverNull(move.Warnings)})
+	}
+}
 
-func readCancellation(c *Request) engine.EventCancellation {
+func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 	r := engine.EventCancellation{EventID: c.Path("event_id")}
 	body := c.Body()
+	dryRun := readDryRun(c, body)
 	r.Reason = body.Text("reason")
 	r.KeepBookings = !body.Flag("refund", true)
 	c.IdempotencyKey() // any is accepted, because a retry changes nothing
 	c.Because(r.Reason)
-	return r
+	return dryRunnable[engine.EventCancellation]{r, dryRun}
 }
 
-// eventCancelled responds with 202, because the refunds are still in flight.
-func eventCancelled(e engine.Event) Response {
-	return Response{Status: http.StatusAccepted, Value: answer.Event(e)}
+// canceller returns the call that cancels an event, or previews that; nil if the engine cannot. A cancellation responds with 202,
+// because the refunds are still in flight.
+func canceller(e *backend.Backend) func(context.Context, dryRunnable[engine.EventCancellation]) (Response, error) {
+	cancel, try := backend.Method(e, "CancelEvent", e.Core.CancelEvent), backend.Method(e, "PreviewCancellation", e.Core.PreviewCancellation)
+	if cancel == nil {
+		return nil
+	}
+	return func(ctx context.Context, r dryRunnable[engine.EventCancellation]) (_ Response, err error) {
+		would := preview.Cancellation{Refunds: []preview.Refunds{}}
+		switch {
+		case !r.dryRun:
+			event, err := cancel(ctx, r.request)
+			return Response{Status: http.StatusAccepted, Value: answer.Event(event)}, err
+		case try == nil:
+			return Response{}, errNoDryRun
+		case !r.request.KeepBookings:
+			if would, err = try(ctx, r.request.EventID); err != nil {
+				return Response{}, err
+			}
+		}
+		return previewed(ctx, e, r.request.EventID, previewedEvent{Cancellation: &would})
+	}
 }

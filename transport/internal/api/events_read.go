@@ -23,21 +23,25 @@ func (a *API) wantEvents(c *Request) *answer.Wanted {
 		To:      q.Text("to"),
 		Status:  engine.EventStatus(q.Text("status")),
 		Query:   q.TextOrEmpty("q"),
+
+		Own:         q.Flag("own"),
+		Unpublished: q.Flag("unpublished"),
+		Descending:  q.Flag("descending"),
 	}
 	filter.After, filter.Limit = q.Page()
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter))
-	want.Costly = filter.Query != "" || filter.Status != "" || filter.Limit > cheapEvents // the index has neither names nor statuses
+	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.Limit > cheapEvents // the index has neither names nor statuses
 	want.Now = func(ctx context.Context) (answer.State, error) {
 		page, err := a.Engine.Events(engine.WithConsistency(ctx, level), filter)
-		return pageState(&page), err
+		return pageState(&page, filter.Own), err
 	}
 	want.Read = func(ctx context.Context) ([]byte, answer.State, error) {
 		page, err := a.Engine.Events(ctx, filter)
 		if err != nil {
 			return nil, answer.State{}, err
 		}
-		at := pageState(&page)
+		at := pageState(&page, filter.Own)
 		items := make([]engine.Event, len(page.Items)) // never null in JSON
 		for i, e := range page.Items {
 			items[i] = answer.Event(e)
@@ -53,8 +57,9 @@ func (a *API) wantEvents(c *Request) *answer.Wanted {
 // cheapEvents is the longest page of events that needs no turn.
 const cheapEvents = 100
 
-// pageState returns what a page of events shows.
-func pageState(page *engine.EventPage) (at answer.State) {
+// pageState returns what a page of events shows. own means that the caller's scope has selected them.
+func pageState(page *engine.EventPage, own bool) (at answer.State) {
+	at.Private = own
 	d := sha256.New()
 	for i := range page.Items {
 		e := &page.Items[i]
@@ -142,4 +147,10 @@ func (a *API) wantEvent(c *Request) *answer.Wanted {
 		h.Set("ETag", `"`+at.Name+"."+answer.Itoa(at.Version)+".event"+stale+`"`)
 	}
 	return want
+}
+
+func readVenueFilter(c *Request) (f engine.VenueFilter) {
+	c.Consistency()
+	f.After, f.Limit = c.Query().Page()
+	return f
 }

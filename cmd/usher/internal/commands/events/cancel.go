@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/preview"
 )
 
 // eventCancelCmd cancels an event with POST /v1/events/{event_id}/cancel.
@@ -15,6 +16,7 @@ type eventCancelCmd struct {
 	Reason   string `required:"" placeholder:"TEXT" help:"The reason. Everybody who can see the event can read it."`
 	NoRefund bool   `help:"Do not cancel or refund the bookings."`
 	Wait     bool   `help:"Wait until every refund has either succeeded or been refused by the provider."`
+	DryRun   bool   `help:"Only show how many bookings would be cancelled, and what would be refunded."`
 	client.ReadFlags
 }
 
@@ -24,8 +26,13 @@ const refundsEvery = time.Second
 // Run cancels the event.
 func (c *eventCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	path := client.EventPath(c.Event)
+	body := map[string]any{"reason": c.Reason, "refund": !c.NoRefund}
+	if c.DryRun {
+		body["dry_run"] = true
+		return client.Show(ctx, t, c, client.Post(path+"/cancel", body), printCancellation)
+	}
 	var e engine.Event
-	raw, err := client.Send(ctx, c, client.Post(path+"/cancel", map[string]any{"reason": c.Reason, "refund": !c.NoRefund}), &e)
+	raw, err := client.Send(ctx, c, client.Post(path+"/cancel", body), &e)
 	for err == nil && c.Wait && e.Refunds != nil && e.Refunds.Done+e.Refunds.Failed < e.Refunds.Total {
 		if !term.Sleep(ctx, refundsEvery) {
 			return ctx.Err()
@@ -40,4 +47,16 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	printStatus(t, &e)
 	return nil
+}
+
+func printCancellation(t *term.Term, dryRun *struct{ Cancellation preview.Cancellation }) {
+	c := &dryRun.Cancellation
+	t.Line("would cancel %s with %s", term.Counted(c.Bookings, "booking"), term.Counted(c.Tickets, "ticket"))
+	if c.MultiEventBookings > 0 {
+		t.Line("%s would lose the tickets for other events too", term.Counted(c.MultiEventBookings, "booking"))
+	}
+	for _, r := range c.Refunds {
+		money := func(amount int64) string { return engine.Money{Amount: amount, Currency: r.Currency}.String() }
+		t.Line("would refund %s, %s: %s by providers, %s to pay out", term.Counted(r.Bookings, "booking"), money(r.Amount), money(r.ByProvider), money(r.ByStaff))
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/preview"
 )
 
 // eventChartCmd moves an event to another chart with POST /v1/events/{event_id}/chart.
@@ -16,6 +17,7 @@ type eventChartCmd struct {
 	Rename    []string `sep:"none" placeholder:"OLD=NEW" help:"A seat or area that has another id in the new chart, e.g. A-1=A-101. Repeatable."`
 	Price     []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a new category, e.g. 'Box=60.00 EUR'. Repeatable. Other categories keep theirs."`
 	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	DryRun    bool     `help:"Only check the move, and show what it would change."`
 	client.WriteFlags
 }
 
@@ -26,16 +28,32 @@ func (c *eventChartCmd) Run(ctx context.Context, t *term.Term) (err error) {
 		Renamed   map[string]string       `json:"renamed,omitempty"`
 		Prices    map[string]engine.Money `json:"prices,omitempty"`
 		IfVersion uint32                  `json:"if_version,omitempty"`
-	}{ChartID: c.ChartID, IfVersion: c.IfVersion}
+		DryRun    bool                    `json:"dry_run,omitempty"`
+	}{ChartID: c.ChartID, IfVersion: c.IfVersion, DryRun: c.DryRun}
 	if body.Renamed, err = values.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101"); err != nil {
 		return err
 	}
 	if body.Prices, err = parsePrices(c.Price); err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/chart", body), func(t *term.Term, e *engine.Event) {
+	request := client.Post(client.EventPath(c.Event)+"/chart", body)
+	if c.DryRun {
+		return client.Show(ctx, t, c, request, printChartMove)
+	}
+	return client.Show(ctx, t, c, request, func(t *term.Term, e *engine.Event) {
 		t.Printf("event %s has chart %s: %d seats, %d of them free\n", e.EventID, e.ChartID, e.Seats.Total, e.Seats.Available)
 		printPrices(t, e.Prices)
 		printWarnings(t, e, c.Price)
 	})
+}
+
+type previewedMove struct {
+	engine.Event
+	Move preview.ChartChange `json:"chart_move"`
+}
+
+func printChartMove(t *term.Term, e *previewedMove) {
+	m := &e.Move
+	t.Line("event %s would have %s (%d added, %d removed) and %s", e.EventID, term.Counted(m.Seats, "seat"), m.AddedSeats, m.RemovedSeats, term.Counted(m.Standing, "standing place"))
+	t.Warn(e.Warnings)
 }

@@ -4,6 +4,7 @@ package events
 // ChartCmd is usher chart.
 type ChartCmd struct {
 	Import chartImportCmd `cmd:"" help:"Store a seat map on a server."`
+	List   chartListCmd   `cmd:"" help:"List the seat maps of your venues."`
 	Delete chartDeleteCmd `cmd:"" help:"Delete a seat map that no event is on, or its old versions."`
 }
 

@@ -21,12 +21,17 @@ type eventListCmd struct {
 	From    string `placeholder:"YYYY-MM-DD" help:"The first date."`
 	To      string `placeholder:"YYYY-MM-DD" help:"The last date."`
 	Status  string `enum:",open,cancelled,ended" default:"" placeholder:"open|cancelled|ended" help:"Only events with this status."`
+
+	Own         bool `env:"-" help:"Only events of your key's venues."`
+	Unpublished bool `env:"-" help:"Only unpublished events."`
+	Descending  bool `env:"-" help:"The latest date first."`
 	client.ListFlags
 }
 
 // Run prints the events by date. Places in areas count like seats.
 func (c *eventListCmd) Run(ctx context.Context, t *term.Term) error {
 	filters := client.Query{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To, "status": c.Status}
+	filters["own"], filters["unpublished"], filters["descending"] = client.IfSet(c.Own), client.IfSet(c.Unpublished), client.IfSet(c.Descending)
 	return client.Show(ctx, t, c, c.Page("/v1/events", filters), printEvents)
 }
 

@@ -5,6 +5,7 @@ import "net/url"
 
 // Cmd groups the commands for one venue.
 type Cmd struct {
+	List    listCmd    `cmd:"" help:"List your venues, and how many events each has."`
 	Usage   usageCmd   `cmd:"" help:"Show what a venue uses of its quotas."`
 	Quota   quotaCmd   `cmd:"" help:"Set a venue's quotas. It needs an admin key."`
 	Webhook webhookCmd `cmd:"" help:"Manage the webhooks that receive a venue's bookings."`

@@ -1,0 +1,40 @@
+package billing
+
+import (
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Remaining is what cancelling a whole booking would add to the refunds in its ledger, in minor units.
+type Remaining struct {
+	Currency           string
+	ByProvider, ByHand int64
+}
+
+// RemainingOf returns the money of a booking that the organizer has, and has not kept. For a booking over several events, pass its
+// first part.
+func RemainingOf(v txn.View, booking uint32) (r Remaining) {
+	r.add(v, booking, ledger.Sale)
+	for _, n := range v.Office.PaymentsOf(v.No, booking) {
+		r.add(v, n, ledger.Move)
+	}
+	return r
+}
+
+// add adds one payment. Each needs a ledger of its own, because a chargeback of one is not set off against another.
+func (r *Remaining) add(v txn.View, n uint32, why ledger.Reason) {
+	p := paymentOf(v, n, why)
+	if p.State != inventory.BookingBooked || p.Currency == [3]byte{} {
+		return
+	}
+	var a Account
+	a.addPayment(v, &p, true)
+	l := ledger.New(string(p.Currency[:]), a.entries)
+	r.Currency = l.Currency
+	if left := max(l.Net-l.Kept, 0); p.byShop || p.Money == inventory.MoneyElsewhere {
+		r.ByHand += left
+	} else {
+		r.ByProvider += left
+	}
+}

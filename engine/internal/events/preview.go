@@ -1,0 +1,168 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/preview"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
+const previewedAtOnce = 128
+
+// bundleAt is a multi-event booking in the group that decides about it and refunds it.
+type bundleAt struct {
+	home   int
+	number uint32
+}
+
+// cancellation sums up a preview.
+type cancellation struct {
+	preview.Cancellation
+	bundles map[bundleAt]int // their tickets for the event
+}
+
+// PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
+// does. Sales continue meanwhile, so the result is of no single moment.
+func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
+	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int)}
+	err := ref.Replicas.AwaitFreshness(ctx, ref.Group)
+	for next, last := uint32(1), uint32(1); next <= last && err == nil; err = cmp.Or(err, ctx.Err()) {
+		err = txn.Local(ctx, ref, func(v txn.View) error {
+			last = v.Inventory().Bookings()
+			for end := min(last, next+previewedAtOnce-1); next <= end; next++ {
+				c.addRecord(v, next)
+			}
+			return nil
+		})
+	}
+	if err = cmp.Or(err, ctx.Err()); err == nil {
+		err = c.addBundles(ctx, ref)
+	}
+	if err != nil {
+		return preview.Cancellation{}, err
+	}
+	slices.SortFunc(c.Refunds, func(a, b preview.Refunds) int { return strings.Compare(a.Currency, b.Currency) })
+	return c.Cancellation, nil
+}
+
+func (c *cancellation) addRecord(v txn.View, n uint32) {
+	b := v.Inventory().Booking(n)
+	if b.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
+		return
+	}
+	tickets := 0
+	for _, code := range v.Inventory().BookingSeats(n) {
+		if _, places, inArea := inventory.SplitCode(code); inArea {
+			tickets += int(places)
+		} else {
+			tickets++
+		}
+	}
+	switch bundle, ok := v.Seats().Bundle(b.Bundle); {
+	case !ok:
+		c.add(tickets, billing.RemainingOf(v, n))
+	case bundle.Home == 0:
+		c.bundles[bundleAt{v.Group, bundle.Number}] += tickets
+	default:
+		c.bundles[bundleAt{int(bundle.Home), bundle.At}] += tickets
+	}
+}
+
+// addBundles adds the multi-event bookings. Their money is recorded with their first parts.
+func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error {
+	fresh := map[int]bool{ref.Group: true}
+	for at, tickets := range c.bundles {
+		if !fresh[at.home] {
+			if err := ref.Replicas.AwaitFreshness(ctx, at.home); err != nil {
+				return err
+			}
+			fresh[at.home] = true
+		}
+		var bundle shard.BundleInfo
+		if err := txn.Group(ref.Replicas, at.home, func(s *shard.State) { bundle, _ = s.Bundle(at.number) }); err != nil {
+			return err
+		}
+		if bundle.State != shard.BundleBooked {
+			continue // it is cancelled, and this event's group has yet to learn that
+		}
+		first, err := ref.Catalog.ByNumber(ctx, at.home, bundle.Parts[0].Event)
+		if err != nil {
+			return err
+		}
+		if err := txn.Local(ctx, first, func(v txn.View) error {
+			c.add(tickets, billing.RemainingOf(v, bundle.Parts[0].Booking))
+			return nil
+		}); err != nil {
+			return err
+		}
+		c.MultiEventBookings++
+	}
+	return nil
+}
+
+func (c *cancellation) add(tickets int, left billing.Remaining) {
+	c.Bookings++
+	c.Tickets += tickets
+	if left.ByProvider+left.ByHand == 0 {
+		return
+	}
+	i := slices.IndexFunc(c.Refunds, func(r preview.Refunds) bool { return r.Currency == left.Currency })
+	if i < 0 {
+		i, c.Refunds = len(c.Refunds), append(c.Refunds, preview.Refunds{Currency: left.Currency})
+	}
+	r := &c.Refunds[i]
+	r.Bookings++
+	r.ByProvider += left.ByProvider
+	r.ByStaff += left.ByHand
+	r.Amount = r.ByProvider + r.ByStaff
+}
+
+// PreviewChart checks a move as PlanChart and the log would, and writes nothing. res.Err is the log's reason to reject it. Quotas
+// are not checked, because only a reservation does that.
+func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, chartID string, renamed map[string]string, prices map[string]payment.Money) (p preview.ChartChange, res shard.Result, err error) {
+	done, err := m.planAlone(ctx)
+	if err != nil {
+		return p, res, err
+	}
+	defer done()
+	move, err := m.checkChart(ctx, ref, chartID, renamed, prices)
+	if err != nil {
+		return p, res, err
+	}
+	plan, err := seating.DecodePlan(move.plan.Data)
+	if err != nil {
+		return p, res, err
+	}
+	shown := move.index.Shown()
+	p.Seats, p.Warnings = shown.Len(), move.next.PriceWarnings(shown.Chart())
+	for _, a := range shown.Areas() {
+		p.Standing += a.Capacity
+	}
+	for seat := range uint32(ref.Chart.Len()) {
+		if ref.Chart.Place(seat) != chart.NoSeat && !plan.Has(seat) {
+			p.RemovedSeats++
+		}
+	}
+	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		if res = (shard.Result{}); v.Version != ref.Version {
+			res.Err = boxoffice.ErrSettingsChanged // the plan continues the numbers of ref
+		} else {
+			res.Err = v.Office.RefuseChart(v.No, plan, &res)
+		}
+		return nil
+	})
+	return p, res, err
+}
