@@ -1,0 +1,32 @@
+// The lists of what the caller works for.
+import { call } from '../api/client';
+import { useLoad, type Load } from '../api/load';
+import type { Query } from '../api/types';
+import { localTimeOf } from '../text/format';
+import { addDays } from './dates';
+
+/** The ids of the caller's venues, sorted: those of the key or, if it has all, those with an event. */
+export function useVenues(): Load<string[]> {
+  return useLoad(async (signal) => {
+    const venues: string[] = [];
+    let after: string | undefined;
+    do {
+      const page = await call('GET', '/v1/venues', { query: { after, limit: 1000 }, signal });
+      venues.push(...page.items.map((venue) => venue.venue_id));
+      after = page.next;
+    } while (after);
+    return venues;
+  }, []);
+}
+
+export type Period = 'upcoming' | 'past' | 'all';
+
+/** A show that runs past midnight is still today's for so many milliseconds. */
+const NIGHT = 6 * 3_600_000;
+
+/** Reads a page of the caller's own events, beginning with those nearest to today. */
+export function listEvents(period: Period, query: Query<'GET', '/v1/events'>, signal: AbortSignal) {
+  const today = localTimeOf(Date.now() - NIGHT).slice(0, 10);
+  const dates = { upcoming: { from: today }, past: { to: addDays(today, -1), descending: true }, all: {} }[period];
+  return call('GET', '/v1/events', { query: { own: true, ...dates, ...query }, signal });
+}
