@@ -58,7 +58,7 @@ func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 			t.Fatalf("%s: add its wildcard to subjectsOf", call)
 		}
 		main.announce(method, path, 100, admin).is(100)
-		if call == "POST /v1/batch" || call == "POST /v1/webhooks/{method}" {
+		if call == "POST /v1/batch" || call == "POST /v1/sign-in" || call == "POST /v1/webhooks/{method}" {
 			continue // open to everybody
 		}
 		rejected := [][2]string{{noKey, path}, {viewer, path}}

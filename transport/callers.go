@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
@@ -51,6 +52,10 @@ func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
 func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 	if r.Header[link.ClientHeader] != nil {
 		return relayedCallers{c}.ofRequest(r)
+	}
+	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
+		caller, err := c.inSession(r, id)
+		return engine.WithCaller(r.Context(), caller), err
 	}
 	caller, err := c.of(r)
 	if err == nil && c.origins.confines(r.Header, r.Host, "") {

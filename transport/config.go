@@ -32,6 +32,8 @@ type Config struct {
 	Page http.Handler
 	// Console is served at /console/. If it is nil, that path belongs to Page. Package console has Usher's own.
 	Console http.Handler
+	// SignIn configures the sessions of the people who use the console.
+	SignIn SignIn
 	// Logger receives operational log messages. If it is nil, they are dropped.
 	Logger *slog.Logger
 	// AllowedOrigins lists the origins ("https://shop.example") whose pages may call the API and open the websocket.
@@ -226,7 +228,7 @@ func (c Config) validateOptions() error {
 			return err
 		}
 	}
-	if err := checkTLS(c.TLS); err != nil {
+	if err := cmp.Or(checkTLS(c.TLS), c.SignIn.validate()); err != nil {
 		return err
 	}
 	for _, proxies := range c.TrustedProxies {

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/apidocs"
 	"github.com/usherhq/usher/transport/internal/apicheck"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
 // The descriptions of the API, against which every request, response and text frame of these tests is checked.
@@ -55,11 +56,16 @@ func allSeen(code int) {
 	os.Exit(code)
 }
 
+// routes returns those of a node that are made with dispatch.Define.
+func (s *Server) routes() []dispatch.Route {
+	return slices.Concat(s.answers.Routes(), s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(nil))
+}
+
 // TestEveryRouteIsDescribed checks that the description has the calls that the server serves, and no others.
 func TestEveryRouteIsDescribed(t *testing.T) {
 	h := newServer(t)
 	served := []string{"GET /v1/live", "GET /v1/relay", "POST /v1/batch", "GET /doctor"} // package transport serves these itself
-	for _, route := range h.node.answers.Routes() {
+	for _, route := range h.node.routes() {
 		served = append(served, route.Method+" "+route.Pattern)
 	}
 	pattern := regexp.MustCompile(`"((?:GET|POST) /[^"]*)"`)
@@ -85,7 +91,7 @@ func TestPermissionsAreDescribed(t *testing.T) {
 		}
 	}
 	check(json.Unmarshal(apidocs.OpenAPI(), &api))
-	for _, route := range newServer(t).node.answers.Routes() {
+	for _, route := range newServer(t).node.routes() {
 		if got := api.Paths[route.Pattern][strings.ToLower(route.Method)].Right; got != route.Needs {
 			t.Errorf("%s %s needs the permission %q, and its x-right is %q", route.Method, route.Pattern, route.Needs, got)
 		}

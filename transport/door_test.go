@@ -186,7 +186,7 @@ func TestADoorsKey(t *testing.T) {
 	atDoor := []string{"GET /v1/events/{event_id}/tickets", "GET /v1/events/{event_id}/door-list", "GET /v1/events/{event_id}/checkins", "POST /v1/checkins", "GET /v1/checkins/{checkin_id}", "DELETE /v1/checkins/{checkin_id}"}
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
-		if row.call == "GET /v1/live" {
+		if row.call == "GET /v1/live" || strings.Contains(row.call, "/v1/sign-in") { // open to everybody
 			continue
 		}
 		w.nextHolder()

@@ -45,14 +45,14 @@ var (
 // TestExtremeValues takes every field of every described call, and sends extreme values in it. No response may be a 500 or
 // unreadable, a write that says not_applied must have changed nothing, and all reads must work afterwards.
 func TestExtremeValues(t *testing.T) {
-	for _, call := range described().Calls() {
+	for _, call := range servedCalls() {
 		if fields := described().Fields(call); len(fields) > 0 && !strings.HasPrefix(call, "GET ") {
 			t.Run(call, func(t *testing.T) { newExtremes(t).sendAll(call) })
 		}
 	}
 	t.Run("reads", func(t *testing.T) {
 		x := newExtremes(t)
-		for _, call := range described().Calls() {
+		for _, call := range servedCalls() {
 			if strings.HasPrefix(call, "GET ") {
 				x.sendAll(call)
 			}

@@ -315,7 +315,7 @@ func (s *Server) serveHot(x *front.Exchange) {
 		return
 	}
 	host, ok := x.ReadHeader(&h.header)
-	if !ok || h.header.Values(link.ClientHeader) != nil {
+	if !ok || h.header.Values(link.ClientHeader) != nil || h.header.Values(SessionHeader) != nil {
 		return
 	}
 	h.server, h.socket, h.x, h.host = s, x.Conn(), x, host

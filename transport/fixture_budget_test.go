@@ -38,7 +38,7 @@ func callsWithBodies() (calls []string) {
 			}
 		}
 	}
-	return calls
+	return slices.DeleteFunc(calls, func(call string) bool { return !isServed(call) })
 }
 
 // keyOf makes a key, and returns its header.

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -40,6 +41,18 @@ var ofNodes = []string{
 	// These count within one process what is then divided between two.
 	"TestCallsAreMeasured", "TestUnreadResponses.*", "TestBodiesHaveAShare", "TestSlotsHaveAShare", "TestReadsTakeTurns",
 }
+
+// isServed reports whether the server that newServer returns has a call of the description. A gateway has none about sessions.
+func isServed(call string) bool {
+	return !throughGateway || !strings.Contains(call, " /v1/sign-in") && !strings.Contains(call, " /v1/sessions")
+}
+
+// servedCalls returns the calls of the description for which isServed holds.
+func servedCalls() []string {
+	return slices.DeleteFunc(slices.Clone(described().Calls()), func(call string) bool { return !isServed(call) })
+}
+
+func init() { rights = slices.DeleteFunc(rights, func(r right) bool { return !isServed(r.call) }) }
 
 // TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.
 func TestSuitesThroughGateway(t *testing.T) {

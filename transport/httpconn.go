@@ -52,6 +52,8 @@ func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	c := newHTTPConn(w, r, s.authenticate)
 	if s.pipeline.Match(&c.Request) {
 		s.callers.describe(r, &c.Request)
+	} else if s.console != nil && inConsole(r.URL.Path) {
+		c.Resource = s.console
 	} else if s.isPage(&c.Request) {
 		c.Resource = s.page
 	}

@@ -109,13 +109,14 @@ func (c *callers) knowsKeys() error {
 	return unread
 }
 
-// withKeyRoutes serves the routes for keys and for the audit log beside h, since a new server's first key is made here. They have
+// withKeyRoutes serves the routes for keys, sessions and the audit log beside h, since a new server's first key is made here. They have
 // no rate limit or budget, so that a stolen key cannot keep its owner from revoking it.
 func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	unlimited := s.pipeline.Config
 	unlimited.Limiter, unlimited.Budget = nil, budget.Budget{}
 	keys := dispatch.New(unlimited)
 	keys.Add(s.answers.KeyRoutes()...)
+	keys.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
 	operator := func(r *http.Request) (context.Context, error) { // forOperators has authenticated the caller
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {
 			return r.Context(), nil

@@ -204,6 +204,14 @@ var rights = []right{
 	{call: "GET /v1/keys", ask: path("/v1/keys"), want: fmt.Sprintf(admins, 200)},
 	{call: "POST /v1/keys", ask: func(*rightsWorld) asked { return asked{path: "/v1/keys", body: `{"name":"till","role":"viewer"}`} }, want: fmt.Sprintf(admins, 201)},
 	{call: "DELETE /v1/keys/{key_id}", ask: (*rightsWorld).oldKey, want: fmt.Sprintf(admins, 204)},
+	{call: "GET /v1/sessions", ask: path("/v1/sessions"), want: fmt.Sprintf(admins, 200)},
+	{call: "POST /v1/sessions", ask: func(*rightsWorld) asked { return asked{path: "/v1/sessions", body: `{"name":"Ada","role":"door"}`} }, want: fmt.Sprintf(admins, 201), only: "http"},
+	{call: "DELETE /v1/sessions/{session_id}", ask: func(w *rightsWorld) asked { return asked{path: "/v1/sessions/" + w.newLink().SessionID} }, want: fmt.Sprintf(admins, 204)},
+	// What the request brings counts, not who sends it.
+	{call: "GET /v1/sign-in", ask: path("/v1/sign-in"), want: everybody, only: "http"},
+	{call: "POST /v1/sign-in", ask: (*rightsWorld).signIn, want: strings.ReplaceAll(everybody, "200", "201"), only: "http"},
+	{call: "DELETE /v1/sign-in", ask: path("/v1/sign-in"), want: strings.ReplaceAll(everybody, "200", "204"), only: "http", idle: true},
+	{call: "POST /v1/sign-in/oidc", ask: path("/v1/sign-in/oidc"), want: strings.ReplaceAll(everybody, "200", "404"), only: "http"},
 	{call: "GET /v1/audit", ask: path("/v1/audit"), want: fmt.Sprintf(admins, 200)},
 }
 
@@ -264,7 +272,7 @@ func TestWhoMayCall(t *testing.T) {
 	w.h.awaitIdleBudget()
 	slices.Sort(rows)
 	var all []string
-	for _, call := range described().Calls() {
+	for _, call := range servedCalls() {
 		if _, path, _ := strings.Cut(call, " "); strings.HasPrefix(path, "/v1/") {
 			all = append(all, call)
 		}
@@ -277,7 +285,7 @@ func TestWhoMayCall(t *testing.T) {
 // needsOperator reports whether a call that the row's buyer may not make changes something. The audit log must have it.
 func (r right) needsOperator() bool {
 	buyer := strings.Fields(r.want)[slices.Index(rightsColumns, "buyer")]
-	return (buyer == "400" || buyer == "403") && r.call != "POST /v1/admissions" && r.call != "POST /v1/counter/quotes" // which only read
+	return (buyer == "400" || buyer == "403" || r.call == "POST /v1/sign-in") && r.call != "POST /v1/admissions" && r.call != "POST /v1/counter/quotes" // which only read
 }
 
 // TestNamingAHolderDoesNotAvoidTheAudit makes each change that needs an operator, for a holder.
@@ -411,7 +419,7 @@ func TestWhoMayOperate(t *testing.T) {
 	}
 	for call, may := range operatorRights {
 		method, path, _ := strings.Cut(call, " ")
-		path = strings.NewReplacer("{event_id}", w.queued, "{node_id}", "none", "{key_id}", "none").Replace(path)
+		path = strings.NewReplacer("{event_id}", w.queued, "{node_id}", "none", "{key_id}", "none", "{session_id}", "none").Replace(path)
 		allowed := func(a reply, who string) { a.require(a.status != 401 && a.status != 403, "denied to %s", who) }
 		allowed(must(local.try(method, path, nil, asOperator)), "this machine")
 		for _, c := range w.callers {
@@ -437,5 +445,6 @@ var operatorRights = map[string]string{
 	"GET /payments/open": "admins", "GET /payments/ended": "admins", "POST /payments/end": "admins", "GET /payments/mismatches": "admins",
 	"GET /hooks/failed": "admins", "POST /hooks/retry": "admins", "POST /hooks/drop": "admins",
 	"GET /v1/keys": "admins", "POST /v1/keys": "admins", "DELETE /v1/keys/{key_id}": "admins", "GET /v1/audit": "admins",
+	"GET /v1/sessions": "admins", "POST /v1/sessions": "admins", "DELETE /v1/sessions/{session_id}": "admins",
 	"GET /debug/pprof/": "admins", "GET /docs/": "admins", "GET /none": "admins", // not described, and closed all the same
 }

@@ -250,6 +250,7 @@ func (w *rightsWorld) state() string {
 			note([]any{hook.WebhookID, hook.Settings, hook.OldSecretExpiresAt}, nil)
 		}
 	}
+	note(w.e.Access().Sessions(ctx))
 	keys, err := w.e.Access().Keys(w.Context())
 	for _, k := range keys {
 		note(k.Status, err)

@@ -19,13 +19,26 @@ func TestRevokedKeyChangesNothing(t *testing.T) {
 	key := must(w.e.Access().Create(t.Context(), access.NewKey{Name: "stolen", Role: access.Admin}))
 	stale := engine.Caller{Name: key.Name, Identity: must(w.e.Access().Recognise(t.Context(), key.Secret))}
 	must(w.e.Access().Revoke(t.Context(), key.KeyID))
+	w.changesNothing(stale)
+}
+
+func TestRevokedSessionChangesNothing(t *testing.T) {
+	w := newRightsWorld(t)
+	s := must(w.e.Access().SignIn(t.Context(), access.Person{Name: "stolen", Role: access.Admin}, 0))
+	stale := engine.Caller{Name: s.Name, Identity: must(w.e.Access().RecogniseSession(t.Context(), s.Secret))}
+	check(w.e.Access().RevokeSession(t.Context(), s.SessionID))
+	w.changesNothing(stale)
+}
+
+func (w *rightsWorld) changesNothing(stale engine.Caller) {
+	t := w.T
 	w.h = newServer(t, onEngine(w.e), config(func(c *Config) {
 		c.Callers = func(*http.Request) (engine.Caller, error) { return stale, nil }
 	})).unchecked()
 
 	for _, row := range rights {
 		method, _, _ := strings.Cut(row.call, " ")
-		if method == "GET" || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/quotes POST /v1/webhooks/{method}", row.call) {
+		if method == "GET" || strings.Contains("POST /v1/batch POST /v1/admissions POST /v1/quotes POST /v1/webhooks/{method}", row.call) || strings.Contains(row.call, "/v1/sign-in") {
 			continue
 		}
 		for way, send := range map[string]func(string, string, asked) reply{"http": w.overHTTP, "batch": w.inBatch, "socket": w.overSocket} {

@@ -31,6 +31,8 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	}
 	if s.mirrors != nil {
 		routes = s.forwarder().Routes(routes)
+	} else {
+		routes = slices.Concat(routes, s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.OriginOf))
 	}
 	s.pipeline.Add(routes...)
 	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {
@@ -39,8 +41,13 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	if s.onlyDocs = page == nil; s.onlyDocs {
 		page = apidocs.Handler()
 	}
-	s.hasConsole = console != nil
-	s.page = dispatch.NewResource(takeover("page", access.See, besideConsole(console, s.servePage(page))))
+	s.page = dispatch.NewResource(takeover("page", access.See, s.servePage(page)))
+	if console != nil { // a closed server serves it too, since its first key can be made there
+		s.console = dispatch.NewResource(takeover("page", access.See, func(w http.ResponseWriter, r *http.Request) error {
+			console.ServeHTTP(w, r)
+			return nil
+		}).EvenIfClosed())
+	}
 
 	// Dashboards need the time series of claims before the first one.
 	claim := dispatch.Request{URL: url.URL{Path: api.ClaimPath}}
@@ -65,24 +72,13 @@ func outsideAPI(r *dispatch.Request) bool {
 	return !strings.HasPrefix(r.URL.Path+"/", "/v1/")
 }
 
-// isPage reports whether a request without a route is for the page, the console or the documentation.
+// isPage reports whether a request without a route is for the page or the documentation.
 func (s *Server) isPage(r *dispatch.Request) bool {
 	path := r.URL.Path
-	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, path) || strings.HasPrefix(path, "/docs/") || s.hasConsole && inConsole(path))
+	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, path) || strings.HasPrefix(path, "/docs/"))
 }
 
 func inConsole(path string) bool { return path == "/console" || strings.HasPrefix(path, "/console/") }
-
-// besideConsole serves the console, which may be nil, at its paths, and the page at all others.
-func besideConsole(console http.Handler, page handler) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if console == nil || !inConsole(r.URL.Path) {
-			return page(w, r)
-		}
-		console.ServeHTTP(w, r)
-		return nil
-	}
-}
 
 // withDocumentation serves the documentation beside the operators' routes. Its examples then call these.
 func withDocumentation(routes http.Handler) http.Handler {

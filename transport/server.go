@@ -16,6 +16,7 @@ import (
 
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/calls"
@@ -45,6 +46,7 @@ type Server struct {
 	calls    *calls.Server // nil with Config.NoCalls
 	origins  *origins
 	callers  *callers
+	sessions *sessions.Service
 	answers  *api.API
 	places   places
 	conns    *conns.Tracker
@@ -58,8 +60,8 @@ type Server struct {
 
 	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once
 	page         *dispatch.Resource
-	onlyDocs     bool // Config.Page is nil
-	hasConsole   bool
+	onlyDocs     bool               // Config.Page is nil
+	console      *dispatch.Resource // nil without Config.Console
 	public, ops  http.Handler
 	stopping     chan struct{} // closed when the Server starts to stop
 	stop         func()
@@ -117,7 +119,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}
 	s.engine, s.origins = b.Engine, newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
-	s.authenticate = s.callers.authenticate
+	s.authenticate, s.sessions = s.callers.authenticate, newSessions(cfg, s.callers)
 	limiter, err := limits.New(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
 		return err

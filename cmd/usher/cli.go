@@ -72,6 +72,8 @@ type cli struct {
 	} `cmd:"" help:"Run benchmarks on this machine."`
 	Doctor  admin.DoctorCmd      `cmd:"" help:"Check whether a running node is ready for production."`
 	Key     admin.KeyCmd         `cmd:"" help:"Create, list and revoke API keys."`
+	Console admin.ConsoleCmd     `cmd:"" help:"Print a one-time link that signs a person in to the console."`
+	Session admin.SessionCmd     `cmd:"" help:"List and revoke the sessions of people in the console."`
 	Audit   admin.AuditCmd       `cmd:"" help:"Show the audit log: what operators changed, when, with which key, and why."`
 	Cluster clusterCmd           `cmd:"" help:"Operate a cluster."`
 	Check   checkCmd             `cmd:"" help:"Verify the data directory of a stopped node."`

@@ -27,6 +27,7 @@ type serveCmd struct {
 	LogStore      string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
 	settings.ServerFlags
 	settings.PeopleFlags
+	settings.SignInFlags
 	settings.DiskFlags
 	settings.BackupFlags
 	settings.PaymentFlags
@@ -66,6 +67,9 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	if server.People, err = c.PeopleFlags.People(secrets); err != nil {
 		return err
 	}
+	if server.SignIn, err = c.SignIn(secrets, c.ACMEDomain); err != nil {
+		return err
+	}
 	server.ReadURL = settings.OriginOf(c.ReadURL)
 	server.TrustCallers, server.ClosedWithoutKeys = c.TrustCallers, c.public
 	traces, stopTraces, err := c.Traces(ctx, "usher", c.NodeID, log)
@@ -99,7 +103,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 		if s.HTTPS != nil {
 			s.HTTPS.Wait(ctx)
 		}
-		t.Printf("usher: serving %s\nusher: documentation at %sdocs\n", s.Addresses(), s.URL())
+		t.Printf("usher: serving %[1]s\nusher: documentation at %[2]sdocs\nusher: console at %[2]sconsole/\n", s.Addresses(), s.URL())
 		if c.public {
 			explainFirstKey(ctx, t, s)
 		}

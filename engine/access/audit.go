@@ -24,7 +24,9 @@ type AuditEntry struct {
 	Number uint32    `json:"number"` // counts from 1
 	At     time.Time `json:"at"`
 	KeyID  string    `json:"key_id,omitempty"` // "" for a call without a key
-	Name   string    `json:"name,omitempty"`   // the key's
+	Name   string    `json:"name,omitempty"`   // the key's, or the person's
+	// SessionID is set for a call in a session. KeyID is then the key from which the session was made, if any.
+	SessionID string `json:"session_id,omitempty"`
 	// Address is where the call came from, "" if that is unknown.
 	Address string `json:"address,omitempty"`
 	Action  string `json:"action"` // the call's method and path
@@ -36,13 +38,13 @@ type AuditEntry struct {
 	// HolderID is the holder that the call named.
 	HolderID string `json:"holder_id,omitempty"`
 	// Privilege is set for the actions that come with every sale or guest, and says why they need an operator:
-	// external_payment, long_hold, staff_ticket or check_in. They are retained separately, so that they do not push out other entries.
+	// external_payment, long_hold, staff_ticket, check_in or sign_in. They are retained separately, so that they do not push out other entries.
 	Privilege string `json:"privilege,omitempty"`
 }
 
 // AuditQuery selects a page of the audit log, newest first.
 type AuditQuery struct {
-	KeyID string    // only actions made with this key
+	KeyID string    // only actions made with this key and its sessions, or in the session with this id
 	About string    // only entries with this text in their action, such as an event_id
 	Since time.Time // only later entries
 	After string    // AuditPage.Next of the previous page; "" for the first page
@@ -69,11 +71,22 @@ func (a *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err er
 	if err != nil || version < raftfsm.KeysVersion {
 		return 0, err
 	}
-	text, err := record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason, Holder: e.HolderID, Privilege: e.Privilege}.text()
+	r := record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason, Holder: e.HolderID, Privilege: e.Privilege}
+	if IsSessionID(e.KeyID) {
+		r.KeyID, r.Session = "", e.KeyID
+		if s, _ := a.session(e.KeyID); s != nil { // without a directory, the proposal fails too
+			r.KeyID, r.Venues = s.KeyID, organizerOf(s.Venues)
+		}
+	}
+	share := a.shareOf(r)
+	if len(r.Venues) > longestText {
+		r.Venues = "" // a part of them would make the session look narrower than it is
+	}
+	text, err := r.text()
 	if err != nil {
 		return 0, err
 	}
-	var c command.Command = &directory.BeginAudit{Share: a.shareOf(e), Routine: e.Privilege != "", Action: string(text)}
+	var c command.Command = &directory.BeginAudit{Share: share, Routine: e.Privilege != "", Action: string(text)}
 	if version < raftfsm.IsolationVersion {
 		c = &directory.Audit{Record: text}
 	}
@@ -97,9 +110,9 @@ const (
 )
 
 // shareOf returns whose share of the audit log an entry takes: that of an organizer's keys of one name, which outlasts their rotation.
-func (a *Access) shareOf(e AuditEntry) uint64 {
-	organizer := ""
-	if r, err := a.present(); err == nil && r.byID[e.KeyID] != nil {
+func (a *Access) shareOf(e record) uint64 {
+	organizer := e.Venues
+	if r, err := a.present(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
 		organizer = organizerOf(r.byID[e.KeyID].Venues)
 	}
 	return xxhash.Sum64String(organizer + "\x00" + e.Name)
@@ -229,7 +242,7 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 			_ = json.Unmarshal([]byte(one.Result), &end) // this release has written it
 		}
 		switch {
-		case before != 0 && uint64(one.Number) >= before, q.KeyID != "" && r.KeyID != q.KeyID, !strings.Contains(r.Action+" "+end.Made, q.About):
+		case before != 0 && uint64(one.Number) >= before, q.KeyID != "" && r.KeyID != q.KeyID && r.Session != q.KeyID, !strings.Contains(r.Action+" "+end.Made, q.About):
 			continue
 		case at.Before(q.Since):
 			return page, nil
@@ -238,7 +251,7 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 			return page, nil
 		}
 		page.Items = append(page.Items, AuditEntry{
-			Number: one.Number, At: at, KeyID: r.KeyID, Name: r.Name, Address: r.Address, Action: r.Action, Reason: r.Reason,
+			Number: one.Number, At: at, KeyID: r.KeyID, SessionID: r.Session, Name: r.Name, Address: r.Address, Action: r.Action, Reason: r.Reason,
 			Status: end.Status, Made: end.Made, HolderID: r.Holder, Privilege: r.Privilege,
 		})
 	}

@@ -1,10 +1,12 @@
-// Package access handles authentication and authorization. A caller authenticates with an API key, or with a token that
-// a shop has signed for one of its buyers.
+// Package access handles authentication and authorization. A caller authenticates with an API key, with a token that
+// a shop has signed for one of its buyers, or with a person's session.
 //
 //	role          what each role may do
 //	key           a key and its secrets
 //	keys          creates, lists and revokes keys
 //	recognise     authenticates a caller by a key or a token
+//	session       a session and its secret
+//	sessions      starts, lists and revokes sessions and one-time links
 //	identity      an authenticated caller
 //	token         the tokens of buyers
 //	token_fast    verifies the usual tokens without the JWT library

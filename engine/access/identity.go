@@ -1,6 +1,7 @@
 package access
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -9,8 +10,8 @@ import (
 // Identity is an authenticated caller. A nil Identity is trusted with everything.
 type Identity struct {
 	Role  Role
-	KeyID string
-	Name  string // the key's
+	KeyID string // or the id of the caller's session: see [Identity.SessionID]
+	Name  string // the key's, or the person's
 	// Venues and Events restrict the caller to these venues and events; empty means unrestricted. Public data is always
 	// readable.
 	Venues, Events []string
@@ -36,6 +37,11 @@ type Identity struct {
 // a caller that is limited to some never has it.
 func (i *Identity) May(right Right) bool {
 	return i == nil || i.Role.May(right) && (right != Govern || !i.Limited())
+}
+
+// Permissions lists what the caller may do, at least for some objects, in alphabetical order.
+func (i *Identity) Permissions() []Right {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(rolesByPermission)), func(right Right) bool { return !i.May(right) })
 }
 
 // ActsFor reports whether the caller may act for the holder.

@@ -75,43 +75,54 @@ const (
 	idLength      = 12 // letters of an id after its prefix: 60 random bits
 )
 
-// make returns a new key for the directory, and its secrets.
-func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
+// checked returns the name, role and venues in the form in which they are stored.
+func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	name := norm.NFC.String(strings.TrimSpace(n.Name)) // two keys of one name share idempotency keys
 	role, known := roleNamed(string(n.Role))
 	switch {
 	case name == "":
-		return nil, Created{}, &FieldError{"name", "is required: name the key's owner"}
+		return nil, &FieldError{"name", "is required: name the key's owner"}
 	case !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxName || len(name) > directory.MaxKeyText || strings.ContainsFunc(name, isHidden):
-		return nil, Created{}, &FieldError{"name", fmt.Sprintf("must have 1 to %d printable characters", maxName)}
+		return nil, &FieldError{"name", fmt.Sprintf("must have 1 to %d printable characters", maxName)}
 	case role == Buyer:
-		return nil, Created{}, &FieldError{"role", "cannot be buyer: create a key with the shop role, and sign buyer tokens with its signing key"}
+		return nil, &FieldError{"role", "cannot be buyer: create a key with the shop role, and sign buyer tokens with its signing key"}
 	case !known:
-		return nil, Created{}, &FieldError{"role", fmt.Sprintf("%q is not one of %s", n.Role, joined(Roles))}
+		return nil, &FieldError{"role", fmt.Sprintf("%q is not one of %s", n.Role, joined(Roles))}
 	case role == Admin && len(n.Venues) > 0:
-		return nil, Created{}, &FieldError{"venues", "cannot restrict an admin key: use the shop role"}
+		return nil, &FieldError{"venues", "cannot restrict an admin key: use the shop role"}
 	case role == Gateway && len(n.Venues) > 0:
-		return nil, Created{}, &FieldError{"venues", "cannot restrict a gateway key: it has no access to any venue"}
+		return nil, &FieldError{"venues", "cannot restrict a gateway key: it has no access to any venue"}
 	case len(n.Venues) > directory.MaxKeyVenues:
-		return nil, Created{}, &FieldError{"venues", fmt.Sprintf("has %d venues; at most %d are allowed", len(n.Venues), directory.MaxKeyVenues)}
+		return nil, &FieldError{"venues", fmt.Sprintf("has %d venues; at most %d are allowed", len(n.Venues), directory.MaxKeyVenues)}
 	case !n.Expires.IsZero() && !n.Expires.After(now):
-		return nil, Created{}, &FieldError{"expires_at", "is in the past: " + n.Expires.UTC().Format(time.RFC3339)}
+		return nil, &FieldError{"expires_at", "is in the past: " + n.Expires.UTC().Format(time.RFC3339)}
 	case !localtime.InRange(n.Expires):
-		return nil, Created{}, &FieldError{"expires_at", "is after the year 9999, in UTC: leave it out for a key that never expires"}
+		return nil, &FieldError{"expires_at", "is after the year 9999, in UTC: leave it out for a key that never expires"}
 	}
 	venues := make([]string, 0, len(n.Venues))
 	for i, v := range n.Venues {
 		if v = strings.TrimSpace(v); !chart.IsID(v) {
-			return nil, Created{}, &FieldError{fmt.Sprintf("venues[%d]", i), fmt.Sprintf("%q is not a valid venue_id: use 1 to 64 of A-Z a-z 0-9 . _ -", v)}
+			return nil, &FieldError{fmt.Sprintf("venues[%d]", i), fmt.Sprintf("%q is not a valid venue_id: use 1 to 64 of A-Z a-z 0-9 . _ -", v)}
 		}
 		if !slices.Contains(venues, v) {
 			venues = append(venues, v)
 		}
 	}
-	id := strings.ToLower(rand.Text()[:idLength])
+	return &directory.Key{Name: name, Role: string(role), Venues: venues}, nil
+}
+
+func newID() string { return strings.ToLower(rand.Text()[:idLength]) }
+
+// make returns a new key for the directory, and its secrets.
+func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
+	k, err := n.checked(now)
+	if err != nil {
+		return nil, Created{}, err
+	}
+	id := newID()
 	c := Created{Secret: secretPrefix + id + "_" + rand.Text()}
-	k := &directory.Key{ID: idPrefix + id, Name: name, Role: string(role), Venues: venues, Secret: sha256.Sum256([]byte(c.Secret))}
-	if role == Shop {
+	k.ID, k.Secret = idPrefix+id, sha256.Sum256([]byte(c.Secret))
+	if Role(k.Role) == Shop {
 		// 52 letters have 260 random bits. JWT libraries want at least 256 for HS256.
 		c.SigningKey = signingPrefix + rand.Text() + rand.Text()
 		k.Signing = c.SigningKey
@@ -132,13 +143,13 @@ func joined(roles []Role) string {
 	return strings.Join(all, ", ")
 }
 
-// idIn returns the id of the key whose secret this may be.
-func idIn(secret string) (id string, ok bool) {
-	rest, ok := strings.CutPrefix(secret, secretPrefix)
+// idIn returns the id, without its own prefix, of the key or session whose secret this may be.
+func idIn(prefix, secret string) (id string, ok bool) {
+	rest, ok := strings.CutPrefix(secret, prefix)
 	if !ok || len(rest) <= idLength || rest[idLength] != '_' {
 		return "", false
 	}
-	return idPrefix + rest[:idLength], true
+	return rest[:idLength], true
 }
 
 // hasSecret compares in constant time.

@@ -56,6 +56,7 @@ type cluster interface {
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
 	Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error)
 	RevokeInGroups(ctx context.Context, key apikey.ID) error
+	CommitInGroups(ctx context.Context, revocation command.Command) error
 	Supports(version uint32) bool
 }
 
@@ -88,9 +89,9 @@ func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 	return made, replicas.Applied(err)
 }
 
-// Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, or with a
-// token that the key signed, changes anything, whichever node it reaches. That needs a quorum in every group, and cluster
-// version 10. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
+// Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, a token that
+// it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group,
+// and cluster version 10. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
 func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	if err := a.ready(ctx); err != nil {
 		return Key{}, err
@@ -104,11 +105,15 @@ func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	if _, err := a.propose(ctx, &directory.RevokeKey{ID: keyID}); err != nil {
 		return Key{}, err
 	}
-	if err := a.replicas.RevokeInGroups(ctx, apikey.Of(keyID)); err != nil {
+	err := a.replicas.RevokeInGroups(ctx, apikey.Of(keyID))
+	if err == nil {
+		err = a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.KeyID == keyID })
+	}
+	if err != nil {
 		return Key{}, replicas.MaybeApplied(err) // some groups may still accept the key through a node that is behind
 	}
 	var out Key
-	err := a.view(func(d *directory.Directory) {
+	err = a.view(func(d *directory.Directory) {
 		if k := d.Key(keyID); k != nil {
 			out = shown(k, a.now(), a.lastUse(k.ID))
 		}

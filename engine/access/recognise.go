@@ -18,11 +18,11 @@ func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error)
 	if i := a.tokens.get(token); i != nil {
 		return i, a.StillValid(i)
 	}
-	id, ok := idIn(token)
+	id, ok := idIn(secretPrefix, token)
 	if !ok {
 		return nil, fmt.Errorf("%w: the secret is incomplete", ErrUnauthenticated)
 	}
-	k, err := a.key(ctx, id)
+	k, err := a.key(ctx, idPrefix+id)
 	if err != nil {
 		return nil, err
 	}
@@ -37,11 +37,14 @@ func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error)
 	return i, nil
 }
 
-// StillValid returns an error if the caller is no longer authenticated: its key is revoked or has expired. It is for long-lived
-// connections.
+// StillValid returns an error if the caller is no longer authenticated: its key or session is revoked or has expired. It is for
+// long-lived connections.
 func (a *Access) StillValid(i *Identity) error {
 	if i == nil || i.KeyID == "" {
 		return nil
+	}
+	if strings.HasPrefix(i.KeyID, sessionPrefix) {
+		return a.checkSession(i.KeyID)
 	}
 	k, err := a.existing(i.KeyID)
 	if err != nil {

@@ -45,6 +45,8 @@ type Entry struct {
 // does not read it.
 type Record struct {
 	KeyID     string `json:"k,omitempty"`
+	Session   string `json:"e,omitempty"`
+	Venues    string `json:"v,omitempty"` // of the session, joined by commas: an erasure needs them after the session is forgotten
 	Name      string `json:"n,omitempty"`
 	Address   string `json:"a,omitempty"`
 	Action    string `json:"d,omitempty"`

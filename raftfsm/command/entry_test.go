@@ -180,6 +180,10 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.NotePurged{NodeID: "n1", Groups: []directory.Purged{{Erasures: 1, Removals: 2}}}},
 		{Cmd: &directory.PlaceEvent{ChartID: "a", Create: until, Avoid: 1<<63 | 2}},
 		{Cmd: &waitroom.Set{Room: 1, Mask: waitroom.SetState, State: waitroom.Paused, Announce: true, Message: "a storm"}},
+		{Cmd: &directory.PutSession{ID: "ses_a", Name: "ada", Role: "door", Venues: []string{"o2"}, KeyID: "key_a", Subject: "7", Link: true, Secret: [32]byte{1}, Created: 2, Started: 3, Length: 4, Expires: 5, Revoked: 6}},
+		{Cmd: &directory.UseLink{ID: "ses_a", Token: [32]byte{1}, Secret: [32]byte{2}, At: 3}},
+		{Cmd: &directory.RevokeSession{ID: "ses_a"}},
+		{Cmd: &apikey.RevokeExpiring{Keys: []apikey.Expiring{{Key: 1, Until: 2}}, At: 3}},
 	}
 }
 

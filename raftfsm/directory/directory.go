@@ -113,6 +113,7 @@ type Directory struct {
 	deletions []Deletion          // the oldest first; never changed in place
 	era       Era
 	ring      keyring
+	sessions  sessions
 	audit     auditLog
 	erasures  erasures
 

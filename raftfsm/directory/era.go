@@ -38,7 +38,8 @@ func (c *SetBackupID) apply(d *Directory, _ int64, _ *shard.Result) {
 // BackupID returns Era.BackupID.
 func (d *Directory) BackupID() ID128 { return d.era.BackupID }
 
-// Restored begins a new era, as shard.State.BeginEra does, and forgets the old cluster's nodes.
+// Restored begins a new era, as shard.State.BeginEra does, and forgets the old cluster's nodes. It also forgets all sessions,
+// since some may have been ended after the backup.
 func (d *Directory) Restored(seed [32]byte, at int64) error {
 	base, err := inventory.NextTokenBase(d.era.Base, at)
 	if err != nil {
@@ -48,6 +49,7 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	d.era.Base, d.era.BackupID = base, ID128{}
 	copy(d.era.Salt[:], h[:])
 	d.forgetCluster()
+	d.sessions = sessions{}
 	d.erasures.purged = nil
 	return nil
 }

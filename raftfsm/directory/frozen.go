@@ -22,6 +22,8 @@ type Frozen struct {
 	Audit  AuditLog
 	// Keyless is [Directory.Keyless].
 	Keyless int64
+	// Sessions are in order of creation.
+	Sessions []*Session
 
 	Integrations Integrations
 	Quotas       []SetQuota // by venue
@@ -36,7 +38,7 @@ func (d *Directory) Freeze() *Frozen {
 		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(),
 		Quotas: d.freezeQuotas(), Deletions: slices.Clip(d.deletions), Tombstones: d.freezeTombstones(),
 		Names: slices.Clip(d.names), Listed: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,
-		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless,
+		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless, Sessions: d.Sessions(),
 
 		Integrations: d.integrations, erasures: d.erasures,
 	}

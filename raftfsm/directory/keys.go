@@ -71,7 +71,7 @@ func (c *PutKey) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Revoked)
 }
 
-// RevokeKey revokes a key permanently.
+// RevokeKey revokes a key permanently, and the sessions that were made from it.
 type RevokeKey struct{ ID string }
 
 var opRevokeKey = opcode.Define[RevokeKey](opcode.Op{Number: 47, Since: 7})
@@ -93,8 +93,10 @@ func (d *Directory) Key(id string) *Key { return d.ring.byID[id] }
 // Keys returns all keys in order of creation, revoked ones included. The caller must not change them.
 func (d *Directory) Keys() []*Key { return slices.Clip(d.ring.keys) }
 
-// IsRevoked reports whether the directory rejects the commands of a key.
-func (d *Directory) IsRevoked(key apikey.ID) bool { return d.ring.revoked[key] }
+// IsRevoked reports whether the directory rejects the commands of a key or a session.
+func (d *Directory) IsRevoked(key apikey.ID) bool {
+	return d.ring.revoked[key] || d.sessions.revoked[key]
+}
 
 // Keyless returns when calls without a key were last accepted although there were keys, in unix ms; 0 for never.
 func (d *Directory) Keyless() int64 { return d.ring.keyless }
@@ -172,6 +174,7 @@ func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 	d.ring.put(&k)
 	d.ring.keys = slices.Clone(d.ring.keys)
 	d.ring.keys[slices.Index(d.ring.keys, old)] = &k
+	d.sessions.revoke(now, func(s *Session) bool { return s.KeyID == k.ID })
 	out.Count = 1
 }
 

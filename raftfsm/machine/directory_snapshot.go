@@ -102,6 +102,9 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for _, k := range z.Keys {
 		e.entry(z.Time, 0, (*directory.PutKey)(k))
 	}
+	for _, s := range z.Sessions {
+		e.entry(z.Time, 0, (*directory.PutSession)(s))
+	}
 	if z.Keyless != 0 {
 		e.entry(z.Time, 0, &directory.NoteKeyless{At: z.Keyless})
 	}
@@ -244,6 +247,10 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 	case *directory.PutKey:
 		if !d.RestoreKey(directory.Key(*c)) {
 			return fmt.Errorf("key %s is invalid or a duplicate", c.ID)
+		}
+	case *directory.PutSession:
+		if !d.RestoreSession(directory.Session(*c)) {
+			return fmt.Errorf("session %s is invalid or a duplicate", c.ID)
 		}
 	case *directory.AuditChunk:
 		if !d.RestoreAudit(*c) {

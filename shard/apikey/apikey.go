@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"hash/fnv"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
 )
@@ -47,4 +48,32 @@ func (*Revoke) Op() *opcode.Op { return opRevoke }
 func (c *Revoke) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Key)
 	f.Require(c.Key != 0, "the revoked key is 0")
+}
+
+// Expiring is a credential that ends by itself, as a session does. A group may forget its revocation at Until, in unix ms.
+type Expiring struct {
+	Key   ID
+	Until int64
+}
+
+// MaxExpiring is how many credentials a RevokeExpiring may have.
+const MaxExpiring = 1000
+
+// RevokeExpiring is Revoke for sessions. Everybody who signs out adds one, so the group also forgets those that are over.
+type RevokeExpiring struct {
+	Keys []Expiring
+	At   int64 // unix ms of the proposer's wall clock, by which credentials expire
+}
+
+var opRevokeExpiring = opcode.Define[RevokeExpiring](opcode.Op{Number: 178, Since: shard.ConsoleVersion})
+
+func (*RevokeExpiring) Op() *opcode.Op { return opRevokeExpiring }
+
+func (c *RevokeExpiring) Fields(f *fields.Fields) {
+	fields.FixedList(f, fields.Len16, &c.Keys, MaxExpiring, func(f *fields.Fields, e *Expiring) {
+		fields.Fixed64(f, &e.Key)
+		fields.Fixed64(f, &e.Until)
+		f.Require(e.Key != 0 && e.Until > 0, "a revoked session or its end is 0")
+	})
+	fields.Fixed64(f, &c.At)
 }

@@ -3,15 +3,17 @@ package apikey
 import (
 	"errors"
 	"io"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
 )
 
 // Revoked is a set of revoked keys. The zero value is empty. A copy is not affected by later changes, so it serves as a frozen
-// state. Only admins revoke keys, and each takes 8 bytes, so none is ever forgotten.
+// state. Only admins revoke keys, and each takes 8 bytes, so none is ever forgotten. Sessions are, once they have expired.
 type Revoked struct {
-	ids []ID // ascending; replaced, never changed
+	ids   []ID         // ascending; replaced, never changed
+	until map[ID]int64 // for those of ids that expire; replaced, never changed
 }
 
 // Has reports whether a key is revoked.
@@ -30,6 +32,26 @@ func (r *Revoked) Add(key ID) {
 	}
 }
 
+// AddExpiring applies a command at the log time now. One clock that is ahead cannot make it forget a revocation early.
+func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
+	ids, until := slices.Clone(r.ids), make(map[ID]int64, len(r.until)+len(c.Keys))
+	maps.Copy(until, r.until)
+	for _, e := range c.Keys {
+		if !r.Has(e.Key) {
+			ids, until[e.Key] = append(ids, e.Key), e.Until
+		}
+	}
+	slices.Sort(ids)
+	r.until, r.ids = until, slices.DeleteFunc(slices.Compact(ids), func(key ID) bool {
+		end, expires := until[key]
+		if expires && end <= min(now, c.At) {
+			delete(until, key)
+			return true
+		}
+		return false
+	})
+}
+
 // Empty reports whether no key is revoked.
 func (r *Revoked) Empty() bool { return len(r.ids) == 0 }
 
@@ -37,6 +59,9 @@ func (r *Revoked) Empty() bool { return len(r.ids) == 0 }
 func (r *Revoked) Digest() (h uint64) {
 	for _, key := range r.ids {
 		h = frame.Mix(h, uint64(key))
+		if end, expires := r.until[key]; expires {
+			h = frame.Mix(h, uint64(end))
+		}
 	}
 	return h
 }
@@ -47,6 +72,7 @@ const Magic = "USHERKEY"
 const (
 	frameKeys frame.Kind = 1 // the only one
 	maxFrame             = 64 << 20
+	withEnds             = 1 << 31 // in the count: each key is followed by its Until, or by 0
 )
 
 // ErrBadSnapshot is wrapped by the errors of Restore.
@@ -57,9 +83,15 @@ func (r Revoked) WriteTo(w io.Writer) (int64, error) {
 	f := frame.NewWriter(w)
 	f.Begin(frameKeys)
 	f.Raw([]byte(Magic))
-	f.U32(uint32(len(r.ids)))
+	count := uint32(len(r.ids))
+	if len(r.until) > 0 {
+		count |= withEnds
+	}
+	f.U32(count)
 	for _, key := range r.ids {
-		f.U64(uint64(key))
+		if f.U64(uint64(key)); count&withEnds != 0 {
+			f.U64(uint64(r.until[key]))
+		}
 	}
 	f.End()
 	return f.Written(), f.Err
@@ -71,12 +103,22 @@ func Restore(from io.Reader) (r Revoked, _ error) {
 	if f.Read() != frameKeys || string(f.Take(len(Magic))) != Magic {
 		f.Fail("this is not a list of revoked keys")
 	}
-	for n, last := f.U32(), ID(0); f.Err == nil && n > 0; n-- {
+	count := f.U32()
+	if count&withEnds != 0 {
+		r.until = map[ID]int64{}
+	}
+	for n, last := count&^withEnds, ID(0); f.Err == nil && n > 0; n-- {
 		key := ID(f.U64())
 		if key <= last {
 			f.Fail("the keys are out of order")
 		}
 		r.ids, last = append(r.ids, key), key
+		if r.until == nil {
+			continue
+		}
+		if end := f.I64(); end != 0 {
+			r.until[key] = end
+		}
 	}
 	if f.Done(); r.Empty() {
 		f.Fail("it has no keys")

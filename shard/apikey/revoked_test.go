@@ -39,3 +39,28 @@ func TestOf(t *testing.T) {
 		t.Errorf("%x", got)
 	}
 }
+
+func TestExpiredSessionsAreForgotten(t *testing.T) {
+	var r Revoked
+	r.Add(1)
+	onlyKey := r
+	r.AddExpiring(10, &RevokeExpiring{Keys: []Expiring{{3, 100}, {2, 200}, {1, 100}}, At: 10})
+	var b bytes.Buffer
+	_, _ = r.WriteTo(&b)
+	got, err := Restore(&b)
+	if err != nil || got.Digest() != r.Digest() {
+		t.Fatalf("restored %v from %v: %v", got, r, err)
+	}
+	for _, step := range []struct {
+		log, wall int64
+		want      [3]bool
+	}{{999, 99, [3]bool{true, true, true}}, {99, 999, [3]bool{true, true, true}}, {100, 100, [3]bool{true, true}}, {200, 200, [3]bool{true}}} {
+		got.AddExpiring(step.log, &RevokeExpiring{At: step.wall})
+		if has := [3]bool{got.Has(1), got.Has(2), got.Has(3)}; has != step.want {
+			t.Errorf("%+v: %v", step, has)
+		}
+	}
+	if got.Digest() != onlyKey.Digest() || !r.Has(3) {
+		t.Errorf("%v is left of %v", got, r)
+	}
+}

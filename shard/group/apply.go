@@ -17,7 +17,7 @@ type Result struct {
 // Applies reports whether a shard group can apply c.
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
-	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *Erase, *Filler:
+	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Erase, *Filler:
 		return true
 	}
 	return false
@@ -61,6 +61,9 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 	case *apikey.Revoke:
 		out.Reset(now)
 		g.revoked.Add(c.Key)
+	case *apikey.RevokeExpiring:
+		out.Reset(now)
+		g.revoked.AddExpiring(now, c)
 	case *Erase:
 		g.erase(now, c, &out.Result)
 	case *Filler:

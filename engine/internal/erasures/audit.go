@@ -24,10 +24,13 @@ func (r *run) redactAudit(ctx context.Context) error {
 	}
 	var log directory.AuditLog
 	own := make(map[string]bool) // the keys that have no venues but the erasure's
+	onlyOwn := func(venues []string) bool {
+		return len(venues) > 0 && !slices.ContainsFunc(venues, func(v string) bool { return !r.hasVenueOf(v) })
+	}
 	if err := r.viewDirectory(func(d *directory.Directory) {
 		log = d.AuditLog()
 		for _, k := range d.Keys() {
-			own[k.ID] = len(k.Venues) > 0 && !slices.ContainsFunc(k.Venues, func(v string) bool { return !r.hasVenueOf(v) })
+			own[k.ID] = onlyOwn(k.Venues)
 		}
 	}); err != nil {
 		return err
@@ -42,7 +45,8 @@ func (r *run) redactAudit(ctx context.Context) error {
 		}
 		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
 		searched, erased := r.refersTo(was.Action + "/" + result.Made)
-		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !own[was.KeyID]) {
+		isOwn := own[was.KeyID] || was.Venues != "" && onlyOwn(strings.Split(was.Venues, ","))
+		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
 		}
 		if next := r.redacted(was, erased || r.Kind == directory.OfEvent && was.Holder != ""); next != was {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard/apikey"
 )
 
@@ -45,14 +46,19 @@ func (k onlyKey) APIKey() apikey.ID { return apikey.ID(k) }
 
 // RevokeInGroups logs a key's revocation in every shard group. It does nothing while the cluster has nodes that cannot read that.
 func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
-	ctx = WithoutCaller(ctx) // a key may revoke itself
 	if version, err := s.Version(ctx, apikey.Since); err != nil || version < apikey.Since {
 		return err
 	}
+	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})
+}
+
+// CommitInGroups logs a revocation in every shard group.
+func (s *Set) CommitInGroups(ctx context.Context, revocation command.Command) error {
+	ctx = WithoutCaller(ctx) // a key may revoke itself
 	errs := make([]error, s.Groups())
 	var all sync.WaitGroup
 	for group := 1; group < s.Groups(); group++ {
-		all.Go(func() { _, errs[group] = s.Commit(ctx, group, &apikey.Revoke{Key: key}) })
+		all.Go(func() { _, errs[group] = s.Commit(ctx, group, revocation) })
 	}
 	all.Wait()
 	return cmp.Or(errs...)

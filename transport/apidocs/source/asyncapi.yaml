@@ -109,6 +109,7 @@ info:
     | 4000 | the node is shutting down, or a long frame exceeded the caller's [share of memory](/docs/reference/limits#shared-budgets) |
     | 4408 | the client is reading too slowly: its 1 MiB queue overflowed twice within a minute. On the first overflow, the queued frames are replaced by a snapshot |
     | 4500 | the client sent 16 malformed frames other than calls, or a binary frame |
+    | 4501 | the [session](/docs/api/sessions) in which the websocket was opened has ended |
 
     ## Limits
 

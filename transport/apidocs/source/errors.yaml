@@ -148,6 +148,24 @@ too_many_keys:
   group: Callers
   cause: 'The limit of 10,000 keys has been reached, and none of them is revoked.'
   do: 'Revoke unused keys to make room for new ones.'
+unknown_session:
+  status: 404
+  title: No such session
+  group: Callers
+  cause: 'No session has this id. A session is forgotten some time after it has expired.'
+  do: 'List the sessions with `GET /v1/sessions`.'
+too_many_sessions:
+  status: 409
+  title: There are too many sessions
+  group: Callers
+  cause: 'One key or person has started 500 sessions, or there are 20,000 in all. A session counts until an hour after the time at which it expires, even if it was ended early.'
+  do: 'Sign in with a one-time link, or with another key.'
+identity_provider_failed:
+  status: 502
+  title: The identity provider has failed
+  group: Callers
+  cause: 'The OpenID Connect provider could not be reached, or does not accept Usher''s client id or secret.'
+  do: 'Sign in again later, or with a one-time link. An operator should check the `--oidc-…` flags.'
 unknown_webhook:
   status: 404
   title: No such webhook

@@ -88,7 +88,8 @@ paths:
       x-right: govern
       summary: Revoke a key
       description: |
-        Permanently invalidates the key and all tokens signed with it. After the response, no call with either changes anything,
+        Permanently invalidates the key, all tokens signed with it and all [sessions](/docs/api/sessions) made from it. After the
+        response, no call with any of them changes anything,
         whichever node it reaches, and exports that are being sent break off. The operation needs a quorum in every group. It is
         idempotent, so retry it until it succeeds.
       parameters:
@@ -108,7 +109,7 @@ paths:
         header or the body. Each entry is written before the change is made. [Security](/docs/operations/security#audit-log) says
         what is recorded, and for how long.
       parameters:
-      - {name: key_id, in: query, description: Only changes made with this key., schema: {type: string}}
+      - {name: key_id, in: query, description: 'Only changes made with this key and its sessions, or in the session with this id.', schema: {type: string}}
       - {name: about, in: query, description: 'Only changes whose path contains this text, such as an `event_id`.', schema: {type: string}}
       - {name: since, in: query, description: Only changes after this time., schema: {type: string, format: date-time}}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
@@ -134,7 +135,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Caller'}
-              example: {trusted: false, role: buyer, key_id: key_d2f6k3x7q4ma, name: web-shop, holder_id: ada, venues: [metalist], expires_at: '2026-12-24T12:00:00Z'}
+              example: {trusted: false, role: buyer, key_id: key_d2f6k3x7q4ma, name: web-shop, permissions: [ask, buy, read-own, see], holder_id: ada, venues: [metalist], expires_at: '2026-12-24T12:00:00Z'}
 components:
   parameters:
     OperatorThere:
@@ -190,26 +191,32 @@ components:
             properties:
               number: {type: integer, format: int64}
               at: {type: string, format: date-time}
-              key_id: {type: string, description: Absent for a request without a key.}
-              name: {type: string, description: The key's name.}
+              key_id: {type: string, description: 'The key, or the one from which the session was made. Absent if there is none.'}
+              session_id: {type: string, description: The session in which the request was made.}
+              name: {type: string, description: 'The name of the key, or of the session''s person.'}
               address: {type: string, description: The address that the request came from.}
               action: {type: string, description: The request's method and path.}
               reason: {type: string}
               status: {type: integer, description: 'The response status, or 499 if the caller left before the change was attempted. Absent while the request is in flight, or if its node stopped before responding.'}
               made: {type: string, description: The URL of the created resource.}
               holder_id: {type: string, description: The holder that the request named.}
-              privilege: {type: string, description: 'Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override` or `check_in`.'}
+              privilege: {type: string, description: 'Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override`, `check_in` or `sign_in`.'}
         next: {type: string, description: The cursor for the next page. Absent on the last page.}
     Caller:
       type: object
-      required: [trusted]
+      required: [trusted, permissions]
       properties:
         trusted: {type: boolean, description: 'The caller has full access without a key.'}
         role: {type: string, enum: [buyer, door, viewer, box-office, shop, admin, gateway], description: Absent for callers without a key.}
         key_id: {type: string}
-        name: {type: string, description: The key's name.}
+        session_id: {type: string, description: 'The caller''s [session](/docs/api/sessions).'}
+        name: {type: string, description: 'The name of the key, or of the session''s person.'}
+        permissions:
+          type: array
+          items: {type: string, enum: [ask, buy, check-in, govern, make, read, read-door, read-own, relay, run, see]}
+          description: 'What the caller may do, at least for some venues. Each operation names the one that it needs in `x-right`.'
         holder_id: {type: string, description: The only holder that the caller may act for.}
         venues: {type: array, items: {type: string}}
         events: {type: array, items: {type: string}}
         tier: {type: string}
-        expires_at: {type: string, format: date-time, description: When the key or token expires.}
+        expires_at: {type: string, format: date-time, description: 'When the key, token or session expires.'}

@@ -116,12 +116,15 @@ type callerShown struct {
 	Trusted   bool        `json:"trusted"`
 	Role      access.Role `json:"role,omitempty"` // absent for a trusted caller, and for one who only sees what everybody may
 	KeyID     string      `json:"key_id,omitempty"`
+	SessionID string      `json:"session_id,omitempty"`
 	Name      string      `json:"name,omitempty"`
 	HolderID  string      `json:"holder_id,omitempty"`
 	Venues    []string    `json:"venues,omitempty"`
 	Events    []string    `json:"events,omitempty"`
 	Tier      string      `json:"tier,omitempty"`
 	ExpiresAt time.Time   `json:"expires_at,omitzero"`
+
+	Permissions []access.Right `json:"permissions"`
 }
 
 // utcOrZero returns t in UTC. JSON leaves a zero time out only if it is the very zero value.
@@ -137,10 +140,14 @@ func CallerShown(ctx context.Context) any {
 	c := engine.CallerFrom(ctx)
 	i := c.Identity
 	if i == nil {
-		return callerShown{Trusted: true, HolderID: c.Holder}
+		return callerShown{Trusted: true, HolderID: c.Holder, Permissions: i.Permissions()}
 	}
-	return callerShown{
+	shown := callerShown{
 		Role: i.Role, KeyID: i.KeyID, Name: i.Name, HolderID: i.Holder, Venues: i.Venues, Events: i.Events, Tier: i.Tier,
-		ExpiresAt: utcOrZero(i.Expires),
+		ExpiresAt: utcOrZero(i.Expires), SessionID: i.SessionID(), Permissions: i.Permissions(),
 	}
+	if shown.SessionID != "" {
+		shown.KeyID = ""
+	}
+	return shown
 }

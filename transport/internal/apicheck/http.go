@@ -218,9 +218,9 @@ func (c *Checker) request(at string, x *Exchange) error {
 		pointer := known["header "+name]
 		if pointer != "" {
 			c.see(pointer)
-		} else if name != "Usher-Holder" && name != "Usher-Reason" && strings.HasPrefix(name, "Usher-") || slices.Contains([]string{"Idempotency-Key", "Admission-Token", "If-None-Match"}, name) {
+		} else if !slices.Contains([]string{"Usher-Holder", "Usher-Reason", "Usher-Session"}, name) && strings.HasPrefix(name, "Usher-") || slices.Contains([]string{"Idempotency-Key", "Admission-Token", "If-None-Match"}, name) {
 			// A proxy sends Usher-Holder with all calls, also with those that do not need it. Usher-Reason is described
-			// once for all changes by operators.
+			// once for all changes by operators, and Usher-Session once for all calls.
 			return fmt.Errorf("the header %s is not described", name)
 		}
 	}

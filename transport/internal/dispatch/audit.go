@@ -30,6 +30,7 @@ const (
 	StaffTicket     = "staff_ticket"
 	CheckIn         = "check_in"
 	Override        = "override"
+	SignIn          = "sign_in"
 )
 
 // Uses records the request in the audit log as a routine use of an operator's permission. Routes that buyers may call do so for

@@ -66,7 +66,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	}
 	if t.FromServers && !r.Nested {
 		r.ctx, r.Engine = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}), p.Engine // the route verifies a signature instead
-	} else if err := p.Admit(r, t.Needs); err != nil {
+	} else if err := p.admit(r, t.Needs, t.always); err != nil {
 		return Response{}, err
 	}
 	r.observeContext()
@@ -88,7 +88,9 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 }
 
 // Admit authenticates, rate-limits and authorizes a request. Every request passes it before its body is parsed.
-func (p *Pipeline) Admit(r *Request, needs access.Right) error {
+func (p *Pipeline) Admit(r *Request, needs access.Right) error { return p.admit(r, needs, false) }
+
+func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed bool) error {
 	ctx, rejected := r.Conn.Authenticate()
 	r.pipeline = p
 	r.ctx, r.Caller, r.Engine, r.Limiter = ctx, engine.CallerFrom(ctx), p.Engine, p.Limiter
@@ -100,7 +102,7 @@ func (p *Pipeline) Admit(r *Request, needs access.Right) error {
 			return err
 		}
 	}
-	if rejected != nil && (needs != access.See || p.Closed()) { // a page whose token has expired still shows the seats
+	if rejected != nil && (needs != access.See || !evenIfClosed && p.Closed()) { // a page whose token has expired still shows the seats
 		return rejected
 	}
 	return Authorize(ctx, r.Caller.Identity, needs)

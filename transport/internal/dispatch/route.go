@@ -19,6 +19,7 @@ type Route struct {
 	long    bool
 	costly  bool
 	audited bool
+	always  bool                             // see EvenIfClosed
 	etag    func(*Request) (string, error)   // see Tagged
 	handle  func(*Request) (Response, error) // nil if the engine lacks the operation
 }
@@ -130,6 +131,12 @@ func (t Route) Served() bool { return t.handle != nil }
 // Long marks a route whose request or response can be a long stream. Only the main listener serves it.
 func (t Route) Long() Route {
 	t.long = true
+	return t
+}
+
+// EvenIfClosed marks a public route that is served even while the server waits for its first key.
+func (t Route) EvenIfClosed() Route {
+	t.always = true
 	return t
 }
 

@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -108,6 +109,9 @@ func (c *conn) tokenEnded(why error) {
 	c.server.tokens.forget(c)
 	c.send(authFrame(AuthBody{Status: "ended", Reason: errorBody(why).Message}))
 	c.endPrivate(why)
+	if errors.Is(why, access.ErrSessionEnded) { // unlike a token, a session cannot be renewed over the websocket
+		c.closeAfterCalls(CloseSignedOut, "the session has ended")
+	}
 }
 
 // endPrivate ends the subscriptions that not everybody may have: those to holds, holders and queue tickets. The caller holds following.

@@ -46,6 +46,7 @@ const (
 	CloseRestart    = 4000 // this node is stopping or has no memory for a frame, or a panic ended what the client follows
 	CloseSlowReader = 4408 // the client reads too slowly: its queue was full twice
 	CloseMisuse     = 4500 // the client sent frames that are not requests
+	CloseSignedOut  = 4501 // the session in which it was opened has ended
 )
 
 // Limits bounds what websockets may use. All values must be positive.

@@ -49,6 +49,7 @@ var (
 	ClusterRefused     = Kind{409, "cluster_refused", "The cluster cannot do this right now", false}
 	Internal           = Kind{500, "internal", "Internal Server Error", false}
 	Overloaded         = Kind{503, "overloaded", "Too many requests in flight", true}
+	NoIdentityProvider = Kind{502, "identity_provider_failed", "The identity provider has failed", false}
 	NotReached         = Kind{503, "version_not_reached", "The version has not been reached", true}
 	timedOut           = Kind{503, "no_quorum", "The request timed out", true}
 	Unauthenticated    = Kind{401, "unauthenticated", "Unauthorized", false}
@@ -158,6 +159,8 @@ var kinds = []struct {
 	{access.ErrUnauthenticated, Unauthenticated},
 	{engine.ErrForbidden, Forbidden},
 	{access.ErrUnknownKey, Kind{404, "unknown_key", "No such key", false}},
+	{access.ErrUnknownSession, Kind{404, "unknown_session", "No such session", false}},
+	{access.ErrTooManySessions, Kind{409, "too_many_sessions", "There are too many sessions", false}},
 	{access.ErrTooManyKeys, Kind{409, "too_many_keys", "There are too many keys", false}},
 	{integration.ErrUnknownWebhook, Kind{404, "unknown_webhook", "No such webhook", false}},
 	{integration.ErrWebhookExists, Kind{409, "webhook_exists", "The venue has a webhook with this URL", false}},

@@ -39,6 +39,8 @@ ticket types, an idempotency key, a per-holder limit and the orphan rule; some a
 {{- end}}
   Queue    {{.URL}}?event={{.Gated}}
              Stand in line yourself{{if .Buyers}}, with simulated people{{end}}.{{if .Opens}} The lobby is open until {{.Opens}}. Then places are drawn, and people are admitted.{{end}}
+  Console  {{.URL}}console/
+             The back office: watch the on-sale, block seats, sell at the counter, scan tickets.
   Docs     {{.URL}}docs
              Everything about Usher. The examples of the API can be sent from there.
 {{- if .Metrics}}

@@ -1,0 +1,234 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/apikey"
+)
+
+var (
+	// ErrUnknownSession means that no session has this id. One is forgotten some time after it has expired.
+	ErrUnknownSession = directory.ErrUnknownSession
+	// ErrTooManySessions means that too many sessions have been started and have not reached their end yet: in all, with one key, or
+	// by one user of the identity provider.
+	ErrTooManySessions = directory.ErrTooManySessions
+)
+
+// Started is a new session with its secret, which cannot be retrieved again.
+type Started struct {
+	Session
+	Secret string        `json:"-"`
+	Left   time.Duration `json:"-"` // until it expires, by the engine's clock
+}
+
+func (a *Access) started(s *directory.Session, secret string) Started {
+	return Started{shownSession(s), secret, timeOf(s.Expires).Sub(a.now())}
+}
+
+// NewLink is a request for a one-time link.
+type NewLink struct {
+	Person
+	// By is who asks for the link. The link and its session end with that caller's key, or with the key behind that caller's session.
+	By *Identity
+	// Validity is how long the link can be used, and Length how long its session lasts from then on. 0 means the default.
+	Validity, Length time.Duration
+}
+
+// Link is a session that starts when [Access.SignInWithLink] gets its token.
+type Link struct {
+	Session
+	Token string `json:"token"`
+}
+
+// CreateLink creates a one-time link. Errors: *[FieldError], [ErrTooManySessions], consensus errors.
+func (a *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
+	s, err := n.session(a.now())
+	if err = cmp.Or(err, checkLength("valid_seconds", n.Validity, MaxLinkValidity), checkLength("session_seconds", n.Length, MaxSessionLength)); err != nil {
+		return Link{}, err
+	}
+	if s.KeyID, err = a.keyBehind(n.By); err != nil {
+		return Link{}, err
+	}
+	var token string
+	token, s.Secret = newSecret(linkPrefix, s.ID)
+	s.Link, s.Length = true, cmp.Or(n.Length, DefaultSessionLength).Milliseconds()
+	if err := a.putSession(ctx, s, cmp.Or(n.Validity, DefaultLinkValidity)); err != nil {
+		return Link{}, err
+	}
+	return Link{shownSession(s), token}, nil
+}
+
+func checkLength(field string, length, most time.Duration) error {
+	if length != 0 && (length < time.Second || length > most) {
+		return &FieldError{field, fmt.Sprintf("must be from 1 to %.0f seconds", most.Seconds())}
+	}
+	return nil
+}
+
+// keyBehind returns the id of a caller's key, or of the key from which its session was made; "" if there is none.
+func (a *Access) keyBehind(i *Identity) (string, error) {
+	if i == nil {
+		return "", nil
+	}
+	if i.SessionID() == "" {
+		return i.KeyID, nil
+	}
+	s, err := a.session(i.KeyID)
+	if s == nil {
+		return "", cmp.Or(err, ErrSessionEnded)
+	}
+	return s.KeyID, nil
+}
+
+// putSession stores a session that expires after life, or with its key.
+func (a *Access) putSession(ctx context.Context, s *directory.Session, life time.Duration) error {
+	if err := a.awaitSessions(ctx); err != nil {
+		return err
+	}
+	s.Expires = s.Created + life.Milliseconds()
+	if k, err := a.existing(s.KeyID); err == nil && k.Expires > 0 {
+		s.Expires = min(s.Expires, k.Expires)
+	}
+	_, err := a.propose(ctx, (*directory.PutSession)(s))
+	return err
+}
+
+func (a *Access) awaitSessions(ctx context.Context) error {
+	if err := a.ready(ctx); err != nil {
+		return err
+	}
+	return a.replicas.AwaitVersion(ctx, raftfsm.ConsoleVersion, "sessions")
+}
+
+// SignIn starts a session for a person whom the caller has authenticated. A length of 0 means [DefaultSessionLength].
+// Errors: *[FieldError], [ErrTooManySessions], consensus errors.
+func (a *Access) SignIn(ctx context.Context, p Person, length time.Duration) (Started, error) {
+	p.Subject = cmp.Or(p.Subject, p.Name) // each person has a limit of their own
+	return a.start(ctx, p, "", length)
+}
+
+// SignInWithKey starts a session with the name, role and venues of a key. It ends no later than the key. Errors:
+// [ErrUnauthenticated], [ErrForbidden] for a gateway's key, and those of [Access.SignIn].
+func (a *Access) SignInWithKey(ctx context.Context, secret string, length time.Duration) (Started, error) {
+	if !IsSecret(secret) {
+		return Started{}, fmt.Errorf("%w: this is not a key: keys begin with %s", ErrUnauthenticated, secretPrefix)
+	}
+	i, err := a.Recognise(ctx, secret)
+	if err != nil {
+		return Started{}, cmp.Or(a.KnowsKeys(), err)
+	}
+	if i.Role == Gateway {
+		return Started{}, fmt.Errorf("%w: a gateway's key cannot sign in", ErrForbidden)
+	}
+	return a.start(ctx, Person{Name: i.Name, Role: i.Role, Venues: i.Venues}, i.KeyID, length)
+}
+
+func (a *Access) start(ctx context.Context, p Person, keyID string, length time.Duration) (Started, error) {
+	s, err := p.session(a.now())
+	if err = cmp.Or(err, checkLength("session_seconds", length, MaxSessionLength)); err != nil {
+		return Started{}, err
+	}
+	var secret string
+	secret, s.Secret = newSecret(sessionSecretPrefix, s.ID)
+	s.KeyID, s.Started = keyID, s.Created
+	if err := a.putSession(ctx, s, cmp.Or(length, DefaultSessionLength)); err != nil {
+		return Started{}, err
+	}
+	return a.started(s, secret), nil
+}
+
+// SignInWithLink starts the session of a link's token. That succeeds once, on whichever node. Errors: [ErrUnauthenticated],
+// consensus errors.
+func (a *Access) SignInWithLink(ctx context.Context, token string) (Started, error) {
+	if err := a.ready(ctx); err != nil {
+		return Started{}, err
+	}
+	link, err := a.sessionWith(ctx, linkPrefix, token)
+	if !a.isLive(link) { // so that guesses write nothing to the log
+		return Started{}, cmp.Or(err, directory.ErrLinkEnded)
+	}
+	secret, sum := newSecret(sessionSecretPrefix, link.ID)
+	if _, err := a.propose(ctx, &directory.UseLink{ID: link.ID, Token: link.Secret, Secret: sum, At: a.now().UnixMilli()}); err != nil {
+		return Started{}, err
+	}
+	s, err := a.sessionWith(ctx, sessionSecretPrefix, secret)
+	if s == nil {
+		return Started{}, replicas.Applied(cmp.Or(err, ErrSessionEnded))
+	}
+	return a.started(s, secret), nil
+}
+
+// SignOut revokes the session that has this secret. It does nothing if there is none. Errors: consensus errors.
+func (a *Access) SignOut(ctx context.Context, secret string) error {
+	s, err := a.sessionWith(ctx, sessionSecretPrefix, secret)
+	if s == nil {
+		return err
+	}
+	return a.RevokeSession(replicas.WithoutCaller(ctx), s.ID) // a retry comes from a session that is already revoked
+}
+
+// RevokeSession ends a session or an unused link, with the guarantee of [Access.Revoke]. It is idempotent, so retry it after an
+// error. Errors: [ErrUnknownSession], consensus errors.
+func (a *Access) RevokeSession(ctx context.Context, sessionID string) error {
+	if !IsSessionID(sessionID) {
+		return ErrUnknownSession
+	}
+	if err := a.awaitSessions(ctx); err != nil {
+		return err
+	}
+	if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
+		return err
+	}
+	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.ID == sessionID }))
+}
+
+// revokeSessionsInGroups makes the shard groups reject the commands of sessions that the directory has just revoked.
+func (a *Access) revokeSessionsInGroups(ctx context.Context, matches func(*directory.Session) bool) error {
+	if err := a.catchUp(ctx); err != nil {
+		return err
+	}
+	var all []*directory.Session
+	if err := a.view(func(d *directory.Directory) { all = d.Sessions() }); err != nil {
+		return err
+	}
+	var ended []apikey.Expiring
+	for _, s := range all {
+		if s.Started != 0 && matches(s) {
+			ended = append(ended, apikey.Expiring{Key: apikey.Of(s.ID), Until: s.ForgetAt()})
+		}
+	}
+	for some := range slices.Chunk(ended, apikey.MaxExpiring) {
+		if err := a.replicas.CommitInGroups(ctx, &apikey.RevokeExpiring{Keys: some, At: a.now().UnixMilli()}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Sessions returns the sessions and unused links that have not ended, newest first.
+func (a *Access) Sessions(ctx context.Context) ([]Session, error) {
+	if err := a.ready(ctx); err != nil {
+		return nil, err
+	}
+	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
+		return nil, err
+	}
+	var all []*directory.Session
+	if err := a.view(func(d *directory.Directory) { all = d.Sessions() }); err != nil {
+		return nil, err
+	}
+	var out []Session
+	for _, s := range slices.Backward(all) {
+		if a.isLive(s) {
+			out = append(out, shownSession(s))
+		}
+	}
+	return out, nil
+}

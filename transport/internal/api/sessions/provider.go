@@ -1,0 +1,88 @@
+package sessions
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// Provider authenticates people by the authorization code flow. Its methods must be safe for concurrent use. An error that wraps
+// [access.ErrUnauthenticated] or [engine.ErrForbidden] rejects the person; any other means that the provider is unavailable. The
+// person sees its text.
+type Provider interface {
+	// Name is shown on the button: "Sign in with …".
+	Name() string
+	// URL returns where the browser must go.
+	URL(ctx context.Context, a Attempt) (string, error)
+	// Identify redeems the code with which the browser has come back, possibly to another node.
+	Identify(ctx context.Context, a Attempt, code string) (access.Person, error)
+}
+
+// Attempt has the values of one attempt to sign in.
+type Attempt struct {
+	RedirectURL  string
+	State, Nonce string
+	Verifier     string // of PKCE
+}
+
+const (
+	attemptPrefix = "usher_sign_in_"
+	attemptLife   = 15 * time.Minute
+)
+
+// attemptOf derives an attempt from a secret in the browser's cookie, so no node needs to remember it.
+func attemptOf(secret, origin string) Attempt {
+	derive := func(purpose string) string {
+		sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
+		return hex.EncodeToString(sum[:])
+	}
+	return Attempt{RedirectURL: origin + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
+}
+
+var errNoProvider = &problem.Problem{Kind: problem.NotFound, Detail: "this server has no identity provider"}
+
+type redirect struct {
+	URL string `json:"url"`
+}
+
+func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
+	if s.Provider == nil {
+		return redirect{}, errNoProvider
+	}
+	secret := rand.Text()
+	a := attemptOf(secret, b.origin)
+	address, err := s.Provider.URL(ctx, a)
+	if err != nil {
+		return redirect{}, ofProvider(err)
+	}
+	b.setCookie(attemptPrefix+a.State, secret, attemptLife)
+	return redirect{address}, nil
+}
+
+func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person, error) {
+	if s.Provider == nil {
+		return access.Person{}, errNoProvider
+	}
+	secret := cookieValue(r.headers, attemptPrefix+r.state)
+	a := attemptOf(secret, r.origin)
+	if secret == "" || a.State != r.state {
+		return access.Person{}, fmt.Errorf("%w: this sign-in took too long, or began in another browser: try again", access.ErrUnauthenticated)
+	}
+	person, err := s.Provider.Identify(ctx, a, r.code)
+	return person, ofProvider(err)
+}
+
+func ofProvider(err error) error {
+	if err == nil || errors.Is(err, access.ErrUnauthenticated) || errors.Is(err, engine.ErrForbidden) {
+		return err
+	}
+	return &problem.Problem{Kind: problem.NoIdentityProvider, Detail: err.Error(), Cause: err}
+}

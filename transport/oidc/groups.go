@@ -1,0 +1,145 @@
+package oidc
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	gooidc "github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+
+	"github.com/usherhq/usher/engine/access"
+)
+
+// Group gives the members of one of the provider's groups a role. A person in several groups gets the strongest of their roles, for
+// the venues of the groups with that role.
+type Group struct {
+	Name   string
+	Role   access.Role
+	Venues []string // empty: all
+}
+
+// ParseGroup parses "GROUP=ROLE" or "GROUP=ROLE:VENUE,VENUE". The group's name may have any characters, as an LDAP name does.
+func ParseGroup(text string) (Group, error) {
+	at := strings.LastIndexByte(text, '=')
+	if at < 0 {
+		return Group{}, errors.New("want GROUP=ROLE or GROUP=ROLE:VENUE,VENUE")
+	}
+	role, venues, limited := strings.Cut(text[at+1:], ":")
+	g := Group{Name: strings.TrimSpace(text[:at]), Role: access.Role(strings.TrimSpace(role))}
+	if limited {
+		g.Venues = strings.Split(venues, ",")
+	}
+	return g, g.validate()
+}
+
+// roles are those that a person can have, from the weakest to the strongest.
+var roles = access.RolesWith(access.ReadDoor)
+
+func (g Group) validate() error {
+	if g.Name == "" {
+		return errors.New("the group has no name")
+	}
+	if !slices.Contains(roles, g.Role) {
+		return fmt.Errorf("the role %q is not one of %s", g.Role, roles)
+	}
+	var invalid *access.FieldError
+	if errors.As(access.Person{Name: "somebody", Role: g.Role, Venues: g.Venues}.Validate(), &invalid) {
+		return errors.New(invalid.Field + " " + invalid.Problem)
+	}
+	return nil
+}
+
+// claims are what the provider says about a person.
+type claims map[string]any
+
+// at returns a claim. Its name may have dots itself, as the URLs do that some providers use as names.
+func (c claims) at(name string) any {
+	if value, ok := c[name]; ok {
+		return value
+	}
+	outer, rest, _ := strings.Cut(name, ".")
+	if inner, ok := c[outer].(map[string]any); ok {
+		return claims(inner).at(rest)
+	}
+	return nil
+}
+
+func (c claims) text(name string) string {
+	text, _ := c.at(name).(string)
+	return strings.TrimSpace(text)
+}
+
+// has reports whether a claim is this text, or a list with it.
+func (c claims) has(name, text string) bool {
+	list, _ := c.at(name).([]any)
+	return c.at(name) == any(text) || slices.Contains(list, any(text))
+}
+
+// complete adds the claims of the UserInfo endpoint.
+func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens *oauth2.Token, subject string) error {
+	var more claims
+	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
+	if err == nil {
+		err = info.Claims(&more)
+	}
+	if err != nil {
+		return fmt.Errorf("the user's claims could not be read: %.300s", err.Error())
+	}
+	if info.Subject != subject {
+		return fmt.Errorf("%w: the identity provider has described another user", access.ErrUnauthenticated)
+	}
+	for name, value := range more {
+		if c[name] == nil {
+			c[name] = value
+		}
+	}
+	return nil
+}
+
+func (p *Provider) lacksClaims(c claims) bool {
+	return c.at(p.cfg.GroupsClaim) == nil || p.nameIn(c) == ""
+}
+
+// nameIn prefers the e-mail address to the display name, which is neither unique nor verified.
+func (p *Provider) nameIn(c claims) string {
+	if p.cfg.NameClaim != "" {
+		return c.text(p.cfg.NameClaim)
+	}
+	if verified := c["email_verified"]; verified != false && verified != "false" && c.text("email") != "" {
+		return c.text("email")
+	}
+	return c.text("preferred_username")
+}
+
+// maxName is the most characters of a person's name. It also has at most twice as many bytes.
+const maxName = 64
+
+func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
+	name := []rune(cmp.Or(p.nameIn(c), subject))
+	for name = name[:min(len(name), maxName)]; len(string(name)) > 2*maxName; {
+		name = name[:len(name)-1]
+	}
+	person := access.Person{Name: string(name), Subject: subject}
+	own := slices.DeleteFunc(slices.Clone(p.cfg.Groups), func(g Group) bool { return !c.has(p.cfg.GroupsClaim, g.Name) })
+	if len(own) == 0 {
+		return person, fmt.Errorf("%w: %s is in no group that may use the console: ask an admin to add you to one", access.ErrForbidden, person.Name)
+	}
+	person.Role = slices.MaxFunc(own, func(a, b Group) int { return slices.Index(roles, a.Role) - slices.Index(roles, b.Role) }).Role
+	for _, g := range own {
+		if g.Role != person.Role {
+			continue
+		}
+		if len(g.Venues) == 0 {
+			person.Venues = nil
+			break
+		}
+		person.Venues = append(person.Venues, g.Venues...)
+	}
+	slices.Sort(person.Venues)
+	person.Venues = slices.Compact(person.Venues)
+	return person, nil
+}

@@ -1,0 +1,118 @@
+package transport
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/api/sessions"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/sender"
+)
+
+// SessionHeader names the session whose cookie authenticates a request. Without it, the cookie is ignored.
+const SessionHeader = sessions.Header // "Usher-Session"
+
+// SignIn configures the sessions of people who use the console. There are none with Config.Callers.
+type SignIn struct {
+	// SessionLength is how long a session lasts, up to [access.MaxSessionLength]. 0 means 12 hours.
+	SessionLength time.Duration
+	// URL is the origin at which people reach the console, such as "https://office.example.com". One-time links lead there. If it is
+	// "", that is guessed from the request for the link.
+	URL string
+	// Provider lets people sign in with their organization's accounts. Package oidc has one. If it is nil, they need a link or a key.
+	Provider IdentityProvider
+}
+
+// IdentityProvider authenticates people by the authorization code flow, with these methods:
+//
+//	Name() string
+//	URL(ctx context.Context, a SignInAttempt) (string, error)
+//	Identify(ctx context.Context, a SignInAttempt, code string) (access.Person, error)
+//
+// An error that wraps [access.ErrUnauthenticated] or [engine.ErrForbidden] rejects the person. Any other means that the provider is
+// unavailable. The person sees the error's text.
+type IdentityProvider = sessions.Provider
+
+// SignInAttempt has the RedirectURL, State, Nonce and PKCE Verifier of one attempt to sign in. Every node derives the same values.
+type SignInAttempt = sessions.Attempt
+
+func (c SignIn) validate() error {
+	if n := c.SessionLength; n != 0 && (n < time.Second || n > access.MaxSessionLength) {
+		return fmt.Errorf("transport: Config.SignIn.SessionLength is %v: it must be from 1s to %v", n, access.MaxSessionLength)
+	}
+	if c.URL == "" {
+		return nil
+	}
+	return checkOrigin("SignIn.URL", c.URL)
+}
+
+func newSessions(cfg *Config, c *callers) *sessions.Service {
+	s := &sessions.Service{Length: cfg.SignIn.SessionLength, Provider: cfg.SignIn.Provider, URL: cfg.SignIn.URL, TLS: cfg.TLS != nil, Keyless: c.keylessMay}
+	if c.hasSessions() {
+		s.Access = c.access
+	}
+	return s
+}
+
+func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
+
+// inSession returns the caller of a request that names a session. A session counts on a server that trusts everybody too, so that
+// the audit names the person, and on one that is closed. With an error, the caller has only its address.
+func (c *callers) inSession(r *http.Request, id string) (caller engine.Caller, _ error) {
+	if addr, known := sender.Of(r, c.proxies); known {
+		caller.Address = addr
+	}
+	secret, err := sessions.Secret(r.Header, id)
+	if err != nil {
+		return caller, err
+	}
+	i, err := c.access.RecogniseSession(r.Context(), secret)
+	if err != nil {
+		return caller, err
+	}
+	caller.Name, caller.Identity = i.Scope(), i
+	return caller, nil
+}
+
+// keylessMay is [sessions.Service.Keyless].
+func (c *callers) keylessMay() (string, error) {
+	switch {
+	case c.check != nil:
+		return sessions.OnlyPublic, nil // as far as Usher knows
+	case c.access == nil:
+		return sessions.Everything, nil
+	}
+	unread := c.knowsKeys()
+	switch has, err := c.access.HasKeys(); {
+	case unread != nil || err != nil:
+		return "", cmp.Or(unread, err)
+	case !has && c.closed:
+		return sessions.Nothing, nil
+	case !has || c.trust:
+		return sessions.Everything, nil
+	}
+	return sessions.OnlyPublic, nil
+}
+
+// consoleBeside guesses the console's origin for a request to the operations listener; "" if Serve is not running.
+func (s *Server) consoleBeside(r *dispatch.Request) string {
+	main := s.places.main.Load()
+	if main == nil {
+		return ""
+	}
+	host, scheme := main.IP.String(), "http://"
+	if main.IP.IsUnspecified() {
+		host = (&url.URL{Host: sessions.HostOf(r)}).Hostname()
+	}
+	if s.places.secure {
+		scheme = "https://"
+	}
+	return canonicalOrigin(scheme + net.JoinHostPort(host, strconv.Itoa(main.Port)))
+}
