@@ -5,18 +5,21 @@ import (
 	"context"
 	"errors"
 	"strconv"
+	"time"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/standing"
 )
 
-// BlockRequest takes seats off sale, or puts them back on sale, atomically.
+// BlockRequest takes seats and standing places off sale, or puts them back on sale, atomically.
 type BlockRequest struct {
 	EventID string
 	SeatIDs []string
@@ -25,44 +28,38 @@ type BlockRequest struct {
 	// Channel, with ChannelKey, reserves the seats for buyers who know the key, in place of blocking them
 	// for everyone. 1–64 of A-Z a-z 0-9 . _ -
 	Channel        string
-	ChannelKey     string // 8–128 printable ASCII characters
+	ChannelKey     string // 8–128 printable ASCII characters; empty: the channel exists, and keeps its key
 	IdempotencyKey string
+
+	// Areas are standing places, which are taken from those on general sale. Unblock returns up to so many: those of Channel, or
+	// without it blocked ones, and first those with this Reason and Until.
+	Areas []AreaRequest
+	// Until is when the seats and places go on general sale by themselves, as [ParseTime] reads it in the event's time zone. Empty
+	// means never. What a channel's buyers have at that time stays theirs, and goes on general sale if it comes back.
+	Until string
 }
 
-// BlockResult says how many seats changed. Seats already in the requested state do not count.
+// BlockResult says how many seats and places have left general sale, or returned to it.
 type BlockResult struct {
 	EventID string `json:"event_id"`
-	Changed int    `json:"changed"` // seats
+	Changed int    `json:"changed"` // seats and places
 	Version uint64 `json:"version"` // the event's version after this change
 }
 
-// Block takes seats off sale, reserves them for a channel, or puts them back on sale, atomically. If one of them is
-// held or booked, nothing changes and the error is a *SeatsUnavailableError.
+// Block takes seats and standing places off sale, reserves them for a channel, or puts them back on sale, atomically. If one of
+// the seats is held or booked, or an area has too few free places, nothing changes and the error is a *SeatsUnavailableError.
+//
+// Areas, Until, and a Channel without a key need cluster version 14.
 func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err = cmp.Or(err, input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel()); err != nil {
 		return BlockResult{}, err
 	}
-	fields := append([]string{strconv.FormatBool(r.Unblock), r.Reason}, r.SeatIDs...)
-	if r.Channel != "" {
-		fields = append(fields, r.Channel, r.ChannelKey)
-	}
 	return commit(ctx, txn.Op[BlockResult]{
-		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: fields, Idempotent: true,
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			seats, err := ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats)
-			if r.Channel == "" {
-				return &shard.Block{Event: ref.No, Seats: seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, err
-			}
-			hash := settings.ChannelHash(ref.ID, r.ChannelKey)
-			return &shard.Allot{Event: ref.No, Seats: seats, Name: []byte(r.Channel), Hash: hash, Reason: []byte(r.Reason), Key: key}, err
-		},
-		Rejected: func(_ *catalog.Event, res *shard.Result) error {
-			if r.Channel != "" && errors.Is(res.Err, inventory.ErrBadRequest) { // all other fields have been checked
-				return input.Invalid("channel_key", "is the key of another channel of the event, or the event already has the maximum of %d channels", inventory.MaxChannels)
-			}
-			return nil
-		},
+		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),
+		Idempotent: len(r.Areas) == 0 && r.Until == "", // places add up, and an end may have passed when the command is sent again
+		Command:    r.command,
+		Rejected:   r.rejected,
 		Result: func(res *shard.Result) BlockResult {
 			return BlockResult{EventID: ref.ID, Changed: res.Changed(), Version: res.Version}
 		},
@@ -71,73 +68,169 @@ func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error)
 
 func (r *BlockRequest) checkChannel() error {
 	switch {
-	case r.Channel == "" && r.ChannelKey == "":
-		return nil
-	case r.Unblock:
+	case r.Unblock && (r.ChannelKey != "" || r.Channel != "" && len(r.Areas) == 0):
 		return input.Invalid("channel", "cannot be combined with unblock: seats that are unblocked are on sale to everyone")
+	case r.Unblock && r.Until != "" && len(r.Areas) == 0:
+		return input.Invalid("until", "cannot be combined with unblock, which takes effect at once")
+	case r.ChannelKey != "":
+		return cmp.Or(input.CheckID("channel", r.Channel), settings.CheckChannelKey("channel_key", r.ChannelKey))
 	}
-	return cmp.Or(input.CheckID("channel", r.Channel), settings.CheckChannelKey("channel_key", r.ChannelKey))
+	return input.CheckOptionalID("channel", r.Channel)
 }
 
-// BlockList lists the seats of an event that are not on general sale.
+func (r *BlockRequest) fields() []string {
+	fields := append([]string{strconv.FormatBool(r.Unblock), r.Reason}, r.SeatIDs...)
+	if r.Channel != "" {
+		fields = append(fields, r.Channel, r.ChannelKey)
+	}
+	if r.Until != "" {
+		fields = append(fields, "until="+r.Until) // no id has an equals sign
+	}
+	for _, a := range r.Areas {
+		fields = append(fields, a.AreaID+"="+strconv.Itoa(a.Quantity))
+	}
+	return fields
+}
+
+// command returns the oldest command that can do what is asked, so that a cluster of an earlier version accepts it.
+func (r *BlockRequest) command(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
+	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: standing.Label{Channel: r.Channel, Reason: r.Reason}, Key: key}
+	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
+		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
+			return nil, err
+		}
+	}
+	if c.Places, err = areaCodes(ref, r.Areas, chart.MaxCapacity, ""); err != nil {
+		return nil, err
+	}
+	if c.Label.Until, err = r.until(ref); err != nil {
+		return nil, err
+	}
+	if r.ChannelKey != "" {
+		c.Hash = settings.ChannelHash(ref.ID, r.ChannelKey)
+	}
+	switch {
+	case len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == "":
+		return c, nil
+	case r.Channel == "":
+		return &shard.Block{Event: ref.No, Seats: c.Seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, nil
+	}
+	return &shard.Allot{Event: ref.No, Seats: c.Seats, Name: []byte(r.Channel), Hash: c.Hash, Reason: []byte(r.Reason), Key: key}, nil
+}
+
+// until returns the end in unix ms; 0: there is none.
+func (r *BlockRequest) until(ref *catalog.Event) (int64, error) {
+	if r.Until == "" {
+		return 0, nil
+	}
+	end, err := localtime.Parse(r.Until, ref.Settings.Timezone)
+	if err != nil {
+		return 0, input.Invalid("until", "%q %v", r.Until, err)
+	}
+	if end.Year() > 9998 { // its year has four digits in any zone
+		return 0, input.Invalid("until", "%q is too far ahead. For no end, leave it out", r.Until)
+	}
+	return max(end.UnixMilli(), 1), nil
+}
+
+// rejected explains the errors of the fields that only the log can check.
+func (r *BlockRequest) rejected(ref *catalog.Event, res *shard.Result) error {
+	switch until, _ := r.until(ref); {
+	case errors.Is(res.Err, inventory.ErrUnknownChannel):
+		return input.Invalid("channel_key", "is required, since the event has no channel %s yet", r.Channel)
+	case errors.Is(res.Err, inventory.ErrLimitExceeded):
+		return input.Invalid("areas", "the event already has the maximum of %d blocks of standing places", standing.MaxLots)
+	case !errors.Is(res.Err, inventory.ErrBadRequest):
+		return nil
+	case until != 0 && until <= res.Now:
+		return input.Invalid("until", "%q is not in the future", r.Until)
+	case r.Channel != "":
+		return input.Invalid("channel_key", "is the key of another channel of the event, or the event already has the maximum of %d channels", inventory.MaxChannels)
+	}
+	return nil
+}
+
+// BlockList lists the seats and standing places of an event that are not on general sale.
 type BlockList struct {
 	EventID string       `json:"event_id"`
 	Version uint64       `json:"version"`
-	Items   []BlockGroup `json:"items"` // ordered by their first seats in the chart
+	Items   []BlockGroup `json:"items"` // ordered by their first seats in the chart; then those without seats, oldest first
 }
 
-// BlockGroup is a set of seats, in chart order, that are off general sale for the same reason: blocked, or
-// reserved for a channel. A channel's seats are listed even while held or booked.
+// BlockGroup is a set of seats, in chart order, and of standing places that are off general sale for the same reason and until
+// the same time: blocked, or reserved for a channel. A channel's seats and places are listed even while held or booked.
 type BlockGroup struct {
-	SeatIDs []string `json:"seat_ids"`
-	Reason  string   `json:"reason,omitempty"`
-	Channel string   `json:"channel,omitempty"`
+	SeatIDs []string        `json:"seat_ids"`
+	Areas   []BlockedPlaces `json:"areas,omitempty"`
+	Reason  string          `json:"reason,omitempty"`
+	Channel string          `json:"channel,omitempty"`
+	Until   *time.Time      `json:"until,omitempty"` // when they go on general sale, in the event's time zone; nil: never
 }
 
-// Blocks lists the seats that are not on general sale, from the local replica. It scans every seat.
+// BlockedPlaces are the places that a BlockGroup has in one area.
+type BlockedPlaces struct {
+	AreaID   string `json:"area_id"`
+	Quantity int    `json:"quantity"`
+	Taken    int    `json:"taken"` // of these, how many the channel's buyers hold or have booked
+}
+
+// Blocks lists the seats and places that are not on general sale, from the local replica. It scans every seat.
 func (e *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) {
 	var ref *catalog.Event
 	var groups blockGroups
 	list, err := read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
-		ref = v.Event
+		ref, groups = v.Event, blockGroups{at: map[standing.Label]int{}}
 		groups.read(v.Chart, v.Inventory())
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})
 	for _, g := range groups.list {
-		list.Items = append(list.Items, BlockGroup{SeatIDs: ref.SeatIDs(g.seats), Reason: g.why.reason, Channel: g.why.channel})
+		item := BlockGroup{SeatIDs: []string{}, Areas: g.places, Reason: g.label.Reason, Channel: g.label.Channel}
+		if len(g.seats) > 0 {
+			item.SeatIDs = ref.SeatIDs(g.seats)
+		}
+		if g.label.Until != 0 {
+			item.Until = new(localtime.FromLog(g.label.Until).In(localtime.Zone(ref.Settings.Timezone)))
+		}
+		list.Items = append(list.Items, item)
 	}
 	return list, err
 }
 
-// blockGroups groups seats by the reason why they are off sale. The seats' names are looked up later, to
+// blockGroups groups seats and places by why they are off sale. The seats' names are looked up later, to
 // keep the lock on the state machine short.
 type blockGroups struct {
 	list []blockGroup
-	at   map[blockWhy]int // index in list
+	at   map[standing.Label]int // index in list
 }
 
 type blockGroup struct {
-	why   blockWhy
-	seats []uint32
+	label  standing.Label
+	seats  []uint32
+	places []BlockedPlaces
 }
 
 func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
-	b.at = map[blockWhy]int{}
 	for place := range uint32(x.Shown().Len()) {
 		seat := x.Number(place)
-		channel := ev.KeptFor(seat)
-		if channel == "" && ev.Status(seat) != inventory.Blocked {
-			continue
+		if channel := ev.KeptFor(seat); channel != "" || ev.Status(seat) == inventory.Blocked {
+			g := b.group(standing.Label{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
+			g.seats = append(g.seats, seat)
 		}
-		why := blockWhy{ev.Reason(seat), channel}
-		i, ok := b.at[why]
-		if !ok {
-			i = len(b.list)
-			b.at[why] = i
-			b.list = append(b.list, blockGroup{why: why})
+	}
+	for _, lot := range ev.Lots() {
+		if !lot.Ended {
+			g := b.group(lot.Label)
+			g.places = append(g.places, BlockedPlaces{x.Areas()[lot.Area].AreaID, int(lot.Free + lot.Taken), int(lot.Taken)})
 		}
-		b.list[i].seats = append(b.list[i].seats, seat)
 	}
 }
 
-type blockWhy struct{ reason, channel string }
+func (b *blockGroups) group(label standing.Label) *blockGroup {
+	i, ok := b.at[label]
+	if !ok {
+		i = len(b.list)
+		b.at[label] = i
+		b.list = append(b.list, blockGroup{label: label})
+	}
+	return &b.list[i]
+}

@@ -104,26 +104,34 @@ func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 	if people = len(codes); len(b.in.Areas) == 0 {
 		return codes, people, nil
 	}
-	areas := make([]uint32, 0, len(b.in.Areas))
-	for i, a := range b.in.Areas {
-		no, ok := b.ref.Chart.FindArea(a.AreaID)
+	areas, err := areaCodes(b.ref, b.in.Areas, MaxSeatsPerHold, b.path)
+	if err != nil {
+		return nil, 0, err
+	}
+	return append(codes, areas...), people + int(inventory.People(areas)), nil
+}
+
+// areaCodes returns the ascending codes of at most so many places in each area. path is that of the field areas in errors.
+func areaCodes(ref *catalog.Event, wanted []AreaRequest, most int, path string) ([]uint32, error) {
+	areas := make([]uint32, 0, len(wanted))
+	for i, a := range wanted {
+		no, ok := ref.Chart.FindArea(a.AreaID)
 		switch {
 		case !ok:
-			return nil, 0, fmt.Errorf("%w: %s", ErrUnknownArea, a.AreaID)
-		case a.Quantity < 1 || a.Quantity > MaxSeatsPerHold:
-			return nil, 0, b.bad(fmt.Sprintf("areas[%d].quantity", i), "%d is not between 1 and %d", a.Quantity, MaxSeatsPerHold)
+			return nil, fmt.Errorf("%w: %s", ErrUnknownArea, a.AreaID)
+		case a.Quantity < 1 || a.Quantity > most:
+			return nil, input.Invalid(fmt.Sprintf("%sareas[%d].quantity", path, i), "%d is not between 1 and %d", a.Quantity, most)
 		}
 		areas = append(areas, inventory.AreaCode(uint32(no), uint32(a.Quantity)))
-		people += a.Quantity
 	}
 	slices.Sort(areas)
 	for i := 1; i < len(areas); i++ {
 		before, _, _ := inventory.SplitCode(areas[i-1])
 		if a, _, _ := inventory.SplitCode(areas[i]); a == before {
-			return nil, 0, b.bad("areas", "area %s is listed twice", b.ref.Chart.Areas()[a].AreaID)
+			return nil, input.Invalid(path+"areas", "area %s is listed twice", ref.Chart.Areas()[a].AreaID)
 		}
 	}
-	return append(codes, areas...), people, nil
+	return areas, nil
 }
 
 // versions sets the versions at which the caller read the seats.

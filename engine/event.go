@@ -77,13 +77,14 @@ const (
 	ScopeSeries = eventspec.ScopeSeries
 )
 
-// AreaCount counts an area's places: Free + Held + Booked == Capacity.
+// AreaCount counts an area's places: Free + Held + Booked + Blocked == Capacity.
 type AreaCount struct {
 	AreaID   string `json:"area_id"`
 	Capacity int    `json:"capacity"`
 	Free     int    `json:"free"`
 	Held     int    `json:"held"`
 	Booked   int    `json:"booked"`
+	Blocked  int    `json:"blocked,omitempty"` // blocked, or free for a channel only
 }
 
 // SeatCounts counts an event's seats by status:

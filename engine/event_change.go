@@ -60,7 +60,7 @@ func (ev *Event) undoSales(set *settings.Settings) error {
 	ev.Version, ev.Seats = uint64(kept), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - kept, Blocked: kept}
 	for i := range ev.Areas {
 		a := &ev.Areas[i]
-		a.Free, a.Held, a.Booked = a.Capacity, 0, 0
+		a.Free, a.Held, a.Booked, a.Blocked = a.Capacity, 0, 0, 0
 	}
 	if ev.Status == EventEnded && !settings.HasEnded(ev.StartsAt, ev.OffsaleAt.UnixMilli(), ev.CreatedAt) {
 		ev.Status = EventOpen

@@ -50,6 +50,11 @@ func TestOperationFingerprints(t *testing.T) {
 
 	_, err = e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: []string{"A-8"}, Reason: "press", Channel: "vip", ChannelKey: "12345678", IdempotencyKey: "k"})
 	want(err, "block", "false", "press", "A-8", "vip", "12345678")
+	_, err = e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: []string{"A-9"}, Until: "2099-01-01 10:00", IdempotencyKey: "timed"})
+	hash := goldenSum("shop", "block", event, "timed")
+	if _, same := e.KnowsKey(event, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum("false", "", "A-9", "until=2099-01-01 10:00")}); err != nil || !same {
+		t.Errorf("a block with an end: %v; its fingerprint is the same: %v", err, same)
+	}
 	_, err = e.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: "bo", Quantity: 9, Category: "stalls", Apart: true, IdempotencyKey: "k"})
 	want(err, "waitlist", "bo", "{9 1 0 0 true}")
 	entry := must(e.JoinWaitlist(ctx, engine.WaitRequest{EventID: event, HolderID: "cy", Quantity: 9, Category: "stalls", Apart: true}))(t).EntryID

@@ -235,7 +235,7 @@ func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold) 
 	if channel == "" && cmd.Channel != [16]byte{} {
 		return ErrUnknownChannel // the amount would tell a wrong key from a right one, and not count as a guess
 	}
-	sale, err := billing.Quote(v, cmd.Seats, cmd.Terms.HoldTerms, cmp.Or(channel, v.Office.PriceTerms(v.No, old.Number).Channel.Name))
+	sale, err := billing.Quote(v, cmd.Seats, cmd.Terms.HoldTerms, cmp.Or(channel, v.Office.PriceTerms(v.No, old.Number).Channel.Name), old.Number)
 	return cmp.Or[error](err, &PricesChangedError{EventID: v.ID, Amount: sale.Total()})
 }
 

@@ -179,7 +179,7 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		if v.Version != ref.Version {
 			return ErrSettingsChanged
 		}
-		sale, err := billing.Quote(v, seats, terms.HoldTerms, v.Inventory().ChannelWithKey(p.item.Channel))
+		sale, err := billing.Quote(v, seats, terms.HoldTerms, v.Inventory().ChannelWithKey(p.item.Channel), 0)
 		if sale.Bill != nil {
 			q.Amount, q.Price = sale.Amount, &sale.Price
 		}

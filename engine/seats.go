@@ -206,8 +206,8 @@ func areaCounts(ref *catalog.Event, ev *inventory.Event) []AreaCount {
 			continue
 		}
 		out[place] = AreaCount{
-			AreaID: ref.Chart.Areas()[i].AreaID, Capacity: int(a.Capacity), Free: int(a.Capacity - a.Held - a.Booked),
-			Held: int(a.Held), Booked: int(a.Booked),
+			AreaID: ref.Chart.Areas()[i].AreaID, Capacity: int(a.Capacity), Free: int(a.Free()),
+			Held: int(a.Held), Booked: int(a.Booked), Blocked: int(a.Blocked),
 		}
 	}
 	return out
@@ -217,8 +217,7 @@ func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaF
 	var out []AreaFree
 	for _, no := range ev.AreasChangedSince(version, nil) {
 		if place := ref.Chart.AreaPlace(no); place != chart.NoSeat {
-			a := ev.Area(int(no))
-			out = append(out, AreaFree{Index: place, Free: int(a.Capacity - a.Held - a.Booked)})
+			out = append(out, AreaFree{Index: place, Free: int(ev.Area(int(no)).Free())})
 		}
 	}
 	slices.SortFunc(out, func(a, b AreaFree) int { return cmp.Compare(a.Index, b.Index) })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/standing"
 )
 
 func (w *world) wantArea(i int, held, booked uint32) {
@@ -127,4 +128,22 @@ func TestLeft(t *testing.T) {
 	w.ok(w.hold(all...))
 	w.ok(w.release(seats.Number, seats.Token))
 	left(true)
+}
+
+func TestLateMoneyTakesPlacesOfTheChannel(t *testing.T) {
+	w := theatre(t, inventory.Rules{}, 1, "......")
+	all := inventory.AreaCode(0, w.event().Area(0).Capacity)
+	var out Result
+	w.s.Apply(w.now, &Restrict{Places: []uint32{all}, Label: standing.Label{Channel: "fans"}, Hash: fans}, &out)
+	w.ok(out)
+	w.ok(w.claimWith(fans, inventory.AreaCode(0, 2)))
+	w.ok(w.pay(1))
+	w.wait(15_000)
+	w.ok(w.expire(100))
+	w.reload()
+	w.ok(w.report(1, ReportCaptured))
+	w.wantCheckout(1, CheckoutCaptured)
+	if a, lot := w.event().Area(0), w.event().Lots()[0]; a.Booked != 2 || a.Free() != 0 || lot.Taken != 2 {
+		t.Errorf("the area is %+v, and its lot %+v", a, lot)
+	}
 }

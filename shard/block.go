@@ -1,9 +1,13 @@
 package shard
 
 import (
+	"cmp"
+
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/standing"
 )
 
 // Block takes seats off sale, or with Unblock puts them back on sale: all of them or none.
@@ -98,4 +102,82 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 	out.Count = e.Allot(c.Seats, c.Name, c.Hash, c.Reason)
 	out.Version = e.Version()
 	e.Remember(now, &c.Key, &out.Outcome)
+}
+
+// Restrict is Block or Allot with what these lack: places of standing areas, an end, and a channel that keeps its key.
+type Restrict struct {
+	Event   uint32
+	Seats   []uint32 // strictly ascending, at most MaxBlockSeats
+	Places  []uint32 // area codes, ascending; there are seats or places
+	Unblock bool
+	// Label has the channel that gets the seats and places, if any, the reason, and the end. With Unblock it only says which places
+	// are meant: see [standing.Lots.Release].
+	Label standing.Label
+	Hash  [16]byte // of the channel's new key; zero: the channel exists, and keeps its key
+	Key   inventory.Key
+}
+
+var opRestrict = opcode.Define[Restrict](opcode.Op{Number: 180, Since: ConsoleVersion})
+
+func (*Restrict) Op() *opcode.Op                         { return opRestrict }
+func (c *Restrict) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+
+func (c *Restrict) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	f.Flags(&c.Unblock)
+	f.Seats(&c.Seats, inventory.MaxBlockSeats)
+	f.Seats(&c.Places, seating.MaxPlanAreas)
+	fields.Blob(f, fields.Len8, &c.Label.Channel, inventory.MaxChannelName)
+	fields.Blob(f, fields.Len8, &c.Label.Reason, inventory.MaxReasonLen)
+	fields.Fixed64(f, &c.Label.Until)
+	f.Array(c.Hash[:])
+	keyField(f, &c.Key)
+}
+
+// apply changes all seats and places or none; out.Count is how many have left general sale, or returned to it. The errors are those
+// of Block and Allot, ErrBadRequest for an end that has passed, ErrUnknownChannel for a new channel without a key, and
+// ErrLimitExceeded if the event would have too many lots.
+func (c *Restrict) apply(s *State, now int64, out *Result) {
+	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	if !ok {
+		return
+	}
+	e = s.endAllExpired(now, e)
+	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
+	if out.Version, out.Err = e.Version(), c.refuse(e, now, hash, out); out.Err != nil {
+		return
+	}
+	e = s.own(c.Event)
+	if c.Unblock {
+		out.Count = e.Unblock(c.Seats) + e.ReleasePlaces(c.Places, c.Label)
+		e.NoteFreed()
+	} else {
+		if c.Label.Channel == "" {
+			out.Count = e.Block(c.Seats, []byte(c.Label.Reason))
+		} else {
+			out.Count = e.Allot(c.Seats, []byte(c.Label.Channel), hash, []byte(c.Label.Reason))
+		}
+		e.SetUntil(c.Seats, c.Label.Until)
+		out.Count += e.KeepPlaces(c.Places, c.Label)
+	}
+	out.Version = e.Version()
+	e.Remember(now, &c.Key, &out.Outcome)
+}
+
+func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Result) error {
+	allots := !c.Unblock && c.Label.Channel != ""
+	switch {
+	case len(c.Seats)+len(c.Places) == 0 || len(c.Label.Reason) > inventory.MaxReasonLen || !c.Unblock && c.Label.Until != 0 && c.Label.Until <= now:
+		return inventory.ErrBadRequest
+	case allots && hash == [16]byte{}:
+		return inventory.ErrUnknownChannel
+	case allots && !e.CanAllot([]byte(c.Label.Channel), hash):
+		return inventory.ErrBadRequest
+	}
+	if len(c.Seats) > 0 {
+		if err := e.RefuseBlock(now, c.Seats, &out.Outcome); err != nil {
+			return err
+		}
+	}
+	return e.RefusePlaces(c.Places, c.Unblock, &out.Outcome)
 }

@@ -223,6 +223,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		e := s.own(c.Items[k.item].Event)
 		s.endExpiredOn(e, now, k.seats)
 		var one inventory.Outcome
+		t.Channel = e.ChannelOfPlaces(&c.Items[k.item])
 		e.Grant(now, k.seats, &t, link, &one)
 		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: s.grantedSeats.take(len(k.seats))}
 		copy(out.Granted[i].Seats, k.seats)

@@ -52,7 +52,7 @@ type Result struct {
 
 // Count has a different meaning for each command. Callers read it through the methods below, which say for which commands.
 
-// Changed returns how many things a command changed: seats for Block and Allot, holds for Expire, dead letters for SetAside,
+// Changed returns how many things a command changed: seats and places for Block, Allot and Restrict, holds for Expire, dead letters for SetAside,
 // invitations for waitroom.Invite. It is 1 or 0 for EndPayment, and for the commands of the directory that can be retried.
 func (r *Result) Changed() int { return int(r.Count) }
 

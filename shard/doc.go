@@ -8,7 +8,8 @@
 //
 // # Shape
 //
-// A [State] has charts and events. Package inventory implements one event. Package seating has the geometry of a chart
+// A [State] has charts and events. Package inventory implements one event, and package standing the places of its
+// areas that are off general sale. Package seating has the geometry of a chart
 // and the search for its best seats. Package frame writes and reads the frames of snapshots. Package table stores
 // records in pages, and package dense indexes them by hold. Package opcode says what a command is, and package fields
 // encodes it. Package boxoffice manages events beyond their sale, and package group joins seats, box office and waiting

@@ -6,8 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Expire ends expired holds and forgets old records, at most Limit holds and pages of records. The leader proposes it
-// when NextDue has passed. Claims do not wait for it: they end the expired holds in their way themselves.
+// Expire ends expired holds and forgets old records, at most Limit holds and pages of records. It also ends blocks and
+// allotments whose time has come. The leader proposes it when NextDue has passed.
+// Claims do not wait for it: they end the expired holds in their way themselves.
 type Expire struct{ Limit uint32 }
 
 // ExpireLimit is the Limit that leaders propose. So many of the largest holds have about a million seats.

@@ -94,7 +94,7 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	h, _ := e.Hold(c.Hold)
 	r := c.record(now, h.Expires())
 	r.until = s.payableUntil(e, h, c.Grace, c.Key.Buyer() != 0)
-	r.channel = e.ChannelIn(h.Seats())
+	r.channel = e.ChannelOfHold(c.Hold)
 	n := s.newCheckout(r)
 	if s.checkouts.Get(n).try > 0 { // a failed payment leaves no result, and can be tried any number of times
 		e.Charge(now, &c.Key)

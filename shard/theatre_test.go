@@ -10,14 +10,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// standing has the areas of a theatre, with ten and with three places.
-var standing = []seating.PlanArea{{Capacity: 10}, {Capacity: 3, Category: 1}}
+// standingRoom has the areas of a theatre, with ten and with three places.
+var standingRoom = []seating.PlanArea{{Capacity: 10}, {Capacity: 3, Category: 1}}
 
 // drawTheatre returns a plan with these rows, and the seats that are not free. A seat is drawn as "." or, if
 // it is not free, "x". ":" is a seat of the second category, "a" an accessible and "c" a companion seat. "|"
 // is an aisle.
 func drawTheatre(rows []string) (s *seating.PlanSpec, gone []uint32) {
-	s = &seating.PlanSpec{Categories: 2, Sections: uint16(len(rows)), Areas: standing, FocalX: 100 + int32(len(rows[0])-1)*5, FocalY: 90}
+	s = &seating.PlanSpec{Categories: 2, Sections: uint16(len(rows)), Areas: standingRoom, FocalX: 100 + int32(len(rows[0])-1)*5, FocalY: 90}
 	for y, row := range rows {
 		for x, c := range row {
 			if c == '|' {

@@ -37,7 +37,7 @@ func (m *Model) block(now int64, c *shard.Block, out *shard.Result) {
 }
 
 // refuseBlock returns why these seats cannot be taken off sale: one is held or booked, or the list has
-// places of an area, which cannot be blocked.
+// places of an area, which only shard.Restrict takes. Package blocks tests that.
 func (e *ModelEvent) refuseBlock(now int64, seats []uint32, out *shard.Result) error {
 	if err := e.checkSeats(seats, inventory.MaxBlockSeats); err != nil {
 		return err

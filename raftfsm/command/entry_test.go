@@ -23,6 +23,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/standing"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -184,6 +185,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.UseLink{ID: "ses_a", Token: [32]byte{1}, Secret: [32]byte{2}, At: 3}},
 		{Cmd: &directory.RevokeSession{ID: "ses_a"}},
 		{Cmd: &apikey.RevokeExpiring{Keys: []apikey.Expiring{{Key: 1, Until: 2}}, At: 3}},
+		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Places: []uint32{inventory.AreaCode(3, 4)}, Label: standing.Label{Channel: "fans", Reason: "presale", Until: 5}, Hash: [16]byte{6}, Key: key}},
 	}
 }
 

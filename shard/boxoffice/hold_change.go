@@ -79,7 +79,7 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		party := o.read(event).waitlist.byHold[c.Hold]
-		o.seats.Own(event).Replace(now, c.Hold, c.Seats, c.Buyer, &out.Outcome)
+		o.seats.Own(event).Replace(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, &out.Outcome)
 		f := o.write(event)
 		f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
 		if party == 0 {

@@ -37,8 +37,7 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 		}
 		left := 0
 		if no, _, inArea := inventory.SplitCode(seat); inArea {
-			a := e.Area(int(no))
-			left = int(a.Capacity - a.Booked)
+			left = int(e.UnsoldPlaces(no))
 		}
 		for _, n := range unsold[:max(len(unsold)-left, 0)] {
 			o.resell(now, f, n)

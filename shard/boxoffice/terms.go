@@ -176,7 +176,14 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 // a channel can have prices of its own, and can end.
 type ChannelSeats struct {
 	Name  string
-	Seats []uint32 // ascending
+	Seats []uint32 // ascending; each place of an area has a code of its own, with its ordinal as the quantity
+}
+
+// AddPlaces adds the first places of an area.
+func (c *ChannelSeats) AddPlaces(area, places uint32) {
+	for ordinal := range places {
+		c.Seats = append(c.Seats, inventory.AreaCode(area, ordinal+1))
+	}
 }
 
 // channelOf returns the seats of a hold that are kept for a channel now. A claim has the key of one channel at most.
@@ -186,7 +193,12 @@ func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 	}
 	h, _ := e.Hold(hold)
 	for _, seat := range h.Seats() {
-		if _, _, inArea := inventory.SplitCode(seat); !inArea && e.Channel(seat) != "" {
+		if area, _, inArea := inventory.SplitCode(seat); inArea {
+			if places, name := e.PlacesOfChannel(hold, area); places > 0 {
+				c.Name = name
+				c.AddPlaces(area, places)
+			}
+		} else if e.Channel(seat) != "" {
 			c.Name, c.Seats = e.Channel(seat), append(c.Seats, seat)
 		}
 	}

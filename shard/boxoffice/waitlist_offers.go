@@ -64,7 +64,7 @@ func (w *Wish) items(e *inventory.Event) (items []inventory.Item) {
 	}
 	for i := range e.Areas() {
 		a := e.Area(i)
-		if a.Capacity-a.Held-a.Booked >= w.Quantity && (w.Category == 0 || w.Category == uint32(e.Plan().Areas()[i].Category)+1) {
+		if a.Free() >= w.Quantity && (w.Category == 0 || w.Category == uint32(e.Plan().Areas()[i].Category)+1) {
 			return append(items, inventory.Item{Event: e.No(), Seats: []uint32{inventory.AreaCode(uint32(i), w.Quantity)}})
 		}
 	}
@@ -82,7 +82,7 @@ func supplyOf(e *inventory.Event) supply {
 	s := supply{seats: e.Counts().Available, places: make(map[uint32]uint32)}
 	for i := range e.Areas() {
 		a, category := e.Area(i), uint32(e.Plan().Areas()[i].Category)+1
-		free := a.Capacity - a.Held - a.Booked
+		free := a.Free()
 		s.places[0], s.places[category] = max(s.places[0], free), max(s.places[category], free)
 	}
 	return s

@@ -1,6 +1,11 @@
 package inventory
 
-import "github.com/usherhq/usher/shard/seating"
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/standing"
+)
 
 // Places in a standing area have no numbers. A list of seats (of a claim, hold or booking) names them by one code for
 // each area, after all seat numbers: see AreaCode.
@@ -14,7 +19,7 @@ const (
 var _ [1<<(31-areaShift) - seating.MaxPlanAreas]struct{}
 
 // AreaCode returns the element of a list of seats that stands for quantity places
-// (1…MaxSeatsPerHold) in an area. Codes are above all seat numbers, and ascend with the areas.
+// (1…MaxSeatsPerHold, or for a block below 2²⁰) in an area. Codes are above all seat numbers, and ascend with the areas.
 func AreaCode(area, quantity uint32) uint32 { return areaBit | area<<areaShift | quantity }
 
 // SplitCode returns the area and the quantity that a code stands for; ok is false if the
@@ -23,15 +28,16 @@ func SplitCode(code uint32) (area, quantity uint32, ok bool) {
 	return code &^ areaBit >> areaShift, code & (1<<areaShift - 1), code >= areaBit
 }
 
-// area is the state of one standing area. Invariant: held + booked ≤ capacity.
+// area is the state of one standing area. Invariant: held + booked + kept ≤ capacity.
 type area struct {
 	capacity uint32
 	held     uint32
 	booked   uint32
+	kept     uint32 // derived: the free places of its lots
 	version  uint64 // the event's version at the area's last change; 0: it never changed
 }
 
-func (a *area) free() uint32 { return a.capacity - a.held - a.booked }
+func (a *area) free() uint32 { return a.capacity - a.held - a.booked - a.kept }
 
 func newAreas(p *seating.Plan) []area {
 	if p == nil || len(p.Areas()) == 0 {
@@ -47,8 +53,12 @@ func newAreas(p *seating.Plan) []area {
 // AreaInfo is a copy of an area's state.
 type AreaInfo struct {
 	Capacity, Held, Booked uint32
+	Blocked                uint32 // off general sale, and neither held nor booked: also the free places of channels
 	Version                uint64 // the event's version at the area's last change; 0: it never changed
 }
+
+// Free returns the number of places that anybody can have.
+func (a AreaInfo) Free() uint32 { return a.Capacity - a.Held - a.Booked - a.Blocked }
 
 // Areas returns the number of areas.
 func (e *Event) Areas() int { return len(e.areas) }
@@ -56,7 +66,7 @@ func (e *Event) Areas() int { return len(e.areas) }
 // Area returns the state of area i, 0 ≤ i < Areas().
 func (e *Event) Area(i int) AreaInfo {
 	a := &e.areas[i]
-	return AreaInfo{Capacity: a.capacity, Held: a.held, Booked: a.booked, Version: a.version}
+	return AreaInfo{Capacity: a.capacity, Held: a.held, Booked: a.booked, Blocked: a.kept, Version: a.version}
 }
 
 // HasSeatsLeft reports whether any seat is available or any area has a free place.
@@ -163,4 +173,127 @@ func (e *Event) checkAreas(codes []uint32) error {
 		last = int(no)
 	}
 	return nil
+}
+
+// Lots returns the places that are off general sale. The caller must not write to them.
+func (e *Event) Lots() []standing.Lot { return e.lots.All() }
+
+// UnsoldPlaces returns the places of an area that are still to be sold, to anybody or through a channel. Read-only.
+func (e *Event) UnsoldPlaces(area uint32) uint32 {
+	return e.areas[area].capacity - e.areas[area].booked - e.lots.FreeFor(area, "")
+}
+
+// RefusePlaces returns why places, given as area codes, cannot be taken off general sale, or with unblock put back, or nil. It adds the
+// areas with too few free places to out as conflicts. The caller has ended expired holds. Read-only.
+func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
+	if !slices.IsSorted(codes) {
+		return ErrBadRequest
+	}
+	switch err := e.checkAreas(codes); {
+	case err != nil || unblock:
+		return err
+	case !e.lots.HasRoomFor(len(codes)):
+		return ErrLimitExceeded
+	}
+	return e.conflicts(0, codes, 0, out)
+}
+
+// KeepPlaces takes places off general sale, and returns how many. RefusePlaces has allowed it. The label's channel exists.
+func (e *Event) KeepPlaces(codes []uint32, label standing.Label) uint32 {
+	for _, code := range codes {
+		no, n, _ := SplitCode(code)
+		e.lots.Add(no, n, label)
+		e.noteLotChange(no)
+		e.scheduleEnd(label.Until)
+	}
+	return countPeople(codes)
+}
+
+// ReleasePlaces puts places on general sale as [standing.Lots.Release] does, and returns how many.
+func (e *Event) ReleasePlaces(codes []uint32, label standing.Label) (released uint32) {
+	for _, code := range codes {
+		no, n, _ := SplitCode(code)
+		if n = e.lots.Release(no, n, label); n > 0 {
+			released += n
+			e.noteLotChange(no)
+			e.NoteFreed()
+		}
+	}
+	return released
+}
+
+// endLots puts the free places of the lots that match on general sale. Their other places follow when they come back.
+func (e *Event) endLots(match func(*standing.Lot) bool) {
+	for _, no := range e.lots.End(match) {
+		e.noteLotChange(no)
+		e.NoteFreed()
+	}
+}
+
+// noteLotChange recounts the kept places of an area, and raises the event's version by one, so that maps learn of it.
+func (e *Event) noteLotChange(no uint32) {
+	e.areas[no].kept = e.lots.Kept(no)
+	e.movePlaces(AreaCode(no, 0), Available, Available)
+}
+
+// placesFor returns the places of an area that a claim with this channel (0: none) may have.
+func (e *Event) placesFor(no uint32, channel uint8) uint32 {
+	if channel == 0 {
+		return e.areas[no].free()
+	}
+	return e.areas[no].free() + e.channelPlaces(no, channel)
+}
+
+// channelPlaces returns the free places that an area keeps for a channel.
+func (e *Event) channelPlaces(no uint32, channel uint8) uint32 {
+	if c := &e.channels[channel-1]; !c.ended() {
+		return e.lots.FreeFor(no, c.name)
+	}
+	return 0
+}
+
+// ChannelPlaces returns the free places that an area keeps for the channel with this name. Read-only.
+func (e *Event) ChannelPlaces(area uint32, channel string) uint32 {
+	if no := e.channelNamed(channel); no != 0 {
+		return e.channelPlaces(area, no)
+	}
+	return 0
+}
+
+// PlacesOfChannel returns how many places of an area a hold or its booking has from a channel, and that channel's name. Read-only.
+func (e *Event) PlacesOfChannel(hold, area uint32) (uint32, string) { return e.lots.Of(hold, area) }
+
+// takeOfChannel takes the places among the seats that a hold has just got from a channel (0: none), as far as it has some.
+func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
+	if channel == 0 || e.channels[channel-1].ended() {
+		return
+	}
+	for _, code := range placesOnly(seats) {
+		no, n, _ := SplitCode(code)
+		e.lots.Take(hold, no, n, e.channels[channel-1].name)
+		e.areas[no].kept = e.lots.Kept(no)
+	}
+}
+
+// returnToChannel is called when a hold or its booking, which had some seats, is left with others. It returns to their lots the
+// places of a channel that are no longer among them.
+func (e *Event) returnToChannel(hold uint32, had, left []uint32) {
+	for _, code := range placesOnly(had) {
+		no, _, _ := SplitCode(code)
+		e.lots.Keep(hold, no, placesIn(left, no))
+		e.areas[no].kept = e.lots.Kept(no)
+	}
+}
+
+// placesOnly returns the area codes of a list.
+func placesOnly(seats []uint32) []uint32 { return seats[len(seatsOnly(seats)):] }
+
+// placesIn returns how many places of an area a list has.
+func placesIn(seats []uint32, area uint32) uint32 {
+	for _, code := range placesOnly(seats) {
+		if no, n, _ := SplitCode(code); no == area {
+			return n
+		}
+	}
+	return 0
 }

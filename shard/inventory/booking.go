@@ -179,6 +179,10 @@ func (e *Event) Vacate(n uint32, seats []uint32) {
 			e.freeSeat(seat, p.recs[i].Hold)
 		}
 	}
+	if e.lots.Any() {
+		left, _ := Without(p.seatsOf(i), seats)
+		e.returnToChannel(p.recs[i].Hold, seats, left)
+	}
 	e.takeFromHolder(p.holder(i), seats)
 }
 

@@ -43,11 +43,17 @@ func (e *Event) channelNamed(name string) uint8 {
 
 // KeyFor returns the hash of the key that an item needs, if it may have seats of these channels without knowing their
 // keys; zero: it needs none, or no such channel helps it. A claim has only one key. For named seats it is that of the
-// first one's channel, and for a search that of the first channel with which the search finds seats. Read-only.
+// first one's channel, for places that of the first channel that has some, and for a search that of the first channel with
+// which the search finds seats. Read-only.
 func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 	for _, seat := range seatsOnly(it.Seats) {
 		if seat < e.seats && slices.Contains(names, e.KeptFor(seat)) {
 			return e.channels[e.seatChannel(seat)-1].hash
+		}
+	}
+	for _, name := range names {
+		if no := e.channelNamed(name); no != 0 && e.hasPlacesFor(it.Seats, no) {
+			return e.channels[no-1].hash
 		}
 	}
 	if !it.searches() {
@@ -70,6 +76,45 @@ func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 		}
 	}
 	return e.channels[known[0]-1].hash
+}
+
+// hasPlacesFor reports whether a channel has free places in any of the areas among the seats.
+func (e *Event) hasPlacesFor(seats []uint32, channel uint8) bool {
+	return slices.ContainsFunc(placesOnly(seats), func(code uint32) bool {
+		no, _, _ := SplitCode(code)
+		return e.channelPlaces(no, channel) > 0
+	})
+}
+
+// ChannelOfPlaces returns the Terms.Channel with which an item is granted: that of its key, if any places are off general sale.
+func (e *Event) ChannelOfPlaces(it *Item) uint8 {
+	if !e.lots.Any() {
+		return 0
+	}
+	return e.channelOf(it.Channel)
+}
+
+// ChannelOfHold returns the number of the channel whose seats or places a hold has; 0: none.
+func (e *Event) ChannelOfHold(n uint32) uint8 {
+	h, _ := e.Hold(n)
+	if no := e.ChannelIn(h.Seats()); no != 0 {
+		return no
+	}
+	for _, code := range placesOnly(h.Seats()) {
+		area, _, _ := SplitCode(code)
+		if places, name := e.lots.Of(n, area); places > 0 {
+			return e.channelNamed(name)
+		}
+	}
+	return 0
+}
+
+// KeyOf returns the hash of the key of the channel with this name; zero: there is none.
+func (e *Event) KeyOf(name string) (hash [16]byte) {
+	if no := e.channelNamed(name); no != 0 {
+		hash = e.channels[no-1].hash
+	}
+	return hash
 }
 
 // seatChannel returns the number of the channel that a seat is allotted to; 0: none.

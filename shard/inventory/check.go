@@ -14,8 +14,8 @@ func (e *Event) Check() error {
 	if what := e.eraProblem(); what != "" {
 		return errors.New(what)
 	}
-	c := checker{e: e, holdOf: make([]uint32, e.seats), areas: make([]area, len(e.areas))}
-	for _, step := range []func() error{c.holds, c.bookings, c.seats, c.keys, c.reasons, c.rules} {
+	c := checker{e: e, holdOf: make([]uint32, e.seats), areas: make([]area, len(e.areas)), places: make(map[[2]uint32]uint32)}
+	for _, step := range []func() error{c.holds, c.bookings, c.seats, c.keys, c.reasons, c.ends, c.lots, c.rules} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -30,7 +30,8 @@ func (e *Event) Check() error {
 type checker struct {
 	e      *Event
 	holdOf []uint32
-	areas  []area // places held and booked, as holds and bookings list them
+	areas  []area               // places held and booked, as holds and bookings list them
+	places map[[2]uint32]uint32 // by hold and area; only if the event has lots
 	sum    uint64
 }
 
@@ -40,6 +41,9 @@ func (c *checker) claimSeat(seat, hold uint32, st Status) error {
 			c.areas[no].held += n
 		} else {
 			c.areas[no].booked += n
+		}
+		if c.e.lots.Any() {
+			c.places[[2]uint32{hold, no}] = n
 		}
 		return nil
 	}
@@ -265,6 +269,40 @@ func (c *checker) reasons() error {
 		c.sum += reasonSum(seat, reason)
 		if seat >= c.e.seats || c.e.Status(seat) != Blocked && c.e.seatChannel(seat) == 0 && c.e.Owner(seat) == 0 {
 			return fmt.Errorf("seat %d is not blocked and was never held, but there is a reason: %s", seat, reason)
+		}
+	}
+	return nil
+}
+
+// ends accepts the same seats as reasons.
+func (c *checker) ends() error {
+	e := c.e
+	next := e.lots.NextEnd()
+	for seat, until := range e.allEnds() {
+		c.sum += untilSum(seat, until)
+		if next = min(next, until); !e.offers(seat) || e.Status(seat) != Blocked && e.Owner(seat) == 0 {
+			return fmt.Errorf("seat %d is not blocked and was never held, but its block ends at %d", seat, until)
+		}
+	}
+	if e.nextEnd > next || e.due > next {
+		return fmt.Errorf("a block ends at %d, but the event expects that at %d, and is due at %d", next, e.nextEnd, e.due)
+	}
+	return nil
+}
+
+func (c *checker) lots() error {
+	e := c.e
+	if err := e.lots.Check(len(e.areas), func(hold, area uint32) uint32 { return c.places[[2]uint32{hold, area}] }); err != nil {
+		return err
+	}
+	for _, lot := range e.lots.All() {
+		if lot.Channel != "" && !lot.Ended && e.channelNamed(lot.Channel) == 0 {
+			return fmt.Errorf("area %d keeps places for the channel %q, which has ended", lot.Area, lot.Channel)
+		}
+	}
+	for i, a := range e.areas {
+		if kept := e.lots.Kept(uint32(i)); a.kept != kept || uint64(a.held)+uint64(a.booked)+uint64(kept) > uint64(a.capacity) {
+			return fmt.Errorf("area %d is %+v, and its lots have %d free places", i, a, kept)
 		}
 	}
 	return nil

@@ -15,7 +15,7 @@ func (e *Event) Digest() uint64 {
 	} {
 		h = frame.Mix(h, v)
 	}
-	h = e.eraSum(h)
+	h = e.lots.Mix(e.eraSum(h))
 	if e.offsale != never { // without an end: the digest from before sales had one
 		h = frame.Mix(h, uint64(e.offsale)^frame.K3)
 	}
@@ -73,6 +73,13 @@ func channelSeatSum(seat uint32, no uint8) uint64 {
 
 func reasonSum(seat uint32, reason string) uint64 {
 	return frame.MixBytes(uint64(seat)^frame.K3, []byte(reason))
+}
+
+func untilSum(seat uint32, until int64) uint64 {
+	if until == 0 {
+		return 0
+	}
+	return frame.Mix(frame.Mix(uint64(seat), frame.K3), uint64(until))
 }
 
 // sum returns the digest of hold n, which is in slot i.

@@ -6,7 +6,7 @@ import (
 )
 
 // Reasons for refusing a command about an event. Other packages use these same values, so that errors.Is works at every
-// layer. A refused command changes nothing, except that it may end holds that have expired.
+// layer. A refused command changes nothing, except that it may end holds that have expired, and blocks whose time has come.
 var (
 	ErrUnknownSeat         = errors.New("usher: no such seat")
 	ErrSeatsUnavailable    = errors.New("usher: seats are not available")

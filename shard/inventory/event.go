@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/standing"
 )
 
 // Counts are the numbers of an event's seats by status. They add up to all its seats.
@@ -45,6 +46,8 @@ type Event struct {
 	bookingPages []*bookingPage
 	keys         keyTable
 	reasons      map[uint32]*reasonPage // by the number of the page of seats; clone copies the map
+	lots         standing.Lots          // the places of areas that are off general sale; clone copies them
+	nextEnd      int64                  // derived, unix ms: no block or allotment ends earlier
 	ring         []uint32               // the seat that version v changed is at v % len(ring); derived, see recordChange
 	ringFrom     uint64                 // the ring holds versions above this one
 	history      *history               // derived; shows finders whether the ring has all changes of the free seats
@@ -83,7 +86,7 @@ func New(c *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *
 	e := &Event{
 		gen: gen, no: no, id: c.ID, chart: c.Chart, epoch: c.Epoch, secret: c.Secret,
 		seats: seats, era: Era{Base: c.TokenBase}, created: now, onsale: c.OnsaleAt, offsale: orNever(c.OffsaleAt), maxKeys: c.MaxKeys,
-		meta: append([]byte(nil), c.Meta...), due: never, planSum: c.Plan, plan: plan, rules: c.Rules, limits: c.Limits, history: new(history),
+		meta: append([]byte(nil), c.Meta...), due: never, nextEnd: never, planSum: c.Plan, plan: plan, rules: c.Rules, limits: c.Limits, history: new(history),
 	}
 	e.areas, e.holders = newAreas(plan), e.countHolders()
 	if e.maxKeys == 0 {
@@ -125,6 +128,7 @@ func (e *Event) clone(gen uint64) *Event {
 	n.areas = append([]area(nil), e.areas...)
 	n.channels = append([]channel(nil), e.channels...)
 	n.reasons = maps.Clone(e.reasons)
+	n.lots = e.lots.Clone()
 	return &n
 }
 

@@ -78,7 +78,9 @@ func (e *Event) ChangeChart(c *ChartChange) {
 		if i == len(e.areas) {
 			e.areas = append(e.areas, area{})
 		}
-		e.areas[i].capacity = a.Capacity
+		to := &e.areas[i]
+		e.lots.Shrink(uint32(i), a.Capacity-to.held-to.booked) // as blocked seats can be taken out
+		to.capacity, to.kept = a.Capacity, e.lots.Kept(uint32(i))
 	}
 	e.chart, e.epoch, e.planSum, e.plan = c.Chart, c.Epoch, c.Sum, c.Plan
 	e.NoteFreed() // new seats and places are on sale

@@ -217,7 +217,7 @@ func (e *Event) holdsUsedUp() bool {
 func (e *Event) conflicts(now int64, seats []uint32, channel uint8, out *Outcome) (err error) {
 	for _, seat := range seats {
 		if no, n, ok := SplitCode(seat); ok {
-			if left := e.areas[no].free(); left < n {
+			if left := e.placesFor(no, channel); left < n {
 				out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(no, left), Status: Held})
 				err = ErrSeatsUnavailable
 			}
@@ -304,6 +304,9 @@ func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *O
 		} else {
 			e.setSeat(seat, Held, n)
 		}
+	}
+	if t.Channel != 0 {
+		e.takeOfChannel(n, seats, t.Channel)
 	}
 	e.addToHolder(t.Holder, seats)
 	e.sum += p.sum(i, n)

@@ -87,6 +87,9 @@ func (e *Event) EndHold(now int64, n uint32, end HoldState) {
 			e.freeSeat(seat, n)
 		}
 	}
+	if e.lots.Any() {
+		e.returnToChannel(n, seats, nil)
+	}
 	e.takeFromHolder(p.holder(i), seats)
 	if b := p.bundle(i); b != 0 {
 		e.ended.bundles = append(e.ended.bundles, b)
@@ -145,7 +148,7 @@ func (e *Event) MarkOffer(n uint32) {
 }
 
 // Sweep ends expired holds and forgets old holds and results, at most limit things in all, and returns how many it did.
-// It adds the number of holds that it ended to out.Count.
+// It adds the number of holds that it ended to out.Count. It also ends all blocks and allotments whose time has come.
 func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	done := e.forgetKeys(now, limit)
 	due := e.keys.due()
@@ -157,7 +160,10 @@ func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 			due = min(due, k.due)
 		}
 	}
-	e.due = due
+	if e.nextEnd <= now {
+		e.endBlocks(now)
+	}
+	e.due = min(due, e.nextEnd)
 	e.buyerSeats.trim()
 	e.keys.shares.trim()
 	return done

@@ -10,7 +10,9 @@ import (
 // The caller has checked that the seats which the booking does not have yet are available, and has ended expired holds
 // on them.
 func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
-	e.Vacate(booking, e.BookingSeats(booking))
+	had := e.BookingSeats(booking)
+	e.lots.Move(e.Booking(booking).Hold, e.lastHold+1) // the places of a channel stay with the booking
+	e.Vacate(booking, had)
 	holder := e.BookingHolder(booking)
 	e.lastHold++
 	n := e.lastHold
@@ -31,6 +33,7 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 			e.setSeat(seat, Booked, n)
 		}
 	}
+	e.returnToChannel(n, had, seats)
 	e.addToHolder(holder, seats)
 	e.KeepSeats(booking, seats)
 	e.Amend(booking, func(r *Booking) { r.Hold = n })
@@ -95,6 +98,9 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 	if kept, _ := Without(has, dropped); e.ChannelIn(kept) != 0 && e.ChannelIn(added) != 0 && e.ChannelIn(kept) != e.ChannelIn(added) {
 		return ErrTwoChannels
 	}
+	if e.mixesChannels(n, has, it.Seats, t.Channel) {
+		return ErrTwoChannels
+	}
 	if err := e.refusePart(it.Seats, out); err != nil {
 		return err
 	}
@@ -102,6 +108,25 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 		return err
 	}
 	return e.refuseNewOrphans(has, it.Seats, t, out)
+}
+
+// mixesChannels reports whether hold n, if it had the wanted seats, would take seats or places of a channel (0: none) while it keeps
+// some of another, and places are on either side.
+func (e *Event) mixesChannels(n uint32, has, wanted []uint32, channel uint8) bool {
+	if channel == 0 || !e.lots.Any() {
+		return false
+	}
+	dropped, added := Difference(has, wanted)
+	kept, _ := Without(has, dropped)
+	isOther := func(name string) bool { return name != "" && name != e.channels[channel-1].name }
+	takes := e.ChannelIn(added) != 0 || e.hasPlacesFor(added, channel)
+	return takes && slices.ContainsFunc(kept, func(code uint32) bool {
+		if no, _, inArea := SplitCode(code); inArea {
+			_, name := e.lots.Of(n, no)
+			return isOther(name)
+		}
+		return isOther(e.Channel(code))
+	})
 }
 
 // countOwnPlaces adds a hold's own places to those that are left in the areas of some conflicts.
@@ -156,8 +181,9 @@ func (e *Event) refuseNewOrphans(has, wanted []uint32, t *Terms, out *Outcome) (
 
 // Replace releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
 // old one's time of grant, expiry and flags, so it gains no time. Seats that are in both holds are never free in between.
-// RefuseReplacement has accepted the change.
-func (e *Event) Replace(now int64, n uint32, seats []uint32, buyer bool, out *Outcome) {
+// RefuseReplacement has accepted the change, with the same item.
+func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome) {
+	seats := it.Seats
 	old, _ := e.HoldInfo(n)
 	p, i := e.hold(n)
 	flags := p.flags[i]
@@ -175,6 +201,11 @@ func (e *Event) Replace(now int64, n uint32, seats []uint32, buyer bool, out *Ou
 	e.finishHold(now, n, HoldReleased, now)
 	t := Terms{TTL: old.Expires - old.HeldAt, Holder: []byte(old.Holder), Lease: old.Lease, Buyer: buyer || flags&HoldBuyer != 0}
 	e.Grant(old.HeldAt, seats, &t, 0, out)
+	if e.lots.Any() {
+		e.lots.Move(n, out.Number)
+		e.returnToChannel(out.Number, old.Seats, seats)
+		e.takeOfChannel(out.Number, beyond(seats, old.Seats), e.ChannelOfPlaces(it))
+	}
 	if flags&HoldOffer != 0 {
 		e.MarkOffer(out.Number)
 	}

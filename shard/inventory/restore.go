@@ -14,7 +14,7 @@ type PlanFinder func(sum [32]byte, seats uint32) (*seating.Plan, error)
 // Read reads event number no for writing in generation gen. The caller has already taken the event's first frame.
 // Read returns the kind of the frame after the event. After an error, which is in f.Err, it returns no event.
 func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, frame.Kind) {
-	e := &Event{gen: gen, no: no, due: never, history: new(history)}
+	e := &Event{gen: gen, no: no, due: never, nextEnd: never, history: new(history)}
 	e.readHeader(f, plans)
 	if f.Err != nil {
 		return nil, 0
@@ -33,6 +33,10 @@ func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, fra
 			e.readKeys(f)
 		case frameLimits:
 			e.readLimits(f)
+		case frameEnds:
+			e.readEnds(f)
+		case frameLots:
+			e.lots.Read(f)
 		default:
 			if e.finishRestore(f); f.Err != nil {
 				return nil, 0
@@ -336,6 +340,39 @@ func (e *Event) readLimits(f *frame.Reader) {
 	}
 }
 
+func (e *Event) readEnds(f *frame.Reader) {
+	no := f.U32()
+	f.InOrder(no)
+	for i := uint32(0); i < seatsInPage && f.Err == nil; i++ {
+		seat, until := no<<seatShift+i, f.I64()
+		if until != 0 && (until < 0 || int(no) >= len(e.seatPages) || seat >= e.seats) {
+			f.Fail("the block of seat %d ends at %d", seat, until)
+			return
+		}
+		e.setUntil(seat, until)
+	}
+	if p := e.reasons[no]; f.Err == nil && (p == nil || p.timed == 0) {
+		f.Fail("seat page %d has a frame of ends, and none in it", no)
+	}
+}
+
+// finishLots counts the places that the lots keep.
+func (e *Event) finishLots(f *frame.Reader) {
+	if err := e.lots.Check(len(e.areas), nil); err != nil {
+		f.Fail("event %s: %v", e.id, err)
+		return
+	}
+	for _, lot := range e.lots.All() {
+		a := &e.areas[lot.Area]
+		if lot.Free > a.free() {
+			f.Fail("event %s: area %d has no room for %+v", e.id, lot.Area, lot)
+			return
+		}
+		a.kept += lot.Free
+	}
+	e.scheduleEnd(e.lots.NextEnd())
+}
+
 // finishRestore checks that all frames were there, and computes what is derived.
 func (e *Event) finishRestore(f *frame.Reader) {
 	if uint64(len(e.bookingPages)) != (uint64(e.lastBooking)+bookingsInPage-1)/bookingsInPage {
@@ -348,6 +385,7 @@ func (e *Event) finishRestore(f *frame.Reader) {
 		return
 	}
 	e.finishHolds(f)
+	e.finishLots(f)
 	for i, p := range e.seatPages {
 		for j := range uint32(seatsInPage) {
 			seat := uint32(i)<<seatShift + j

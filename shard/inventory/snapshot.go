@@ -1,6 +1,9 @@
 package inventory
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -11,7 +14,9 @@ const (
 	frameHolds    frame.Kind = 5
 	frameBookings frame.Kind = 6
 	frameKeys     frame.Kind = 7
-	frameLimits   frame.Kind = 30 // last, and only if the event has HoldLimits
+	frameLimits   frame.Kind = 30  // only if the event has HoldLimits
+	frameEnds     frame.Kind = 180 // one for each page of seats in which a block or allotment has an end
+	frameLots     frame.Kind = 181 // only if places of areas are off general sale
 )
 
 // VersionHasFeed reports whether snapshots of a version contain the feed and the state of bookings' money. Package
@@ -79,6 +84,21 @@ func (e *Event) Write(f *frame.Writer) {
 		f.U32(e.limits.Life)
 		f.U32(e.limits.BuyerSeats)
 		f.End()
+	}
+	e.writeEnds(f)
+	e.lots.Write(f, frameLots)
+}
+
+func (e *Event) writeEnds(f *frame.Writer) {
+	for _, no := range slices.Sorted(maps.Keys(e.reasons)) {
+		if p := e.reasons[no]; p.timed > 0 {
+			f.Begin(frameEnds)
+			f.U32(no)
+			for _, until := range &p.until {
+				f.I64(until)
+			}
+			f.End()
+		}
 	}
 }
 

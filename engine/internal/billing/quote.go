@@ -13,13 +13,19 @@ import (
 const nextHold = math.MaxUint32
 
 // Quote returns what a hold of these seats would cost if it were made now. Those that are allotted to the named channel have its
-// prices. The Bill is nil if nothing costs anything.
-func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string) (Sale, error) {
+// prices, and so have as many places as the channel has free, or has given to the hold that is being replaced (0: none). The Bill
+// is nil if nothing costs anything.
+func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string, replaced uint32) (Sale, error) {
 	t := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
 	for _, seat := range SeatsOf(seats) {
 		if channel != "" && v.Inventory().Channel(seat) == channel {
 			t.Channel.Seats = append(t.Channel.Seats, seat)
 		}
+	}
+	for _, code := range seats[len(SeatsOf(seats)):] {
+		area, places, _ := inventory.SplitCode(code)
+		has, _ := v.Inventory().PlacesOfChannel(replaced, area)
+		t.Channel.AddPlaces(area, min(places, has+v.Inventory().ChannelPlaces(area, channel)))
 	}
 	return Compute(v.Event, seats, &t)
 }

@@ -83,7 +83,11 @@ func (p *Pricer) priceOf(t *ticket.Ticket, channel string) int64 {
 
 // channelOf returns the channel through which the booking has bought a ticket's seat, if any.
 func (p *Pricer) channelOf(t *ticket.Ticket) string {
-	if _, bought := slices.BinarySearch(p.terms.Channel.Seats, t.Seat); bought {
+	code := t.Seat
+	if ticket.Place(t.Key) == t.Seat {
+		code = t.Key // tells the places of an area apart
+	}
+	if _, bought := slices.BinarySearch(p.terms.Channel.Seats, code); bought {
 		return p.terms.Channel.Name
 	}
 	return ""

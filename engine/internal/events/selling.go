@@ -102,7 +102,7 @@ func hasSeatsLeft(ev *inventory.Event) bool {
 	left := c.Available+c.Held > 0
 	for i := range ev.Areas() {
 		a := ev.Area(i)
-		left = left || a.Booked < a.Capacity
+		left = left || a.Free()+a.Held > 0
 	}
 	return left
 }

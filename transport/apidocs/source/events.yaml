@@ -414,14 +414,21 @@ paths:
       x-right: run
       summary: Block seats
       description: |
-        For operators. Takes seats off sale, puts them back on sale, or allots them to a channel, which restricts them to buyers who
-        know its key, such as a fan club. The change is atomic: if any seat is held or booked, the response is 409
-        `seats_unavailable`.
+        For operators. Takes seats and standing places off sale, puts them back on sale, or allots them to a channel, which restricts
+        them to buyers who know its key, such as a fan club. The change is atomic: if any seat is held or booked, or an area has too
+        few places on general sale, the response is 409 `seats_unavailable`.
 
         These are the same channels as in the event's [`channels`](#channel). `allot` adds seats to a channel and sets its key.
 
         A channel's seats appear blocked to everyone else, even after one of its buyers frees them. Buyers send the key as
-        `channel_key` in their [reservation](/docs/api/reservations#hold-seats).
+        `channel_key` in their [reservation](/docs/api/reservations#hold-seats). In an area they get the channel's places first, at its
+        prices, and then places on general sale. Places add up with each request, so send an `Idempotency-Key`.
+
+        With `until`, the seats and places go on general sale by themselves, and are offered to the waiting list. What a channel's buyers
+        hold or have booked then stays theirs, and goes on general sale if it comes back. A later request for a seat replaces its reason
+        and its end.
+
+        `areas`, `until`, and `allot` without a key need cluster version 14.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -439,26 +446,28 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/BlockResult'}
               example: {event_id: 'metalist:2030-05-01:19:30', changed: 2, version: 32}
-      x-errors: [unknown_event, unknown_seat, seats_unavailable, idempotency_mismatch]
+      x-errors: [unknown_event, unknown_seat, unknown_area, seats_unavailable, idempotency_mismatch]
   /v1/events/{event_id}/blocks:
     get:
       operationId: blocks
       tags: [Events]
       x-right: read
       summary: List blocked seats
-      description: For operators. Lists blocked seats, and every channel's seats regardless of who currently has them.
+      description: For operators. Lists blocked seats and standing places, and every channel's regardless of who currently has them.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       responses:
         '200':
-          description: The seats, grouped by reason and channel.
+          description: The seats and places, grouped by reason, channel and end.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/BlockList'}
               example:
                 event_id: metalist:2030-05-01:19:30
                 version: 32
-                items: [{seat_ids: [west-1-1-9], reason: camera}, {seat_ids: [west-1-5-1, west-1-5-2], channel: fanclub}]
+                items:
+                - {seat_ids: [west-1-1-9], reason: camera}
+                - {seat_ids: [west-1-5-1, west-1-5-2], areas: [{area_id: pitch, quantity: 200, taken: 31}], channel: fanclub, until: '2030-04-24T12:00:00+02:00'}
       x-errors: [unknown_event]
   /v1/events/{event_id}/vouchers:
     get:
@@ -1029,6 +1038,7 @@ components:
               free: {type: integer, format: int64}
               held: {type: integer, format: int64}
               booked: {type: integer, format: int64}
+              blocked: {type: integer, format: int64, description: 'Places that are blocked, or free for a channel only. Absent if there are none.'}
         stale: {type: boolean, description: 'True while the node [has no leader](/docs/api/#read-consistency), absent otherwise.'}
         status: {type: string, enum: [open, cancelled, ended], description: '`ended` means that the event started at least 24 h ago and its sale is over.'}
         cancelled_at: {type: string, format: date-time}
@@ -1123,20 +1133,32 @@ components:
         free: {type: integer, format: int64}
         held: {type: integer, format: int64}
         booked: {type: integer, format: int64}
+        blocked: {type: integer, format: int64, description: 'Places that are blocked, or free for a channel only. Absent if there are none.'}
         version: {type: integer, format: int64, description: 'The same as for a [seat](#seat).'}
     BlockRequest:
       type: object
       additionalProperties: false
-      required: [action, seat_ids]
+      required: [action]
       properties:
         action:
           type: string
           enum: [block, unblock, allot]
           description: '`block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.'
-        seat_ids: {type: array, maxItems: 20000, items: {type: string}}
+        seat_ids: {type: array, maxItems: 20000, items: {type: string}, description: 'Required unless there are `areas`.'}
+        areas:
+          type: array
+          description: '`block` and `allot` take these places from general sale. `unblock` returns up to so many: those of `channel`, or without it blocked ones, and first those with this `reason` and `until`.'
+          items:
+            type: object
+            additionalProperties: false
+            required: [area_id, quantity]
+            properties:
+              area_id: {type: string}
+              quantity: {type: integer, format: int64, minimum: 1, maximum: 1000000}
         reason: {type: string, description: 'A note for operators, at most 255 bytes.'}
+        until: {type: string, description: 'When the block or allotment ends: a future time with an offset, or without one in the event''s time zone. By default it does not end.'}
         channel: {type: string, description: 'With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels.'}
-        channel_key: {type: string, minLength: 8, maxLength: 128, description: 'With `allot`: the key that buyers must send, in printable ASCII. A new key for an existing channel replaces the old one. The log stores only its hash.'}
+        channel_key: {type: string, minLength: 8, maxLength: 128, description: 'With `allot`: the key that buyers must send, in printable ASCII. It is required for a new channel, and replaces the key of an existing one. The log stores only its hash.'}
     BlockResult:
       type: object
       required: [event_id, changed, version]
@@ -1157,8 +1179,18 @@ components:
             required: [seat_ids]
             properties:
               seat_ids: {type: array, items: {type: string}}
+              areas:
+                type: array
+                items:
+                  type: object
+                  required: [area_id, quantity, taken]
+                  properties:
+                    area_id: {type: string}
+                    quantity: {type: integer, format: int64}
+                    taken: {type: integer, format: int64, description: 'How many of these places the channel''s buyers hold or have booked.'}
               reason: {type: string}
               channel: {type: string}
+              until: {type: string, format: date-time, description: 'When they go on general sale, with the offset of the event''s time zone.'}
     HeatReport:
       type: object
       required: [event_id, half_life_seconds, attempts, won, lost, viewers, chance, sections, seats]

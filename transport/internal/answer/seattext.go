@@ -77,6 +77,7 @@ type areaText struct {
 	Free     int     `json:"free"`
 	Held     int     `json:"held"`
 	Booked   int     `json:"booked"`
+	Blocked  int     `json:"blocked,omitempty"`
 	Version  *uint64 `json:"version,omitempty"`
 }
 
@@ -84,7 +85,7 @@ func areasOf(m *engine.SeatMap) []areaText {
 	list := make([]areaText, len(m.Areas))
 	for i, a := range m.Areas {
 		c := m.Chart.Areas()[i]
-		list[i] = areaText{a.AreaID, c.Name, c.Category, a.Capacity, a.Free, a.Held, a.Booked, nil}
+		list[i] = areaText{a.AreaID, c.Name, c.Category, a.Capacity, a.Free, a.Held, a.Booked, a.Blocked, nil}
 		if m.AreaVersions != nil {
 			list[i].Version = &m.AreaVersions[i]
 		}

@@ -3,6 +3,7 @@ package api
 import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -18,21 +19,30 @@ func (a *API) blockRoutes() []Route {
 	}
 }
 
-// readBlock reads which seats to block, to unblock, or to give to a channel.
+// readBlock reads which seats and places to block, to unblock, or to give to a channel.
 func readBlock(c *Request) engine.BlockRequest {
 	body := c.BodyOf(request.MaxList)
 	action := body.Text("action")
 	r := engine.BlockRequest{
 		EventID:        c.Path("event_id"),
-		SeatIDs:        body.Texts("seat_ids"),
+		Until:          body.OptionalText("until"),
 		Unblock:        action == "unblock",
 		Reason:         body.TextOrEmpty("reason"),
 		IdempotencyKey: c.IdempotencyKey(),
 	}
-	switch action {
-	case "allot":
-		r.Channel, r.ChannelKey = body.Text("channel"), body.Text("channel_key")
-	case "block", "unblock":
+	r.Areas = request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
+		return engine.AreaRequest{AreaID: o.Text("area_id"), Quantity: int(o.Integer("quantity", 1, chart.MaxCapacity))}
+	})
+	if len(r.Areas) == 0 || body.Has("seat_ids") {
+		r.SeatIDs = body.Texts("seat_ids")
+	}
+	switch {
+	case action == "allot":
+		r.Channel, r.ChannelKey = body.Text("channel"), body.OptionalText("channel_key")
+	case action == "unblock" && len(r.Areas) > 0:
+		r.Channel = body.OptionalText("channel")
+		body.Forbid("is for action allot only", "channel_key")
+	case action == "block", action == "unblock":
 		body.Forbid("is for action allot only", "channel", "channel_key")
 	default:
 		body.Refuse("action", `must be "block", "unblock" or "allot"`)

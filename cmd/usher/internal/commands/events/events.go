@@ -15,6 +15,9 @@ type EventCmd struct {
 	Show             eventShowCmd        `cmd:"" help:"Show an event: status, seats, prices, and the progress of refunds."`
 	Change           eventChangeCmd      `cmd:"" help:"Change an event's settings, such as prices or its date."`
 	Chart            eventChartCmd       `cmd:"" help:"Switch an event to another chart, to add, remove or rename seats."`
+	Block            eventBlockCmd       `cmd:"" help:"Take seats and standing places off general sale, or keep them for a channel."`
+	Unblock          eventUnblockCmd     `cmd:"" help:"Put blocked seats and standing places, or those of a channel, on general sale."`
+	Blocks           eventBlocksCmd      `cmd:"" help:"List the seats and standing places that are not on general sale."`
 	Vouchers         eventVouchersCmd    `cmd:"" help:"List an event's vouchers, and how often each was used."`
 	AddVouchers      addVouchersCmd      `cmd:"" help:"Add vouchers to an event, from a file or with generated codes."`
 	WithdrawVouchers withdrawVouchersCmd `cmd:"" help:"Withdraw vouchers of an event. Holds and bookings keep their discounts."`

@@ -72,7 +72,11 @@ func printEvent(t *term.Term, e *engine.Event) {
 	t.Field("chart", e.ChartID)
 	t.Field("seats", fmt.Sprintf("%d booked, %d held, %d blocked, %d free", e.Seats.Booked, e.Seats.Held, e.Seats.Blocked, e.Seats.Available))
 	for _, a := range e.Areas {
-		t.Field("area", fmt.Sprintf("%s: %d booked, %d held, %d free", a.AreaID, a.Booked, a.Held, a.Free))
+		blocked := ""
+		if a.Blocked > 0 {
+			blocked = fmt.Sprintf("%d blocked, ", a.Blocked)
+		}
+		t.Field("area", fmt.Sprintf("%s: %d booked, %d held, %s%d free", a.AreaID, a.Booked, a.Held, blocked, a.Free))
 	}
 	printPriceList(t, e)
 }

@@ -1,0 +1,57 @@
+package engine_test
+
+import (
+	"bytes"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+)
+
+func inPit(places int) []engine.AreaRequest {
+	return []engine.AreaRequest{{AreaID: "pit", Quantity: places}}
+}
+
+func TestBlocksEndAfterARestartAndARestore(t *testing.T) {
+	t.Parallel()
+	ctx, clock := t.Context(), enginetest.NewClock(time.Now())
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock}
+	e, ids := openHouse(t, cfg, engine.EventSpec{})
+	until := clock.Now().Add(time.Hour).Format(time.RFC3339)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Areas: inPit(5), Until: until}))(t)
+	noError(t, enginetest.Snapshot(e))
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), Until: until, Channel: "fans", ChannelKey: "open sesame"}))(t)
+	var backup bytes.Buffer
+	noError(t, e.Backup(ctx, &backup))
+	wantBlocked := func(what string, e *engine.Engine, seats, places int) {
+		t.Helper()
+		enginetest.Drain(t, e)
+		if ev := must(e.Event(ctx, ids[0]))(t); ev.Seats.Blocked != seats || ev.Areas[0].Blocked != places || ev.Areas[0].Free != 20-places {
+			t.Errorf("%s: %+v and %+v, want %d seats and %d places blocked", what, ev.Seats, ev.Areas[0], seats, places)
+		}
+		noError(t, enginetest.Check(e))
+	}
+
+	e = reopen(t, e, cfg)
+	wantBlocked("restarted", e, 1, 8)
+	clock.Advance(time.Hour)
+	wantBlocked("at the end", e, 0, 0)
+
+	noError(t, e.Close())
+	cfg.Dir = filepath.Join(t.TempDir(), "restored")
+	must(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), cfg.Dir, engine.RestoreOptions{}))(t)
+	e = start(t, cfg)
+	clock.Advance(time.Hour) // log time goes on from the backup's
+	wantBlocked("restored after the end", e, 0, 0)
+}
+
+func TestChannelsOfATokenOpenPlaces(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{})
+	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Channel: "press", ChannelKey: "extra extra"}))(t)
+	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], Areas: inPit(20), Channel: "fans", ChannelKey: "open sesame"}))(t)
+	_ = refused(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(1), Channels: []string{"press"}}, engine.ErrSeatsUnavailable)
+	claim(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(2), Channels: []string{"press", "fans"}})
+}
