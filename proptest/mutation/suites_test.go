@@ -34,6 +34,7 @@ var suites = []suite{
 	{name: "checkout", seeds: "40000"},
 	{name: "venues", tests: "^TestVenuesFromSeeds$"},
 	{name: "features", tests: "^TestFeaturesFromSeeds$", env: "USHER_PROPTEST_SEEDS=200"},
+	{name: "blocks", tests: "^TestBlocksFromSeeds$"},
 	{name: "claims", tests: "^Test(ClaimsAgainstModel|LostClaimsStayOutOfTheLog)$"},
 }
 
