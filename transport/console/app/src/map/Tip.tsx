@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Target } from '../../../../web/static/map/steering.js';
+import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
 import type { House } from './house';
 import { kindLabel } from './Legend';
@@ -22,7 +23,7 @@ function linesOf(house: House, { seat, section, area }: Target, timeZone?: strin
   const category = chart.categories[chart.category[seat]].label;
   if (!live) return [seatLabel(chart, seat), category];
   const block = house.blockOf(seat);
-  return [seatLabel(chart, seat), `${category} · ${kindLabel(house.kindOf(seat))}`, block?.channel && t('Channel {name}', { name: block.channel }), block?.reason];
+  return [seatLabel(chart, seat), `${category} · ${kindLabel(house.kindOf(seat))}`, block?.channel && t('Channel {name}', { name: block.channel }), block?.reason, block?.until && t('Until {time}', { time: formatDateTime(block.until, timeZone) })];
 }
 
 /** Describes what is under the pointer. */

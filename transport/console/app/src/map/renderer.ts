@@ -128,7 +128,7 @@ export class Renderer extends SeatMap {
     this.readLook();
     // All tiles at once, or the map would be a patchwork of both themes for some frames.
     const { view, dpr } = this;
-    for (let more = this.tiles.pitch > 0; more; ) ({ more } = this.tiles.show({ view, goal: view, dpr, moving: false, zooming: false, until: Infinity }));
+    for (let more = this.tiles.pitch > 0; more; ) ({ more } = this.tiles.show({ view, goal: view, dpr: dpr!, moving: false, zooming: false, until: Infinity }));
   }
 
   select(seats: ReadonlySet<number>): void {
@@ -136,9 +136,14 @@ export class Renderer extends SeatMap {
     this.repaint();
   }
 
+  /** Returns the seat at a point on the screen, or −1. */
+  seatAt([x, y]: Point): number {
+    return this.floor.layout.hit(this.view.toWorld(x, y), this.view.scale).seat;
+  }
+
   /** Returns the seats of the shown floor inside a polygon on the screen. */
   seatsWithin(outline: Point[]): number[] {
-    const points = outline.map(([x, y]): Point => Object.values(this.view.toWorld(x, y)) as Point);
+    const points = outline.map(([x, y]) => this.view.toWorld(x, y)).map(({ x, y }): Point => [x, y]);
     const [xs, ys] = [points.map(([x]) => x), points.map(([, y]) => y)];
     const inside: number[] = [];
     this.floor.layout.grid.runs({ left: Math.min(...xs), top: Math.min(...ys), right: Math.max(...xs), bottom: Math.max(...ys) }, (items: Int32Array, from: number, to: number) => {
