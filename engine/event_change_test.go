@@ -188,7 +188,7 @@ func TestChannelsChangeTogether(t *testing.T) {
 	mustChange(t, e, id, func(s *engine.EventSpec) {
 		s.Channels["a"], s.Channels["b"] = engine.Channel{Key: "key of b", SeatIDs: []string{"A-2"}}, engine.Channel{Key: "key of a", SeatIDs: []string{"A-1"}}
 	})
-	wantBlocks(t, e, id, "[{[A-1]  b} {[A-2]  a}]")
+	wantBlocks(t, e, id, "[{[A-1] []  b <nil>} {[A-2] []  a <nil>}]")
 	hold(t, e, id, "A-5")
 	_, err := change(t, e, id, func(s *engine.EventSpec) {
 		s.Name, s.Channels = "x", map[string]engine.Channel{"c": {Key: "key of c", SeatIDs: []string{"A-4", "A-5"}}}
@@ -197,7 +197,7 @@ func TestChannelsChangeTogether(t *testing.T) {
 	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-5" {
 		t.Errorf("a held seat for a channel: %v", err)
 	}
-	wantBlocks(t, e, id, "[{[A-1]  b} {[A-2]  a}]")
+	wantBlocks(t, e, id, "[{[A-1] []  b <nil>} {[A-2] []  a <nil>}]")
 
 	// A section leaves out what is sold, blocked or of another channel.
 	must(e.Block(t.Context(), engine.BlockRequest{EventID: id, SeatIDs: []string{"A-6"}}))(t)

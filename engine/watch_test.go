@@ -332,7 +332,7 @@ func TestBlocks(t *testing.T) {
 	}
 	claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-3"}, ChannelKey: "12345678"})
 	list := must(e.Blocks(ctx, ids[0]))(t)
-	if got := fmt.Sprint(list.Items); got != "[{[A-1 A-9] camera } {[A-2]  } {[A-3 A-4] camera club}]" || list.Version != 6 {
+	if got := fmt.Sprint(list.Items); got != "[{[A-1 A-9] [] camera  <nil>} {[A-2] []   <nil>} {[A-3 A-4] [] camera club <nil>}]" || list.Version != 6 {
 		t.Errorf("got %s at %d", got, list.Version)
 	}
 	taken := engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-5"}, Channel: "press", ChannelKey: "12345678"}
