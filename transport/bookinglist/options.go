@@ -82,6 +82,9 @@ type List struct {
 	Problems []chart.Problem // lines that could not be read; their bookings are omitted
 	Warnings []chart.Problem // what was left out, and how ambiguities were resolved
 	Columns  []Column        // in the order of the file
+	Samples  [][]string      // the first few different values of each column
+	Sheet    string          // the sheet that was read; empty for text
+	Sheets   []string        // all sheets of the workbook
 }
 
 // Column says how a column was read.

@@ -17,7 +17,8 @@ import (
 )
 
 // Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported. If the
-// file is the reason, it is an *UnclearError, and the list has only Columns, if the file has a header.
+// file is the reason, it is an *UnclearError, and the list has only the sheets and the columns, if the file is a table. Without a
+// header that is understood, the columns are those of the row that looks most like one.
 func Read(data []byte, o Options) (*List, error) { return ReadContext(context.Background(), data, o) }
 
 // maxProblems is how many lines may be unreadable. A file with more is not a list of bookings.
@@ -32,7 +33,7 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	if s.Header.Number == 0 {
 		s.Ask(1, "column", "", "no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price. If the order has another name, use %s",
 			sheet.Flag("column", "HEADER", "order_reference"))
-		return nil, s.Err()
+		return describe(s.Likely(o.Columns)), s.Err()
 	}
 	r := &reader{
 		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: sheet.Keyed(o.Statuses), products: sheet.Keyed(o.Products), eventIDs: sheet.Keyed(o.Performances),
@@ -43,16 +44,25 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
-	list := &List{Columns: make([]Column, len(s.Columns))}
-	for at, c := range s.Columns {
-		list.Columns[at] = Column{Header: clip(c.Header, maxValue), Field: s.Use(at), Example: clip(c.First, maxKey)}
-	}
+	list := describe(s)
 	if err := s.Err(); err != nil {
 		return list, err
 	}
 	list.Bookings, list.Problems = r.result()
 	list.Warnings = s.Warnings
 	return list, nil
+}
+
+// describe returns a list that only says how a sheet is read.
+func describe(s *sheet.Sheet) *List {
+	list := &List{Sheet: s.Sheet, Sheets: s.Sheets, Columns: make([]Column, len(s.Columns)), Samples: s.Samples()}
+	for at, c := range s.Columns {
+		list.Columns[at] = Column{Header: clip(c.Header, maxValue), Field: s.Use(at), Example: clip(c.First, maxKey)}
+		for i, cell := range list.Samples[at] {
+			list.Samples[at][i] = clip(cell, maxKey)
+		}
+	}
+	return list
 }
 
 type reader struct {

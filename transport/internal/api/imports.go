@@ -141,6 +141,9 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 			q.Refuse("timezone", "must be a time zone such as Europe/Berlin")
 		}
 	}
+	if r.dryRun {
+		c.SkipAudit() // a person who maps columns sends many
+	}
 	c.IdempotencyKey() // checked, but not used: the order references make an import safe to retry
 	if o.EventID != "" {
 		c.Deny(scope.CheckEvents(c.Caller.Identity, o.EventID))
@@ -161,7 +164,10 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	r.List, err = bookinglist.ReadContext(c.Context(), data, o)
 	if p := uploads.Unclear(err); p != nil {
 		if err = p; r.List != nil {
-			p.Extra["columns"] = r.Columns
+			p.Extra["columns"] = columnsOf(r.List)
+			if r.Sheet != "" {
+				p.Extra["sheet"], p.Extra["sheets"] = r.Sheet, r.Sheets
+			}
 		}
 	} else if errors.Is(err, bookinglist.ErrTooLong) {
 		err = &problem.Problem{Kind: problem.TooLarge, Detail: err.Error() + "; usher bookings import has no such limit"}
@@ -181,10 +187,25 @@ func fileInScope(c *Request, r bookingFile) error {
 
 // importedFile says how a file was read, and what became of its bookings.
 type importedFile struct {
-	Columns  []bookinglist.Column `json:"columns"`
-	Warnings []chart.Problem      `json:"warnings"`
-	Problems []chart.Problem      `json:"problems"`
-	Items    []importedLine       `json:"items"`
+	Sheet    string          `json:"sheet,omitempty"`
+	Sheets   []string        `json:"sheets,omitempty"`
+	Columns  []fileColumn    `json:"columns"`
+	Warnings []chart.Problem `json:"warnings"`
+	Problems []chart.Problem `json:"problems"`
+	Items    []importedLine  `json:"items"`
+}
+
+type fileColumn struct {
+	bookinglist.Column
+	Samples []string `json:"samples,omitempty"`
+}
+
+func columnsOf(list *bookinglist.List) []fileColumn {
+	columns := make([]fileColumn, len(list.Columns))
+	for i, c := range list.Columns {
+		columns[i] = fileColumn{c, list.Samples[i]}
+	}
+	return columns
 }
 
 // importedLine is the result for a booking in a file, with enough of the booking for a preview.
@@ -198,7 +219,7 @@ type importedLine struct {
 }
 
 func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
-	out := &importedFile{r.Columns, answer.NeverNull(r.Warnings), answer.NeverNull(r.Problems), make([]importedLine, 0, len(r.Bookings))}
+	out := &importedFile{r.Sheet, r.Sheets, columnsOf(r.List), answer.NeverNull(r.Warnings), answer.NeverNull(r.Problems), make([]importedLine, 0, len(r.Bookings))}
 	for some := range slices.Chunk(r.Bookings, engine.MaxImport) {
 		call := engine.ImportRequest{DryRun: r.dryRun, Items: make([]engine.ImportItem, len(some))}
 		for i := range some {

@@ -33,24 +33,31 @@ func readWorkbook(data []byte, o Options, b *budget) (*Table, error) {
 	if len(sheets) == 0 {
 		return nil, checkRefused("workbook", "has no sheet")
 	}
-	var visible, hidden []unread
+	var visible, hidden, named []unread
+	var names []string
 	for _, s := range sheets {
 		if len(s.name) > maxName {
 			s.name = strings.ToValidUTF8(s.name[:maxName], "") + "…"
 		}
-		switch {
-		case o.Sheet != "" && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
-			return choose([]unread{s}, o)
+		switch names = append(names, s.name); {
+		case o.Sheet != "" && named == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
+			named = []unread{s}
 		case s.hidden:
 			hidden = append(hidden, s)
 		default:
 			visible = append(visible, s)
 		}
 	}
-	if sheets = append(visible, hidden...); o.Sheet != "" {
+	if sheets = append(visible, hidden...); named != nil {
+		sheets = named
+	} else if o.Sheet != "" {
 		return nil, checkRefused("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
 	}
-	return choose(sheets, o)
+	t, err := choose(sheets, o)
+	if err == nil {
+		t.Sheets = names
+	}
+	return t, err
 }
 
 // choose reads the first sheet that has a header, or with Options.Compare the best. If none has one, it returns the first.

@@ -34,6 +34,7 @@ type Table struct {
 	Header   Row             // the row that names most columns, the first of several; zero if none does
 	Warnings []chart.Problem // what was uncertain in reading it
 	Others   []*Table        // with Options.Compare, the other sheets that have a header
+	Sheets   []string        // the names of all sheets of the workbook
 	Date1904 bool            // the workbook counts days from 1904, not from 1900
 	ctx      context.Context
 	rows     func(yield func(Row) bool)
