@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/payments"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/search"
 	"github.com/usherhq/usher/engine/internal/tickets"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/ledger"
@@ -224,10 +225,11 @@ type BookingChange struct {
 	Metadata       map[string]any    // a field with the value nil is removed
 	NoMetadata     bool              // remove all existing metadata first
 	IdempotencyKey string
+	IfRevision     string `json:"-"` // as in CancelRequest. The tag keeps it out of the fingerprint
 }
 
 // ChangeBooking updates a booking's order details. The feed then shows the booking as changed. Errors:
-// ErrUnknownBooking, *InvalidError, idempotency errors, and consensus errors.
+// ErrUnknownBooking, ErrBookingChanged, *InvalidError, idempotency errors, and consensus errors.
 func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
@@ -249,7 +251,7 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 	if err != nil {
 		return Booking{}, err
 	}
-	return commit(ctx, txn.Op[Booking]{
+	return commit(ctx, ifRevision(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			nameable, err := tickets.Nameable(ctx, ref, n)
@@ -269,7 +271,7 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 			b.Version = res.Version
 			return b, err
 		},
-	})
+	}, n, r.IfRevision))
 }
 
 // seatsToName returns the places of a hold that can have names, by event.
@@ -337,13 +339,21 @@ type BookingQuery struct {
 	Name           string // one or more words from the buyer's name, or from one of the names on tickets
 	Metadata       string // KEY:VALUE of a metadata entry
 
+	// Search is what staff type or scan: a booking's id or code, a ticket, with EventID a seat, or parts of the names, the e-mail
+	// address and the order number. Exact matches come first, and it implies Newest. Without EventID, archived events are searched
+	// only for exact matches and for whole words of names.
+	Search string
+	// Newest lists the newest bookings first, over all events. It and Search can be combined only with EventID, HolderID, Status
+	// and Owed.
+	Newest bool
+
 	After string // BookingPage.Next of the previous page of the same query
 	Limit int    // 1…1000; 0 means 100
 
 	Scope *access.Identity // list only what this caller may see; see InScope
 }
 
-// BookingPage is one page of bookings, by event, oldest first.
+// BookingPage is one page of bookings, by event, oldest first, unless the query has Search or Newest.
 type BookingPage struct {
 	Items []Booking `json:"items"`
 	Next  string    `json:"next,omitempty"` // empty on the last page
@@ -362,7 +372,7 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 	if err := e.checkReady(ctx, err); err != nil {
 		return BookingPage{}, err
 	}
-	page, err := records.Bookings(ctx, e.catalog, query, func(r records.Ref) (b Booking, ok bool, err error) {
+	read := func(r records.Ref) (b Booking, ok bool, err error) {
 		whole, err := records.WholeBooking(ctx, r)
 		if err == nil {
 			reader := txn.AsIs // the scan has waited for this group
@@ -375,12 +385,23 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 			return b, false, nil // the first event's group has lost it, or does not know it yet
 		}
 		return b, q.selects(&b), err
-	})
+	}
+	var page records.Page[Booking]
+	if q.searches() {
+		page, err = search.Bookings(ctx, e.catalog, e.access, search.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed}, read)
+	} else {
+		page, err = records.Bookings(ctx, e.catalog, query, read)
+	}
 	if err != nil {
 		return BookingPage{}, err
 	}
 	return BookingPage(page), nil
 }
+
+// maxSearch is the most bytes of BookingQuery.Search. A signed ticket fits.
+const maxSearch = 2048
+
+func (q *BookingQuery) searches() bool { return q.Search != "" || q.Newest }
 
 // check validates the query, and converts it for the scan.
 func (q *BookingQuery) check() (out records.BookingQuery, err error) {
@@ -390,7 +411,12 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	if q.SeatID != "" && (q.EventID == "" || q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != "") {
 		return out, input.Invalid("seat_id", "requires event_id, and cannot be combined with code, order_reference, email, name or metadata")
 	}
-	if q.EventID+q.HolderID+q.Code+q.OrderReference+q.Email+q.Name+q.Metadata == "" {
+	switch {
+	case len(q.Search) > maxSearch:
+		return out, input.Invalid("q", "must be at most %d bytes", maxSearch)
+	case q.searches() && q.Code+q.SeatID+q.OrderReference+q.Email+q.Name+q.Metadata != "":
+		return out, input.Invalid("q", "and sort can be combined only with event_id, holder_id, status and owed")
+	case !q.searches() && q.EventID+q.HolderID+q.Code+q.OrderReference+q.Email+q.Name+q.Metadata == "":
 		return out, input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
 	}
 	if q.HolderID != "" {

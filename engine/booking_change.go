@@ -3,6 +3,9 @@ package engine
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,13 +13,16 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/changes"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/tickets"
+	"github.com/usherhq/usher/engine/internal/timeline"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm"
@@ -41,6 +47,9 @@ type CancelRequest struct {
 	// refunds what is kept.
 	Keep    *Money
 	KeepAll bool
+	// IfRevision is the Booking.Revision that the caller has seen. If the booking has another one, nothing is changed, and the error
+	// is ErrBookingChanged. Empty: any.
+	IfRevision string
 }
 
 // CancelBooking cancels a booking or some of its tickets: the seats become available again, and their price is refunded.
@@ -51,7 +60,7 @@ type CancelRequest struct {
 // ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
 // freed, its outcome is OutcomeApplied.
 func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
-	named := &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
+	named := r.selection()
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
 	if err != nil {
 		return Booking{}, err
@@ -68,7 +77,7 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 	}
 	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
 	op.Fields, op.NumberedFields = named.fields(keep...)
-	change := &changes.Request{Action: boxoffice.ActionCancel, Booking: n, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll}
+	change := r.change(n)
 	op.ReadBack = func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 		e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
 		return e.afterChange(ctx, ref, change, res.Version)
@@ -84,7 +93,119 @@ func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, e
 			return err
 		})
 	}
-	return commit(ctx, op)
+	return commit(ctx, ifRevision(ctx, op, n, r.IfRevision))
+}
+
+func (r *CancelRequest) selection() *selection {
+	return &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
+}
+
+func (r *CancelRequest) change(booking uint32) *changes.Request {
+	return &changes.Request{Action: boxoffice.ActionCancel, Booking: booking, IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll}
+}
+
+// PreviewCancel returns what CancelBooking would refund and keep, and changes nothing. Errors: as CancelBooking, and read errors.
+func (e *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Preview, error) {
+	named := r.selection()
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	if err != nil {
+		return ledger.Preview{}, err
+	}
+	change := r.change(n)
+	if !named.isEmpty() {
+		return previewChange(ctx, e, ref, change, named.into(change))
+	}
+	p, err := changes.PreviewWhole(ctx, ref, change)
+	if err == nil {
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, n, r.IfRevision) })
+	}
+	return p, err
+}
+
+// previewChange is changeTickets without the commit.
+func previewChange(ctx context.Context, e *Engine, ref *catalog.Event, r *changes.Request, prepare func(*catalog.Event) error) (p ledger.Preview, err error) {
+	r.Buyer = buyerOf(identityFrom(ctx)) != ""
+	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
+		return p, err
+	}
+	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
+		if prepare != nil {
+			err = prepare(ref)
+		}
+		var rejected shard.Result
+		if err == nil {
+			p, err = txn.Get(ctx, ref, func(v txn.View) (ledger.Preview, error) {
+				plan, err := planIn(v, r, inventory.Key{})
+				if ref = v.Event; err != nil {
+					return ledger.Preview{}, err
+				}
+				rejected.Err = v.Office.RefuseChange(v.Now, &plan.ChangeTickets, &rejected)
+				return changes.Preview(v, plan)
+			})
+		}
+		if err == nil && rejected.Err != nil {
+			err = rejection(ref, &rejected, nil)
+		}
+		return cmp.Or(checkRevision(ctx, ref, r.Booking, r.IfRevision), err)
+	})
+	if err != nil {
+		return ledger.Preview{}, err
+	}
+	return p, nil
+}
+
+// Revision identifies what staff decide on: the booking's status, tickets, check-ins, order details and sums. The progress of a
+// capture or a refund does not change it. It is for a booking that BookingByID has returned: see CancelRequest.IfRevision.
+func (b *Booking) Revision() string {
+	decisive := []any{b.BookingID, b.Status, b.OrderDetails}
+	for _, t := range b.Tickets {
+		decisive = append(decisive, t.TicketID, t.Price, t.CheckedInAt != nil)
+	}
+	if l := b.Ledger; l != nil {
+		decisive = append(decisive, l.Paid, l.Refunded, l.Kept, l.ChargedBack, l.ForResale)
+	}
+	text, _ := json.Marshal(decisive) // the engine returns nothing that JSON lacks
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:8])
+}
+
+// ifRevision returns an operation that fails unless a booking has a revision; empty: any. A retry still gets its first response.
+//
+// The check follows the command's plan. So a change of the tickets either comes before the check, or makes the log reject the plan.
+func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
+	if plan := op.Command; revision != "" {
+		op.Optimistic = true
+		op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd, err := plan(ref, key)
+			return cmd, cmp.Or(checkRevision(ctx, ref, booking, revision), err)
+		}
+	}
+	return op
+}
+
+func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revision string) error {
+	if revision == "" {
+		return nil
+	}
+	b, err := readBooking(ctx, ref, booking, txn.AsIs, false)
+	if err == nil && b.Revision() != revision {
+		return fmt.Errorf("%w since it was read", ErrBookingChanged)
+	}
+	return err
+}
+
+// BookingHistory returns what has happened to a booking, as far as its records tell. They have no changes of its order details, and
+// no moves or cancellations of tickets that moved no money: only the audit log has those. Errors: ErrUnknownBooking, ErrForbidden for
+// a buyer, read errors.
+func (e *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
+	if buyerOf(identityFrom(ctx)) != "" {
+		return history.History{}, fmt.Errorf("%w: a history names staff", ErrForbidden)
+	}
+	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return history.History{}, err
+	}
+	return timeline.Of(ctx, ref, n)
 }
 
 // ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them, except
@@ -172,7 +293,18 @@ func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, pr
 		}
 		return e.planChange(ctx, ref, r, key)
 	}
-	return commit(ctx, op)
+	return commit(ctx, ifRevision(ctx, op, r.Booking, r.IfRevision))
+}
+
+// planIn is changes.Plan with the engine's errors.
+func planIn(v txn.View, r *changes.Request, key inventory.Key) (*changes.Planned, error) {
+	plan, err := changes.Plan(v, r, key)
+	if missing, broken := errors.AsType[*pricing.Missing](err); broken {
+		return nil, &TicketsMissingError{v.ID, missing.Type, missing.Rule}
+	} else if errors.Is(err, ErrEventCancelled) {
+		return nil, &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
+	}
+	return plan, err
 }
 
 // planChange returns the command for a change, once it is known that its payment can be made.
@@ -181,14 +313,8 @@ func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *changes.
 	var rejected shard.Result
 	plan, err := txn.Get(ctx, ref, func(v txn.View) (*changes.Planned, error) {
 		ref = v.Event
-		plan, err := changes.Plan(v, r, key)
-		missing, broken := errors.AsType[*pricing.Missing](err)
-		switch {
-		case broken:
-			err = &TicketsMissingError{v.ID, missing.Type, missing.Rule}
-		case errors.Is(err, ErrEventCancelled):
-			err = &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
-		case err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0:
+		plan, err := planIn(v, r, key)
+		if err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
 			rejected.Err = v.Office.RefuseChange(v.Now, &plan.ChangeTickets, &rejected)
 		}
 		return plan, err

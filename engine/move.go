@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/changes"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -49,7 +50,25 @@ type MoveRequest struct {
 	// TicketTypes has the new types of tickets, by old seat_id or by ticket_id. The empty type means none.
 	TicketTypes map[string]string
 	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
-	Override bool
+	Override   bool
+	IfRevision string // as in CancelRequest
+}
+
+func (r *MoveRequest) change(booking uint32) *changes.Request {
+	return &changes.Request{
+		Action: boxoffice.ActionExchange, Booking: booking, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
+		Areas: convert(r.Areas, func(a AreaMove) changes.AreaMove { return changes.AreaMove(a) }),
+	}
+}
+
+// PreviewMove returns what MoveBooking would charge or refund, and changes nothing. It ignores the request's payment, and keeps no
+// seats. Errors: as MoveBooking, but none about payments, and read errors.
+func (e *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Preview, error) {
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
+	if err != nil {
+		return ledger.Preview{}, err
+	}
+	return previewChange(ctx, e, ref, r.change(n), nil)
 }
 
 // AreaMove moves places of a booking from one area to another.
@@ -77,11 +96,8 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 	if err != nil {
 		return Booking{}, err
 	}
-	change := &changes.Request{
-		Action: boxoffice.ActionExchange, Booking: n, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
-		Areas:   convert(r.Areas, func(a AreaMove) changes.AreaMove { return changes.AreaMove(a) }),
-		Payment: boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()},
-	}
+	change := r.change(n)
+	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	if r.PaymentMethod != "" {
 		if change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
 			return Booking{}, err

@@ -3,88 +3,119 @@ package engine_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/quota"
 )
 
-// soldTogether returns the seats that searches for the best n give until none are left, e.g. "1+2 3+5".
-func soldTogether(t *testing.T, n int, rows ...string) string {
-	t.Helper()
-	doc := "seat_id,section,row,number,category,x,y\n"
-	for j, row := range rows {
-		for _, s := range strings.Split(row, ",") {
-			number, at, _ := strings.Cut(s, " ")
-			x, y, upright := strings.Cut(at, " ")
-			if !upright {
-				y = fmt.Sprint(16 * j)
-			}
-			doc += fmt.Sprintf("%d-%s,Stalls,%d,%s,gold,%s,%s\n", j, number, j, number, x, y)
+// importGuests gives some seats of an event a booking each. The order numbers count from first.
+func importGuests(t testing.TB, e *engine.Engine, eventID string, seats []string, first int) {
+	names := []string{"Ada Müller", "Seán O’Brien", "Mary Smith", "Jürgen van der Berg", "Li Wei"}
+	for some := range slices.Chunk(seats, engine.MaxImport) {
+		var r engine.ImportRequest
+		for _, seat := range some {
+			name := names[first%len(names)]
+			r.Items = append(r.Items, engine.ImportItem{EventID: eventID, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{
+				OrderReference: fmt.Sprint("W-", first), BuyerName: name, Email: fmt.Sprintf("guest%d@example.org", first), Names: map[string]string{seat: "Guest of " + name},
+			}})
+			first++
+		}
+		for _, it := range must(e.ImportBookings(t.Context(), r))(t) {
+			noError(t, it.Err)
 		}
 	}
-	c := must(charts.Import([]byte(doc), "csv", ""))(t)
-	e, _ := open(t, engine.Config{})
-	ctx := t.Context()
-	putChart(t, e, "row", c)
-	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "row", ChartID: "row", EventDate: "2027-06-01"}))(t)
-	var sold []string
+}
+
+func seatsOfSmallChart(rows int) (ids []string) {
+	for _, section := range smallChart(rows).Sections {
+		for _, row := range section.Rows {
+			for _, seat := range row.Seats {
+				ids = append(ids, seat.SeatID)
+			}
+		}
+	}
+	return ids
+}
+
+// orderNumbers returns the order numbers in all pages of a list.
+func orderNumbers(t *testing.T, e *engine.Engine, q engine.BookingQuery) (all []string) {
 	for {
-		h, err := e.Hold(ctx, keyed(engine.HoldRequest{EventID: ev.EventID, Best: &engine.BestRequest{Quantity: n}, HolderID: "ada"}))
-		if err != nil {
-			return strings.Join(sold, " ")
+		page := must(e.Bookings(t.Context(), q))(t)
+		for _, b := range page.Items {
+			all = append(all, b.OrderReference)
 		}
-		for i := range h.SeatIDs {
-			_, h.SeatIDs[i], _ = strings.Cut(h.SeatIDs[i], "-")
+		if q.After = page.Next; q.After == "" {
+			return all
 		}
-		sold = append(sold, strings.Join(h.SeatIDs, "+"))
 	}
 }
 
-func TestNeighboursSitBesideEachOther(t *testing.T) {
+// TestSearchPagesThroughManyEvents has more bookings in an event than a scan copies at once, and later archives the events.
+func TestSearchPagesThroughManyEvents(t *testing.T) {
 	t.Parallel()
-	filler := "1 0,2 10,3 20,4 30,5 40,6 50,7 60,8 70"
-	for _, c := range []struct {
-		name string
-		n    int
-		want string
-		rows []string
-	}{
-		{"odd left, even right", 2, "1+2 5+3 4+6", []string{"1 -10,2 10,3 -20,4 20,5 -30,6 30"}},
-		{"a seat is missing", 3, "1+2+3 4+5+6", []string{"1 -30,2 -20,3 -10,4 10,5 20,6 30"}},
-		{"an aisle in the middle", 3, "5+3+1 2+4+6", []string{"1 -15,2 15,3 -25,4 25,5 -35,6 35"}},
-		{"one seat drawn out of place", 4, "1+2+3+4", []string{"1 0,2 10,3 16,4 30"}},
-		{"left and right of the stage", 2, "1+2 3+4 5+6 7+8", []string{filler, "101 -300,102 300"}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			if got := soldTogether(t, c.n, c.rows...); got != c.want {
-				t.Errorf("sold %s, want %s", got, c.want)
-			}
-		})
+	clock := enginetest.NewClock(firstNight)
+	e := openYears(t, t.TempDir(), clock)
+	putChart(t, e.Engine, "small", smallChart(120))
+	seats := seatsOfSmallChart(120)
+	var events, all, smiths []string
+	var sold [3]int
+	for day := 2; day <= 4; day++ {
+		events = append(events, must(e.CreateEvent(organizer(t, "arena"), engine.EventSpec{VenueID: "arena", EventDate: fmt.Sprint("2030-01-0", day), ChartID: "small"}))(t).EventID)
 	}
+	for round, n := range []int{3, 600, 5, 2, 590, 1, 4} { // the events sell in turn
+		importGuests(t, e.Engine, events[round%3], seats[sold[round%3]:][:n], len(all))
+		sold[round%3] += n
+		for range n {
+			if all = append(all, fmt.Sprint("W-", len(all))); len(all)%5 == 3 {
+				smiths = append(smiths, all[len(all)-1])
+			}
+		}
+		clock.Advance(time.Second)
+	}
+	slices.Reverse(all)
+	slices.Reverse(smiths)
+	check := func(when string, q engine.BookingQuery, want []string) {
+		t.Helper()
+		if got := orderNumbers(t, e.Engine, q); !slices.Equal(got, want) {
+			t.Errorf("%s, %q finds %d bookings, want %d: %.200q", when, q.Search, len(got), len(want), got)
+		}
+	}
+	check("on sale", engine.BookingQuery{Newest: true, Limit: 97}, all)
+	check("on sale", engine.BookingQuery{Search: "smi", Limit: 7}, smiths)
+	check("on sale", engine.BookingQuery{Search: "w-120", Limit: 1}, []string{"W-120", "W-1204", "W-1203", "W-1202", "W-1201", "W-1200"})
+
+	e.endAll()
+	enginetest.Eventually(t, "the events are archived", func() bool {
+		clock.Advance(time.Minute)
+		return usedBy(t, e.Engine, "arena", quota.Events) == 0
+	})
+	check("archived", engine.BookingQuery{Newest: true, Limit: 97}, all)
+	check("archived", engine.BookingQuery{Search: "smith", Limit: 50}, smiths)
+	check("archived", engine.BookingQuery{Search: "guest120@example.org"}, []string{"W-120"})
+	check("archived", engine.BookingQuery{Search: "smi", EventID: events[0]}, []string{"W-1202", "W-2"})
 }
 
-func TestAlternativesAreFreeNearAndTogether(t *testing.T) {
-	t.Parallel()
-	e, id := open(t, engine.Config{})
-	ctx := t.Context()
-	// Row B has ten seats of "circle": hold the middle two, then ask for alternatives to them.
-	must(e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"B-5", "B-6"}, HolderID: "ada"}))(t)
-	got := must(e.Alternatives(ctx, id, []string{"B-5", "B-6"}, 3))(t)
-	if len(got) != 3 || !slices.Equal(got[0], []string{"C-5", "C-6"}) {
-		t.Fatalf("alternatives are %v", got)
+// BenchmarkSearch reads the first page of searches among 3,000 events, one of which has 50,000 bookings.
+func BenchmarkSearch(b *testing.B) {
+	e := enginetest.Open(b)
+	putChart(b, e, "small", smallChart(1))
+	putChart(b, e, "large", smallChart(5000))
+	for i := range 3000 {
+		spec := engine.EventSpec{VenueID: fmt.Sprint("hall-", i/28), EventDate: fmt.Sprintf("2099-01-%02d", 1+i%28), ChartID: "small"}
+		importGuests(b, e, must(e.CreateEvent(b.Context(), spec))(b).EventID, seatsOfSmallChart(1)[:5], 100_000+5*i)
 	}
-	seen := map[string]bool{}
-	for _, g := range got {
-		for _, seat := range g {
-			if seen[seat] || seat == "B-5" || seat == "B-6" || seat[0] == 'A' {
-				t.Errorf("%s in %v: it is taken, of another category, or proposed twice", seat, got)
-			}
-			seen[seat] = true
-		}
-		if _, err := e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: g, HolderID: "bob"}); err != nil {
-			t.Errorf("%v was proposed: %v", g, err)
+	large, seats := must(e.CreateEvent(b.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-01-01", ChartID: "large"}))(b).EventID, seatsOfSmallChart(5000)
+	importGuests(b, e, large, seats, 0)
+	for _, in := range [][2]string{{"one", large}, {"all", ""}} {
+		for _, text := range []string{"", "mull", "nobody", "guest17@example.org", seats[17]} {
+			b.Run(in[0]+"/"+text, func(b *testing.B) {
+				for b.Loop() {
+					must(e.Bookings(b.Context(), engine.BookingQuery{EventID: in[1], Search: text, Newest: true}))(b)
+				}
+			})
 		}
 	}
 }

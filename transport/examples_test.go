@@ -58,6 +58,7 @@ func (h *testServer) tryExample(method, path, rest string) {
 		ids := []string{"hold_7f3k", id, `"fencing_token": 7`, fmt.Sprintf(`"fencing_token": %v`, hold.at("fencing_token")), "token=7", fmt.Sprint("token=", hold.at("fencing_token"))}
 		if strings.Contains(example, "book_9x2m") {
 			booking := h.post("/v1/bookings", `{"hold_id":"`+id+`","payment":{"method":"sandbox"}}`).is(201)
+			defer h.delete(booking.location()) // a preview's response does not name it
 			ids = append(ids, "book_9x2m", booking.str("booking_id"))
 		}
 		real := strings.NewReplacer(ids...)
@@ -73,7 +74,7 @@ func (h *testServer) tryExample(method, path, rest string) {
 	}
 	if id := a.str("booking_id"); id != "" {
 		h.delete("/v1/bookings/" + id).is(200)
-	} else if strings.Contains(body, "west-1-1-1") && path != "/v1/quotes" {
+	} else if strings.Contains(body, "west-1-1-1") && path != "/v1/quotes" && !strings.HasSuffix(path, "/preview") {
 		h.delete(fmt.Sprint("/v1/reservations/", a.at("hold_id"))).is(204)
 	}
 }

@@ -20,6 +20,8 @@ import (
 type Request struct {
 	Action  boxoffice.Action
 	Booking uint32
+	// IfRevision is as in engine.CancelRequest. The engine checks it, not Plan.
+	IfRevision string
 
 	// These name the tickets of all actions but an exchange. If none is named, all are meant.
 	Places    []uint32 // seats, and numbers of places in areas, as in shard.Hold

@@ -148,6 +148,16 @@ tags:
     With `override`, staff can make a change that would be rejected. The response's `warnings` then name the rules that the booking
     breaks. `override` has no effect with a buyer's token.
 
+    ## Conditional changes
+
+    [Reading a booking](#read-a-booking) returns its `revision`. Send that as `if_revision` with a cancellation, a move, their previews or
+    an update of the order details. If the booking's status, tickets, check-ins, order details or sums have changed since, nothing is
+    changed, and the response is 409 [`booking_changed`](/docs/api/errors#booking_changed). The progress of a payment or a refund does not
+    count. A retry with the same `Idempotency-Key` still gets its first response.
+
+    The check and the change are atomic against other changes of the tickets, if the request is a move or names tickets. Otherwise the
+    check comes just before the change, so two requests that are in flight together can both pass it.
+
     ## The ledger
 
     A booking's `ledger` lists each payment and refund with its amount, time, method and seller, and adds them up. It is part of the
@@ -217,6 +227,22 @@ tags:
     - One code says nothing about the next. Still, a code is no credential: it finds only bookings that the caller may list, and admits nobody.
     - Codes are unique within an event. Among a million bookings of many events, the chance that any two share a code is a few percent,
       and the search then returns both.
+
+    ## Searching
+
+    `GET /v1/bookings?q=` is for the search box of a box office. It first returns the bookings that the text names exactly, and then those
+    that contain it, each newest first.
+
+    | `q` | finds |
+    |---|---|
+    | A `booking_id`, a [code](#booking-codes), an order number or an e-mail address | That booking, or those bookings |
+    | A `ticket_id`, or the text of a ticket's QR code | Its booking, also if the ticket has ended |
+    | With `event_id`: a `seat_id`, or a row and a number, such as `A3` or `Stalls, row A, seat 3` | The booking that has the seat |
+    | Words or parts of words, such as `mull ada` | Bookings that have each of them in a name, the e-mail address or the order number, in [any spelling](/docs/reference/times-and-names#names) |
+
+    Without `event_id`, past events that the server has moved to its archive are searched only for exact matches and for whole words
+    of names. A booking that was made more than a day after its event's `offsale_at` is sorted as if it had been made then, and an imported one by
+    the time of its import.
 
     ## Booking ownership
 
@@ -301,6 +327,9 @@ paths:
         You can also search by [`code`](#booking-codes), `order_reference`, `email`, `name` or a `metadata` entry. Results are in the order in which these
         values were set, and matching ignores case and spaces. At least one filter is required, and all filters must match.
 
+        For staff, `q` [searches by one text](#searching), and `sort=newest` lists the newest bookings first. Neither needs another filter.
+        They can be combined with `event_id`, `holder_id`, `status` and `owed` only.
+
         JSON is paginated. The other formats stream all bookings. Beyond the caller's [share of streams](/docs/reference/limits#shared-budgets), requests get 503
         [`overloaded`](/docs/api/errors#overloaded). If a stream cannot be completed, the connection is aborted. Bookings made while
         a list is streaming may be missing from it.
@@ -360,6 +389,14 @@ paths:
         description: 'A key and a value, separated by a colon.'
         schema: {type: string, minLength: 3}
         example: 'crm_id:12'
+      - name: q
+        in: query
+        description: 'A [search](#searching) for a name, an e-mail address, a code, a ticket or a seat. At most 2,048 bytes.'
+        schema: {type: string, minLength: 1}
+      - name: sort
+        in: query
+        description: '`newest` sorts by the time of sale, over all events. `q` implies it.'
+        schema: {type: string, enum: [newest]}
       - name: status
         in: query
         schema: {type: string, enum: [booked, cancelled]}
@@ -450,8 +487,8 @@ paths:
         file: CSV, .xlsx or .ods, with at most 32 MiB and 120,000 tickets. `usher bookings import` has the same options as flags.
 
         If a column or a value could change the bookings and is not understood, nothing is stored. The response is then a 400 with
-        `questions` and `columns`. Answer the questions with the parameters below, and send the file again. With `dry_run`, the
-        response is a preview.
+        `questions` and `columns`. If no header is understood, these are the columns of the row that looks most like one. Answer the questions with the parameters below, and send the file again. With `dry_run`, the
+        response is a preview, and nothing is recorded in the audit log.
       parameters:
       - {name: event_id, in: query, description: The event for lines that do not name one by its id., schema: {type: string}, example: 'metalist:2030-05-01:19:30'}
       - {name: dry_run, in: query, description: Validates the bookings without importing them., schema: {type: boolean, default: false}}
@@ -540,7 +577,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Booking'}
-      x-errors: [unknown_booking, idempotency_mismatch]
+      x-errors: [unknown_booking, booking_changed, idempotency_mismatch]
     delete:
       operationId: cancelAll
       tags: [Bookings]
@@ -574,6 +611,33 @@ paths:
                 cancelled_at: '2026-12-24T10:40:00Z'
                 version: 65
       x-errors: [unknown_booking, idempotency_mismatch]
+  /v1/bookings/{booking_id}/history:
+    get:
+      operationId: bookingHistory
+      tags: [Bookings]
+      x-right: read
+      summary: Read a booking's history
+      description: |
+        Returns what has happened to a booking, oldest first. Sales, refunds, payouts, resales, check-ins and disputes come from the
+        booking's own records. Who did it and why comes from the [audit log](/docs/operations/security#audit-log), and so do changes of the
+        order details, earlier reissues, and moves and cancellations of tickets that moved no money. These are missing once the log has
+        dropped their entries, and a retried one can appear twice. Check-ins that were undone are left out.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The history.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BookingHistory'}
+              example:
+                booking_id: book_9x2m
+                event_id: 'metalist:2030-05-01:19:30'
+                items:
+                - {type: booked, at: '2026-12-24T10:02:11Z', by: shop, method: sandbox, paid: {amount: 24000, currency: EUR}}
+                ended: []
+      x-errors: [unknown_booking]
   /v1/bookings/{booking_id}/reissue:
     post:
       operationId: reissueTickets
@@ -663,7 +727,35 @@ paths:
                 status: booked
                 booked_at: '2026-12-24T10:02:11Z'
                 version: 64
-      x-errors: [unknown_booking, unknown_seat, unknown_area, ticket_ended, refund_too_high, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, ticket_ended, booking_changed, refund_too_high, idempotency_mismatch]
+  /v1/bookings/{booking_id}/cancel/preview:
+    post:
+      operationId: previewCancel
+      tags: [Bookings]
+      x-right: run
+      summary: Preview a cancellation
+      description: |
+        Takes the request of a [cancellation](#cancel-some-seats), and returns what it would refund and keep. Nothing is changed, and
+        nothing is recorded in the audit log. To keep the fees, send the preview's `fees` as the cancellation's `keep`.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/OfHolder'}
+      - {$ref: '#/components/parameters/Holder'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CancelRequest'}
+            example: {seat_ids: [west-1-1-2]}
+      responses:
+        '200':
+          description: The money of the cancellation.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangePreview'}
+              example: {currency: EUR, due: 0, refund: 12000, kept: 0, fees: 0}
+      x-errors: [unknown_booking, unknown_seat, unknown_area, ticket_ended, booking_changed, refund_too_high]
   /v1/bookings/{booking_id}/payout:
     post:
       operationId: payOut
@@ -825,6 +917,34 @@ paths:
       - unknown_seat
       - unknown_area
       - idempotency_mismatch
+  /v1/bookings/{booking_id}/move/preview:
+    post:
+      operationId: previewMove
+      tags: [Bookings]
+      x-right: run
+      summary: Preview a move
+      description: |
+        Takes the request of a [move](#move-a-booking-to-other-seats), and returns what it would charge or refund. It ignores `payment`.
+        Nothing is changed, no seat is held, and nothing is recorded in the audit log.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/OfHolder'}
+      - {$ref: '#/components/parameters/Holder'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/MoveRequest'}
+            example: {seats: {west-1-1-1: west-1-4-7}}
+      responses:
+        '200':
+          description: The money of the move.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangePreview'}
+              example: {currency: EUR, due: 0, refund: 0, kept: 0, fees: 0}
+      x-errors: [payment_in_progress, seats_unavailable, booking_changed, ticket_ended, event_cancelled, unknown_booking, unknown_seat, unknown_area]
 components:
   parameters:
     BookingID:
@@ -877,6 +997,7 @@ components:
         email: {oneOf: [{type: string, maxLength: 254}, {type: 'null'}]}
         buyer_name: {oneOf: [{type: string, maxLength: 128}, {type: 'null'}]}
         metadata: {oneOf: [{type: object, additionalProperties: true}, {type: 'null'}]}
+        if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
     ImportRequest:
       type: object
       additionalProperties: false
@@ -925,10 +1046,13 @@ components:
         header: {type: string}
         field: {type: string, description: 'One of the [fields](/docs/reference/booking-files#columns), `metadata` or `ignore`.'}
         example: {type: string, description: 'The column''s first value.'}
+        samples: {type: array, items: {type: string}, description: Up to three different values from its first lines.}
     ImportedFile:
       type: object
       required: [columns, warnings, problems, items]
       properties:
+        sheet: {type: string, description: 'For a workbook: the sheet that was read.'}
+        sheets: {type: array, items: {type: string}, description: 'For a workbook: all its sheets.'}
         columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}}
         warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out, such as cancelled lines and totals.'}
         problems: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Lines that could not be read. Their orders are not in `items`.'}
@@ -1023,6 +1147,7 @@ components:
         booked_at: {type: string, format: date-time}
         cancelled_at: {type: string, format: date-time, description: When the booking was fully cancelled.}
         version: {type: integer, format: int64, description: 'The event''s version after this change. Absent in reads.'}
+        revision: {type: string, description: 'For [conditional changes](#conditional-changes). Only when a single booking is read.'}
         imported: {type: boolean, description: 'The booking was [imported](#import-bookings) from another system.'}
         to_return: {$ref: '#/components/schemas/Money', description: 'What is [owed](#the-ledger) to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.'}
         disputes: {type: array, items: {$ref: '#/components/schemas/Dispute'}, description: 'The chargebacks of the booking''s payments, if any.'}
@@ -1082,6 +1207,49 @@ components:
         paid_out_at: {type: string, format: date-time, description: 'When a [payout](#record-a-payout) was recorded, or an operator [resolved the refund manually](/docs/operations/payments#resolve-a-payment-manually).'}
         paid_out_by: {type: string}
         paid_out_with: {type: string, enum: [cash, card], description: 'How the refund was paid out, if the payout says so. Otherwise it was by `method`.'}
+    ChangePreview:
+      type: object
+      description: 'What a change would add to a booking''s [ledger](#the-ledger). Amounts are in minor units of `currency`.'
+      required: [due, refund, kept, fees]
+      properties:
+        currency: {type: string, description: Absent if nothing has a price.}
+        due: {type: integer, format: int64, description: What the buyer would have to pay.}
+        refund: {type: integer, format: int64}
+        kept: {type: integer, format: int64}
+        fees: {type: integer, format: int64, description: 'For a cancellation: the part of `refund` and `kept` that was paid as fees. Fees per booking count if the booking would end.'}
+    BookingHistory:
+      type: object
+      required: [booking_id, event_id, items, ended]
+      properties:
+        booking_id: {type: string}
+        event_id: {$ref: '#/components/schemas/EventID'}
+        items: {type: array, items: {$ref: '#/components/schemas/HistoryItem'}, description: Oldest first.}
+        ended: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'The places of the tickets that were cancelled or resold, or are for resale.'}
+    HistoryItem:
+      type: object
+      required: [type, at]
+      properties:
+        type:
+          type: string
+          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, listed, withdrawn, resold, checked_in, disputed, dispute_won, dispute_lost, event_cancelled]
+          description: '`changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale.'
+        at: {type: string, format: date-time}
+        by: {type: string, description: 'A seller, or the name of a key or a person.'}
+        reason: {type: string, description: 'The `Usher-Reason` of the call, or the reason for a dispute or for the event''s cancellation.'}
+        door: {type: string, description: Of a check-in.}
+        places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a check-in: the places that its tickets have now.'}
+        method: {type: string, description: 'The payment method that the amounts are about, if it is only one.'}
+        paid: {$ref: '#/components/schemas/Money'}
+        refunded: {$ref: '#/components/schemas/Money', description: 'For `paid_out`: what was handed over.'}
+        kept: {$ref: '#/components/schemas/Money'}
+        disputed: {$ref: '#/components/schemas/Money'}
+    HistoryPlace:
+      type: object
+      required: [event_id]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        seat_id: {type: string}
+        area_id: {type: string}
     PayoutRequest:
       type: object
       additionalProperties: false
@@ -1104,6 +1272,7 @@ components:
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
         override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole.'}
+        if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.'}
         seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
@@ -1162,6 +1331,7 @@ components:
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: 'The number of places per area. With `ticket_types`, the rest are tickets without a type.'}
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: More tickets to select.}
         override: {type: boolean, default: false, description: 'For staff: allows a change that breaks [a rule](/docs/api/bookings#changing-tickets).'}
+        if_revision: {type: string, minLength: 1, description: 'For a cancellation: the `revision` that the booking [must have](/docs/api/bookings#conditional-changes).'}
         keep: {$ref: '#/components/schemas/Money', description: 'For a cancellation: how much of the refund to keep, such as a cancellation fee.'}
         refund: {type: boolean, default: true, description: 'For a cancellation: `false` keeps all of the refund.'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'An alternative to the query parameter.'}

@@ -364,6 +364,8 @@ components:
               option: {type: string, description: 'The parameter that answers it, such as `column` or `status`. Absent if the file must be changed.'}
               key: {type: string, description: 'The header or value that this parameter must map.'}
         columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions` about a file of bookings: how its columns were read.'}
+        sheet: {type: string, description: 'With `columns`, for a workbook: the sheet that was read.'}
+        sheets: {type: array, items: {type: string}, description: 'With `sheet`: all sheets of the workbook.'}
         problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is truncated.'}
         id: {type: string, description: 'With status 500: the [request id](/docs/api/#request-ids), under which the server''s log has the details.'}
         check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: the challenge to solve.'}

@@ -22,7 +22,7 @@ func (a *API) bookingRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller)), a.book, bookReply),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, parts.AsIs).Costly(),
-		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, bookingReply),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, e.BookingByID, revisionReply),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, payOut, bookingReply).If(payOut != nil),
@@ -30,6 +30,14 @@ func (a *API) bookingRoutes() []Route {
 }
 
 func bookingReply(b engine.Booking) Response { return parts.OK(answer.Booking(b)) }
+
+// revisionReply is bookingReply with what a conditional change needs.
+func revisionReply(b engine.Booking) Response {
+	return parts.OK(struct {
+		engine.Booking
+		Revision string `json:"revision"`
+	}{answer.Booking(b), b.Revision()})
+}
 
 func holdToBook(c *Request, r engine.BookRequest) error { return scope.HoldByID(c, r.HoldID) }
 
@@ -123,6 +131,7 @@ func readCancelAll(c *Request) engine.CancelRequest {
 func readCancel(c *Request) engine.CancelRequest {
 	s, body := readSelection(c)
 	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, TicketIDs: s.TicketIDs, Tickets: s.Tickets, Override: s.Override, IdempotencyKey: s.IdempotencyKey}
+	r.IfRevision = body.OptionalText("if_revision")
 	if r.Keep, r.KeepAll = optionalMoney(body, "keep"), !body.Flag("refund", true); r.Keep != nil && r.KeepAll {
 		body.Refuse("keep", "cannot be used if refund is false")
 	}

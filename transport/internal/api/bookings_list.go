@@ -31,13 +31,19 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 		Name:           q.Text("name"),
 		Metadata:       q.Text("metadata"),
 		Owed:           q.Flag("owed"),
+		Search:         q.Text("q"),
+	}
+	if sort := q.Text("sort"); sort == "newest" {
+		query.Newest = true
+	} else if sort != "" {
+		q.Refuse("sort", "must be newest")
 	}
 	query.After, query.Limit = q.Page()
 	if query.Status != "" && !slices.Contains(bookingStates, query.Status) {
 		q.Refuse("status", fmt.Sprintf("%q is not one of %s", query.Status, request.Joined(bookingStates)))
 	}
-	if valid && cmp.Or(query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
-		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name and metadata: one of them is required")
+	if valid && !query.Newest && cmp.Or(query.Search, query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
+		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name, metadata, q and sort: one of them is required")
 	}
 	format := readFormat(c, answer.TypeJSON, answer.TypeNDJSON, answer.TypeCSV, answer.TypeXLSX)
 	media, entries := format.Media, q.Flag("ledger")

@@ -27,9 +27,21 @@ func (a *API) moveRoutes() []Route {
 		return moved{answer.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 	}
 	reissue := backend.Method(a.Engine, "ReissueTickets", a.Engine.Core.ReissueTickets)
+	previewMove := backend.Method(a.Engine, "PreviewMove", a.Engine.Core.PreviewMove)
+	previewCancel := backend.Method(a.Engine, "PreviewCancel", a.Engine.Core.PreviewCancel)
 	return []Route{
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, scope.Booking, unaudited(readMove), previewMove, parts.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), previewCancel, parts.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, scope.Booking, readMove, move, movedReply).If(moveBooking != nil),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, reissue, bookingReply),
+	}
+}
+
+// unaudited reads a preview of a change, which is left out of the audit log even if the change would override a rule.
+func unaudited[In any](read func(*Request) In) func(*Request) In {
+	return func(c *Request) In {
+		defer c.SkipAudit()
+		return read(c)
 	}
 }
 
@@ -40,7 +52,7 @@ func readMove(c *Request) engine.MoveRequest {
 	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
-	r.Seller = body.OptionalText("seller")
+	r.Seller, r.IfRevision = body.OptionalText("seller"), body.OptionalText("if_revision")
 	if body.Has("payment") {
 		r.PaymentOptions = body.Raw("payment")
 		r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")

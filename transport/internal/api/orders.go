@@ -96,6 +96,7 @@ func readOrderChange(c *Request) engine.BookingChange {
 	r.OrderReference, r.Email, r.BuyerName = textChange(body, "order_reference"), textChange(body, "email"), textChange(body, "buyer_name")
 	r.Names, r.NoNames = readNames(body)
 	r.Metadata, r.NoMetadata = readMetadata(body)
+	r.IfRevision = body.OptionalText("if_revision")
 	return r
 }
 

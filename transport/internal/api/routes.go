@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/counter"
+	"github.com/usherhq/usher/transport/internal/api/histories"
 	"github.com/usherhq/usher/transport/internal/api/reports"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/ops"
@@ -24,8 +25,8 @@ func New(c Config) *API {
 	}
 	a.routes = slices.DeleteFunc(slices.Concat(
 		a.chartRoutes(), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
-		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
 		reports.Routes(a.Engine, a.download),
+		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), histories.Routes(a.Engine), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
 		counter.Routes(a.Engine),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),

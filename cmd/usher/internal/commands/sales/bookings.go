@@ -22,6 +22,7 @@ type BookingsCmd struct {
 	List     bookingsListCmd     `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
 	Show     bookingsShowCmd     `cmd:"" help:"Show a booking: order, payment and tickets."`
 	Change   bookingsChangeCmd   `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
+	History  bookingsHistoryCmd  `cmd:"" help:"Show what has happened to a booking, by whom and why."`
 	Move     bookingsMoveCmd     `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
 	Reissue  bookingsReissueCmd  `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
 	Cancel   bookingsCancelCmd   `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
@@ -135,6 +136,8 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 type bookingsListCmd struct {
+	Search string `env:"-" placeholder:"TEXT" help:"Search by a part of a name, an e-mail address or an order number, by a code or a ticket, or with --event by a seat."`
+	Newest bool   `env:"-" help:"List the newest bookings first."`
 	Code   string `env:"-" placeholder:"CODE" help:"The booking with this code, e.g. 7K3QM-X9TD4. Case, spaces and dashes do not matter."`
 	Event  string `placeholder:"ID" help:"Bookings of this event."`
 	Seat   string `env:"-" placeholder:"ID" help:"With --event: the booking that has this seat now."`
@@ -150,8 +153,8 @@ type bookingsListCmd struct {
 
 // Run prints a page of the bookings that match all flags.
 func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
-	if c.Code+c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field == "" {
-		return errors.New("a filter is required: --code, --event, --holder, --order, --email, --name or --field")
+	if c.Code+c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field+c.Search == "" && !c.Newest {
+		return errors.New("a filter is required: --code, --event, --holder, --order, --email, --name or --field, or else --search or --newest")
 	}
 	field := c.Field
 	if field != "" {
@@ -163,7 +166,10 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	filters := client.Query{
 		"event_id": c.Event, "holder_id": c.Holder, "order_reference": c.Order, "email": c.Email, "name": c.Name, "metadata": field, "status": c.Status,
-		"owed": client.Flag(c.Owed), "code": c.Code, "seat_id": c.Seat,
+		"owed": client.Flag(c.Owed), "code": c.Code, "seat_id": c.Seat, "q": c.Search,
+	}
+	if c.Newest {
+		filters["sort"] = "newest"
 	}
 	return client.Show(ctx, t, c, c.Page("/v1/bookings", filters), printBookings)
 }
@@ -229,6 +235,7 @@ type bookingsCancelCmd struct {
 	someSeats
 	Keep     string `xor:"keep" env:"-" placeholder:"AMOUNT" help:"Keep this much of the refund, e.g. 5.00EUR as a cancellation fee."`
 	NoRefund bool   `xor:"keep" env:"-" help:"Keep all of the money."`
+	dryRunFlag
 	client.WriteFlags
 }
 
@@ -243,6 +250,9 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	if c.NoRefund {
 		body["refund"] = false
+	}
+	if c.DryRun {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel/preview", body), printPreview)
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
 }

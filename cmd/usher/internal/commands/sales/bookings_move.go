@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
 )
 
 // bookingsMoveCmd gives tickets other seats or types with POST /v1/bookings/{booking_id}/move.
@@ -17,6 +18,7 @@ type bookingsMoveCmd struct {
 	TicketType []string `env:"-" sep:"none" placeholder:"SEAT=TYPE" help:"The new type of a seat's ticket, or of a ticket (tkt_…), e.g. A-1=child. A-1= removes it. Repeatable."`
 	overrideFlag
 	paymentFlags
+	dryRunFlag
 	client.WriteFlags
 }
 
@@ -40,7 +42,26 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.addPayment(body); err != nil {
 		return err
 	}
+	if c.DryRun {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move/preview", body), printPreview)
+	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
+}
+
+type dryRunFlag struct {
+	DryRun bool `env:"-" help:"Only show what would be charged, refunded and kept."`
+}
+
+func printPreview(t *term.Term, p *ledger.Preview) {
+	t.Line("nothing was changed")
+	for _, sum := range []struct {
+		name   string
+		amount int64
+	}{{"due", p.Due}, {"refund", p.Refund}, {"kept", p.Kept}, {"of it fees", p.Fees}} {
+		if sum.amount > 0 {
+			t.Field(sum.name, engine.Money{Amount: sum.amount, Currency: p.Currency}.String())
+		}
+	}
 }
 
 type bookingsReissueCmd struct {

@@ -1,0 +1,65 @@
+// Package history has the types of a booking's history. See engine.Engine.BookingHistory.
+//
+// A history is not stored. It is derived from the ledger, the tickets, the listings for resale and the check-ins.
+package history
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// History says what has happened to a booking.
+type History struct {
+	BookingID string  `json:"booking_id"`
+	EventID   string  `json:"event_id"` // the first, if it has several
+	Items     []Item  `json:"items"`    // the oldest first
+	Ended     []Place `json:"ended"`    // of the tickets that were cancelled or resold, or are for resale
+}
+
+// Item is one thing that has happened.
+type Item struct {
+	Type   Type      `json:"type"`
+	At     time.Time `json:"at"`
+	By     string    `json:"by,omitempty"`     // a seller, or the name of a key or a person; empty: unknown
+	Reason string    `json:"reason,omitempty"` // as it was given
+	Door   string    `json:"door,omitempty"`   // of a check-in
+	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
+
+	Method   string         `json:"method,omitempty"` // of the payment that the amounts are about, if it is only one
+	Paid     *payment.Money `json:"paid,omitempty"`
+	Refunded *payment.Money `json:"refunded,omitempty"` // for PaidOut, what was handed over
+	Kept     *payment.Money `json:"kept,omitempty"`
+	Disputed *payment.Money `json:"disputed,omitempty"`
+}
+
+// Place is a ticket's seat, or its place in an area.
+type Place struct {
+	EventID string `json:"event_id"`
+	SeatID  string `json:"seat_id,omitempty"`
+	AreaID  string `json:"area_id,omitempty"`
+}
+
+// Type says what has happened.
+type Type string
+
+// The types of items.
+const (
+	Booked           Type = "booked"
+	Imported         Type = "imported"
+	Changed          Type = "changed" // the order details
+	Moved            Type = "moved"   // to other seats or ticket types
+	Reissued         Type = "reissued"
+	TicketsCancelled Type = "tickets_cancelled"
+	Cancelled        Type = "cancelled"
+	Returned         Type = "returned" // a payment for a move that was not made
+	PaidOut          Type = "paid_out"
+	Listed           Type = "listed" // for resale
+	Withdrawn        Type = "withdrawn"
+	Resold           Type = "resold"
+	CheckedIn        Type = "checked_in"
+	Disputed         Type = "disputed"
+	DisputeWon       Type = "dispute_won"
+	DisputeLost      Type = "dispute_lost"
+	EventCancelled   Type = "event_cancelled"
+)

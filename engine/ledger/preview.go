@@ -1,0 +1,11 @@
+package ledger
+
+// Preview says what a change of a booking would add to its ledger. Amounts are in minor units of Currency.
+type Preview struct {
+	Currency string `json:"currency,omitempty"` // empty if nothing has a price
+	Due      int64  `json:"due"`                // what the buyer would have to pay
+	Refund   int64  `json:"refund"`
+	Kept     int64  `json:"kept"`
+	// Fees is the part of Refund and Kept that was paid as fees. Only a cancellation has it.
+	Fees int64 `json:"fees"`
+}
