@@ -1,0 +1,56 @@
+import { useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
+import { call } from '../api/client';
+import { t } from '../text/t';
+import { Dialog, Form, TextField, toast } from '../ui';
+import { detailName } from './cards';
+import { explainConflict, placeIn, type ChangeProps } from './order';
+
+type Texts = Map<string, string>;
+
+/** Returns a merge patch with the texts that were changed. An empty one is removed. */
+function changes(before: Texts, now: Texts): Record<string, string | null> {
+  return Object.fromEntries([...now].filter(([key, text]) => text.trim() !== before.get(key)).map(([key, text]) => [key, text.trim() || null]));
+}
+
+function useTexts(entries: [string, unknown][]) {
+  const before: Texts = new Map(entries.map(([key, value]) => [key, String(value ?? '')]));
+  const [now, setNow] = useState(before);
+  return {
+    keys: [...before.keys()],
+    patch: changes(before, now),
+    field: (key: string) => ({ value: now.get(key)!, onChange: (text: string) => setNow(new Map(now).set(key, text)) }),
+  };
+}
+
+export function EditDialog({ order, onDone, onClose }: ChangeProps) {
+  const { booking, tickets } = order;
+  const buyer = useTexts([['buyer_name', booking.buyer_name], ['email', booking.email], ['order_reference', booking.order_reference]]);
+  const names = useTexts(tickets.map((ticket) => [ticket.ticket_id, ticket.name]));
+  const details = useTexts(Object.entries({ note: '', ...booking.metadata }));
+
+  async function save(attempt: Attempt) {
+    if ([buyer, names, details].some(({ patch }) => Object.keys(patch).length > 0)) {
+      const body = { ...buyer.patch, names: names.patch, metadata: details.patch, if_revision: booking.revision };
+      onDone(await call('PATCH', '/v1/bookings/{booking_id}', { path: { booking_id: booking.booking_id }, body, ...attempt }).catch(explainConflict));
+      toast(t('The order is saved.'));
+    }
+    onClose();
+  }
+  return (
+    <Dialog title={t('Edit the order')} onClose={onClose}>
+      <Form submit={t('Save')} onSubmit={save} onCancel={onClose}>
+        <TextField label={t('Name')} name="buyer_name" maxLength={128} {...buyer.field('buyer_name')} />
+        <TextField label={t('E-mail')} name="email" inputMode="email" maxLength={254} {...buyer.field('email')} />
+        <TextField label={t('Order number')} name="order_reference" maxLength={128} hint={booking.imported && t('An import knows this order by its number.')} {...buyer.field('order_reference')} />
+        {details.keys.map((key) => <TextField key={key} label={detailName(key)} name={`metadata.${key}`} maxLength={512} hint={key === 'note' && t('The buyer can see it.')} {...details.field(key)} />)}
+        {tickets.length > 0 && (
+          <fieldset>
+            <legend>{t('Names on the tickets')}</legend>
+            {tickets.map((ticket) => <TextField key={ticket.ticket_id} label={placeIn(order, ticket)} name={`names.${ticket.ticket_id}`} maxLength={128} {...names.field(ticket.ticket_id)} />)}
+          </fieldset>
+        )}
+      </Form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,93 @@
+import { useState } from 'preact/hooks';
+import { Link, useLocation } from 'wouter-preact';
+import type { Attempt } from '../api/action';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { EventPicker } from '../events/EventPicker';
+import { useChart } from '../map/seats';
+import { orderPath } from '../shell/paths';
+import { formatMoney } from '../text/format';
+import { plural, t } from '../text/t';
+import { Confirm, Facts, Loaded, Notice, toast } from '../ui';
+import { cancellationOf, claimOf, exchange, setsOff, type Line, type Progress } from './exchange';
+import { explainTaken, useTender } from './MoveDialog';
+import { explainConflict, type ChangeProps, type Order } from './order';
+import { refundRoute } from './RefundDialog';
+import { Targets } from './Targets';
+import { readPlace, type Target } from './places';
+import { money } from './words';
+
+export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
+  const [, navigate] = useLocation();
+  const [event, setEvent] = useState<Api['Event']>();
+  const [targets, setTargets] = useState<Target[]>([]);
+  const [progress, setProgress] = useState<Progress>({});
+  const chart = useChart(event);
+  const { tender, choice } = useTender();
+
+  function chooseEvent(chosen: Api['Event'] | undefined) {
+    setEvent(chosen);
+    setTargets(order.tickets.map(({ ticket_type = '' }) => ({ text: '', type: Object.hasOwn(chosen?.ticket_types ?? {}, ticket_type) ? ticket_type : '' })));
+  }
+  const read: Line[] = chart.value ? targets.map(({ text, type }, i) => ({ ...readPlace(chart.value!.chart, text), type, ticket: order.tickets[i] })) : [];
+  const lines = read.some((line) => line.problem) ? [] : read.filter((line) => line.seat_id ?? line.area_id);
+  const sums = useLoad(async (signal) => {
+    if (lines.length === 0) return null;
+    const [quote, { refund }] = await Promise.all([
+      call('POST', '/v1/counter/quotes', { body: claimOf(event!.event_id, lines), signal }).catch(explainTaken(chart.value!)),
+      call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id: order.booking.booking_id }, body: cancellationOf(order, lines), signal }).catch(explainConflict),
+    ]);
+    return { price: quote.amount, refund };
+  }, [event?.event_id, lines]);
+
+  async function confirm(attempt: Attempt & { reason: string }) {
+    const steps = exchange({ order, eventId: event!.event_id, lines, price: sums.value!.price, tender: tender!, ...attempt }, progress, setProgress);
+    const { sold, cancelled } = await steps.catch(explainTaken(chart.value!)).catch(explainConflict);
+    toast(t('The new tickets are in order {code}.', { code: sold.code ?? '' }));
+    if (cancelled.ledger?.owed) onDone(cancelled);
+    else navigate(orderPath(sold.booking_id));
+  }
+  const { sold } = progress;
+  return (
+    <Confirm wide title={t('Exchange for another event')} confirm={t('Exchange tickets')} disabled={!sums.value || !tender} onConfirm={confirm} onClose={onClose}>
+      {sold && (
+        <Notice tone="warn">
+          {progress.cancelled ? t('The new tickets are sold, and the old ones are cancelled. Their payout is not recorded yet.') : t('The new tickets are sold, but the old ones are not refunded yet. If that fails, refund one of the two orders.')}
+          {' '}<Link href={orderPath(sold.booking_id)}>{t('Order {code}', { code: sold.code ?? '' })}</Link>
+        </Notice>
+      )}
+      {!sold && <div class={event ? undefined : 'orders-picking'}><EventPicker label={t('New event')} upcoming required value={event} onChange={chooseEvent} /></div>}
+      {!sold && event && (
+        <Loaded load={chart}>
+          {(named) => (
+            <Targets order={order} to={{ event, chart: named }} value={targets} onChange={setTargets}>
+              <div class="orders-outcome">
+                <Loaded load={sums}>{(loaded) => (loaded ? <Sums order={order} count={lines.length} {...loaded} /> : <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
+              </div>
+              {sums.value && choice}
+            </Targets>
+          )}
+        </Loaded>
+      )}
+    </Confirm>
+  );
+}
+
+function Sums({ order, count, price, refund }: { order: Order; count: number; price: Api['Money'] | undefined; refund: number }) {
+  const currency = order.booking.ledger?.currency;
+  const more = (price?.amount ?? 0) - refund;
+  const difference = more > 0 ? t('The buyer pays {amount} more.', { amount: money(more, currency) }) : more < 0 ? t('The buyer gets {amount} back.', { amount: money(-more, currency) }) : t('The price stays the same.');
+  return (
+    <>
+      <Facts items={[[t('New tickets'), price && formatMoney(price)], [t('Refund of the old ones'), currency && money(refund, currency)]]} />
+      <Notice>
+        <p>
+          <strong>{setsOff(order, price) ? difference : price ? t('The buyer pays {amount} now.', { amount: formatMoney(price) }) : t('The new tickets are free.')}</strong>
+          {!setsOff(order, price) && refund > 0 && ` ${refundRoute(order.booking)}`}
+        </p>
+        <p>{plural('Cancels {n} ticket, and makes a new order at today’s prices.', 'Cancels {n} tickets, and makes a new order at today’s prices.', count)}</p>
+      </Notice>
+    </>
+  );
+}

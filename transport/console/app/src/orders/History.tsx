@@ -1,0 +1,68 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { formatDateTime, formatMoney } from '../text/format';
+import { t } from '../text/t';
+import { Card, Loaded } from '../ui';
+import { placeIn, type Order } from './order';
+import { methodName } from './words';
+
+type Item = Api['HistoryItem'];
+
+function titleOf({ type, door }: Item): string {
+  const titles: Record<Item['type'], string> = {
+    booked: t('Booked'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),
+    tickets_cancelled: t('Tickets cancelled'), cancelled: t('Order cancelled'), returned: t('Surcharge returned'), paid_out: t('Paid out'),
+    listed: t('Listed for resale'), withdrawn: t('Withdrawn from resale'), resold: t('Resold'), checked_in: door ? t('Checked in at {door}', { door }) : t('Checked in'),
+    disputed: t('Payment disputed'), dispute_won: t('Dispute won'), dispute_lost: t('Dispute lost'), event_cancelled: t('Event cancelled'),
+  };
+  return titles[type] ?? type;
+}
+
+function moneyOf({ type, paid, refunded, kept, disputed, method }: Item): string {
+  const sums = [
+    paid && t('{amount} paid', { amount: formatMoney(paid) }),
+    refunded && (type === 'paid_out' ? formatMoney(refunded) : t('{amount} refunded', { amount: formatMoney(refunded) })),
+    kept && t('{amount} kept', { amount: formatMoney(kept) }),
+    disputed && formatMoney(disputed),
+    (paid || type === 'paid_out') && methodName(method),
+  ];
+  return sums.filter(Boolean).join(' · ');
+}
+
+export function History({ order }: { order: Order }) {
+  const { booking_id } = order.booking;
+  const load = useLoad((signal) => call('GET', '/v1/bookings/{booking_id}/history', { path: { booking_id }, query: { consistency: 'linearizable' }, signal }), [booking_id]);
+  // It follows each reload of the order: the audit log can have more to say even if the booking is the same.
+  const { reload } = load;
+  const shown = useRef(order);
+  useEffect(() => {
+    if (shown.current !== order) reload();
+    shown.current = order;
+  }, [order, reload]);
+  const places = (all: Api['HistoryPlace'][] = []) => all.map((place) => placeIn(order, place)).join('; ');
+  return (
+    <Card title={t('History')}>
+      <Loaded load={load}>
+        {({ items, ended }) => (
+          <>
+            <ol class="orders-history">
+              {items.map((item, i) => (
+                <li key={i}>
+                  <time class="muted" dateTime={item.at}>{formatDateTime(item.at, order.event.timezone)}</time>
+                  <div>
+                    <p><strong>{titleOf(item)}</strong> {item.by && <span class="muted">{t('by {name}', { name: item.by })}</span>}</p>
+                    {[moneyOf(item), places(item.places)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
+                    {item.reason && <p><q>{item.reason}</q></p>}
+                  </div>
+                </li>
+              ))}
+            </ol>
+            {ended.length > 0 && <p class="muted orders-more">{t('No longer valid: {seats}', { seats: places(ended) })}</p>}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,45 @@
+import type { Api } from '../api/types';
+import { formatDateTime } from '../text/format';
+import { t } from '../text/t';
+import { Badge, Card, Table } from '../ui';
+import { eventIn, type Order } from './order';
+import { methodName, money } from './words';
+
+type Entry = Api['LedgerEntry'];
+
+function entryName({ type, reason }: Entry): string {
+  if (type === 'payment') return reason === 'move' ? t('Surcharge') : t('Sale');
+  if (type === 'refund') return reason === 'move' ? t('Refund of a difference') : reason === 'resale' ? t('Refund after resale') : t('Refund');
+  return { kept: t('Kept'), chargeback: t('Chargeback'), chargeback_reversal: t('Chargeback reversed') }[type];
+}
+
+function EntryState({ entry }: { entry: Entry }) {
+  if (entry.state === 'succeeded') return entry.paid_out_at ? <Badge tone="good">{t('Paid out')}</Badge> : null;
+  return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{t('Not made')}</Badge> }[entry.state];
+}
+
+/** The amounts that count add up to the ledger's net. The others are in brackets. */
+function amountOf(entry: Entry, currency: string) {
+  if (entry.type === 'kept' || entry.state === 'cancelled') return <span class="muted">({money(entry.amount, currency)})</span>;
+  return `${entry.type === 'refund' || entry.type === 'chargeback' ? '−' : ''}${money(entry.amount, currency)}`;
+}
+
+export function Ledger({ order }: { order: Order }) {
+  const { ledger } = order.booking;
+  if (!ledger) return null;
+  const about = (entry: Entry) => [entry.at && formatDateTime(entry.at, order.event.timezone), eventIn(order, entry.event_id)].filter(Boolean).join(' · ');
+  const methodOf = (entry: Entry) => methodName(entry.paid_out_with ?? entry.method);
+  return (
+    <Card title={t('Ledger')}>
+      <Table
+        label={t('Ledger entries')} rows={ledger.entries} rowKey={(_, i) => i}
+        columns={[
+          { title: t('Entry'), total: t('Net'), cell: (entry) => <span class="orders-text">{entryName(entry)} <EntryState entry={entry} /><small class="orders-line">{about(entry)}</small><small class="orders-line orders-phone">{methodOf(entry)}</small></span> },
+          { title: t('Method'), minor: true, cell: methodOf },
+          { title: t('By'), minor: true, cell: (entry) => (entry.type === 'payment' ? entry.seller : entry.paid_out_by) },
+          { title: t('Amount'), end: true, total: money(ledger.net, ledger.currency), cell: (entry) => amountOf(entry, ledger.currency) },
+        ]}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,95 @@
+import { useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
+import { call, UsherError } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { PaymentChoice, paymentOf, tillName, useTenders, type Tender } from '../counter/payment';
+import type { NamedChart } from '../map/seats';
+import { plural, t } from '../text/t';
+import { CheckField, Dialog, Form, Loaded, Notice, TextField, toast } from '../ui';
+import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
+import { refundRoute, warnOfRules } from './RefundDialog';
+import { Targets } from './Targets';
+import { readPlace, type Target } from './places';
+import { money } from './words';
+
+/** Returns the request for what differs, and how many tickets that is: none while a seat is not understood. */
+function moveOf({ tickets, chart }: Order, targets: Target[]) {
+  const [seats, ticket_types]: Record<string, string>[] = [{}, {}];
+  const places = targets.map(({ text }) => readPlace(chart.chart, text));
+  tickets.forEach((ticket, i) => {
+    const to = places[i].seat_id ?? places[i].area_id;
+    if (to && to !== (ticket.seat_id ?? ticket.area_id)) seats[ticket.ticket_id] = to;
+    if (targets[i].type !== (ticket.ticket_type ?? '')) ticket_types[ticket.ticket_id] = targets[i].type;
+  });
+  return { move: { seats, ticket_types }, count: places.some((place) => place.problem) ? 0 : Object.keys({ ...seats, ...ticket_types }).length };
+}
+
+/** Rethrows an error with the names of the seats that are taken. */
+export const explainTaken = (chart: NamedChart) => (error: unknown): never => {
+  if (!(error instanceof UsherError && error.code === 'seats_unavailable')) throw error;
+  const names = [...(error.conflicts ?? []).map((seat) => chart.label(seat.seat_id)), ...(error.areas ?? []).map((area) => chart.areaLabel(area.area_id))];
+  throw new UsherError({ ...error, detail: t('Not free: {seats}. Choose other seats.', { seats: names.join('; ') }) });
+};
+
+/** The tender that the clerk has chosen, or else the first that the server takes. */
+export function useTender() {
+  const tenders = useTenders();
+  const [chosen, choose] = useState<Tender>();
+  const tender: Tender | undefined = chosen ?? tenders.value?.[0];
+  return { tender, choice: <Loaded load={tenders}>{(offered) => <PaymentChoice offered={offered} value={tender ?? 'cash'} onChange={choose} />}</Loaded> };
+}
+
+export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
+  const { booking } = order;
+  const path = { booking_id: booking.booking_id };
+  const [targets, setTargets] = useState(order.tickets.map((ticket) => ({ text: '', type: ticket.ticket_type ?? '' })));
+  const [override, setOverride] = useState<boolean>();
+  const [reason, setReason] = useState('');
+  const { tender, choice } = useTender();
+
+  const { move, count } = moveOf(order, targets);
+  const request = { ...move, override, if_revision: booking.revision };
+  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(order.chart)).catch(explainConflict);
+  const preview = useLoad(async (signal) => (count > 0 ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count]);
+  const { due = 0, currency = '' } = preview.value ?? {};
+
+  async function save(attempt: Attempt) {
+    const payment = due > 0 ? { payment: paymentOf(tender!, { amount: due, currency }), seller: tillName() } : {};
+    const changed = await explained(call('POST', '/v1/bookings/{booking_id}/move', { path, body: { ...request, ...payment }, reason: reason.trim(), ...attempt })).catch((error: unknown) => {
+      if (error instanceof UsherError && ['payment_required', 'amount_mismatch'].includes(error.code)) preview.reload(); // the prices have changed
+      throw error;
+    });
+    if (changed.payment) toast(t('The tickets change as soon as the payment has been recorded.'), 'info');
+    else toast(plural('{n} ticket is changed. Print it again.', '{n} tickets are changed. Print them again.', count));
+    warnOfRules(changed);
+    onDone(changed);
+    onClose();
+  }
+  return (
+    <Dialog wide title={t('Move or change tickets')} onClose={onClose}>
+      <Form submit={t('Change tickets')} disabled={!preview.value || (due > 0 && !tender)} onSubmit={save} onCancel={onClose}>
+        <Targets order={order} to={order} value={targets} onChange={setTargets}>
+          {(splitsTable(preview.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
+          <div class="orders-outcome">
+            <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
+          </div>
+          {due > 0 && choice}
+          <TextField label={t('Reason')} hint={t('Optional. It is shown in the history.')} maxLength={200} value={reason} onChange={setReason} />
+        </Targets>
+      </Form>
+    </Dialog>
+  );
+}
+
+function Difference({ booking, count, preview: { due, refund, currency } }: { booking: Api['Booking']; count: number; preview: Api['ChangePreview'] }) {
+  return (
+    <Notice>
+      <p>
+        <strong>{due > 0 ? t('The buyer pays {amount} more.', { amount: money(due, currency) }) : refund > 0 ? t('The buyer gets {amount} back.', { amount: money(refund, currency) }) : t('The price stays the same.')}</strong>
+        {refund > 0 && ` ${refundRoute(booking)}`}
+      </p>
+      <p>{plural('{n} ticket gets a new code, and its old code no longer admits.', '{n} tickets get new codes, and their old codes no longer admit.', count)}</p>
+    </Notice>
+  );
+}

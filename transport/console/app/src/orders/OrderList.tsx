@@ -1,0 +1,119 @@
+import { Download, ReceiptText, SearchX } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { Link, useLocation } from 'wouter-preact';
+import { call, saveAs, send } from '../api/client';
+import { useLoad, usePages, useSettled } from '../api/load';
+import type { Api, Query } from '../api/types';
+import { orderPath } from '../shell/paths';
+import { eventName, eventStart, formatDateTime, formatMoney } from '../text/format';
+import { plural, t } from '../text/t';
+import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
+import { buyerOf, eventIdsOf, OrderStatus, shortPlaces } from './words';
+
+const FILTERS = { all: {}, valid: { status: 'booked' }, cancelled: { status: 'cancelled' }, owed: { owed: true } } satisfies Record<string, Query<'GET', '/v1/bookings'>>;
+
+interface Search {
+  text: string;
+  filter: keyof typeof FILTERS;
+}
+
+const PAGE = 50;
+const EXPORT_TIMEOUT = 600_000;
+
+/** The search box and its results, for one event or for all. The children are more buttons. */
+export function OrderList({ event, children }: { event?: Api['Event']; children?: ComponentChildren }) {
+  // The search is kept with the history entry, for Back. In the address, buyers' names would get into the browser's history.
+  const [search, setSearch] = useState<Search>(history.state?.orderSearch ?? { text: '', filter: 'all' });
+  const [entered, setEntered] = useState(false);
+  const [, navigate] = useLocation();
+  const text = search.text.trim();
+  const settled = useSettled(text);
+  const q = entered ? text : settled;
+  const filters = { event_id: event?.event_id, q, ...FILTERS[search.filter] };
+  const pages = usePages((after, signal) => {
+    if (!after) History.prototype.replaceState.call(history, { orderSearch: { ...search, text: q } }, ''); // the router need not know
+    return call('GET', '/v1/bookings', { query: { ...filters, sort: 'newest', limit: PAGE, after }, signal });
+  }, [filters]);
+
+  // A hand scanner ends with Enter.
+  const results = pages.value?.items;
+  useEffect(() => void (entered && results?.length === 1 && navigate(orderPath(results[0].booking_id))), [entered, results, navigate]);
+
+  function change(to: Partial<Search>) {
+    setEntered(false);
+    setSearch({ ...search, ...to });
+  }
+  const download = (format: 'csv' | 'xlsx') => async () => {
+    const query = { ...filters, format, bom: format === 'csv' || undefined };
+    await saveAs(await send('GET', '/v1/bookings', { query, timeout: EXPORT_TIMEOUT }), `bookings.${format}`);
+  };
+  const empty = q || search.filter !== 'all'
+    ? <Empty icon={SearchX} title={t('No orders match')}><p>{event ? t('Try a part of the name, or a seat such as A 3.') : t('Try a part of the name. To find a seat, open its event.')}</p></Empty>
+    : <Empty icon={ReceiptText} title={t('No orders yet')}><p>{t('Orders appear here as soon as they are paid.')}</p></Empty>;
+  return (
+    <div class="stack orders-list">
+      <div class="toolbar">
+        <SearchField
+          label={t('Search orders')} autoFocus maxLength={2000} value={search.text} onChange={(typed) => change({ text: typed })}
+          placeholder={event ? t('Name, e-mail, code, order number, ticket or seat') : t('Name, e-mail, code, order number or ticket')}
+          onKeyDown={(e) => e.key === 'Enter' && setEntered(true)}
+        />
+        <SelectField
+          label={t('Show')} hideLabel value={search.filter} onChange={(filter) => change({ filter })}
+          options={[['all', t('All orders')], ['valid', t('Not cancelled')], ['cancelled', t('Cancelled')], ['owed', t('To pay out')]]}
+        />
+        {event && <ActionButton icon={Download} action={download('xlsx')}>{t('Export XLSX')}</ActionButton>}
+        {event && <ActionButton icon={Download} action={download('csv')}>{t('Export CSV')}</ActionButton>}
+        {children}
+      </div>
+      {(pages.value as Api['BookingPage'] | undefined)?.incomplete && <Notice tone="warn">{t('Some events cannot be read at the moment, so orders may be missing.')}</Notice>}
+      <PagedTable label={t('Orders')} pages={pages} rowKey={(booking) => booking.booking_id} empty={empty} columns={columnsFor(event)} />
+    </div>
+  );
+}
+
+function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
+  return [
+    { title: t('Order'), cell: (b) => <><Link className="orders-code" href={orderPath(b.booking_id)}>{b.code}</Link><small class="orders-line">{b.order_reference}</small></> },
+    { title: t('Buyer'), cell: (b) => <BuyerOf booking={b} /> },
+    ...(event ? [] : [{ title: t('Event'), minor: true, cell: (b: Api['Booking']) => <EventOf booking={b} /> }]),
+    { title: t('Tickets'), minor: true, cell: (b) => <>{shortPlaces(b.tickets?.filter((ticket) => !event || ticket.event_id === event.event_id) ?? [])}{!event && <small class="orders-line nowrap">{formatDateTime(b.booked_at)}</small>}</> },
+    ...(event ? [{ title: t('Booked'), minor: true, cell: (b: Api['Booking']) => formatDateTime(b.booked_at, event.timezone) }] : []),
+    { title: t('Status'), minor: true, cell: (b) => <OrderStatus booking={b} /> },
+    { title: t('Total'), end: true, minor: true, cell: (b) => b.amount && formatMoney(b.amount) },
+  ];
+}
+
+function BuyerOf({ booking }: { booking: Api['Booking'] }) {
+  return (
+    <span class="orders-text orders-buyer">
+      {buyerOf(booking) || (!booking.email && <span class="muted">{t('No name')}</span>)}
+      <small class="orders-line">{booking.email}</small>
+      <span class="orders-phone"><OrderStatus booking={booking} /></span>
+    </span>
+  );
+}
+
+/** Many rows are of one event, and each key that is typed brings new rows. */
+const recentEvents = new Map<string, Promise<Api['Event']>>();
+const EVENT_AGE = 60_000;
+
+function recentEvent(event_id: string): Promise<Api['Event']> {
+  if (!recentEvents.has(event_id)) {
+    recentEvents.set(event_id, call('GET', '/v1/events/{event_id}', { path: { event_id } }));
+    setTimeout(() => recentEvents.delete(event_id), EVENT_AGE);
+  }
+  return recentEvents.get(event_id)!;
+}
+
+function EventOf({ booking }: { booking: Api['Booking'] }) {
+  const { value: event, error } = useLoad(() => recentEvent(booking.event_id), [booking.event_id]);
+  const more = eventIdsOf(booking).length - 1;
+  return (
+    <span class="orders-text orders-event">
+      {event ? eventName(event) : Boolean(error) && booking.event_id}
+      <small class="orders-line">{more > 0 ? plural('and {n} more event', 'and {n} more events', more) : event && eventStart(event)}</small>
+    </span>
+  );
+}

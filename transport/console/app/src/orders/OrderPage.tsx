@@ -1,0 +1,92 @@
+import { ArrowLeftRight, CalendarSync, Pencil, RefreshCcw, Undo2 } from 'lucide-preact';
+import type { ComponentType } from 'preact';
+import { useState } from 'preact/hooks';
+import { Link } from 'wouter-preact';
+import { UsherError } from '../api/client';
+import type { Api } from '../api/types';
+import { PrintButton } from '../counter/print';
+import { may } from '../session/caller';
+import { NotFound } from '../shell/NotFound';
+import { eventPath } from '../shell/paths';
+import { eventName, eventStart } from '../text/format';
+import { t } from '../text/t';
+import { Button, Card, Loaded, Notice, Page } from '../ui';
+import { Buyer, Disputes, Payment, Resale, Tickets } from './cards';
+import { EditDialog } from './EditDialog';
+import { ExchangeDialog } from './ExchangeDialog';
+import { History } from './History';
+import { Ledger } from './Ledger';
+import { MoveDialog } from './MoveDialog';
+import { useOrder, type ChangeProps, type Order } from './order';
+import { PayoutDialog } from './PayoutDialog';
+import { RefundDialog } from './RefundDialog';
+import { reissuable, ReissueDialog } from './ReissueDialog';
+import { money, OrderStatus } from './words';
+
+interface Open {
+  Dialog: ComponentType<ChangeProps>;
+  order: Order;
+}
+
+export function OrderPage({ bookingId }: { bookingId: string }) {
+  const load = useOrder(bookingId);
+  const [open, setOpen] = useState<Open>();
+  const order = load.value;
+  if (load.error instanceof UsherError && load.error.code === 'unknown_booking') return <NotFound />;
+  if (!order) return <Page title={t('Order')}><Loaded load={load}>{() => null}</Loaded></Page>;
+
+  const { booking, event } = order;
+  const owed = booking.ledger?.owed ?? 0;
+  // A dialog keeps the revision that it opens with, so it must not open with the one from before this clerk's own change.
+  const opener = (Dialog: Open['Dialog']) => ({ busy: load.loading, onClick: () => load.loading || setOpen({ Dialog, order }) });
+  function done(changed: Api['Booking']) {
+    if ((changed.ledger?.owed ?? 0) > owed) setOpen({ Dialog: PayoutDialog, order: { ...order!, booking: changed } });
+  }
+  function close() {
+    setOpen((now) => (now === open ? undefined : now));
+    load.reload();
+  }
+  const subtitle = <><Link href={eventPath(event.event_id, 'orders')}>{eventName(event)}</Link><span aria-hidden>·</span><span>{eventStart(event)}</span><OrderStatus booking={booking} /></>;
+  return (
+    <Page title={t('Order {code}', { code: booking.code ?? '' })} subtitle={subtitle} actions={may('run') && <Actions order={order} opener={opener} />}>
+      <Loaded load={load}>{() => null}</Loaded>
+      {[...order.parts.values()].filter((part) => part.event.status === 'cancelled').map((part) => (
+        <Notice key={part.event.event_id} tone="warn">{t('{event} on {date} is cancelled.', { event: eventName(part.event), date: eventStart(part.event) })} <q>{part.event.cancel_reason}</q></Notice>
+      ))}
+      {owed > 0 && (
+        <Notice tone="warn" action={may('run') && <div class="nowrap"><Button kind="primary" {...opener(PayoutDialog)}>{t('Pay out')}</Button></div>}>
+          {t('{amount} has yet to be paid out to the buyer.', { amount: money(owed, booking.ledger!.currency) })}
+        </Notice>
+      )}
+      <div class="orders-page">
+        <div class="stack orders-side">
+          <Card title={t('Buyer')} actions={may('run') && <Button icon={Pencil} {...opener(EditDialog)}>{t('Edit')}</Button>}><Buyer order={order} /></Card>
+          <Disputes order={order} />
+          <Payment order={order} />
+        </div>
+        <div class="stack orders-main">
+          <Tickets order={order} />
+          <Resale order={order} />
+          <Ledger order={order} />
+          <History order={order} />
+        </div>
+      </div>
+      {open && <open.Dialog order={open.order} onDone={done} onClose={close} />}
+    </Page>
+  );
+}
+
+function Actions({ order, opener }: { order: Order; opener: (Dialog: Open['Dialog']) => object }) {
+  if (order.booking.status !== 'booked') return null;
+  const single = order.parts.size === 1 && order.tickets.length > 0;
+  const admits = reissuable(order).length > 0;
+  return (
+    <>
+      {admits && <PrintButton bookingId={order.booking.booking_id} />}
+      {single && admits && <Button icon={ArrowLeftRight} {...opener(MoveDialog)}>{t('Move or change')}</Button>}
+      {single && <Button icon={CalendarSync} {...opener(ExchangeDialog)}>{t('Another event')}</Button>}
+      {admits && <Button icon={RefreshCcw} {...opener(ReissueDialog)}>{t('Reissue')}</Button>}
+      <Button icon={Undo2} {...opener(RefundDialog)}>{t('Refund')}</Button>
+    </>
+  );
+}

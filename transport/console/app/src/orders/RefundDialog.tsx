@@ -1,0 +1,91 @@
+import { useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { plural, t } from '../text/t';
+import { AmountField, CheckField, Confirm, Loaded, Notice, SelectField, toast } from '../ui';
+import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
+import { TicketChoice } from './TicketChoice';
+import { isByHand, methodsOf, money } from './words';
+
+type Keep = 'nothing' | 'fees' | 'amount' | 'all';
+
+export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
+  const { booking, tickets } = order;
+  const path = { booking_id: booking.booking_id };
+  const listed = order.resale.filter((item) => item.status === 'on_sale').length;
+  const [chosen, setChosen] = useState(tickets.map((ticket) => ticket.ticket_id));
+  const [withListed, setWithListed] = useState(true);
+  const [override, setOverride] = useState<boolean>();
+  const [keep, setKeep] = useState<Keep>('nothing');
+  const [amount, setAmount] = useState<number>();
+
+  const all = chosen.length === tickets.length;
+  const whole = all && (listed === 0 || withListed);
+  const selection = { ticket_ids: whole ? undefined : chosen, override, if_revision: booking.revision };
+  const preview = useLoad(async (signal) => (whole || chosen.length > 0 ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body: selection, signal }).catch(explainConflict) : null), [selection]);
+  const { refund: most = 0, fees = 0 } = preview.value ?? {};
+  const currency = booking.ledger?.currency ?? '';
+  const kept = { nothing: 0, fees, amount: amount ?? 0, all: most }[keep];
+
+  async function refund(attempt: Attempt) {
+    const body = { ...selection, keep: kept > 0 ? { amount: kept, currency } : undefined };
+    const changed = await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, ...attempt }).catch(explainConflict);
+    toast(whole ? t('The order is cancelled.') : plural('{n} ticket is cancelled.', '{n} tickets are cancelled.', chosen.length));
+    warnOfRules(changed);
+    onDone(changed);
+  }
+  const inside = tickets.filter((ticket) => ticket.checked_in_at && chosen.includes(ticket.ticket_id)).length;
+  return (
+    <Confirm title={t('Refund tickets')} confirm={t('Refund')} disabled={!preview.value || kept > most} onConfirm={refund} onClose={onClose}>
+      {order.parts.size > 1
+        ? <p>{plural('This order is for {n} event.', 'This order is for {n} events, and can only be refunded as a whole.', order.parts.size)}</p>
+        : tickets.length > 0 && <TicketChoice order={order} tickets={tickets} value={chosen} onChange={setChosen} />}
+      {listed > 0 && all && <CheckField label={plural('Also the ticket that is listed for resale', 'Also the {n} tickets that are listed for resale', listed)} value={withListed} onChange={setWithListed} />}
+      {(splitsTable(preview.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
+      {Boolean(booking.ledger?.paid) && (
+        <div class="fields">
+          <SelectField label={t('Keep')} value={keep} onChange={setKeep} options={[['nothing', t('Nothing')], ['fees', t('The fees')], ['amount', t('An amount')], ['all', t('Everything')]]} />
+          {keep === 'amount' && <AmountField label={t('Amount to keep')} name="keep" required currency={currency} value={amount} onChange={setAmount} />}
+        </div>
+      )}
+      {inside > 0 && <Notice tone="warn">{plural('{n} of these tickets has already been checked in.', '{n} of these tickets have already been checked in.', inside)}</Notice>}
+      <div class="orders-outcome">
+        <Loaded load={preview}>
+          {(loaded) => (!loaded ? <p class="muted">{t('Choose the tickets to refund.')}</p>
+            : kept > most ? <Notice tone="bad">{t('At most {amount} can be kept.', { amount: money(most, currency) })}</Notice>
+            : <Consequences order={order} count={chosen.length + (whole ? listed : 0)} refund={most - kept} kept={kept} />)}
+        </Loaded>
+      </div>
+    </Confirm>
+  );
+}
+
+function Consequences({ order, count, refund, kept }: { order: Order; count: number; refund: number; kept: number }) {
+  const { ledger, disputes = [] } = order.booking;
+  return (
+    <Notice>
+      <p>
+        <strong>
+          {ledger ? plural('Cancels {n} ticket and refunds {amount}.', 'Cancels {n} tickets and refunds {amount}.', count, { amount: money(refund, ledger.currency) }) : plural('Cancels {n} ticket.', 'Cancels {n} tickets.', count)}
+        </strong>
+        {kept > 0 && ` ${t('You keep {amount}.', { amount: money(kept, ledger!.currency) })}`}
+      </p>
+      <p>{order.event.status === 'open' && t('The seats go back on sale.')} {refund > 0 && refundRoute(order.booking)}</p>
+      {refund > 0 && disputes.some((d) => d.status !== 'won') && <p>{t('The payment is disputed. What the bank takes back replaces the refund.')}</p>}
+    </Notice>
+  );
+}
+
+/** Says how a refund reaches the buyer. */
+export function refundRoute(booking: Api['Booking']): string {
+  const methods = methodsOf(booking);
+  if (methods.every(isByHand)) return t('You pay the refund out yourself, in the next step.');
+  return methods.some(isByHand) ? t('The latest payment is refunded first. You pay out what was not paid online.') : t('The payment provider returns the money to the buyer.');
+}
+
+/** Tells of the event's rules that a change by staff has broken. */
+export function warnOfRules({ warnings = [] }: Api['Booking']): void {
+  for (const { problem } of warnings) toast(t('The order now breaks a rule of the event: {rule}', { rule: problem.replace(/^overridden: /, '') }), 'warn');
+}

@@ -1,0 +1,103 @@
+// The parts of the order page that only show what the booking has.
+import type { Api } from '../api/types';
+import { placeName, typeName } from '../counter/names';
+import { formatDateTime, formatMoney } from '../text/format';
+import { t } from '../text/t';
+import { Badge, Card, Facts, Table } from '../ui';
+import { eventIn, placeIn, type Order } from './order';
+import { methodName, money } from './words';
+
+export function Tickets({ order }: { order: Order }) {
+  const partOf = (ticket: Api['Ticket']) => order.parts.get(ticket.event_id) ?? order;
+  const eventOf = (ticket: Api['Ticket']) => partOf(ticket).event;
+  const { tickets } = order;
+  return (
+    <Card title={t('Tickets')}>
+      <Table
+        label={t('Valid tickets')} rows={tickets} rowKey={(ticket) => ticket.ticket_id} empty={<p class="muted">{t('This order has no valid tickets.')}</p>}
+        columns={[
+          { title: t('Seat'), cell: (ticket) => <span class="orders-text">{placeName(partOf(ticket).chart, ticket)}<small class="orders-line">{[eventIn(order, ticket.event_id), ticket.name].filter(Boolean).join(' · ')}</small></span> },
+          { title: t('Type'), minor: order.parts.size > 1, cell: (ticket) => typeName(eventOf(ticket), ticket.ticket_type) },
+          { title: t('Door'), cell: (ticket) => (ticket.checked_in_at ? <><Badge tone="info">{t('Checked in')}</Badge><small class="orders-line">{formatDateTime(ticket.checked_in_at, eventOf(ticket).timezone)}</small></> : <span class="muted">{t('Not used')}</span>) },
+          { title: t('Price'), end: true, minor: true, cell: (ticket) => ticket.price && formatMoney(ticket.price) },
+        ]}
+      />
+    </Card>
+  );
+}
+
+/** The metadata that the console writes itself. */
+export const detailName = (key: string) => (key === 'note' ? t('Note') : key === 'exchanged_from' ? t('Exchanged from') : key);
+
+export function Buyer({ order: { booking, event } }: { order: Order }) {
+  const { buyer_name, email, order_reference, metadata = {}, terms_accepted_at } = booking;
+  return (
+    <>
+      {!buyer_name && !email && <p class="muted">{t('No name or e-mail address is stored.')}</p>}
+      <Facts
+        items={[
+          [t('Name'), buyer_name], [t('E-mail'), email], [t('Order number'), order_reference], [t('Customer'), ![email, order_reference].includes(booking.holder_id) && booking.holder_id],
+          [t('Terms accepted'), terms_accepted_at && formatDateTime(terms_accepted_at, event.timezone)],
+        ]}
+      />
+      {Object.keys(metadata).length > 0 && <div class="orders-more"><Facts items={Object.entries(metadata).map(([key, value]) => [detailName(key), String(value)])} /></div>}
+    </>
+  );
+}
+
+export function Payment({ order: { booking, event } }: { order: Order }) {
+  const { ledger } = booking;
+  const states = {
+    authorized: t('Being collected'), captured: t('Collected'), refunding: t('Refund in progress'), refunded: t('Refunded'), uncollected: t('Could not be collected'),
+    elsewhere: '', disputed: t('Disputed'), charged_back: t('Charged back'),
+  };
+  const reference = !booking.payment_id.startsWith('hold_') && booking.payment_id; // that is the id of a counter's payment without one
+  const unlessZero = (amount?: number) => Boolean(amount) && money(amount!, ledger!.currency);
+  return (
+    <Card title={t('Payment')}>
+      <Facts
+        items={[
+          [t('Booked'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), booking.seller], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
+          [t('Status'), ledger?.owed ? t('To pay out') : booking.payment_status && states[booking.payment_status]],
+          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(ledger?.refunded)],
+          [t('Charged back'), unlessZero(ledger?.charged_back)], [t('Kept'), unlessZero(ledger?.kept)], [t('Refunded if resold'), unlessZero(ledger?.for_resale)],
+          [t('Reference'), reference && <code>{reference}</code>], [t('Booking id'), <code key="id">{booking.booking_id}</code>],
+        ]}
+      />
+    </Card>
+  );
+}
+
+export function Disputes({ order: { booking, event } }: { order: Order }) {
+  if (!booking.disputes) return null;
+  const states = { open: <Badge tone="bad">{t('Open')}</Badge>, won: <Badge tone="good">{t('Won')}</Badge>, lost: <Badge tone="bad">{t('Lost')}</Badge> };
+  const time = (at?: string) => at && formatDateTime(at, event.timezone);
+  return (
+    <Card title={t('Disputes')}>
+      {booking.disputes.map((d) => (
+        <Facts
+          key={`${d.payment_id} ${d.dispute_id}`}
+          items={[[t('Status'), states[d.status]], [t('Amount'), formatMoney(d.amount)], [t('Reason'), d.reason], [t('Opened'), time(d.opened_at)], [t('Respond by'), d.status === 'open' && time(d.respond_by)], [t('Closed'), time(d.closed_at)]]}
+        />
+      ))}
+    </Card>
+  );
+}
+
+export function Resale({ order }: { order: Order }) {
+  if (order.resale.length === 0) return null;
+  const states = { on_sale: <Badge tone="info">{t('On sale')}</Badge>, sold: <Badge tone="good">{t('Resold')}</Badge>, taken_back: <Badge>{t('Withdrawn')}</Badge>, cancelled: <Badge>{t('Cancelled')}</Badge> };
+  return (
+    <Card title={t('Resale')}>
+      <Table
+        label={t('Tickets for resale')} rows={order.resale} rowKey={(_, i) => i}
+        columns={[
+          { title: t('Seat'), cell: (item) => placeIn(order, item) },
+          { title: t('Listed'), minor: true, cell: (item) => formatDateTime(item.given_at, order.event.timezone) },
+          { title: t('Status'), cell: (item) => states[item.status] },
+          { title: t('Refund'), end: true, cell: (item) => item.amount && formatMoney(item.amount) },
+        ]}
+      />
+    </Card>
+  );
+}

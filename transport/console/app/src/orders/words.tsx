@@ -1,0 +1,55 @@
+// What the screens call a booking's parts and states.
+import type { Api } from '../api/types';
+import { tenderName } from '../counter/payment';
+import { formatMoney } from '../text/format';
+import { plural, t } from '../text/t';
+import { Badge } from '../ui';
+
+export const money = (amount: number, currency = '') => formatMoney({ amount, currency });
+
+export const eventIdsOf = (booking: Api['Booking']) => booking.items?.map((item) => item.event_id) ?? [booking.event_id];
+
+export const buyerOf = (booking: Api['Booking']) => booking.buyer_name || Object.values(booking.names ?? {})[0] || '';
+
+export function methodName(method = ''): string {
+  const names: Record<string, string> = { external: t('Collected by the shop'), imported: t('Paid in another system'), sandbox: t('Test payment'), stripe: t('Card, online') };
+  return Object.hasOwn(names, method) ? names[method] : tenderName(method);
+}
+
+/** Reports whether staff pay the refunds of a payment method out themselves, since no provider does. */
+export const isByHand = (method: string) => ['cash', 'card', 'external', 'imported'].includes(method);
+
+/** Returns the methods of the payments that a refund can go back to. */
+export const methodsOf = ({ ledger }: Api['Booking']) => [...new Set(ledger?.entries.filter((e) => e.type === 'payment' && e.state !== 'cancelled').map((e) => e.method))];
+
+const MOST_ROWS = 2;
+
+/** Returns "Stalls A 3, 4 · 2 standing", short enough for a list. */
+export function shortPlaces(tickets: Api['Ticket'][]): string {
+  const rows = new Map<string, string[]>();
+  const seated = tickets.filter((ticket) => ticket.seat_id);
+  for (const { section, row, number, seat_id } of seated) {
+    const name = [section, row].filter(Boolean).join(' ');
+    rows.set(name, [...new Set([...(rows.get(name) ?? []), number || seat_id!])]);
+  }
+  const seats = rows.size > MOST_ROWS || seated.length > 6 ? [plural('{n} seat', '{n} seats', seated.length)] : [...rows].map(([row, numbers]) => `${row} ${numbers.join(', ')}`);
+  const standing = tickets.length - seated.length;
+  return [...seats, ...(standing > 0 ? [t('{n} standing', { n: standing })] : [])].join(' · ');
+}
+
+export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
+  const { status, payment_status: payment, ledger, tickets = [] } = booking;
+  const inside = tickets.filter((ticket) => ticket.checked_in_at).length;
+  const partly = ledger?.entries.some((e) => e.reason === 'cancellation' || e.reason === 'resale');
+  return (
+    <span class="row orders-badges">
+      {status === 'cancelled' ? <Badge>{t('Cancelled')}</Badge> : <Badge tone="good">{partly ? t('Partly cancelled') : ledger?.paid ? t('Paid') : t('Booked')}</Badge>}
+      {payment === 'disputed' && <Badge tone="bad">{t('Disputed')}</Badge>}
+      {payment === 'charged_back' && <Badge tone="bad">{t('Charged back')}</Badge>}
+      {payment === 'uncollected' && <Badge tone="bad">{t('Payment failed')}</Badge>}
+      {ledger?.owed ? <Badge tone="warn">{t('To pay out')}</Badge> : payment === 'refunding' && <Badge tone="info">{t('Refund in progress')}</Badge>}
+      {Boolean(ledger?.for_resale) && <Badge tone="info">{t('For resale')}</Badge>}
+      {inside > 0 && <Badge tone="info">{inside === tickets.length ? t('Checked in') : t('{n} of {count} checked in', { n: inside, count: tickets.length })}</Badge>}
+    </span>
+  );
+}

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Person, PHONE } from './support/person.js';
+import { Server } from './support/server.js';
+import { createEvent, FORMULA, MARKUP, sell } from './support/venue.js';
+
+/** Its headers are in a language that the server does not know. */
+const FILE = `Tilaukset
+
+Tilaus;Paikka;Nimi;Hinta;Status;Product;${MARKUP}
+1001;A-1;Åsa Öberg;40,00;paid;Adult;${FORMULA}
+1001;A-2;Åsa Öberg;20,50;paid;Child;
+1002;;Päivi;15,00;on hold;Floor;
+1003;Z-9;Eero;40,00;paid;Adult;
+1004;B-1;Aino;40,00;paid;Adult;
+1005;B-2;Onni;40,00;cancelled;Adult;
+`;
+
+/** @param {Person} person @param {string} name @param {Buffer} buffer */
+const choose = ({ page }, name, buffer) => page.getByLabel('File of orders').setInputFiles({ name, buffer, mimeType: 'application/octet-stream' });
+
+test('a file is mapped, previewed and imported, and can be imported again', async (t) => {
+  const server = await Server.start(t);
+  const { event_id } = await createEvent(server);
+  await sell(server, { event_id, seat_ids: ['B-1'] });
+  const imported = async () => (await server.call('GET', `/v1/bookings?event_id=${event_id}`)).items.filter((b) => b.imported);
+  const clerk = await Person.arrive(t, server, { role: 'box-office' });
+  await clerk.open(`/events/${event_id}/orders`);
+  await clerk.follow('Import');
+  await clerk.sees('File of orders');
+  await clerk.inspect('orders-import-empty');
+
+  await choose(clerk, 'photo.csv', Buffer.from('just a note'));
+  await clerk.sees('This is not a table of orders.');
+  async function map() {
+    await choose(clerk, 'tilaukset.csv', Buffer.from(FILE, 'latin1'));
+    await clerk.sees('Say which column has the order number');
+    await clerk.sees('Åsa Öberg · Päivi · Eero');
+    await clerk.fill({ 'Read Tilaus as': 'Order number', 'Read Paikka as': 'Seat id', 'Read Nimi as': 'Name', 'Read Hinta as': 'Price of each ticket' });
+    await clerk.sees('Lines with “on hold”');
+  }
+  await map();
+  await clerk.inspect('orders-import-questions');
+  assert.doesNotMatch(await clerk.page.locator('main').innerText(), /--\w/);
+  const answers = { 'Lines with “on hold”': 'Import these lines', 'Lines with “Floor”': 'Pit' };
+  await clerk.fill(answers);
+  await clerk.sees('75.50 EUR');
+  await clerk.sees('Order 1004');
+  await clerk.inspect('orders-import-preview');
+  assert.deepEqual(await imported(), []);
+
+  await clerk.press('Import 2 orders');
+  await clerk.sees('Books 3 tickets in 2 orders.');
+  await clerk.fill({ Reason: 'the old system' });
+  await clerk.inspect('orders-import-confirm');
+  await clerk.press('Import');
+  await clerk.sees('2 orders are imported.');
+  await clerk.inspect('orders-import-result');
+  assert.deepEqual((await imported()).map((b) => [b.order_reference, b.amount.amount, b.tickets.map((ticket) => `${ticket.seat_id ?? ticket.area_id} ${ticket.name}`)]), [
+    ['1001', 6050, ['A-1 Åsa Öberg', 'A-2 Åsa Öberg']], ['1002', 1500, ['pit Päivi']],
+  ]);
+
+  await map();
+  await clerk.fill(answers);
+  await clerk.sees('They stay as they are');
+  assert.ok(await clerk.page.getByRole('button', { name: 'Import', exact: true }).isDisabled());
+  await clerk.follow('1001');
+  await clerk.sees('Paid in another system');
+  await clerk.sees(FORMULA);
+  await clerk.inspect('orders-imported');
+});
+
+test('a workbook goes to the event that is chosen for it, and a viewer imports nothing', async (t) => {
+  const server = await Server.start(t);
+  const hamlet = await createEvent(server);
+  const lear = await createEvent(server, { name: 'King Lear', event_date: '2030-05-02' });
+  await sell(server, { event_id: hamlet.event_id, seat_ids: ['A-1', 'A-2'] }, { order_reference: 'W-1' });
+  const workbook = Buffer.from(await (await server.request('GET', `/v1/bookings?event_id=${hamlet.event_id}&format=xlsx`)).arrayBuffer());
+  const clerk = await Person.arrive(t, server, { role: 'box-office', device: PHONE });
+  await clerk.open('/orders/import');
+  await choose(clerk, 'bookings.xlsx', workbook);
+  await clerk.sees('Their orders are left out'); // Hamlet has sold these seats
+  await clerk.fill({ Event: 'lear' });
+  await clerk.page.getByRole('option', { name: /King Lear/ }).click();
+  await clerk.fill({ 'Read event_id as': 'Ignore' });
+  await clerk.press('Import 1 order');
+  await clerk.fill({ Reason: 'a copy' });
+  await clerk.press('Import');
+  await clerk.sees('1 order is imported.');
+  await clerk.inspect('orders-import-phone');
+  assert.deepEqual((await server.call('GET', `/v1/bookings?event_id=${lear.event_id}`)).items.map((b) => b.seat_ids), [['A-1', 'A-2']]);
+
+  const viewer = await Person.arrive(t, server, { role: 'viewer' });
+  await viewer.open('/orders');
+  await viewer.sees('W-1');
+  assert.equal(await viewer.page.getByRole('link', { name: 'Import' }).count(), 0);
+  await viewer.open('/orders/import');
+  await viewer.sees('There is nothing here');
+});
