@@ -1,5 +1,5 @@
 import { createContext, type ComponentChildren } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAction, type Attempt } from '../api/action';
 import { UsherError } from '../api/client';
 import { t } from '../text/t';
@@ -25,7 +25,12 @@ export function Form({ onSubmit, submit, danger, disabled, onCancel, children }:
   const { run, busy, error } = useAction();
   const form = useRef<HTMLFormElement>(null);
   const field = (error instanceof UsherError || error instanceof InputError ? error.field : '') ?? '';
-  useEffect(() => form.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus(), [error]);
+  const [label, setLabel] = useState<string>();
+  useEffect(() => {
+    const faulty = form.current?.querySelector<HTMLInputElement>('[aria-invalid=true]');
+    faulty?.focus();
+    setLabel(faulty?.labels?.[0]?.textContent ?? undefined);
+  }, [error]);
 
   function submitted(event: Event) {
     event.preventDefault();
@@ -35,7 +40,7 @@ export function Form({ onSubmit, submit, danger, disabled, onCancel, children }:
   return (
     <form ref={form} class="form" onSubmit={submitted}>
       <FaultyField.Provider value={field}>{children}</FaultyField.Provider>
-      {Boolean(error) && <Problem error={error} />}
+      {Boolean(error) && <Problem error={error} fieldLabel={label} />}
       <div class="row form-actions">
         <Button type="submit" kind={danger ? 'danger' : 'primary'} busy={busy} disabled={disabled}>{submit}</Button>
         {onCancel && <Button onClick={onCancel}>{t('Cancel')}</Button>}

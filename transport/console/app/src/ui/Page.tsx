@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import './page.css';
 
@@ -29,8 +29,13 @@ export function Page({ title, subtitle, actions, children }: { title: string; su
 export function Tabs({ label, tabs }: { label: string; tabs: [href: string, label: string][] }) {
   const [location] = useLocation();
   const [current] = tabs.map(([href]) => href).filter((href) => `${location}/`.startsWith(`${href}/`)).sort((a, b) => b.length - a.length);
+  const strip = useRef<HTMLElement>(null);
+  useEffect(() => {
+    const [nav, link] = [strip.current!, strip.current!.querySelector('[aria-current]')];
+    if (link) nav.scrollLeft += link.getBoundingClientRect().x - nav.getBoundingClientRect().x - (nav.clientWidth - link.clientWidth) / 2; // on a phone, not all tabs fit
+  }, [current]);
   return (
-    <nav class="tabs" aria-label={label}>
+    <nav ref={strip} class="tabs" aria-label={label}>
       {tabs.map(([href, text]) => <Link key={href} href={href} aria-current={href === current ? 'page' : undefined}>{text}</Link>)}
     </nav>
   );
