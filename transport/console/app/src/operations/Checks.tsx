@@ -1,0 +1,54 @@
+import { CircleCheck, CircleHelp, RefreshCw, TriangleAlert } from 'lucide-preact';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { plural, t } from '../text/t';
+import { Button, Card, Loaded, Notice } from '../ui';
+
+const ICONS = { open: TriangleAlert, unknown: CircleHelp, done: CircleCheck };
+
+/** What usher doctor says. */
+export function Checks() {
+  const load = useLoad((signal) => call('GET', '/v1/admin/doctor', { signal }), []);
+  return (
+    <Loaded load={load}>
+      {({ fit, findings }) => {
+        const required = findings.filter((finding) => finding.state === 'open' && finding.required);
+        const inState = (state: Api['Finding']['state']) => findings.filter((finding) => finding.state === state && !required.includes(finding));
+        return (
+          <>
+            <Notice tone={fit ? 'good' : 'warn'} action={<Button icon={RefreshCw} busy={load.loading} onClick={load.reload}>{t('Check again')}</Button>}>
+              {fit ? t('This node is ready for the public.') : plural('Fix {n} finding before the public reaches this node.', 'Fix {n} findings before the public reaches this node.', required.length)}
+            </Notice>
+            <Findings title={t('Required')} findings={required} />
+            <Findings title={t('Recommended')} findings={inState('open')} />
+            <Findings title={t('Check these yourself')} findings={inState('unknown')} />
+            <Findings title={t('Passed')} findings={inState('done')} />
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function Findings({ title, findings }: { title: string; findings: Api['Finding'][] }) {
+  if (findings.length === 0) return null;
+  return (
+    <Card title={title}>
+      <ul class="operations-findings">
+        {findings.map((finding, i) => {
+          const Icon = ICONS[finding.state];
+          return (
+            <li key={i} data-state={finding.state} data-required={Boolean(finding.required)}>
+              <Icon size={18} aria-hidden />
+              <div>
+                <p>{finding.text}</p>
+                {finding.do && <p class="muted">{finding.do}</p>}
+              </div>
+            </li>
+          );
+        })}
+      </ul>
+    </Card>
+  );
+}

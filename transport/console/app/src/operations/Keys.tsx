@@ -1,0 +1,107 @@
+import { KeyRound, Plus } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { caller } from '../session/caller';
+import { formatDateTime } from '../text/format';
+import { t } from '../text/t';
+import { Badge, Button, CheckField, Confirm, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
+import { Secrets } from './Secrets';
+
+type Key = Api['Key'];
+type Role = Key['role'];
+
+const roles = (): [Role, string][] => [
+  ['door', t('Door')], ['viewer', t('Viewer')], ['box-office', t('Box office')], ['shop', t('Shop')], ['admin', t('Admin')], ['gateway', t('Gateway')],
+];
+
+export function Keys() {
+  const load = useLoad((signal) => call('GET', '/v1/keys', { signal }), []);
+  const [withEnded, setWithEnded] = useState(false);
+  const [creating, setCreating] = useState(false);
+  const [created, setCreated] = useState<Api['NewKey']>();
+  const [revoking, setRevoking] = useState<Key>();
+
+  async function revoke(key: Key, reason: string) {
+    await call('DELETE', '/v1/keys/{key_id}', { path: { key_id: key.key_id }, reason });
+    toast(t('The key is revoked.'));
+    load.reload();
+  }
+  function closeSecrets() {
+    setCreated(undefined);
+    load.reload(); // not earlier: the first key ends the access of a caller without one, and with it this screen
+  }
+  return (
+    <>
+      <div class="page-head">
+        <CheckField label={t('Show expired and revoked keys')} value={withEnded} onChange={setWithEnded} />
+        <Button kind="primary" icon={Plus} onClick={() => setCreating(true)}>{t('New key')}</Button>
+      </div>
+      <Loaded load={load}>
+        {({ items }) => (
+          <Table
+            label={t('Keys')}
+            rows={items.filter((key) => withEnded || key.status === 'active')}
+            rowKey={(key) => key.key_id}
+            empty={<Empty icon={KeyRound} title={t('No keys')} />}
+            columns={[
+              { title: t('Name'), cell: (key) => <>{key.name} <KeyStatus status={key.status} /></> },
+              { title: t('Role'), cell: (key) => new Map(roles()).get(key.role) },
+              { title: t('Venues'), minor: true, cell: (key) => key.venues.join(', ') || t('All') },
+              { title: t('Key id'), minor: true, cell: (key) => <code>{key.key_id}</code> },
+              { title: t('Last used on this node'), minor: true, cell: (key) => key.last_used_at && formatDateTime(key.last_used_at) },
+              { title: t('Expires'), minor: true, cell: (key) => (key.expires_at ? formatDateTime(key.expires_at) : t('Never')) },
+              { title: t('Actions'), end: true, cell: (key) => key.status === 'active' && <Button onClick={() => setRevoking(key)}>{t('Revoke')}</Button> },
+            ]}
+          />
+        )}
+      </Loaded>
+      {creating && <NewKey first={load.value?.items.length === 0} onCreated={setCreated} onClose={() => setCreating(false)} />}
+      {created && <Secrets title={t('Key for {name}', { name: created.name })} secrets={[[t('Secret'), created.secret], [t('Signing key for buyer tokens'), created.signing_key]]} onClose={closeSecrets} />}
+      {revoking && (
+        <Confirm title={t('Revoke the key of {name}', { name: revoking.name })} confirm={t('Revoke key')} onConfirm={({ reason }) => revoke(revoking, reason)} onClose={() => setRevoking(undefined)}>
+          <p>{t('Everybody who uses this key loses access at once. So do the buyers whose tokens it has signed, and the people who have signed in with it.')}</p>
+          {revoking.key_id === caller.value?.key_id && <Notice tone="warn">{t('You have signed in with this key.')}</Notice>}
+        </Confirm>
+      )}
+    </>
+  );
+}
+
+function KeyStatus({ status }: { status: Key['status'] }) {
+  return status === 'active' ? null : <Badge>{status === 'expired' ? t('Expired') : t('Revoked')}</Badge>;
+}
+
+function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key: Api['NewKey']) => void; onClose: () => void }) {
+  const [name, setName] = useState('');
+  const [role, setRole] = useState<Role>(first ? 'admin' : 'box-office');
+  const [venues, setVenues] = useState('');
+  const [lastDay, setLastDay] = useState('');
+  const hasVenues = role !== 'admin' && role !== 'gateway';
+  const hints: Record<Role, string> = {
+    door: t('Checks tickets in.'),
+    viewer: t('Sees orders and reports, and changes nothing.'),
+    'box-office': t('Sells, refunds, blocks seats and runs waiting rooms.'),
+    shop: t('Also creates events and charts, and signs tokens for buyers.'),
+    admin: t('May do everything.'),
+    gateway: t('For usher gateway only.'),
+  };
+
+  async function create() {
+    const body = { name, role, venues: hasVenues ? venues.split(/[\s,;]+/).filter(Boolean) : undefined, expires_at: lastDay || undefined };
+    onCreated(await call('POST', '/v1/keys', { body, attempts: 1 })); // a retry would make a second key
+    onClose();
+  }
+  return (
+    <Dialog title={t('New key')} onClose={onClose}>
+      <Form submit={t('Create key')} onSubmit={create}>
+        {first && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself.')}</Notice>}
+        <TextField label={t('Name')} name="name" hint={t('The person or program that uses it. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
+        <SelectField<Role> label={t('Role')} name="role" hint={hints[role]} options={roles()} value={role} onChange={setRole} />
+        {hasVenues && <TextField label={t('Venues')} name="venues" hint={t('Their ids, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
+        <TextField label={t('Last valid day')} name="expires_at" type="date" hint={t('In UTC. Leave it empty for a key that does not expire.')} value={lastDay} onChange={setLastDay} />
+      </Form>
+    </Dialog>
+  );
+}
