@@ -1,12 +1,13 @@
 // Every call of the console goes through this module. It uses the buyers' client for retries and idempotency keys.
 import { Http, segment } from '../../../../web/static/client/http.js';
 import { Usher, UsherError } from '../../../../web/static/usher.js';
+import { fetchInSession, socketInSession } from './credentials';
 import type { Method, Options, Pattern, Result } from './types';
 
 export { UsherError };
 
 /** The buyers' client, for websocket subscriptions (`usher.live`), charts and seats. */
-export const usher = new Usher();
+export const usher = new Usher({ fetch: fetchInSession, WebSocket: globalThis.WebSocket && socketInSession() });
 
 /** Few attempts, since a person is waiting and can try again. */
 const ATTEMPTS = 3;
@@ -42,7 +43,7 @@ export function send<M extends Method, P extends Pattern<M>>(method: M, pattern:
 }
 
 function prepare(pattern: string, { path, query, reason, headers, timeout = TIMEOUT, ...rest }: Untyped) {
-  const http = new Http({ base: '', fetch: (...request) => fetch(...request), attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
+  const http = new Http({ base: '', fetch: fetchInSession, attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
   const target = pattern.replace(/\{(\w+)\}/g, (_, name: string) => segment(path![name])) + queryString(query);
   const because = reason ? { 'Usher-Reason': `UTF-8''${encodeURIComponent(reason)}` } : undefined;
   return { http, target, sent: { ...rest, headers: { ...headers, ...because }, again: (error: UsherError) => !NOT_RETRIED.has(error.code) } };

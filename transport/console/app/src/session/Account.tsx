@@ -1,6 +1,38 @@
+import { LogIn, LogOut } from 'lucide-preact';
+import { t } from '../text/t';
+import { ActionButton, Button, LinkButton, Notice } from '../ui';
 import { caller } from './caller';
+import { roleName } from './roles';
+import { options, prompt, signOut } from './state';
 
 /** Who is signed in, at the end of the navigation. */
 export function Account() {
-  return <span>{caller.value?.name}</span>;
+  const who = caller.value;
+  const leave = () => signOut().catch(() => Promise.reject(new Error(t('You are still signed in, because the server did not respond. Try again.'))));
+  return (
+    <>
+      {who?.role && (
+        <div class="session-account">
+          <strong>{who.name}</strong>
+          <small class="muted">{[roleName(who.role), who.venues?.join(', ')].filter(Boolean).join(' · ')}</small>
+        </div>
+      )}
+      {who?.session_id && <ActionButton kind="quiet" icon={LogOut} action={leave}>{t('Sign out')}</ActionButton>}
+      {who?.trusted && options.value?.sessions && <Button kind="quiet" icon={LogIn} onClick={() => (prompt.value = {})}>{t('Sign in')}</Button>}
+    </>
+  );
+}
+
+/** Says above every screen that the server checks nobody, or serves no buyers yet. */
+export function ServerNotice() {
+  const keyless = options.value?.keyless;
+  if (!keyless || keyless === 'public') return null;
+  const toKeys = options.value?.sessions && caller.value?.permissions.includes('govern') && <LinkButton href="/operations/keys">{t('Manage keys')}</LinkButton>;
+  return (
+    <div class="session-notice no-print">
+      <Notice tone="warn" action={toKeys}>
+        {keyless === 'everything' ? t('Anyone who can reach this server can do everything, without signing in.') : t('This server is closed to buyers until it has its first key.')}
+      </Notice>
+    </div>
+  );
 }

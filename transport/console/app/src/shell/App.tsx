@@ -1,5 +1,6 @@
 import { useErrorBoundary, useEffect } from 'preact/hooks';
 import { Redirect, Router, useLocation } from 'wouter-preact';
+import { ServerNotice } from '../session/Account';
 import { Gate } from '../session/Gate';
 import { t } from '../text/t';
 import { Page, Problem, Toasts } from '../ui';
@@ -17,6 +18,7 @@ export function App() {
           <a class="skip" href="#screen">{t('Skip to content')}</a>
           <Navigation />
           <main id="screen" tabIndex={-1}>
+            <ServerNotice />
             <Screen />
             <Toasts />
           </main>

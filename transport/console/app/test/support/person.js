@@ -67,9 +67,13 @@ export class Person {
     page.on('request', (request) => /^(blob:|data:|(http|ws)s?:\/\/127\.0\.0\.1[:/])/.test(request.url()) || complain(`a request to ${request.url()}`));
   }
 
-  /** @param {string} key */
-  signIn(key) {
-    return this.page.context().setExtraHTTPHeaders({ Authorization: `Bearer ${key}` });
+  /** Signs in with a key, at an address whose screen loads nothing. @param {string} key */
+  async signIn(key) {
+    assert.ok((await fetch(`${this.server.base}/v1/sign-in`)).ok, 'this binary has no sessions: build it again');
+    await this.open('/nowhere');
+    await this.fill({ Key: key });
+    await this.press('Sign in');
+    await this.page.locator('.session-account').waitFor({ state: 'attached' });
   }
 
   /** Opens a screen. @param {string} path  below /console */

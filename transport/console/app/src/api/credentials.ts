@@ -1,0 +1,29 @@
+// Gives requests and websockets the person's session, and notices when the server no longer accepts it.
+
+/** The close code of a websocket whose session has ended. */
+const SIGNED_OUT = 4501;
+
+export const credentials = {
+  /** That of the person on the screen. It is not read from storage, or a sale could be made as whoever signed in on another tab. */
+  sessionId: undefined as string | undefined,
+  onRejected: () => {},
+};
+
+/** A `fetch` that stays on this origin: the buyers' client may prefer the API-only listener, which knows no sessions. */
+export async function fetchInSession(address: RequestInfo | URL, init?: RequestInit): Promise<Response> {
+  const { pathname, search } = new URL(String(address), location.href);
+  const headers = new Headers(init?.headers);
+  if (credentials.sessionId) headers.set('Usher-Session', credentials.sessionId);
+  const response = await fetch(pathname + search, { ...init, headers });
+  if (response.status === 401 && pathname !== '/v1/caller' && pathname !== '/v1/sign-in') credentials.onRejected();
+  return response;
+}
+
+export function socketInSession(): typeof WebSocket {
+  return class extends WebSocket {
+    constructor(url: string | URL, protocols: string | string[] = []) {
+      super(url, [protocols, credentials.sessionId ? `usher.session.${credentials.sessionId}` : []].flat());
+      this.addEventListener('close', ({ code }) => code === SIGNED_OUT && credentials.onRejected());
+    }
+  };
+}

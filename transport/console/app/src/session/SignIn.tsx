@@ -1,0 +1,74 @@
+import { LogIn } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { UsherError } from '../api/client';
+import type { Api } from '../api/types';
+import { t } from '../text/t';
+import { Button, explain, Form, Notice, TextField, useTitle } from '../ui';
+import { goToProvider } from './arrival';
+import { caller } from './caller';
+import { prompt, refresh, signIn } from './state';
+
+const COMMAND = 'usher console';
+
+/** The frame of what is shown before the console. */
+export function Entrance({ title, children }: { title: string; children: ComponentChildren }) {
+  useTitle(title);
+  return (
+    <main class="session-entrance">
+      <div class="session-panel">
+        <div class="session-brand"><img src="/console/icon.svg" alt="" width={28} height={28} />{t('Usher')}</div>
+        <h1>{title}</h1>
+        {children}
+      </div>
+    </main>
+  );
+}
+
+/** The usual words for a lost response promise that a retry is safe, which for a link it is not. */
+function why(error: unknown): string {
+  if (!(error instanceof UsherError)) return explain(error);
+  if (error.status === 0) return t('The server cannot be reached. Check the connection, and try again.');
+  const text = error.detail.replace(/^the caller (could not be authenticated|does not have permission for this): /, '');
+  return `${text.replace(/^[a-z](?=[a-z]* (?!is in no group))/, (letter) => letter.toUpperCase())}.`;
+}
+
+export function SignIn({ options, ended, error }: { options: Api['SignInOptions']; ended?: boolean; error?: unknown }) {
+  const who = caller.value;
+  const leave = () => goToProvider().catch((failed: unknown) => (prompt.value = { error: failed }));
+  function goOn() {
+    prompt.value = undefined;
+    void refresh();
+  }
+  return (
+    <Entrance title={t('Sign in')}>
+      {error ? <Notice tone="bad">{why(error)}</Notice> : ended && <Notice tone="warn">{t('Your session has ended. Sign in again to go on where you were.')}</Notice>}
+      {options.provider && <Button kind="primary" icon={LogIn} onClick={leave}>{t('Sign in with {provider}', { provider: options.provider })}</Button>}
+      {options.sessions ? <Ways options={options} /> : <p>{t('Sign in to the application that this console belongs to, and then reload this page.')}</p>}
+      {who?.session_id
+        ? <Button onClick={goOn}>{t('Continue as {name}', { name: who.name ?? '' })}</Button>
+        : options.keyless === 'everything' && <Button onClick={goOn}>{t('Continue without signing in')}</Button>}
+    </Entrance>
+  );
+}
+
+function Ways({ options }: { options: Api['SignInOptions'] }) {
+  const [before, after] = t('Ask an admin for a sign-in link, or run {command} on the server.').split('{command}');
+  return (
+    <>
+      {options.keyless === 'nothing' && <Notice>{t('This server is closed until it has its first key. An admin can create that here, after signing in with a link.')}</Notice>}
+      {options.keyless !== 'nothing' && (options.provider ? <details><summary>{t('Use a key instead')}</summary><KeyForm /></details> : <KeyForm autoFocus />)}
+      <p class="muted">{before}<code class="nowrap">{COMMAND}</code>{after}</p>
+    </>
+  );
+}
+
+function KeyForm({ autoFocus }: { autoFocus?: boolean }) {
+  const [key, setKey] = useState('');
+  const submit = () => signIn({ key: key.trim() }).catch((error: unknown) => Promise.reject(new Error(why(error))));
+  return (
+    <Form submit={t('Sign in')} onSubmit={submit}>
+      <TextField label={t('Key')} name="key" type="password" hint={t('It begins with usk_. This browser does not keep it.')} required pattern=".*\S.*" autoFocus={autoFocus} value={key} onChange={setKey} />
+    </Form>
+  );
+}

@@ -1,0 +1,41 @@
+// A browser arrives at /console/sign-in from a one-time link, or back from the identity provider.
+import { call } from '../api/client';
+import { t } from '../text/t';
+import { prompt, refresh, resume, signIn, watchSession } from './state';
+
+const ARRIVAL = '/console/sign-in';
+const START = '/console/';
+const RETURN_TO = 'usher-console-return-to';
+
+/** Signs in with what the address has, or takes up the session that the browser has. */
+export function arrive(): void {
+  watchSession();
+  // A link that is pasted into a tab at the same path loads no page.
+  addEventListener('hashchange', () => location.pathname === ARRIVAL && takeAddress());
+  void (location.pathname === ARRIVAL ? takeAddress() : resume());
+}
+
+async function takeAddress(): Promise<void> {
+  const link = location.hash.slice(1);
+  const query = new URLSearchParams(location.search);
+  const [code, state, refusal] = ['code', 'state', 'error'].map((name) => query.get(name));
+  history.replaceState(null, '', (!link && sessionStorage.getItem(RETURN_TO)) || START); // the history must not keep a token
+  sessionStorage.removeItem(RETURN_TO);
+  try {
+    if (link) await signIn({ link });
+    else if (code && state) await signIn({ code, state });
+    // Anybody can write this address, so it must not put words on the screen.
+    else if (refusal) throw new Error(t('The identity provider did not sign you in ({reason}).', { reason: /^\w{1,40}$/.test(refusal) ? refusal : 'error' }));
+    else await resume();
+  } catch (error) {
+    prompt.value = { error };
+    await refresh();
+  }
+}
+
+/** Leaves for the identity provider, which sends the person back to the current address. */
+export async function goToProvider(): Promise<void> {
+  const { url } = await call('POST', '/v1/sign-in/oidc', { attempts: 1 });
+  sessionStorage.setItem(RETURN_TO, location.pathname + location.search + location.hash);
+  location.assign(url);
+}
