@@ -1,6 +1,112 @@
-import { NotOffered } from '../shell/NotFound';
+import { CalendarClock, Copy, ExternalLink, Eye, EyeOff, Link2, Trash2, XCircle } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { Link } from 'wouter-preact';
+import type { Attempt } from '../api/action';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { may } from '../session/caller';
+import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
+import { eventStart, formatDateTime, formatMoney, formatNumber, formatPercent } from '../text/format';
+import { plural, t } from '../text/t';
+import { ActionButton, Button, Card, Facts, LinkButton, Notice, Problem, Stat, toast } from '../ui';
+import { CancelDialog, Cancelled } from './Cancellation';
+import { placesOf, soldShare } from './counts';
+import { DeleteDialog, PostponeDialog } from './dialogs';
+import { saveChange } from './draft';
+import { editable } from './editable';
+import './events.css';
 
-export function Overview(_: EventTabProps) {
-  return <NotOffered />;
+export function Overview(tab: EventTabProps) {
+  const { event } = tab;
+  const cancelled = event.status === 'cancelled';
+  return (
+    <div class="stack">
+      {cancelled && <Cancelled {...tab} />}
+      {event.unpublished && !cancelled && (
+        <Notice tone="warn" action={may('make') && <ActionButton kind="primary" icon={Eye} action={(attempt) => publish(tab, true, attempt)}>{t('Publish')}</ActionButton>}>
+          {t('Only staff can see this event. Buyers find it once it is published.')}
+        </Notice>
+      )}
+      <Figures event={event} />
+      <div class="columns">
+        <Sale event={event} />
+        {may('make') && <Manage {...tab} />}
+      </div>
+    </div>
+  );
+}
+
+async function publish(tab: EventTabProps, published: boolean, attempt: Attempt) {
+  const before = editable(tab.event);
+  await saveChange(tab, before, { ...before, unpublished: published ? undefined : true }, attempt);
+  toast(published ? t('The event is published.') : t('The event is hidden from buyers.'));
+}
+
+function Figures({ event }: { event: Api['Event'] }) {
+  const places = placesOf(event);
+  const report = useLoad((signal) => call('GET', '/v1/events/{event_id}/report', { path: { event_id: event.event_id }, signal }), [event.event_id, event.refunds?.done === event.refunds?.total, event.status], { every: 30_000 });
+  const money = report.value?.total;
+  return (
+    <>
+      <dl class="stats">
+        <Stat label={t('Sold')} value={formatNumber(places.sold)} note={t('{share} of {total}', { share: formatPercent(soldShare(places)), total: places.total })} />
+        <Stat label={t('Free')} value={formatNumber(places.free)} note={t('{n} more in baskets', { n: places.held })} />
+        <Stat label={t('Blocked')} value={formatNumber(places.blocked)} note={t('or kept for channels')} />
+        <Stat label={t('Paid')} value={money ? formatMoney(money.paid) : '…'} note={money && t('{amount} refunded', { amount: formatMoney(money.refunded) })} />
+      </dl>
+      {Boolean(report.error) && <Problem error={report.error} onRetry={report.reload} />}
+    </>
+  );
+}
+
+function Sale({ event }: { event: Api['Event'] }) {
+  const address = `${location.origin}/?event=${encodeURIComponent(event.event_id).replaceAll('%3A', ':')}`;
+  const prices = Object.values(event.prices ?? {}).sort((a, b) => a.amount - b.amount).map(formatMoney);
+  const limit = event.limits?.per_holder;
+  const copy = () => navigator.clipboard.writeText(address).then(() => toast(t('The link is copied.')));
+  return (
+    <Card title={t('Sale')}>
+      <Facts
+        items={[
+          [t('Event begins'), `${eventStart(event)} (${event.timezone.replaceAll('_', ' ')})`],
+          [t('Sale begins'), formatDateTime(event.onsale_at ?? event.created_at, event.timezone)],
+          [t('Sale ends'), event.offsale_at ? formatDateTime(event.offsale_at, event.timezone) : t('Never')],
+          [t('Prices'), prices.length === 0 ? t('Free') : [...new Set([prices[0], prices.at(-1)])].join(' – ')],
+          [t('Limit'), limit && plural('{n} ticket per buyer', '{n} tickets per buyer', limit)],
+          [t('Waiting room'), event.waiting_room ? <Link href={eventPath(event.event_id, 'onsale')}>{t('Watch the on-sale')}</Link> : t('None')],
+          [t('Chart'), event.chart_id],
+        ]}
+      />
+      {!event.unpublished && (
+        <div class="row">
+          <a class="button plain" href={address} target="_blank" rel="noreferrer"><ExternalLink size={16} aria-hidden />{t('Open the buyers’ page')}</a>
+          {isSecureContext && <ActionButton icon={Link2} action={copy}>{t('Copy its link')}</ActionButton>}
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function Manage(tab: EventTabProps) {
+  const { event } = tab;
+  const [dialog, setDialog] = useState<'postpone' | 'cancel' | 'delete'>();
+  const onClose = () => setDialog(undefined);
+  const open = event.status !== 'cancelled';
+  return (
+    <Card title={t('Manage')}>
+      <div class="events-actions">
+        <LinkButton icon={Copy} href={`/events/new?${new URLSearchParams({ copy: event.event_id })}`}>{t('Copy to other dates')}</LinkButton>
+        <small>{t('With its prices and settings.')}</small>
+        {open && <><Button icon={CalendarClock} onClick={() => setDialog('postpone')}>{t('Postpone')}</Button><small>{t('Tickets stay valid.')}</small></>}
+        {open && !event.unpublished && <><ActionButton icon={EyeOff} action={(attempt) => publish(tab, false, attempt)}>{t('Unpublish')}</ActionButton><small>{t('Buyers keep their tickets, but cannot buy more.')}</small></>}
+        {open && <><Button icon={XCircle} onClick={() => setDialog('cancel')}>{t('Cancel event…')}</Button><small>{t('Shows the refunds before you decide.')}</small></>}
+        {placesOf(event).sold === 0 && !event.refunds?.total && <><Button icon={Trash2} onClick={() => setDialog('delete')}>{t('Delete event…')}</Button><small>{t('Only if it has never had a booking.')}</small></>}
+      </div>
+      {dialog === 'postpone' && <PostponeDialog {...tab} onClose={onClose} />}
+      {dialog === 'cancel' && <CancelDialog {...tab} onClose={onClose} />}
+      {dialog === 'delete' && <DeleteDialog event={event} onClose={onClose} />}
+    </Card>
+  );
 }

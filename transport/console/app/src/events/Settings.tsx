@@ -1,6 +1,127 @@
-import { NotOffered } from '../shell/NotFound';
+import { useState } from 'preact/hooks';
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
+import type { Api } from '../api/types';
+import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
+import { formatNumber } from '../text/format';
+import { t } from '../text/t';
+import { Button, Card, CheckField, Facts, LinkButton, Loaded, Notice, NumberField, SelectField, TextField } from '../ui';
+import { placesOf } from './counts';
+import { SettingsForm } from './draft';
+import type { Editing } from './editable';
+import { DateFields, LimitFields, SaleBeginsField, SaleEndsField } from './fields';
+import { MoveDialog } from './MoveDialog';
+import './events.css';
 
-export function Settings(_: EventTabProps) {
-  return <NotOffered />;
+export function Settings(tab: EventTabProps) {
+  const { event } = tab;
+  if (event.status === 'cancelled') return <Notice>{t('A cancelled event cannot be changed.')}</Notice>;
+  return (
+    <div class="stack">
+      <SettingsForm {...tab} submit={t('Save settings')}>
+        {(editing) => (
+          <div class="columns">
+            <div class="stack">
+              <Card title={t('Event')}>
+                <TextField label={t('Name')} name="name" maxLength={200} value={editing.value.name ?? ''} onChange={(name) => editing.set({ name: name || undefined })} />
+                <DateFields {...editing} />
+                <small class="muted">{t('All times are those of {zone}. Tickets stay valid if the date changes.', { zone: event.timezone.replaceAll('_', ' ') })}</small>
+              </Card>
+              <Checkout {...editing} />
+            </div>
+            <Sale {...editing} />
+          </div>
+        )}
+      </SettingsForm>
+      <div class="columns">
+        <ChartCard {...tab} />
+        <Card title={t('Waiting room')}>
+          {event.waiting_room ? <Room event={event} /> : <p class="muted">{t('This event has none. A waiting room can only be chosen when an event is created or copied.')}</p>}
+        </Card>
+      </div>
+    </div>
+  );
+}
+
+function Sale({ value, set }: Editing) {
+  const minutes = value.hold_seconds === undefined ? undefined : Math.round(value.hold_seconds / 0.6) / 100;
+  return (
+    <Card title={t('Sale')}>
+      <div class="fields">
+        <SaleBeginsField {...{ value, set }} />
+        <SaleEndsField {...{ value, set }} />
+      </div>
+      <LimitFields {...{ value, set }} />
+      <NumberField
+        label={t('Minutes to pay')} name="hold_seconds" hint={t('How long tickets stay in a basket.')} required min={0.01} max={60} step="any"
+        value={minutes} onChange={(n) => set({ hold_seconds: n === undefined ? undefined : Math.round(n * 60) })}
+      />
+      <SelectField
+        label={t('Single empty seats')} name="orphans" value={value.orphans ?? 'allow'} onChange={(orphans) => set({ orphans })}
+        options={[['allow', t('Buyers may leave them')], ['avoid', t('Only if there is no other choice')], ['forbid', t('Buyers may not leave them')]]}
+      />
+      <SelectField<'' | 'open' | 'lost'>
+        label={t('After a chargeback')} name="cancel_on_dispute" value={value.cancel_on_dispute ?? ''} onChange={(when) => set({ cancel_on_dispute: when || undefined })}
+        options={[['', t('Tickets stay valid')], ['open', t('Cancel the booking at once')], ['lost', t('Cancel it if the dispute is lost')]]}
+      />
+      <CheckField label={t('Keep the basket after a declined card')} value={Boolean(value.keep_after_decline)} onChange={(on) => set({ keep_after_decline: on || undefined })} />
+    </Card>
+  );
+}
+
+function Checkout({ value: { checkout }, set }: Editing) {
+  const ask = (key: 'email' | 'name' | 'ticket_names', label: string) => (
+    <SelectField<'' | 'optional' | 'required'>
+      label={label} name={`checkout.${key}`} value={checkout[key] ?? ''} onChange={(how) => set({ checkout: { ...checkout, [key]: how || undefined } })}
+      options={[['', t('Not asked')], ['optional', t('Optional')], ['required', t('Required')]]}
+    />
+  );
+  return (
+    <Card title={t('What buyers are asked')}>
+      <div class="fields events-narrow">
+        {ask('email', t('E-mail address'))}
+        {ask('name', t('Buyer’s name'))}
+        {ask('ticket_names', t('Names on tickets'))}
+      </div>
+      <TextField
+        label={t('Link to your terms')} name="checkout.terms_url" hint={t('If there is one, buyers must accept them.')} maxLength={512} placeholder="https://"
+        value={checkout.terms_url ?? ''} onChange={(url) => set({ checkout: { ...checkout, terms_url: url.trim() || undefined } })}
+      />
+    </Card>
+  );
+}
+
+/** The room has the current numbers. The event keeps those that it was created with. */
+function Room({ event }: { event: Api['Event'] }) {
+  const load = useLoad((signal) => call('GET', '/v1/events/{event_id}/room', { path: { event_id: event.event_id }, signal }), [event.event_id]);
+  return (
+    <>
+      <Loaded load={load}>
+        {(room) => (
+          <Facts
+            items={[
+              [t('Buyers inside at once'), formatNumber(room.max_active)],
+              [t('Admissions per minute'), formatNumber(room.new_per_minute)],
+              [t('Early arrivals'), event.waiting_room?.lobby === false ? t('Queue in order') : t('Draw lots')],
+            ]}
+          />
+        )}
+      </Loaded>
+      <div><LinkButton href={eventPath(event.event_id, 'onsale')}>{t('Change the pace')}</LinkButton></div>
+    </>
+  );
+}
+
+function ChartCard(tab: EventTabProps) {
+  const { event } = tab;
+  const [moving, setMoving] = useState(false);
+  const standing = placesOf(event).total - event.seats.total;
+  return (
+    <Card title={t('Chart')}>
+      <Facts items={[[t('Chart'), event.chart_id], [t('Seats'), formatNumber(event.seats.total)], [t('Standing places'), standing > 0 && formatNumber(standing)]]} />
+      <div><Button onClick={() => setMoving(true)}>{t('Move to another chart…')}</Button></div>
+      {moving && <MoveDialog {...tab} onClose={() => setMoving(false)} />}
+    </Card>
+  );
 }

@@ -1,0 +1,94 @@
+import { Download } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { useLocation, useSearch } from 'wouter-preact';
+import type { Attempt } from '../api/action';
+import { call, saveAs, UsherError } from '../api/client';
+import { useLoad, useSettled } from '../api/load';
+import type { Api, Query } from '../api/types';
+import { Warnings } from '../events/Warnings';
+import { caller } from '../session/caller';
+import { chartPath } from '../shell/paths';
+import { plural, t } from '../text/t';
+import { Button, Card, FileField, Form, Loaded, Notice, Page, TextField, toast } from '../ui';
+import { ChartContents } from './ChartContents';
+import { ColumnsField, NO_READING, type Reading } from './ColumnsField';
+import { findChart } from './lists';
+
+const EXAMPLE = 'Section,Row,Seat,Category,Capacity\r\nStalls,A,1-14,Front,\r\nStalls,B,1-16,Front,\r\nStalls,C,1-18,Rear,\r\nBalcony,A,1-12,Rear,\r\nPit,,,Standing,50\r\n';
+
+const ID = '[A-Za-z0-9._\\-]{1,64}';
+
+/** Makes an id of a file's name. A key for some venues can only store charts whose ids begin with one of them. */
+function idFor(file: File): string {
+  const name = file.name.replace(/\.\w+$/, '').normalize('NFKD').toLowerCase().replace(/\p{M}/gu, '').replace(/[^a-z0-9_]+/g, '-').replace(/^-|-$/g, '') || 'chart';
+  const venues = caller.value?.venues ?? [];
+  return (venues.length === 0 || venues.includes(name) ? name : `${venues[0]}.${name}`).slice(0, 64);
+}
+
+async function put(chartId: string, file: File, { sheet, columns }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
+  const column = columns.filter(([header, field]) => header.trim() && field).map(([header, field]) => `${header.trim()}=${field}`);
+  const body = new Uint8Array(await file.arrayBuffer());
+  return call('PUT', '/v1/charts/{chart_id}', { ...options, path: { chart_id: chartId }, query: { ...query, sheet, column }, body, headers: { 'Content-Type': 'application/octet-stream' }, timeout: 120_000 });
+}
+
+type Trial = { report?: Api['ChartReport'] } & Pick<Api['Problem'], 'problems' | 'problems_total'>;
+
+/** A file is tried first, and stored only once the person has seen what Usher makes of it. `?chart=` names a chart to replace. */
+export function ChartUpload() {
+  const [, navigate] = useLocation();
+  const [chosen, setChosen] = useState<{ file?: File; round: number }>({ round: 0 });
+  const [typedId, setTypedId] = useState(new URLSearchParams(useSearch()).get('chart') ?? undefined);
+  const [reading, setReading] = useState(NO_READING);
+  const { file, round } = chosen;
+  const chartId = typedId ?? (file ? idFor(file) : '');
+  const [settledId, tried] = [useSettled(chartId), useSettled(reading, 400)];
+  const existing = useLoad(async (signal) => (new RegExp(`^${ID}$`).test(settledId) && (await findChart(settledId, signal))) || null, [settledId]);
+  const trial = useLoad(async (signal): Promise<Trial> => {
+    if (!file) return {};
+    return put('trial', file, tried, { dry_run: true, with_chart: true }, { signal }).then((report) => ({ report }), (error: unknown) => {
+      if (error instanceof UsherError && error.code === 'bad_chart') return error as Trial;
+      throw error;
+    });
+  }, [round, tried]);
+  const { report, problems } = trial.value ?? {};
+  const venues = caller.value?.venues ?? [];
+  const checked = report && tried === reading && settledId === chartId && !existing.loading;
+
+  function choose(next: File | undefined) {
+    setChosen({ file: next, round: round + 1 });
+    setReading(NO_READING);
+  }
+  async function store(attempt: Attempt) {
+    await put(chartId, file!, reading, {}, attempt);
+    toast(t('The chart is stored.'));
+    navigate(chartPath(chartId));
+  }
+  return (
+    <Page title={t('Upload a chart')}>
+      <Form submit={existing.value ? t('Replace chart') : t('Store chart')} disabled={!checked} onSubmit={store}>
+        <Card title={t('Your file')} actions={<Button kind="quiet" icon={Download} onClick={() => saveAs(new Response(EXAMPLE), 'example-chart.csv')}>{t('Download an example')}</Button>}>
+          <div class="fields">
+            <FileField label={t('File')} hint={t('A spreadsheet with a line for each row or seat, or a plan from seats.io, pretix or Usher.')} accept=".csv,.tsv,.txt,.xlsx,.ods,.json" onChange={choose} />
+            <TextField
+              label={t('Short name')} name="chart_id" required pattern={ID} maxLength={64} value={chartId} onChange={setTypedId}
+              hint={venues.length > 0 ? t('It must be your venue, or begin with it and a dot: {example}', { example: `${venues[0]}.seated` }) : t('Without spaces, such as town-hall.')}
+            />
+          </div>
+          {existing.value && (
+            <Notice tone="warn">
+              {t('This replaces the chart of that name.')} {existing.value.events > 0 && plural('{n} event keeps its version until you move it in its settings.', '{n} events keep their versions until you move them in their settings.', existing.value.events)}
+            </Notice>
+          )}
+          {file && !/\.json$/i.test(file.name) && <ColumnsField key={round} file={file} value={reading} onChange={setReading} complaints={problems ?? report?.warnings} />}
+        </Card>
+        {file && (
+          <Loaded load={trial}>
+            {() => report ? <ChartContents report={report} /> : problems && (
+              <Card title={t('This file cannot be used yet')}><Warnings warnings={problems} total={trial.value?.problems_total} places tone="bad" /></Card>
+            )}
+          </Loaded>
+        )}
+      </Form>
+    </Page>
+  );
+}

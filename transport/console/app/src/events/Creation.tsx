@@ -1,0 +1,66 @@
+// Creating many events, with a result for each.
+import { useRef, useState } from 'preact/hooks';
+import { Link } from 'wouter-preact';
+import { newKey } from '../../../../web/static/client/backoff.js';
+import { call, UsherError } from '../api/client';
+import type { Api } from '../api/types';
+import { eventPath } from '../shell/paths';
+import { formatDay } from '../text/format';
+import { t } from '../text/t';
+import { Badge, explain, Table } from '../ui';
+import { slotKey, type Slot } from './dates';
+import { warningText } from './Warnings';
+
+export interface Result {
+  event?: Api['Event'];
+  error?: unknown;
+}
+
+/** Errors that are about one date. Any other would repeat for all of them. */
+function concernsDate(error: unknown): boolean {
+  return error instanceof UsherError && (['event_exists', 'idempotency_mismatch'].includes(error.code) || ['event_date', 'show_time', 'offsale_at'].includes(error.field ?? ''));
+}
+
+/**
+ * Each date keeps its idempotency key while the form is open. A second attempt therefore skips what was created, and finds the
+ * events whose responses were lost.
+ */
+export function useCreation(venue: string) {
+  const { formKey, results } = useRef({ formKey: newKey(), results: new Map<string, Result>() }).current;
+  const [, setRound] = useState(0);
+  const idOf = (slot: Slot) => `${venue}:${slotKey(slot)}`;
+  const resultOf = (slot: Slot) => results.get(idOf(slot));
+
+  async function create(slots: Slot[], specOf: (slot: Slot) => Api['EventSpec']) {
+    for (const slot of slots.filter((one) => !resultOf(one)?.event)) {
+      const result: Result = await call('POST', '/v1/events', { body: specOf(slot), idempotencyKey: `${formKey}-${idOf(slot)}` }).then((event) => ({ event }), (error: unknown) => ({ error }));
+      results.set(idOf(slot), result);
+      setRound((n) => n + 1);
+      if (result.error && (slots.length === 1 || !concernsDate(result.error))) throw result.error;
+    }
+  }
+  return { create, resultOf };
+}
+
+export function SlotTable({ slots, resultOf }: { slots: Slot[]; resultOf: (slot: Slot) => Result | undefined }) {
+  const day = (slot: Slot, event?: Api['Event']) => (event ? <Link href={eventPath(event.event_id)}>{formatDay(slot.day)}</Link> : formatDay(slot.day));
+  return (
+    <Table
+      label={t('Dates')}
+      rows={slots}
+      rowKey={slotKey}
+      columns={[
+        { title: t('Date'), cell: (slot) => day(slot, resultOf(slot)?.event) },
+        { title: t('Time'), cell: (slot) => slot.time || t('All day') },
+        { title: t('Result'), cell: (slot) => <Outcome {...resultOf(slot)} /> },
+      ]}
+    />
+  );
+}
+
+function Outcome({ event, error }: Result) {
+  if (event) return <><Badge tone="good">{t('Created')}</Badge> <small>{event.warnings?.map(warningText).join('. ')}</small></>;
+  if (error instanceof UsherError && error.code === 'event_exists') return <><Badge tone="warn">{t('Skipped')}</Badge> <small>{t('The venue has an event at this time.')}</small></>;
+  if (error) return <><Badge tone="bad">{t('Failed')}</Badge> <small>{explain(error)}</small></>;
+  return <span class="muted">{t('Not created yet')}</span>;
+}

@@ -1,0 +1,42 @@
+import { Trash2 } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
+import type { EventTabProps } from '../shell/screens';
+import { t } from '../text/t';
+import { Button, Confirm, Dialog, Form, toast } from '../ui';
+import { saveChange } from './draft';
+import { editable, type Editable } from './editable';
+
+interface Props extends EventTabProps {
+  title: string;
+  submit: string;
+  onClose: () => void;
+  /** Returns the settings with the entry as the dialog has it. */
+  changed: (before: Editable) => Editable;
+  /** For an entry that exists. */
+  removal?: { label: string; consequences: string; changed: (before: Editable) => Editable };
+  children: ComponentChildren;
+}
+
+/** A dialog that adds, changes or removes one entry of an event's settings, such as a fee. */
+export function EntryDialog({ title, submit, onClose, changed, removal, children, ...tab }: Props) {
+  const [before] = useState(() => editable(tab.event));
+  const [removing, setRemoving] = useState(false);
+  async function save(after: Editable, attempt: Attempt) {
+    await saveChange(tab, before, after, attempt);
+    toast(t('Saved.'));
+    onClose();
+  }
+  if (removal && removing) {
+    return <Confirm title={title} confirm={removal.label} onClose={onClose} onConfirm={(attempt) => save(removal.changed(before), attempt)}><p>{removal.consequences}</p></Confirm>;
+  }
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <Form submit={submit} onSubmit={async (attempt) => save(changed(before), attempt)} onCancel={onClose}>
+        {children}
+        {removal && <div><Button kind="quiet" icon={Trash2} onClick={() => setRemoving(true)}>{removal.label}…</Button></div>}
+      </Form>
+    </Dialog>
+  );
+}

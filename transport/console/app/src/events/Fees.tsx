@@ -1,0 +1,54 @@
+import { Pencil, Plus } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import type { EventTabProps } from '../shell/screens';
+import { t } from '../text/t';
+import { Button, Card, InputError, SelectField, Table, TextField } from '../ui';
+import type { Editable } from './editable';
+import { EntryDialog } from './EntryDialog';
+import { shareBody, ShareFields, shareText, type Share } from './fields';
+import { entry, withEntry } from './patch';
+
+type Props = EventTabProps & { currency: string };
+
+export function Fees(props: Props) {
+  const [edited, setEdited] = useState<string>();
+  return (
+    <Card title={t('Fees')} actions={<Button icon={Plus} onClick={() => setEdited('')}>{t('Add a fee')}</Button>}>
+      <Table
+        label={t('List of fees')}
+        rows={Object.entries(props.event.fees ?? {})}
+        rowKey={([key]) => key}
+        empty={<p class="muted">{t('Buyers pay nothing on top of the prices.')}</p>}
+        columns={[
+          { title: t('Fee'), cell: ([key, fee]) => fee.display_name || key },
+          { title: t('Charge'), cell: ([, fee]) => (fee.per === 'ticket' ? t('{charge} per ticket', { charge: shareText(fee) }) : t('{charge} per order', { charge: shareText(fee) })) },
+          { title: t('Edit'), end: true, cell: ([key, fee]) => <Button kind="quiet" icon={Pencil} aria-label={t('Edit {name}', { name: fee.display_name || key })} onClick={() => setEdited(key)} /> },
+        ]}
+      />
+      {edited !== undefined && <FeeDialog {...props} feeKey={edited} onClose={() => setEdited(undefined)} />}
+    </Card>
+  );
+}
+
+/** `feeKey` is empty for a new fee. */
+function FeeDialog({ feeKey, currency, ...dialog }: Props & { feeKey: string; onClose: () => void }) {
+  const [fee] = useState(entry(dialog.event.fees, feeKey));
+  const [name, setName] = useState(fee?.display_name || feeKey);
+  const [per, setPer] = useState(fee?.per ?? 'ticket');
+  const [share, setShare] = useState<Share>({ kind: fee?.percent ? 'percent' : 'amount', percent: fee?.percent, amount: fee?.amount });
+
+  function changed(before: Editable): Editable {
+    const label = name.trim();
+    if (!fee && entry(before.fees, label)) throw new InputError('fee', t('There is a fee with this name.'));
+    const key = feeKey || label;
+    return { ...before, fees: withEntry(before.fees, key, { ...fee, per, ...shareBody(share), display_name: label === key ? undefined : label }) };
+  }
+  const removal = { label: t('Remove fee'), consequences: t('New orders do not pay it. Earlier ones keep it.'), changed: (before: Editable) => ({ ...before, fees: withEntry(before.fees, feeKey, undefined) }) };
+  return (
+    <EntryDialog {...dialog} title={fee ? fee.display_name || feeKey : t('New fee')} submit={t('Save fee')} changed={changed} removal={fee && removal}>
+      <TextField label={t('Name')} name="fee" hint={t('As buyers see it.')} required pattern=".*\S.*" maxLength={fee ? 128 : 64} value={name} onChange={setName} />
+      <ShareFields label={t('Charge')} currency={currency} value={share} onChange={setShare} />
+      <SelectField label={t('Charged')} value={per} onChange={setPer} options={[['ticket', t('For each ticket')], ['booking', t('Once for each order')]]} />
+    </EntryDialog>
+  );
+}

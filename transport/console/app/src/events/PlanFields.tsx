@@ -1,0 +1,99 @@
+// The parts of the form for new events.
+import { useId, useState } from 'preact/hooks';
+import type { Api } from '../api/types';
+import { ChartPicker } from '../charts/ChartPicker';
+import type { Chart } from '../map/seats';
+import { caller } from '../session/caller';
+import { t } from '../text/t';
+import { CheckField, NumberField, SelectField, TextField } from '../ui';
+import { currencyIn, inCurrency, type Editing } from './editable';
+import { CurrencyField, LimitFields, MoneyField, SaleBeginsField, usualCurrency } from './fields';
+import { useVenues } from './lists';
+import { entry, withEntry } from './patch';
+import type { Plan } from './plan';
+
+interface Props {
+  plan: Plan;
+  change: (more: Partial<Plan>) => void;
+}
+
+const editingOf = ({ plan, change }: Props): Editing => ({ value: plan.settings, set: (more) => change({ settings: { ...plan.settings, ...more } }) });
+
+export function BasicFields({ plan, change }: Props) {
+  const { value, set } = editingOf({ plan, change });
+  const own = caller.value?.venues ?? [];
+  const known = useVenues().value ?? [];
+  const list = useId();
+  const venue = { label: t('Venue'), name: 'venue_id', required: true, value: plan.venue, onChange: (id: string) => change({ venue: id }) };
+  return (
+    <>
+      <TextField label={t('Name')} name="name" required maxLength={200} value={value.name ?? ''} onChange={(name) => set({ name })} />
+      <ChartPicker label={t('Chart')} name="chart_id" required value={plan.chart} onChange={(chart) => change({ chart })} />
+      {own.length > 0
+        ? <SelectField {...venue} options={[['', t('Choose…')], ...own.map((id): [string, string] => [id, id])]} />
+        : <TextField {...venue} list={list} pattern="[A-Za-z0-9._\-]+" maxLength={64} hint={t('A short name without spaces, such as town-hall. Keys and reports go by it.')} />}
+      <datalist id={list}>{known.map((id) => <option key={id} value={id} />)}</datalist>
+    </>
+  );
+}
+
+export function PriceFields({ chart, ...props }: Props & { chart: Chart }) {
+  const { value, set } = editingOf(props);
+  const [chosen, setChosen] = useState(() => currencyIn(value) ?? usualCurrency());
+  const currency = currencyIn(value) ?? chosen;
+  function changeCurrency(next: string) {
+    setChosen(next);
+    set(inCurrency(value, next));
+  }
+  return (
+    <>
+      <div class="fields">
+        <CurrencyField value={currency} onChange={changeCurrency} />
+        {chart.categories.map(({ name, label }) => (
+          <MoneyField key={name} label={label || name} name={`prices.${name}`} required currency={currency} value={entry(value.prices, name)} onChange={(price) => set({ prices: withEntry(value.prices, name, price) })} />
+        ))}
+      </div>
+      <small class="muted">{t('Enter 0 for free tickets. Ticket types, fees and vouchers follow in the event’s tab Prices.')}</small>
+    </>
+  );
+}
+
+export function SaleFields({ plan, change }: Props) {
+  const { value, set } = editingOf({ plan, change });
+  return (
+    <>
+      <div class="fields">
+        <SaleBeginsField {...{ value, set }} />
+        <SelectField
+          label={t('Sale ends')} value={plan.saleEnd} onChange={(saleEnd) => change({ saleEnd })}
+          options={[['day', t('At the end of the day')], ['before', t('Before the event')], ['fixed', t('At a fixed time')]]}
+        />
+        {plan.saleEnd === 'before' && <NumberField label={t('Minutes before')} name="offsale_at" required max={100_000} value={plan.minutes} onChange={(minutes) => change({ minutes })} />}
+        {plan.saleEnd === 'fixed' && <TextField label={t('End of the sale')} name="offsale_at" type="datetime-local" required value={value.offsale_at ?? ''} onChange={(offsale_at) => set({ offsale_at })} />}
+      </div>
+      <LimitFields {...{ value, set }} />
+      <CheckField label={t('Keep unpublished for now')} hint={t('Only staff see it, so you can block seats before anybody buys.')} value={Boolean(value.unpublished)} onChange={(on) => set({ unpublished: on || undefined })} />
+    </>
+  );
+}
+
+/** A starting point that suits a hall. The on-sale room changes both while the sale runs. */
+const FIRST_ROOM = { max_active: 200, new_per_minute: 100 };
+
+export function RoomFields({ plan: { room, source }, change }: Props) {
+  const set = (more: Partial<Api['WaitingRoom']>) => change({ room: { ...room, ...more } });
+  return (
+    <>
+      <CheckField label={t('Use a waiting room')} hint={t('It lets buyers in a few at a time. It cannot be added later.')} value={Boolean(room)} onChange={(on) => change({ room: on ? (source?.waiting_room ?? FIRST_ROOM) : undefined })} />
+      {room && (
+        <>
+          <div class="fields">
+            <NumberField label={t('Buyers inside at once')} name="waiting_room.max_active" required min={1} max={10_000_000} value={room.max_active} onChange={(max_active) => set({ max_active })} />
+            <NumberField label={t('Admissions per minute')} name="waiting_room.new_per_minute" required min={1} max={10_000_000} value={room.new_per_minute} onChange={(new_per_minute) => set({ new_per_minute })} />
+          </div>
+          <CheckField label={t('Draw lots among those who arrive before the sale begins')} value={room.lobby !== false} onChange={(lobby) => set({ lobby })} />
+        </>
+      )}
+    </>
+  );
+}

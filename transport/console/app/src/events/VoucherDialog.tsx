@@ -1,0 +1,72 @@
+import { useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
+import { call } from '../api/client';
+import type { Api } from '../api/types';
+import { amountText } from '../text/format';
+import { plural, t } from '../text/t';
+import { Button, Dialog, FileField, Form, InputError, NumberField, TextField, toast } from '../ui';
+import { shareBody, ShareFields, type Share } from './fields';
+import { Warnings } from './Warnings';
+
+/** Where the codes come from: the person types one, the server generates some, or a file has them. */
+export type Source = 'code' | 'count' | 'file';
+
+interface Props {
+  event: Api['Event'];
+  currency: string;
+  source: Source;
+  onAdded: () => void;
+  onClose: () => void;
+}
+
+export function VoucherDialog({ event, currency, source, onAdded, onClose }: Props) {
+  const [code, setCode] = useState('');
+  const [count, setCount] = useState<number | undefined>(100);
+  const [file, setFile] = useState<File>();
+  const [share, setShare] = useState<Share>({ kind: 'percent' });
+  const [terms, setTerms] = useState<Pick<Api['Voucher'], 'uses' | 'tickets_per_use' | 'valid_until'>>({ uses: source === 'code' ? undefined : 1 });
+  const [warnings, setWarnings] = useState<Api['Warning'][]>();
+  const path = { event_id: event.event_id };
+
+  async function request() {
+    const { percent, amount } = shareBody(share);
+    if (source === 'count') return { body: { count, percent, amount, ...terms } };
+    if (source === 'code') return { body: { items: [{ code, percent, amount, ...terms }] } };
+    const query = { ...terms, percent: percent?.toString(), amount: amount && amountText(amount.amount, currency), currency };
+    return { query, body: new Uint8Array(await file!.arrayBuffer()), headers: { 'Content-Type': 'application/octet-stream' } };
+  }
+  /** The API replaces the terms of a code that exists. The code of an attempt whose response was lost exists too. */
+  const [sent, setSent] = useState('');
+  async function checkIsNew() {
+    if (source !== 'code' || sent === code) return;
+    const { items } = await call('GET', '/v1/events/{event_id}/vouchers', { path, query: { code: code.trim() } });
+    if (items.length > 0) throw new InputError('code', t('There is a voucher with this code. Withdraw it first.'));
+    setSent(code);
+  }
+  async function add(attempt: Attempt) {
+    await checkIsNew();
+    const result = await call('POST', '/v1/events/{event_id}/vouchers', { ...attempt, path, timeout: 120_000, ...(await request()) });
+    toast([plural('{n} voucher added.', '{n} vouchers added.', result.added), result.changed > 0 && source === 'file' && plural('{n} changed.', '{n} changed.', result.changed)].filter(Boolean).join(' '));
+    onAdded();
+    if (result.warnings.length > 0) setWarnings(result.warnings);
+    else onClose();
+  }
+  const [title, submit] = { code: [t('New voucher'), t('Add voucher')], count: [t('Generate vouchers'), t('Generate')], file: [t('Import vouchers'), t('Import')] }[source];
+  return (
+    <Dialog title={title} onClose={onClose}>
+      {warnings ? <><Warnings warnings={warnings} /><div><Button kind="primary" autoFocus onClick={onClose}>{t('Done')}</Button></div></> : (
+        <Form submit={submit} onSubmit={add} onCancel={onClose}>
+          {source === 'code' && <TextField label={t('Code')} name="code" hint={t('What buyers type. Capitals do not matter.')} required pattern=".*\S.*" maxLength={64} value={code} onChange={setCode} />}
+          {source === 'count' && <NumberField label={t('How many')} name="count" hint={t('Each gets a code that cannot be guessed. Download them as CSV afterwards.')} required min={1} max={200_000} value={count} onChange={setCount} />}
+          {source === 'file' && <FileField label={t('File')} hint={t('A spreadsheet with a column “code”. The terms below are for lines that have none of their own.')} accept=".csv,.tsv,.txt,.xlsx,.ods" required onChange={setFile} />}
+          <ShareFields label={t('Discount')} currency={currency} value={share} onChange={setShare} />
+          <div class="fields">
+            <NumberField label={t('Orders for each code')} name="uses" min={1} max={10_000} placeholder={t('No limit')} value={terms.uses} onChange={(uses) => setTerms({ ...terms, uses })} />
+            <NumberField label={t('Tickets in each order')} name="tickets_per_use" min={1} max={1000} placeholder={t('No limit')} value={terms.tickets_per_use} onChange={(tickets_per_use) => setTerms({ ...terms, tickets_per_use })} />
+          </div>
+          <TextField label={t('Last day')} name="valid_until" type="date" hint={t('Empty: until the sale ends.')} value={terms.valid_until ?? ''} onChange={(day) => setTerms({ ...terms, valid_until: day || undefined })} />
+        </Form>
+      )}
+    </Dialog>
+  );
+}

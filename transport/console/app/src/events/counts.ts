@@ -1,0 +1,11 @@
+import type { Api } from '../api/types';
+
+/** Counts an event's seats and standing places together. */
+export function placesOf({ seats, areas = [] }: Api['Event']) {
+  const standing = (key: 'capacity' | 'booked' | 'held' | 'free') => areas.reduce((sum, area) => sum + area[key], 0);
+  const [total, sold, held, free] = [seats.total + standing('capacity'), seats.booked + standing('booked'), seats.held + standing('held'), seats.available + standing('free')];
+  return { total, sold, held, free, blocked: total - sold - held - free };
+}
+
+/** Rounded down, so that only a full house has 100 %. */
+export const soldShare = ({ sold, total }: { sold: number; total: number }) => (total > 0 ? Math.floor((100 * sold) / total) / 100 : 0);

@@ -1,0 +1,56 @@
+// What the form for new events holds, and the request that it makes for each date.
+import type { Api } from '../api/types';
+import { addDays, before, type Slot } from './dates';
+import { editable, onlyCategories, type Editable } from './editable';
+import { diff, isEmpty } from './patch';
+
+export type ChosenChart = Pick<Api['ListedChart'], 'chart_id' | 'sha256' | 'name'>;
+
+export interface Plan {
+  venue: string;
+  timezone: string;
+  chart?: ChosenChart;
+  settings: Editable;
+  /** When each sale ends: with its day, `minutes` before its event, or at `settings.offsale_at`. */
+  saleEnd: 'day' | 'before' | 'fixed';
+  minutes?: number;
+  room?: Partial<Api['WaitingRoom']>;
+  /** The event that is copied. */
+  source?: Api['Event'];
+}
+
+export function newPlan(venue: string, timezone: string, chart?: ChosenChart): Plan {
+  return { venue, timezone, chart, settings: editable({}), saleEnd: 'day', minutes: 0 };
+}
+
+/** Copies an event's settings, except for its dates. A sale that ends on the event's day ends as long before each copy. */
+export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
+  const settings = editable(source);
+  const minutes = Math.round((Date.parse(source.starts_at) - Date.parse(source.offsale_at ?? '')) / 60_000);
+  const relative = minutes >= 0 && minutes <= 24 * 60 && settings.offsale_at !== `${addDays(source.event_date, 1)}T00:00`;
+  return {
+    ...newPlan(source.venue_id, source.timezone, chart),
+    ...(relative && { saleEnd: 'before', minutes }),
+    settings: { ...settings, onsale_at: undefined, offsale_at: undefined },
+    room: source.waiting_room,
+    source,
+  };
+}
+
+export function specOf({ venue, timezone, chart, settings, saleEnd, minutes = 0, room, source }: Plan, categories: string[], slot: Slot): Api['EventSpec'] {
+  const known = onlyCategories(settings, categories);
+  if (chart?.chart_id !== source?.chart_id) known.seat_prices = {};
+  const given = Object.entries(diff({}, known)).filter(([, value]) => typeof value !== 'object' || !isEmpty(value ?? undefined)); // the API rejects empty limits
+  return {
+    ...Object.fromEntries(given),
+    venue_id: venue,
+    chart_id: chart?.chart_id ?? '',
+    timezone,
+    event_date: slot.day,
+    show_time: slot.time || undefined,
+    offsale_at: { day: undefined, before: saleEnd === 'before' ? before(slot, minutes) : undefined, fixed: settings.offsale_at }[saleEnd],
+    series: source?.series,
+    strategy: source?.strategy === 'queue' && !room ? undefined : source?.strategy,
+    waiting_room: room && ({ ...room, scope: 'event' } as Api['WaitingRoom']), // a copy must not join a queue that has opened
+  } as Api['EventSpec'];
+}

@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { Person } from './support/person.js';
+import { Server, until } from './support/server.js';
+import { createEvent, euros, FORMULA, MARKUP, PLAYHOUSE, sell } from './support/venue.js';
+
+const HAMLET = 'playhouse:2030-05-01:19:30';
+const PATH = `/v1/events/${HAMLET}`;
+
+/** Presses a button, and returns the event once its settings have changed. */
+async function save(person, button) {
+  const { settings_version } = await person.server.call('GET', PATH);
+  await person.press(button);
+  await until('the change', async () => (await person.server.call('GET', PATH)).settings_version > settings_version);
+  await person.page.locator('dialog[open], .notice:has-text("not saved yet")').waitFor({ state: 'detached' });
+  return person.server.call('GET', PATH);
+}
+
+test('ticket types, fees and the prices of a channel', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, { ticket_types: { adult: {} }, seat_prices: { 'A-1': euros(99) }, channels: { fans: { key: 'open sesame', seat_ids: ['B-1'] } } });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.inspectLoadingAndFailed('events-prices', `/events/${HAMLET}/prices`, /\/vouchers/);
+  await shop.fill({ 'Balcony, Standard': '27' }); // it stays unsaved while the dialogs save
+  await shop.press('Add a ticket type');
+  await shop.fill({ Name: MARKUP, 'Only staff can sell it': true, fans: true, 'Only together with another ticket': true, adult: true, 'Most for each such ticket': 3 });
+  await shop.inspect('events-ticket-type');
+  await shop.press('Save ticket type');
+  await shop.sees('By staff, and to fans, with adult, up to 3 each');
+  await shop.press('Add a fee');
+  await shop.fill({ Name: 'Service', Charge: 'A percentage', Percent: 2.5 });
+  await shop.inspect('events-fee');
+  await shop.press('Save fee');
+  await shop.sees('2.5% per ticket');
+  await shop.fill({ [`Stalls, ${MARKUP}`]: '12.50', 'Prices for': 'Seats of the channel fans', 'Stalls, Standard': '30' });
+  let event = await save(shop, 'Save prices');
+  assert.deepEqual(event, {
+    ...event,
+    prices: { Stalls: euros(40), Balcony: euros(27), Standing: euros(15) },
+    ticket_types: { adult: {}, [MARKUP]: { Stalls: euros(12.5) } },
+    channel_prices: { fans: { prices: { Stalls: euros(30) } } },
+    reserved_types: { [MARKUP]: { channels: ['fans'] } },
+    ticket_rules: { [MARKUP]: { needs: ['adult'], per_needed: 3 } },
+    fees: { Service: { per: 'ticket', percent: 2.5 } },
+    seat_prices: { 'A-1': euros(99) },
+  });
+  await shop.fill({ 'Prices for': 'Everybody' });
+  await shop.inspect('events-prices');
+
+  await shop.press('Edit Service');
+  await shop.fill({ Name: 'Booking fee', Charge: 'A fixed amount', Amount: '1.50' });
+  assert.deepEqual((await save(shop, 'Save fee')).fees, { Service: { per: 'ticket', amount: euros(1.5), display_name: 'Booking fee' } });
+  await shop.press('Edit adult');
+  await shop.press('Remove ticket type…');
+  await shop.fill({ Reason: 'Not needed' });
+  event = await save(shop, 'Remove ticket type');
+  assert.deepEqual([Object.keys(event.ticket_types), event.ticket_rules], [[MARKUP], undefined]);
+  await shop.fill({ Currency: 'JPY' });
+  event = await save(shop, 'Save prices');
+  assert.deepEqual([event.prices.Stalls, event.seat_prices['A-1']], [{ amount: 40, currency: 'JPY' }, { amount: 99, currency: 'JPY' }]);
+});
+
+test('vouchers are added, generated, imported, exported and withdrawn', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, { vouchers: { 'PRESS-NIGHT': { percent: 100, uses: 5 } } });
+  await sell(server, { event_id: HAMLET, seat_ids: ['A-1'], voucher: 'PRESS-NIGHT' });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.open(`/events/${HAMLET}/prices`);
+  await shop.sees('1 of 5');
+  await shop.press('Add a voucher');
+  await shop.fill({ Code: 'press-night', Discount: 'A fixed amount', Amount: '5', 'Last day': '2030-04-01' });
+  await shop.press('Add voucher');
+  await shop.sees('There is a voucher with this code.');
+  await shop.inspect('events-voucher');
+  await shop.fill({ Code: FORMULA });
+  await shop.press('Add voucher');
+  await shop.sees('1 voucher added.');
+  await shop.press('Generate codes');
+  await shop.fill({ 'How many': 3, Percent: 10 });
+  await shop.press('Generate');
+  await shop.sees('3 vouchers added.');
+  await shop.press('Import a list');
+  await shop.page.getByLabel('File').setInputFiles({ name: 'codes.csv', mimeType: 'text/csv', buffer: Buffer.from('code\nFRIEND-KQ7XM2\nFRIEND-W9TPC4\n') });
+  await shop.fill({ Discount: 'A fixed amount', Amount: '7.50' });
+  await shop.press('Import');
+  await shop.sees('FRIEND-W9TPC4');
+  await shop.inspect('events-vouchers');
+
+  const [download] = await Promise.all([shop.page.waitForEvent('download'), shop.press('Download CSV')]);
+  const csv = readFileSync(await download.path(), 'utf8');
+  assert.match(csv, /^FRIEND-KQ7XM2,,7.50,EUR,1,/m);
+  assert.doesNotMatch(csv, /^"?=/m);
+  await shop.press('Withdraw PRESS-NIGHT');
+  await shop.sees('1 order keeps its discount.');
+  await shop.fill({ Reason: 'It was leaked' });
+  await shop.press('Withdraw voucher');
+  await shop.sees('The voucher is withdrawn.');
+  assert.deepEqual((await server.call('GET', `${PATH}/vouchers`)).items.map((voucher) => voucher.percent ?? voucher.amount.amount), [500, 10, 10, 10, 750, 750]);
+});
+
+test('saving keeps what the form does not show, and what a colleague has changed', async (t) => {
+  const server = await Server.start(t);
+  const before = await createEvent(server, { limits: { max_hold_seconds: 900, per_holder: 2 }, checkout: { name: 'optional' }, onsale_at: '2026-01-01T10:00:30Z', waiting_room: { max_active: 5, new_per_minute: 7 } });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.open(`/events/${HAMLET}/settings`);
+  await shop.fill({ 'Most per buyer': '', 'Minutes to pay': 5, 'E-mail address': 'Required', 'Buyer’s name': 'Not asked' });
+  await shop.inspect('events-settings');
+  await server.call('PATCH', PATH, { name: 'Macbeth', limits: { max_per_claim: 6 } });
+  const { warnings: _, ...kept } = before;
+  assert.deepEqual(await save(shop, 'Save settings'), { ...kept, settings_version: 3, name: 'Macbeth', hold_seconds: 300, limits: { max_hold_seconds: 900, max_per_claim: 6 }, checkout: { email: 'required' } });
+
+  await shop.fill({ Name: 'Mine', 'Minutes to pay': 6 });
+  await server.call('PATCH', PATH, { name: 'Theirs' });
+  await shop.press('Save settings');
+  await shop.sees('A colleague has just changed the same setting.');
+  await shop.inspect('events-settings-clash');
+  assert.equal((await server.call('GET', PATH)).settings_version, 4);
+  await shop.press('Discard my changes');
+  assert.equal(await shop.page.getByLabel('Name', { exact: true }).inputValue(), 'Theirs');
+});
+
+test('a move to another chart is tried first', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server);
+  const { booking_id } = await sell(server, { event_id: HAMLET, seat_ids: ['A-1'] });
+  const rebuilt = structuredClone(PLAYHOUSE);
+  Object.assign(rebuilt.sections[0].rows[0].seats[0], { seat_id: 'box-1', category: 'Box' });
+  rebuilt.sections[1].rows.pop();
+  await server.call('PUT', '/v1/charts/rebuilt', { ...rebuilt, name: 'Rebuilt', categories: [...rebuilt.categories, { name: 'Box' }] });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.open(`/events/${HAMLET}/settings`);
+  await shop.press('Move to another chart…');
+  await shop.fill({ 'New chart': 'rebu' });
+  await shop.page.getByRole('option', { name: /^Rebuilt/ }).waitFor();
+  await shop.inspect('events-picker');
+  await shop.page.keyboard.press('Enter');
+  await shop.sees('1 seat is sold or in a basket, and this chart lacks it.');
+  await shop.fill({ 'Stalls, row A, seat 1': 'box-1', Box: '80', Reason: 'The balcony is closed' });
+  await shop.sees('84 (0 added, 12 removed)');
+  await shop.inspect('events-move');
+  const event = await save(shop, 'Move the event');
+  assert.deepEqual([event.chart_id, event.prices.Box], ['rebuilt', euros(80)]);
+  assert.deepEqual((await server.call('GET', `/v1/bookings/${booking_id}`)).seat_ids, ['box-1']);
+});

@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Person, PHONE } from './support/person.js';
+import { Server, until } from './support/server.js';
+import { createEvent, euros, MARKUP, PLAYHOUSE, sell } from './support/venue.js';
+
+const HAMLET = 'playhouse:2030-05-01:19:30';
+const eventIds = async (server) => (await server.call('GET', '/v1/events')).items.map((event) => event.event_id);
+
+test('an event is created unpublished, published and postponed', async (t) => {
+  const server = await Server.start(t);
+  await server.call('PUT', '/v1/charts/playhouse', PLAYHOUSE);
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.open('/events');
+  await shop.follow('Create the first event');
+  await shop.fill({ Name: MARKUP, Date: '2030-05-01', Time: '19:30', Stalls: '40', Balcony: '25,50', Standing: '0', 'Sale ends': 'Before the event', 'Minutes before': 30 });
+  await shop.fill({ 'Most per buyer': 4, 'Keep unpublished for now': true, 'Use a waiting room': true, 'Admissions per minute': 60, 'Sale begins': '2030-01-10T10:00' });
+  await shop.inspect('events-new');
+  await shop.press('Create event');
+  await shop.sees('Only staff can see this event.');
+  const { name, prices, limits, timezone, onsale_at, offsale_at, waiting_room, unpublished } = await server.call('GET', `/v1/events/${HAMLET}`);
+  assert.deepEqual([name, timezone, onsale_at, offsale_at, unpublished], [MARKUP, 'Europe/Berlin', '2030-01-10T09:00:00Z', '2030-05-01T17:00:00Z', true]);
+  assert.deepEqual([prices, limits, waiting_room.new_per_minute], [{ Stalls: euros(40), Balcony: euros(25.5), Standing: euros(0) }, { per_holder: 4 }, 60]);
+
+  await shop.press('Publish');
+  await shop.sees('Open the buyers’ page');
+  assert.equal((await server.request('GET', `/v1/events/${HAMLET}`, undefined, { Authorization: '' })).status, 200);
+  await shop.press('Postpone');
+  await shop.fill({ Date: '2030-05-20' });
+  await shop.inspect('events-postpone');
+  await shop.press('Postpone');
+  await shop.sees('The event now begins on Mon, 20 May 2030'); // with the warning that the end of the sale has stayed
+  await shop.press('Done');
+
+  await shop.press('Delete event…');
+  await shop.fill({ Reason: 'A test' });
+  await shop.press('Delete event');
+  await shop.sees('No events yet');
+});
+
+test('copies for many dates skip those that exist, and can be retried', async (t) => {
+  const server = await Server.start(t);
+  const extras = { ticket_types: { child: { Stalls: euros(10) } }, fees: { service: { per: 'ticket', percent: 2.5 } }, checkout: { email: 'required' }, seat_prices: { 'A-1': euros(99) } };
+  await createEvent(server, { ...extras, offsale_at: '2030-05-01 18:30' });
+  const admin = await Person.arrive(t, server);
+  admin.expected.push(/ERR_FAILED/);
+  await admin.open(`/events/${HAMLET}`);
+  await admin.follow('Copy to other dates');
+  await admin.fill({ 'How often': 'Every week', 'First day': '2030-05-01', 'Last day': '2030-05-08', Wed: true, Sat: true });
+  await admin.press('Add a time');
+  await admin.fill({ 'Time 2': '15:00' });
+
+  // The server creates the third event, but no response to it arrives.
+  await admin.page.route('**/v1/events', async (route) => {
+    const { event_date, show_time } = route.request().postDataJSON();
+    if (event_date !== '2030-05-04' || show_time !== '15:00') return route.continue();
+    await server.request('POST', '/v1/events', route.request().postData(), { ...(await route.request().allHeaders()) });
+    return route.abort();
+  });
+  await admin.press('Create 6 events');
+  await admin.sees('it will not be done twice');
+  assert.equal((await eventIds(server)).length, 3);
+  await admin.inspect('events-many-interrupted');
+  await admin.page.unroute('**/v1/events');
+  await admin.press('Create 5 events');
+  await admin.sees('5 of 6 created.');
+  assert.equal(await admin.page.getByText('Skipped').count(), 1);
+  assert.deepEqual(await eventIds(server), ['01', '04', '08'].flatMap((day) => [`playhouse:2030-05-${day}:15:00`, `playhouse:2030-05-${day}:19:30`]));
+  const copy = await server.call('GET', '/v1/events/playhouse:2030-05-08:15:00');
+  assert.deepEqual({ ...copy, ...extras, offsale_at: '2030-05-08T12:00:00Z' }, copy);
+});
+
+test('a cancellation states its refunds first', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server);
+  const card = await sell(server, { event_id: HAMLET, seat_ids: ['A-1', 'A-2'] });
+  await sell(server, { event_id: HAMLET, areas: [{ area_id: 'pit', quantity: 3 }] });
+  await server.call('POST', '/v1/bookings/import', { items: [{ event_id: HAMLET, seat_ids: ['F-1'], order_reference: 'old-1', amount: euros(20) }] });
+  const admin = await Person.arrive(t, server);
+  await admin.inspectLoadingAndFailed('events-overview', `/events/${HAMLET}`, /\/v1\/events\/[^/]+$/);
+  await admin.sees('145.00 EUR');
+  await admin.inspect('events-overview');
+  await admin.press('Cancel event…');
+  await admin.sees('Refunds 3 bookings, 145.00 EUR');
+  await admin.sees('125.00 EUR is refunded by the payment provider.');
+  await admin.sees('20.00 EUR must be paid out by you');
+  await admin.fill({ Reason: MARKUP });
+  await admin.inspect('events-cancel');
+
+  await admin.fill({ 'Cancel and refund all bookings': false });
+  await admin.press('Cancel event');
+  await admin.sees('6 tickets have not been refunded.');
+  assert.equal((await server.call('GET', `/v1/bookings/${card.booking_id}`)).status, 'booked');
+  await admin.press('Refund all bookings…');
+  await admin.fill({ Reason: 'No other date' });
+  await admin.press('Refund all bookings');
+  await admin.sees('2 of 2 done');
+  assert.equal((await server.call('GET', `/v1/bookings/${card.booking_id}`)).ledger.refunded, 8000);
+  await admin.inspect('events-cancelled');
+});
+
+test('the list has only the events of one’s venues, and a viewer can only look', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server);
+  await createEvent(server, { name: MARKUP, venue_id: 'studio', unpublished: true });
+  await createEvent(server, { name: 'Last winter', event_date: '2020-01-05' });
+  await createEvent(server, { name: 'Last summer', event_date: '2020-07-05' });
+  await createEvent(server, { name: 'The rival’s', venue_id: 'arena' });
+  await sell(server, { event_id: HAMLET, areas: [{ area_id: 'pit', quantity: 34 }] });
+  const viewer = await Person.arrive(t, server, { role: 'viewer', venues: ['playhouse', 'studio'] });
+  const shows = (...names) => until(names.join(), async () => (await viewer.page.getByRole('table').getByRole('link').allTextContents()).join() === names.join());
+  await viewer.open('/events');
+  await shows('Hamlet', MARKUP);
+  await viewer.sees('34 of 136');
+  await viewer.inspect('events-list');
+  await viewer.fill({ Status: 'Unpublished' });
+  await shows(MARKUP);
+  await viewer.fill({ Status: 'Any status', Dates: 'Past' });
+  await shows('Last summer', 'Last winter');
+  await viewer.fill({ Venue: 'studio' });
+  await viewer.press('Show all events');
+  await viewer.fill({ 'Search events': 'haml' });
+  await shows('Hamlet');
+  assert.equal(await viewer.page.getByText('New event').count(), 0);
+  await viewer.follow('Hamlet');
+  await viewer.sees('Open the buyers’ page');
+  assert.equal(await viewer.page.getByText(/Manage|Settings|Cancel event/).count(), 0);
+  await viewer.open('/events/new');
+  await viewer.sees('There is nothing here');
+});
+
+test('the forms fit a phone', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, { ticket_types: { child: {}, student: {} }, vouchers: { SUMMER: { percent: 10 } } });
+  const admin = await Person.arrive(t, server, { device: PHONE });
+  for (const [name, path, text] of [['overview', `/events/${HAMLET}`, 'Manage'], ['prices', `/events/${HAMLET}/prices`, 'Save prices'], ['new', '/events/new', 'Balcony']]) {
+    await admin.open(path);
+    await admin.sees(text);
+    await admin.inspect(`events-${name}-phone`);
+  }
+});

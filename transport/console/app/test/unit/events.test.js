@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { before, MAX_SLOTS, repeat, slotKey } from '../../src/events/dates';
+import { apply, clash, diff } from '../../src/events/patch';
+
+const euros = (amount) => ({ amount, currency: 'EUR' });
+
+test('a patch has only what has changed, and makes that change', () => {
+  const was = { name: 'A', prices: { Front: euros(1), Rear: euros(2) }, types: { child: {} }, needs: ['a'] };
+  const is = { name: 'A', prices: { Front: euros(3), constructor: euros(4) }, types: { child: {}, crew: {} }, needs: ['a', 'b'] };
+  const patch = diff(was, is);
+  assert.deepEqual(patch, { prices: { Front: euros(3), Rear: null, constructor: euros(4) }, types: { crew: {} }, needs: ['a', 'b'] });
+  assert.deepEqual(apply(was, patch), is);
+  assert.deepEqual(diff(is, { ...is, absent: undefined }), {});
+});
+
+test('patches clash only where they set one thing differently', () => {
+  assert.equal(clash({ prices: { Front: euros(1) } }, { prices: { Rear: null }, name: 'B' }), false);
+  assert.equal(clash({ prices: { Front: euros(1) } }, { prices: { Front: euros(1) } }), false);
+  assert.equal(clash({ prices: { Front: euros(1) } }, { prices: { Front: euros(2) } }), true);
+  assert.equal(clash({ types: { child: { Front: euros(1) } } }, { types: { child: null } }), true);
+});
+
+test('weekdays repeat across a change of the clocks, and include both ends', () => {
+  assert.deepEqual(repeat('2030-03-24', '2030-04-07', [0], ['19:00', '', '19:00']).map(slotKey), ['2030-03-24:19:00', '2030-03-31:19:00', '2030-04-07:19:00']);
+  assert.deepEqual(repeat('2030-03-24', '2030-03-25', [1], ['']).map(slotKey), ['2030-03-25']);
+  assert.deepEqual(repeat('2030-03-24', '', [0], ['']), []);
+  assert.equal(repeat('0002-01-01', '9999-01-01', [0], ['']).length, MAX_SLOTS + 1);
+  assert.equal(before({ day: '2030-03-01', time: '00:15' }, 30), '2030-02-28T23:45');
+});
