@@ -54,7 +54,7 @@ test('copies for many dates skip those that exist, and can be retried', async (t
   await admin.page.route('**/v1/events', async (route) => {
     const { event_date, show_time } = route.request().postDataJSON();
     if (event_date !== '2030-05-04' || show_time !== '15:00') return route.continue();
-    await server.request('POST', '/v1/events', route.request().postData(), { ...(await route.request().allHeaders()) });
+    await route.fetch({ headers: await route.request().allHeaders() });
     return route.abort();
   });
   await admin.press('Create 6 events');

@@ -13,7 +13,7 @@ export interface Reading {
 export const NO_READING: Reading = { sheet: '', columns: [] };
 
 const fields = (): [string, string][] => [
-  ['', t('Recognise it')], ['section', t('Section')], ['row', t('Row')], ['number', t('Seat number')], ['category', t('Category')],
+  ['', t('Automatic')], ['section', t('Section')], ['row', t('Row')], ['number', t('Seat number')], ['category', t('Category')],
   ['last_seat', t('Last seat of a range')], ['number_of_seats', t('Number of seats or places')], ['seat_id', t('Seat id')], ['x', t('Position x')], ['y', t('Position y')],
   ['accessible', t('Wheelchair place')], ['companion', t('Companion seat')], ['restricted_view', t('Restricted view')], ['seat_type', t('Seat type')],
   ['whole', t('Table sold whole')], ['floor', t('Floor')], ['view', t('Picture of the view')], ['ignore', t('Leave it out')],

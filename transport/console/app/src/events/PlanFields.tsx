@@ -88,7 +88,7 @@ export function RoomFields({ plan: { room, source }, change }: Props) {
       {room && (
         <>
           <div class="fields">
-            <NumberField label={t('Buyers inside at once')} name="waiting_room.max_active" required min={1} max={10_000_000} value={room.max_active} onChange={(max_active) => set({ max_active })} />
+            <NumberField label={t('Most people inside')} name="waiting_room.max_active" required min={1} max={10_000_000} value={room.max_active} onChange={(max_active) => set({ max_active })} />
             <NumberField label={t('Admissions per minute')} name="waiting_room.new_per_minute" required min={1} max={10_000_000} value={room.new_per_minute} onChange={(new_per_minute) => set({ new_per_minute })} />
           </div>
           <CheckField label={t('Draw lots among those who arrive before the sale begins')} value={room.lobby !== false} onChange={(lobby) => set({ lobby })} />

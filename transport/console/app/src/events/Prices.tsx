@@ -96,7 +96,7 @@ function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
         />
       </div>
       <small class="muted">
-        {t('An empty field has the price that it shows in grey. Tickets that are sold or in baskets keep their prices.')}{' '}
+        {t('An empty field has the price that it shows in italics. Tickets that are sold or in baskets keep their prices.')}{' '}
         {ownPrices > 0 && plural('{n} seat has a price of its own, which comes first.', '{n} seats have prices of their own, which come first.', ownPrices)}
       </small>
     </>

@@ -101,7 +101,7 @@ function Room({ event }: { event: Api['Event'] }) {
         {(room) => (
           <Facts
             items={[
-              [t('Buyers inside at once'), formatNumber(room.max_active)],
+              [t('Most people inside'), formatNumber(room.max_active)],
               [t('Admissions per minute'), formatNumber(room.new_per_minute)],
               [t('Early arrivals'), event.waiting_room?.lobby === false ? t('Queue in order') : t('Draw lots')],
             ]}

@@ -66,7 +66,7 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
       <CheckField label={t('Only together with another ticket')} hint={t('Such as a child with an adult.')} value={Boolean(rule)} onChange={(on) => setRule(on ? {} : undefined)} />
       {rule && (
         <>
-          <Several legend={t('That ticket must be of one of these types (none: any without such a rule)')} options={others} label={(other) => typeLabel(settings, other)} value={rule.needs} onChange={(needs) => setRule({ ...rule, needs })} />
+          <Several legend={t('If it must be of a certain type, choose which')} options={others} label={(other) => typeLabel(settings, other)} value={rule.needs} onChange={(needs) => setRule({ ...rule, needs })} />
           <NumberField label={t('Most for each such ticket')} min={1} max={1000} placeholder={t('No limit')} value={rule.per_needed} onChange={(per_needed) => setRule({ ...rule, per_needed })} />
         </>
       )}
