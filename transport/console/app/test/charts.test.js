@@ -48,7 +48,7 @@ test('an organiser fixes a file, and sees and deletes only their own charts', as
   await choose(shop, 'seated.csv', 'Part;Line;Spot;Tariff\nHall;A;1-5;Front\nHall;B;1-5;Rear\n');
   await shop.sees('no header was found');
   await shop.inspect('charts-problems');
-  await shop.fill({ Part: 'Section', Line: 'Row', Spot: 'Seat number', Tariff: 'Category' });
+  await shop.fill({ 'Read Part as': 'Section', 'Read Line as': 'Row', 'Read Spot as': 'Seat number', 'Read Tariff as': 'Category' });
   await shop.sees('Wheelchair places');
   await shop.press('Store chart');
   await shop.sees('Upload a new version');

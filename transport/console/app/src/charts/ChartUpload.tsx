@@ -6,6 +6,7 @@ import { call, saveAs, UsherError } from '../api/client';
 import { useLoad, useSettled } from '../api/load';
 import type { Api, Query } from '../api/types';
 import { Warnings } from '../events/Warnings';
+import { pairsOf } from '../orders/ColumnMapping';
 import { caller } from '../session/caller';
 import { chartPath } from '../shell/paths';
 import { plural, t } from '../text/t';
@@ -26,7 +27,7 @@ function idFor(file: File): string {
 }
 
 async function put(chartId: string, file: File, { sheet, columns }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
-  const column = columns.filter(([header, field]) => header.trim() && field).map(([header, field]) => `${header.trim()}=${field}`);
+  const column = pairsOf(new Map([...columns].filter(([, field]) => field)));
   const body = new Uint8Array(await file.arrayBuffer());
   return call('PUT', '/v1/charts/{chart_id}', { ...options, path: { chart_id: chartId }, query: { ...query, sheet, column }, body, headers: { 'Content-Type': 'application/octet-stream' }, timeout: 120_000 });
 }

@@ -1,16 +1,17 @@
 import { Plus } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Api } from '../api/types';
+import { ColumnMapping, type MappedColumn } from '../orders/ColumnMapping';
 import { t } from '../text/t';
-import { Button, SelectField, TextField } from '../ui';
+import { Button, TextField } from '../ui';
 
 /** What the person says about a spreadsheet. An empty field leaves a column to the server. */
 export interface Reading {
   sheet: string;
-  columns: [header: string, field: string][];
+  columns: Map<string, string>;
 }
 
-export const NO_READING: Reading = { sheet: '', columns: [] };
+export const NO_READING: Reading = { sheet: '', columns: new Map() };
 
 const fields = (): [string, string][] => [
   ['', t('Automatic')], ['section', t('Section')], ['row', t('Row')], ['number', t('Seat number')], ['category', t('Category')],
@@ -30,35 +31,46 @@ interface Props {
 /** Lets the person say what the columns of a spreadsheet mean. It opens by itself if the server complains about them. */
 export function ColumnsField({ file, value, onChange, complaints = [] }: Props) {
   const [open, setOpen] = useState(false);
-  const [headers, setHeaders] = useState<string[]>([]);
+  const [columns, setColumns] = useState<MappedColumn[]>([]);
+  const [header, setHeader] = useState('');
   const unclear = complaints.some(({ problem }) => /\b(columns?|header|sheet)\b/.test(problem));
   useEffect(() => void (unclear && setOpen(true)), [unclear]);
-  useEffect(() => void firstLine(file).then(setHeaders, () => {}), [file]); // the trial reports a file that cannot be read
-  const columns = value.columns.length > 0 ? value.columns : (headers.length > 0 ? headers : ['']).map((header): [string, string] => [header, '']);
-  const set = (i: number, column: [string, string]) => onChange({ ...value, columns: columns.with(i, column) });
+  useEffect(() => void firstLines(file).then(setColumns, () => {}), [file]); // the trial reports a file that cannot be read
+
+  function add() {
+    const name = header.trim();
+    if (name && !columns.some((column) => column.header === name)) setColumns([...columns, { header: name, field: '', samples: [] }]);
+    setHeader('');
+  }
+  function pressed(e: KeyboardEvent) {
+    if (e.key !== 'Enter') return;
+    e.preventDefault(); // it would store the chart
+    add();
+  }
   return (
     <details open={open} onToggle={(e) => setOpen(e.currentTarget.open)}>
       <summary>{t('What the columns mean')}</summary>
       <div class="stack">
-        {/\.(xlsx|ods)$/i.test(file.name) && <TextField label={t('Sheet')} hint={t('Empty: the one that lists seats.')} value={value.sheet} onChange={(sheet) => onChange({ ...value, sheet })} />}
-        <div class="fields">
-          {columns.map(([header, field], i) => i < headers.length ? <SelectField key={i} label={header} value={field} onChange={(next) => set(i, [header, next])} options={fields()} /> : (
-            <div key={i} class="stack">
-              <TextField label={t('Header {n}', { n: i + 1 })} value={header} onChange={(next) => set(i, [next, field])} />
-              <SelectField label={t('Meaning of header {n}', { n: i + 1 })} hideLabel value={field} onChange={(next) => set(i, [header, next])} options={fields()} />
-            </div>
-          ))}
+        {columns.length > 0 && <ColumnMapping columns={columns} fields={fields()} value={value.columns} onChange={(mapping) => onChange({ ...value, columns: mapping })} />}
+        <div class="toolbar">
+          {isWorkbook(file) && <TextField label={t('Sheet')} placeholder={t('Automatic')} value={value.sheet} onChange={(sheet) => onChange({ ...value, sheet })} />}
+          <TextField label={t('Header of another column')} value={header} onChange={setHeader} onKeyDown={pressed} />
+          <Button icon={Plus} onClick={add}>{t('Add column')}</Button>
         </div>
-        <div><Button icon={Plus} onClick={() => onChange({ ...value, columns: [...columns, ['', '']] })}>{t('Name another column')}</Button></div>
       </div>
     </details>
   );
 }
 
-/** Suggests the headers of a text file, to save typing. Only the server decides how the file is read. */
-async function firstLine(file: File): Promise<string[]> {
-  if (/\.(xlsx|ods)$/i.test(file.name)) return [];
-  const line = (await file.slice(0, 4096).text()).split(/[\r\n]+/).find((text) => /[,;\t]/.test(text)) ?? '';
-  const [cells] = [',', ';', '\t'].map((separator) => line.split(separator)).sort((a, b) => b.length - a.length);
-  return [...new Set(cells.map((cell) => cell.trim().replace(/^"|"$/g, '')))].filter((cell) => cell && !cell.includes('\uFFFD')).slice(0, 30);
+const isWorkbook = (file: File) => /\.(xlsx|ods)$/i.test(file.name);
+
+/** Suggests the columns of a text file, to save typing. Only the server decides how the file is read. */
+async function firstLines(file: File): Promise<MappedColumn[]> {
+  const text = isWorkbook(file) ? '' : await file.slice(0, 4096).text();
+  const lines = text.split(/[\r\n]+/).filter((line) => /[,;\t]/.test(line)).slice(0, 4);
+  if (lines.length === 0) return [];
+  const [separator] = [',', ';', '\t'].sort((a, b) => lines[0].split(b).length - lines[0].split(a).length);
+  const [headers, ...rows] = lines.map((line) => line.split(separator).map((cell) => cell.trim().replace(/^"|"$/g, '')));
+  const columns = headers.map((header, i) => ({ header, field: '', samples: rows.map((row) => row[i]).filter(Boolean) }));
+  return columns.filter(({ header }) => header && !header.includes('\uFFFD')).slice(0, 30);
 }

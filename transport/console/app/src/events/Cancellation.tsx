@@ -21,7 +21,7 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
       title={first ? t('Cancel the event?') : t('Refund all bookings?')} confirm={first ? t('Cancel event') : t('Refund all bookings')} disabled={!preview.value} onClose={onClose}
       onConfirm={async ({ reason, ...attempt }) => {
         onChange(await call('POST', '/v1/events/{event_id}/cancel', { ...attempt, path, body: { reason, refund } }));
-        toast(t('The event is cancelled.'));
+        toast(first ? t('The event is cancelled.') : t('The refunds have begun.'));
       }}
     >
       {first && <p>{t('This ends the sale of {name} on {when} for good. Buyers can read your reason.', { name: eventName(event), when: eventStart(event) })}</p>}

@@ -52,7 +52,7 @@ function Figures({ event }: { event: Api['Event'] }) {
     <>
       <dl class="stats">
         <Stat label={t('Sold')} value={formatNumber(places.sold)} note={t('{share} of {total}', { share: formatPercent(soldShare(places)), total: places.total })} />
-        <Stat label={t('Free')} value={formatNumber(places.free)} note={t('{n} more in baskets', { n: places.held })} />
+        <Stat label={t('Free')} value={formatNumber(places.free)} note={places.held > 0 && t('{n} more in baskets', { n: places.held })} />
         <Stat label={t('Blocked')} value={formatNumber(places.blocked)} note={t('or kept for channels')} />
         <Stat label={t('Paid')} value={money ? formatMoney(money.paid) : '…'} note={money && t('{amount} refunded', { amount: formatMoney(money.refunded) })} />
       </dl>

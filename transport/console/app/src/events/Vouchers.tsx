@@ -48,9 +48,9 @@ export function Vouchers({ event, onChange, currency }: EventTabProps & { curren
         rowKey={(voucher) => voucher.code}
         empty={<p class="muted">{code ? t('No voucher has this code.') : t('There are no vouchers. Buyers get a field for a code once there is one.')}</p>}
         columns={[
-          { title: t('Code'), cell: (voucher) => <code>{voucher.code}</code> },
+          { title: t('Code'), cell: (voucher) => <code class="nowrap">{voucher.code}</code> },
           { title: t('Discount'), end: true, cell: shareText },
-          { title: t('Orders'), end: true, cell: (voucher) => usage(voucher.used, voucher.uses) },
+          { title: t('Orders'), end: true, minor: true, cell: (voucher) => usage(voucher.used, voucher.uses) },
           { title: t('Tickets'), end: true, minor: true, cell: (voucher) => usage(voucher.tickets_used, voucher.tickets) },
           { title: t('Valid until'), minor: true, cell: (voucher) => (voucher.valid_until ? formatDateTime(voucher.valid_until, event.timezone) : '–') },
           { title: t('Action'), end: true, cell: (voucher) => <Button kind="quiet" aria-label={t('Withdraw {code}', { code: voucher.code })} onClick={() => setWithdrawn(voucher)}>{t('Withdraw')}</Button> },

@@ -34,6 +34,7 @@ export async function saveChange({ event, onChange }: EventTabProps, before: Edi
 
 interface Props extends EventTabProps {
   submit: string;
+  /** For a form in a dialog, which needs no reminder to save. */
   onSaved?: (warnings: Api['Warning'][]) => void;
   children: (editing: Editing) => ComponentChildren;
 }
@@ -68,7 +69,7 @@ export function SettingsForm({ submit, onSaved, children, ...tab }: Props) {
     <Form key={round} submit={submit} onSubmit={save}>
       {children({ value, set })}
       <Warnings warnings={warnings} />
-      {!isEmpty(diff(now, value)) && (
+      {(onSaved ? clashes : !isEmpty(diff(now, value))) && (
         <Notice tone={clashes ? 'warn' : 'neutral'} action={<Button onClick={discard}>{t('Discard my changes')}</Button>}>
           {clashes ? t('Discard your changes to see your colleague’s.') : t('Your changes are not saved yet.')}
         </Notice>
