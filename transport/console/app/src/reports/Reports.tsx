@@ -1,5 +1,50 @@
-import { NotFound } from '../shell/NotFound';
+import { ChartColumn } from 'lucide-preact';
+import { call, send } from '../api/client';
+import { useSettled } from '../api/load';
+import { useVenues } from '../events/lists';
+import { t } from '../text/t';
+import { Empty, Loaded, Notice, Page, SelectField, TextField } from '../ui';
+import { useChoice, useParameter } from './choice';
+import { VENUE_KEYS } from './keys';
+import { Sales } from './Sales';
 
+/** The sales of all events of a venue. */
 export function Reports() {
-  return <NotFound />;
+  return (
+    <Page title={t('Reports')}>
+      <Loaded load={useVenues()}>
+        {(venues) => (venues.length > 0 ? <VenueReport venues={venues} /> : <Empty icon={ChartColumn} title={t('No events')}>{t('The figures appear here with the first event.')}</Empty>)}
+      </Loaded>
+    </Page>
+  );
+}
+
+/** While a year is typed, a date field has values such as 0020-05-01. */
+const whole = (date: string) => (/^[1-9]\d{3}-\d\d-\d\d$/.test(date) ? date : '');
+
+function VenueReport({ venues }: { venues: string[] }) {
+  const [venue, setVenue] = useChoice('venue', venues);
+  const [from, setFrom] = useParameter('from');
+  const [to, setTo] = useParameter('to');
+  const path = { venue_id: venue };
+  const dates = { from: useSettled(whole(from)), to: useSettled(whole(to)) };
+  return (
+    <>
+      <div class="toolbar report-filters">
+        <SelectField label={t('Venue')} value={venue} onChange={setVenue} options={venues.map((id) => [id, id])} />
+        <TextField type="date" label={t('Events from')} value={from} onChange={setFrom} max="9999-12-31" />
+        <TextField type="date" label={t('Events until')} value={to} onChange={setTo} max="9999-12-31" />
+      </div>
+      {dates.to && dates.to < dates.from
+        ? <Notice tone="warn">{t('The last date is before the first.')}</Notice>
+        : (
+          <Sales
+            subject={[path, dates]}
+            keys={VENUE_KEYS}
+            fetchReport={(by, signal) => call('GET', '/v1/venues/{venue_id}/report', { path, query: { by, ...dates }, signal })}
+            fetchFile={(by, query) => send('GET', '/v1/venues/{venue_id}/report', { path, query: { by, ...dates, ...query } })}
+          />
+        )}
+    </>
+  );
 }

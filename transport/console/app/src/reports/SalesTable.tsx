@@ -1,0 +1,36 @@
+import { Link } from 'wouter-preact';
+import type { Api } from '../api/types';
+import { eventPath } from '../shell/paths';
+import { formatMoney, formatNumber, formatPercent } from '../text/format';
+import { t } from '../text/t';
+import { Table, type Column } from '../ui';
+import { eventOf, itemName, keyNames, NO_CURRENCY, type By, type Item } from './keys';
+
+type Figures = Api['ReportTotal'];
+
+/** A report's rows and their sums. Columns that have only zeros are left out, except for the main ones. */
+export function SalesTable({ by, items, total }: Api['ReportInCurrency'] & { by: By }) {
+  const figure = (title: string, cell: (row: Figures) => string, minor = true): Column<Item> => ({ title, cell, total: cell(total), end: true, minor });
+  const priced = total.paid.currency !== NO_CURRENCY;
+  const money = (title: string, field: 'paid' | 'refunded' | 'charged_back' | 'net' | 'fees' | 'discounts') => priced && figure(title, (row) => formatMoney(row[field]), field !== 'net');
+  const name = (item: Item) => (by === 'event' ? <EventCell item={item} /> : <span class={item.key ? undefined : 'muted'}>{itemName(by, item)}</span>);
+  const columns = [
+    { title: keyNames()[by][0], cell: name, total: t('Total') },
+    figure(t('Tickets'), (row) => formatNumber(row.tickets), false),
+    items.some((item) => item.capacity) && figure(t('Sold'), (row) => (row.capacity ? formatPercent(row.tickets / row.capacity) : '')),
+    by === 'event' && total.checked_in > 0 && figure(t('Checked in'), (row) => formatNumber(row.checked_in)),
+    by === 'voucher' && figure(t('Orders'), (row) => formatNumber(row.bookings)),
+    by === 'voucher' && money(t('Discounts'), 'discounts'),
+    money(t('Paid'), 'paid'),
+    money(t('Refunded'), 'refunded'),
+    items.some((item) => item.charged_back.amount !== 0) && money(t('Charged back'), 'charged_back'),
+    money(t('Net'), 'net'),
+    total.fees.amount !== 0 && money(t('Of which fees'), 'fees'),
+  ];
+  return <Table label={t('Rows of the report')} rows={items} rowKey={(item) => item.key} columns={columns.filter((column) => column !== false)} />;
+}
+
+function EventCell({ item }: { item: Item }) {
+  const { title, when } = eventOf(item);
+  return <><Link href={eventPath(item.key, 'report')}>{title}</Link> <small class="muted report-when">{when}</small></>;
+}

@@ -1,0 +1,43 @@
+// What the rows of a report can be, and how they are named.
+import type { Api, Query } from '../api/types';
+import { tenderName } from '../counter/payment';
+import { formatDay, formatTime } from '../text/format';
+import { t } from '../text/t';
+
+export type By = NonNullable<Query<'GET', '/v1/venues/{venue_id}/report'>['by']>;
+export type Item = Api['ReportItem'];
+
+export const EVENT_KEYS = ['category', 'section', 'ticket_type', 'channel', 'voucher', 'payment_method', 'seller', 'day'] as const;
+export const VENUE_KEYS = ['event', ...EVENT_KEYS] as const;
+
+/** The currency of a report in which nothing has a price. */
+export const NO_CURRENCY = 'XXX';
+
+/** Each key's name, and that of the row for what has none. */
+export function keyNames(): Record<By, [name: string, none: string]> {
+  return {
+    event: [t('Event'), ''],
+    category: [t('Category'), t('No category')],
+    section: [t('Section'), t('No section')],
+    ticket_type: [t('Ticket type'), t('Standard')],
+    channel: [t('Channel'), t('General sale')],
+    voucher: [t('Voucher'), t('No voucher')],
+    payment_method: [t('Payment method'), t('Paid elsewhere')],
+    seller: [t('Seller'), t('No seller')],
+    day: [t('Day'), ''],
+  };
+}
+
+/** Splits the name of an event's row, such as "Hamlet, 2030-05-01 19:30". An event without a name is named by its date. */
+export function eventOf({ name }: Pick<Item, 'name'>): { title: string; when?: string } {
+  const [, title, day, time] = /^(?:(.*), )?(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d))?$/s.exec(name) ?? [];
+  if (!day) return { title: name };
+  const when = [formatDay(day), time && formatTime(`${day}T${time}Z`, 'UTC')].filter(Boolean).join(', ');
+  return title ? { title, when } : { title: when };
+}
+
+export function itemName(by: By, { key, name }: Pick<Item, 'key' | 'name'>): string {
+  if (key === '') return keyNames()[by][1];
+  if (by === 'day') return formatDay(key);
+  return by === 'payment_method' ? tenderName(key) : name;
+}
