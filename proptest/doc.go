@@ -16,6 +16,7 @@
 //	cluster    nodes that are killed, paused and disconnected under load
 //	bank       the same during payments
 //	neighbors  a sale beside hostile callers: no call of it fails
+//	reports    sums of sales and attendance agree with the ledgers, whatever has happened to the bookings
 //	season     a theatre's season on three nodes: no cent and no seat is lost or doubled
 //	browser    the page in a real browser
 //	guides     the pages of docs/guides, followed word for word

@@ -1,0 +1,145 @@
+package report_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/report"
+)
+
+// stadium creates an event with so many seats, and sells each to a booking of its own.
+func (s *shop) stadium(seats int) (bookings []string) {
+	ctx := s.t.Context()
+	_, _, err := s.PutChart(ctx, "stadium", enginetest.Chart(enginetest.Layout{
+		Seats: seats, PerRow: 50, PerSection: 1000, Areas: []chart.Area{{AreaID: "pit", Capacity: 1000, Category: "silver"}},
+		Seat: func(i int, seat *chart.Seat) {
+			seat.SeatID, seat.Category = fmt.Sprint("s", i), []string{"gold", "silver"}[i%2]
+		},
+	}))
+	must(0, err)
+	s.event = s.newEvent("2030-06-01", withFees, func(s *engine.EventSpec) { s.ChartID = "stadium" })
+	bookings = make([]string, seats)
+	var sellers sync.WaitGroup
+	for first := range 50 {
+		sellers.Go(func() {
+			for i := first; i < seats; i += 50 {
+				bookings[i] = s.sell(fmt.Sprint("s", i))
+			}
+		})
+	}
+	sellers.Wait()
+	return bookings
+}
+
+// during runs work again and again until the returned function is called.
+func during(work func()) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ctx.Err() == nil {
+			work()
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// TestAReportIsOfOneMoment cancels old bookings of a sold-out event, and sells their seats again, while reports read all bookings.
+func TestAReportIsOfOneMoment(t *testing.T) {
+	t.Parallel()
+	const seats = 3000
+	s := newShop(t)
+	bookings, resold := s.stadium(seats), 0
+	stop := during(func() {
+		i := resold % seats
+		s.cancel(bookings[i])
+		bookings[i] = s.sell(fmt.Sprint("s", i))
+		resold++
+	})
+	defer stop()
+	for round, refunds := 0, int64(0); round < 20 || refunds < 200*6510; round++ {
+		if round%2 == 0 {
+			s.Reports().Forget()
+		}
+		total := must(s.Reports().Event(t.Context(), report.EventQuery{EventID: s.event})).Total
+		missing := seats/2*(6510+2510) - total.Net.Amount
+		if total.Tickets == seats && missing != 0 || total.Tickets != seats && (total.Tickets != seats-1 || missing != 6510 && missing != 2510) {
+			t.Fatalf("there never were %d tickets with %v", total.Tickets, total.Net)
+		}
+		refunds = total.Refunded.Amount
+	}
+}
+
+// BenchmarkReports measures a venue with 3,000 events of two bookings, and one of 50,000.
+func BenchmarkReports(b *testing.B) {
+	s := newShop(b)
+	for i := range 3000 {
+		s.event = s.newEvent(time.Date(2031, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly))
+		s.sell("A-1", "A-2")
+		s.sell("B-1")
+	}
+	bookings := s.stadium(50_000)
+	ofEvent := func() {
+		must(s.Reports().Event(b.Context(), report.EventQuery{EventID: s.event, By: report.BySection}))
+	}
+	ofVenue := func() { must(s.Reports().Venue(b.Context(), report.VenueQuery{VenueID: "hall", By: report.ByEvent})) }
+	anew := func(read func()) func() {
+		return func() {
+			s.Reports().Forget()
+			read()
+		}
+	}
+	afterChange := func() {
+		s.cancel(bookings[0])
+		bookings = append(bookings[1:], bookings[0])
+		ofEvent()
+	}
+	for _, c := range []struct {
+		name string
+		read func()
+	}{{"event/first", anew(ofEvent)}, {"event/changed", afterChange}, {"venue/first", anew(ofVenue)}, {"venue/unchanged", ofVenue}} {
+		b.Run(c.name, func(b *testing.B) {
+			for b.Loop() {
+				c.read()
+			}
+		})
+	}
+	b.Run("claims", func(b *testing.B) { s.compareClaims(b, anew(ofEvent)) })
+}
+
+// compareClaims measures claims of the event alone and beside reports. Both take turns, so that a busy machine slows both alike.
+func (s *shop) compareClaims(b *testing.B, read func()) {
+	var alone, beside []time.Duration
+	claim := func(into *[]time.Duration) {
+		for range 200 {
+			time.Sleep(100 * time.Microsecond) // buyers arrive at any point of a report
+			began := time.Now()
+			hold := must(s.Hold(b.Context(), engine.HoldRequest{EventID: s.event, HolderID: "bob", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}))
+			*into = append(*into, time.Since(began))
+			must(0, s.Release(b.Context(), engine.ReleaseRequest{HoldID: hold.HoldID}))
+		}
+	}
+	for b.Loop() {
+		claim(&alone)
+		stop := during(read)
+		claim(&beside)
+		stop()
+	}
+	slices.Sort(alone)
+	slices.Sort(beside)
+	for _, percent := range []int{50, 99} {
+		usual, slowed := alone[len(alone)*percent/100], beside[len(beside)*percent/100]
+		b.ReportMetric(float64(usual.Microseconds()), fmt.Sprintf("p%d-µs-alone", percent))
+		b.ReportMetric(float64(slowed.Microseconds()), fmt.Sprintf("p%d-µs-beside", percent))
+		b.ReportMetric(float64(slowed)/float64(usual), fmt.Sprintf("p%d-ratio", percent))
+	}
+}

@@ -1,0 +1,206 @@
+package report_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/engine/report"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func euros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
+
+// shop sells a hall whose row A is gold at 60.00 EUR, and whose row B is silver at 20.00 EUR.
+type shop struct {
+	*engine.Engine
+	t     testing.TB
+	clock *enginetest.Clock
+	event string
+}
+
+func config() engine.Config {
+	return engine.Config{Groups: 2, Payments: map[string]payment.Provider{"cash": payment.NewCounter("cash"), "card": payment.NewCounter("card")}}
+}
+
+var today = time.Date(2030, 4, 1, 21, 30, 0, 0, time.UTC)
+
+func newShop(t testing.TB, change ...func(*engine.EventSpec)) *shop {
+	s := &shop{t: t, clock: enginetest.NewClock(today)}
+	s.Engine = enginetest.Open(t, enginetest.WithConfig(config()), enginetest.WithClock(s.clock))
+	s.begin(change...)
+	return s
+}
+
+func (s *shop) begin(change ...func(*engine.EventSpec)) {
+	_, _, err := s.PutChart(s.t.Context(), "hall", enginetest.Chart(enginetest.Layout{
+		Seats: 20, Seat: func(i int, seat *chart.Seat) { seat.Category = []string{"gold", "silver"}[i/10] },
+	}))
+	must(0, err)
+	s.event = s.newEvent("2030-05-01", change...)
+}
+
+func (s *shop) newEvent(date string, change ...func(*engine.EventSpec)) string {
+	spec := engine.EventSpec{
+		VenueID: "hall", ChartID: "hall", EventDate: date, Timezone: "Europe/Berlin",
+		Prices: map[string]engine.Money{"gold": euros(6000), "silver": euros(2000)},
+	}
+	for _, set := range change {
+		set(&spec)
+	}
+	return must(s.CreateEvent(s.t.Context(), spec)).EventID
+}
+
+func (s *shop) sell(seats ...string) string {
+	return s.sellAs(engine.HoldRequest{EventID: s.event, SeatIDs: seats})
+}
+
+func (s *shop) sellAs(r engine.HoldRequest) string {
+	r.HolderID = "ada"
+	hold := must(s.Hold(s.t.Context(), r))
+	return must(s.Book(s.t.Context(), engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "cash", Seller: "ann"})).BookingID
+}
+
+func (s *shop) cancel(booking string, seats ...string) {
+	must(s.CancelBooking(s.t.Context(), engine.CancelRequest{BookingID: booking, SeatIDs: seats}))
+}
+
+func (s *shop) move(booking, from, to string) {
+	must(s.MoveBooking(s.t.Context(), engine.MoveRequest{BookingID: booking, Seats: map[string]string{from: to}, PaymentMethod: "card", Seller: "bob"}))
+}
+
+// wantItems compares the items that have anything, each as its key, its tickets and its amounts that are not zero.
+func (s *shop) wantItems(by report.By, want ...string) {
+	s.t.Helper()
+	enginetest.Drain(s.t, s.Engine)
+	var got []string
+	for _, it := range must(s.Reports().Event(s.t.Context(), report.EventQuery{EventID: s.event, By: by})).Items {
+		text := fmt.Sprintf("%s: %d", it.Key, it.Tickets)
+		for i, m := range []engine.Money{it.Paid, it.Refunded, it.Kept, it.ChargedBack, it.Fees, it.Discounts} {
+			if m.Amount != 0 {
+				text += fmt.Sprintf(" %s %d", strings.Fields("paid refunded kept charged_back fees discounts")[i], m.Amount)
+			}
+		}
+		if !strings.HasSuffix(text, ": 0") {
+			got = append(got, text)
+		}
+	}
+	if !slices.Equal(got, want) {
+		s.t.Errorf("by %s:\n got %q\nwant %q", by, got, want)
+	}
+}
+
+func withFees(s *engine.EventSpec) {
+	s.Fees = map[string]pricing.Fee{"order": {Per: pricing.PerBooking, Amount: new(euros(410))}, "service": {Per: pricing.PerTicket, Amount: new(euros(100))}}
+}
+
+func TestFeesPerBookingAreDividedByPrice(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, withFees)
+	b := s.sell("A-1", "B-1")
+	s.wantItems(report.ByCategory, "gold: 1 paid 6405 fees 405", "silver: 1 paid 2205 fees 205")
+	s.cancel(b, "B-1")
+	s.wantItems(report.ByCategory, "gold: 1 paid 6405 fees 405", "silver: 0 paid 2205 refunded 2100 fees 105")
+	s.cancel(b)
+	s.wantItems(report.ByCategory, "gold: 0 paid 6405 refunded 6405", "silver: 0 paid 2205 refunded 2205")
+}
+
+func TestDiscountsAreThoseOfValidTickets(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, func(s *engine.EventSpec) { s.Vouchers = map[string]pricing.Voucher{"HALF": {Percent: 5000}} })
+	b := s.sellAs(engine.HoldRequest{EventID: s.event, SeatIDs: []string{"A-1", "B-1"}, Voucher: "half"})
+	s.sell("B-2")
+	s.wantItems(report.ByVoucher, "HALF: 2 paid 4000 discounts 4000", ": 1 paid 2000")
+	s.cancel(b, "A-1")
+	s.wantItems(report.ByCategory, "gold: 0 paid 3000 refunded 3000", "silver: 2 paid 3000 discounts 1000")
+}
+
+func TestMoneyFollowsAMovedTicket(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	b := s.sell("B-1", "B-2")
+	s.clock.Advance(time.Hour) // past midnight in Berlin, but not in UTC
+	s.move(b, "B-1", "A-1")
+	s.wantItems(report.ByCategory, "gold: 1 paid 6000", "silver: 1 paid 2000")
+	s.wantItems(report.ByPaymentMethod, "card: 0 paid 4000", "cash: 2 paid 4000")
+	s.wantItems(report.BySeller, "ann: 2 paid 4000", "bob: 0 paid 4000")
+	s.wantItems(report.ByDay, "2030-04-01: 2 paid 4000", "2030-04-02: 0 paid 4000")
+
+	s.cancel(b)
+	s.move(s.sell("A-3", "A-4"), "A-4", "B-4")
+	s.wantItems(report.ByCategory, "gold: 1 paid 12000 refunded 6000", "silver: 1 paid 8000 refunded 6000")
+}
+
+func TestKeptMoneyAndChargebacks(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	must(s.CancelBooking(t.Context(), engine.CancelRequest{BookingID: s.sell("A-1", "B-1"), SeatIDs: []string{"A-1"}, Keep: new(euros(500))}))
+	s.wantItems(report.ByCategory, "gold: 0 paid 6000 refunded 5500 kept 500", "silver: 1 paid 2000")
+
+	s.event = s.newEvent("2030-05-02")
+	dispute := ledger.DisputeRequest{BookingID: s.sell("A-1", "B-1"), DisputeID: "dp", Status: payment.DisputeOpen, Amount: new(euros(4000))}
+	must(s.RecordDispute(t.Context(), dispute))
+	s.wantItems(report.ByCategory, "gold: 1 paid 6000 charged_back 3000", "silver: 1 paid 2000 charged_back 1000")
+	dispute.Status = payment.DisputeWon
+	must(s.RecordDispute(t.Context(), dispute))
+	s.wantItems(report.ByCategory, "gold: 1 paid 6000", "silver: 1 paid 2000")
+}
+
+func TestAResaleRefundsItsOwnTicket(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	must(s.GiveBack(t.Context(), engine.ResaleRequest{BookingID: s.sell("A-1", "B-1"), SeatIDs: []string{"A-1", "B-1"}}))
+	s.wantItems(report.ByCategory, "gold: 0 paid 6000", "silver: 0 paid 2000")
+	s.sell("B-1")
+	s.wantItems(report.ByCategory, "gold: 0 paid 6000", "silver: 1 paid 4000 refunded 2000")
+}
+
+func TestATicketKeepsItsChannel(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, func(s *engine.EventSpec) {
+		s.Channels = map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1", "A-2"}}}
+	})
+	s.sellAs(engine.HoldRequest{EventID: s.event, SeatIDs: []string{"A-1", "B-1"}, ChannelKey: "open sesame"})
+	must(s.ChangeEvent(t.Context(), engine.EventChange{EventID: s.event, Change: func(s *engine.EventSpec) error {
+		clear(s.Channels)
+		return nil
+	}}))
+	s.sell("A-2")
+	s.wantItems(report.ByChannel, "fans: 1 paid 6000", ": 2 paid 8000")
+}
+
+func TestArchivedEvents(t *testing.T) {
+	t.Parallel()
+	s := &shop{t: t, clock: enginetest.NewClock(today)}
+	s.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(config()), enginetest.WithClock(s.clock))
+	s.begin(withFees)
+	b := s.sell("B-1", "B-2")
+	archive := func() {
+		s.clock.Advance(35 * 24 * time.Hour)
+		s.clock.Advance(35 * 24 * time.Hour)
+		enginetest.Eventually(t, "the event is archived", func() bool {
+			s.clock.Advance(time.Minute)
+			return must(s.Quotas().Usage(t.Context(), "hall")).Quotas[quota.Events].Used == 0
+		})
+	}
+	archive()
+	s.wantItems(report.BySeller, "ann: 2 paid 4610 fees 610")
+	must(s.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b, DisputeID: "dp", Status: payment.DisputeLost})) // no seat changes
+	archive()
+	s.wantItems(report.BySeller, "ann: 2 paid 4610 charged_back 4610 fees 610")
+}
