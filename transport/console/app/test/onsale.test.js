@@ -7,7 +7,7 @@ import { createEvent, MARKUP, sell } from './support/venue.js';
 
 const LAPTOP = { viewport: { width: 1440, height: 900 } };
 const inSeconds = (n) => new Date(Date.now() + 1000 * n).toISOString();
-const screenOf = ({ event_id }) => `/events/${encodeURIComponent(event_id)}/onsale`;
+const screenOf = ({ event_id }) => `/events/${event_id}/onsale`;
 
 /** Waits until the figure with this label has a value. */
 function shows(person, label, value) {
@@ -35,7 +35,7 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
   await shows(promoter, 'Expected sell-out', /^in [45] min$/);
   await shows(promoter, 'Payment failures, last 5 minutes', /^4 20% of attempts$/);
   await promoter.sees('112 free, 17% sold');
-  await promoter.page.getByRole('listitem').filter({ hasText: 'Standing standing40 of 40' }).waitFor();
+  await promoter.page.getByRole('listitem').filter({ hasText: 'Standing 40 of 40' }).waitFor();
 
   await promoter.press('Change pace');
   await promoter.fill({ 'Admissions per minute': 120, 'Most people inside': 3 });

@@ -16,7 +16,7 @@ export function Categories({ event, sale: { places, categories } }: { event: Api
         {categories.map((one) => (
           <li key={one.name}>
             <span class="onsale-category">
-              {labelOf(one)} {one.standing > 0 && <small class="muted">{one.standing === one.total ? t('standing') : t('{n} standing', { n: one.standing })}</small>}
+              {labelOf(one)} {one.standing > 0 && labelOf(one).toLowerCase() !== t('standing') && <small class="muted">{one.standing === one.total ? t('standing') : t('{n} standing', { n: one.standing })}</small>}
             </span>
             <span class="onsale-left"><strong>{formatNumber(one.free)}</strong> <small class="muted">{t('of {n}', { n: one.total })}</small></span>
             <span class="onsale-share" role="img" aria-label={t('{booked} sold, {held} held, {blocked} blocked', { booked: one.booked, held: one.held, blocked: one.blocked })}>

@@ -43,7 +43,7 @@ function People({ room }: { room: Api['Room'] }) {
   return (
     <>
       <Stat label={t('In the lobby')} value={formatNumber(room.in_lobby)} note={room.phase === 'line' ? t('{n} have joined in all', { n: room.joined }) : t('waiting for the draw')} />
-      <Stat label={t('In line')} value={formatNumber(room.waiting)} note={t('{n} left in the last minute', { n: room.gave_up_last_minute })} />
+      <Stat label={t('In line')} value={formatNumber(room.waiting)} note={t('{n} give up per minute', { n: room.gave_up_last_minute })} />
       <Stat label={t('Inside')} value={formatNumber(inside)} note={full ? t('full, so the line waits') : t('of at most {n}', { n: room.max_active })} tone={full ? 'warn' : undefined} />
       <Stat label={t('Admissions per minute')} value={formatNumber(room.admitted_last_minute)} note={t('of at most {n}', { n: room.pace })} />
     </>
