@@ -18,12 +18,12 @@ function shows(person, label, value) {
 async function inspectWithoutScrolling(person, name) {
   await person.page.locator('[data-state=ready]').waitFor();
   await person.inspect(name);
-  assert.equal(await person.page.evaluate(() => document.documentElement.scrollHeight), LAPTOP.viewport.height);
+  assert.equal(await person.page.evaluate(() => document.documentElement.scrollHeight), person.page.viewportSize().height);
 }
 
 test('a promoter watches a sale, slows it down, pauses it and tells the line', async (t) => {
   const server = await Server.start(t);
-  const event = await createEvent(server, { waiting_room: { max_active: 10, new_per_minute: 6000 } });
+  const event = await createEvent(server, { onsale_at: inSeconds(2), waiting_room: { max_active: 10, new_per_minute: 6000 } });
   const room = () => server.call('GET', `/v1/events/${event.event_id}/room`);
   const first = await (await startCrowd(server, event.event_id, { buyers: 20 })).done;
   assert.deepEqual([first.bookings.length, first.declined, first.tickets], [16, 4, 24]);
@@ -34,7 +34,7 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
   await shows(promoter, 'Admissions per minute', 20);
   await shows(promoter, 'Expected sell-out', /^in [45] min$/);
   await shows(promoter, 'Payment failures, last 5 minutes', /^4 20% of attempts$/);
-  await promoter.sees('112 free, 17% sold');
+  await promoter.sees('112 free, 17.6% sold');
   await promoter.page.getByRole('listitem').filter({ hasText: 'Standing 40 of 40' }).waitFor();
 
   await promoter.press('Change pace');
@@ -47,6 +47,7 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
   await promoter.inspect('onsale-pause');
   await promoter.press('Pause admissions');
   await promoter.sees('Admissions are paused');
+  await promoter.page.locator('button:focus', { hasText: 'Resume' }).waitFor();
   const { state, reason, new_per_minute, max_active } = await room();
   assert.deepEqual([state, reason, new_per_minute, max_active], ['paused', MARKUP, 120, 3]);
 
@@ -64,8 +65,11 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
   await promoter.press('Resume');
   await shows(promoter, 'Time to reserve, last 5 seconds', / ms /);
   await inspectWithoutScrolling(promoter, 'onsale');
+  await promoter.page.setViewportSize({ width: 1220, height: 750 });
+  await inspectWithoutScrolling(promoter, 'onsale-small');
   await promoter.press('Withdraw message');
   await until('the message to be withdrawn', async () => !(await room()).message);
+  await promoter.page.locator('button:focus', { hasText: 'Send a message' }).waitFor();
 
   const rest = await second.stop();
   assert.equal(rest.bookings.length + rest.declined + rest.unserved + rest.gaveUp, 40);

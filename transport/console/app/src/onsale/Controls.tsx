@@ -19,6 +19,8 @@ type Change = Partial<Api['RoomChange']>;
 /** The limits of the API. Those of texts are in bytes. */
 const MAX = { people: 10_000_000, reason: 200, message: 500 };
 
+const MESSAGE_BUTTON = 'onsale-message';
+
 async function changeRoom({ eventId, onChange }: Props, change: Change, attempt: Attempt, done: string) {
   onChange(await call('PATCH', '/v1/events/{event_id}/room', { path: { event_id: eventId }, body: change as Api['RoomChange'], ...attempt }));
   toast(done);
@@ -36,14 +38,17 @@ export function Controls({ stage, ...props }: Props & { stage: Stage }) {
   if (!may('run')) return null;
   const { room } = props;
   const admits = !isOver(stage) || room.events.length > 1;
+  const open = room.state === 'open';
   const resume = (attempt: Attempt) => changeRoom(props, { state: 'open' }, attempt, t('The waiting room is open again.'));
   return (
     <div class="row">
       {admits && <Button icon={Gauge} onClick={() => setOpen(() => PaceDialog)}>{t('Change pace')}</Button>}
-      {admits && (room.state === 'open'
-        ? <Button icon={Pause} onClick={() => setOpen(() => PauseDialog)}>{t('Pause')}</Button>
-        : <ActionButton kind="primary" icon={Play} action={resume}>{room.state === 'paused' ? t('Resume') : t('Reopen')}</ActionButton>)}
-      <Button icon={Megaphone} onClick={() => setOpen(() => MessageDialog)}>{room.message ? t('Change message') : t('Send a message')}</Button>
+      {admits && ( // one button in all states, so that it keeps the focus
+        <ActionButton kind={open ? 'plain' : 'primary'} icon={open ? Pause : Play} action={open ? async () => setOpen(() => PauseDialog) : resume}>
+          {open ? t('Pause') : room.state === 'paused' ? t('Resume') : t('Reopen')}
+        </ActionButton>
+      )}
+      <Button id={MESSAGE_BUTTON} icon={Megaphone} onClick={() => setOpen(() => MessageDialog)}>{room.message ? t('Change message') : t('Send a message')}</Button>
       {Open && <Open {...props} onClose={() => setOpen(undefined)} />}
     </div>
   );
@@ -52,7 +57,10 @@ export function Controls({ stage, ...props }: Props & { stage: Stage }) {
 /** The message that those who wait are being shown. */
 export function Message(props: Props) {
   if (!props.room.message) return null;
-  const withdraw = (attempt: Attempt) => changeRoom(props, { message: '' }, attempt, t('The message is withdrawn.'));
+  async function withdraw(attempt: Attempt) {
+    await changeRoom(props, { message: '' }, attempt, t('The message is withdrawn.'));
+    document.getElementById(MESSAGE_BUTTON)?.focus(); // the button that had the focus is gone
+  }
   return (
     <Notice action={may('run') && <ActionButton kind="quiet" action={withdraw}>{t('Withdraw message')}</ActionButton>}>
       <strong>{t('Everybody who waits sees:')}</strong> <bdi>{props.room.message}</bdi>

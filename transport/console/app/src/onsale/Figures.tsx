@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Api } from '../api/types';
-import { formatDateTime, formatNumber, formatPercent, formatTime } from '../text/format';
+import { formatDateTime, formatNumber, formatTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Stat } from '../ui';
 import { isOver, type Stage } from './stage';
@@ -35,15 +35,15 @@ export function Figures(props: Props) {
 }
 
 /** Rounds down, so that 100% means sold out. */
-export const soldShare = ({ booked, total }: Api['OnSalePlaces']) => formatPercent(total && Math.floor((100 * booked) / total) / 100);
+export const soldShare = ({ booked, total }: Api['OnSalePlaces']) => (total && Math.floor((1000 * booked) / total) / 1000).toLocaleString(undefined, { style: 'percent', maximumFractionDigits: 1 });
 
 function People({ room }: { room: Api['Room'] }) {
   const inside = room.admitted + room.in_shop;
   const full = inside >= room.max_active && room.waiting > 0;
   return (
     <>
-      <Stat label={t('In the lobby')} value={formatNumber(room.in_lobby)} note={room.phase === 'line' ? t('{n} have joined in all', { n: room.joined }) : t('waiting for the draw')} />
-      <Stat label={t('In line')} value={formatNumber(room.waiting)} note={t('{n} give up per minute', { n: room.gave_up_last_minute })} />
+      <Stat label={t('In the lobby')} value={formatNumber(room.in_lobby)} note={room.phase === 'line' ? t('{n} joined in all', { n: room.joined }) : t('waiting for the draw')} />
+      <Stat label={t('In line')} value={formatNumber(room.waiting)} note={t('{n} gave up in 60 s', { n: room.gave_up_last_minute })} />
       <Stat label={t('Inside')} value={formatNumber(inside)} note={full ? t('full, so the line waits') : t('of at most {n}', { n: room.max_active })} tone={full ? 'warn' : undefined} />
       <Stat label={t('Admissions per minute')} value={formatNumber(room.admitted_last_minute)} note={t('of at most {n}', { n: room.pace })} />
     </>
@@ -67,12 +67,12 @@ function Outlook({ event, sale, stage, placesPerMinute }: Props) {
   const wait = (MINUTE * (places.free + places.held)) / placesPerMinute;
   const at = Date.parse(server_time) + wait;
   if (at > Date.parse(event.offsale_at ?? '')) return <Stat label={label} value="–" note={t('not before the sale ends')} />;
-  return <Stat label={label} value={waitWords(wait)} note={wait < DAY / 2 ? t('around {time}, at this rate', { time: formatTime(at, event.timezone) }) : t('at this rate')} />;
+  return <Stat label={label} value={waitWords(wait)} note={wait < DAY / 2 ? t('around {time}', { time: formatTime(at, event.timezone) }) : t('at this rate')} />;
 }
 
 function waitWords(wait: number): string {
   if (wait < 90 * MINUTE) return t('in {n} min', { n: Math.max(1, Math.round(wait / MINUTE)) });
-  if (wait < 2 * DAY) return t('in {n} hours', { n: Math.round(wait / HOUR) });
+  if (wait < 2 * DAY) return t('in {n} h', { n: Math.round(wait / HOUR) });
   return t('in {n} days', { n: Math.round(wait / DAY) });
 }
 

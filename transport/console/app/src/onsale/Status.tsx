@@ -1,3 +1,4 @@
+import { UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
@@ -52,7 +53,12 @@ export function Outdated({ sale, error, timeZone }: { sale: Api['OnSale']; error
   return (
     <Notice tone="warn">
       <strong>{t('These figures are from {time}.', { time: asOf.toLocaleTimeString(undefined, { timeZone }) })}</strong>{' '}
-      {error ? explain(error) : t('This server has lost contact with the others.')} {t('The screen keeps trying.')}
+      {causeOf(error)} {t('The screen keeps trying.')}
     </Notice>
   );
+}
+
+function causeOf(error: unknown): string {
+  if (!error) return t('This server has lost contact with the others.');
+  return error instanceof UsherError && error.status === 0 ? t('The server does not respond.') : explain(error);
 }
