@@ -30,11 +30,17 @@ const FIRST_FIELD = '.counter-grid input:enabled';
 export function Choose({ event, chart, house, sale }: Props) {
   const basket = sale.basket.value;
   const [showMap, setShowMap] = useState(false);
-  const [deliberate, setDeliberate] = useState(false);
+  const [confirmed, setConfirmed] = useState<string[]>([]);
   const [submitted, setSubmitted] = useState<Basket>();
   const holding = useAction();
   void house.revision.value; // renders again when seats change
   const blocks = blocksOf(house, basket);
+  const offSale = blocks.flatMap(({ seat_ids }) => seat_ids);
+  const deliberate = offSale.length > 0 && offSale.every((id) => confirmed.includes(id)); // a seat that is added must be confirmed too
+  function setDeliberate(on: boolean) {
+    setConfirmed(on ? offSale : []);
+    setSubmitted(undefined);
+  }
   const settled = useSettled(basket);
   const price = useLoad(async (signal) => (isEmpty(settled) ? null : quote(event, settled, blocksOf(house, settled), signal)), [settled, event.settings_version]);
   const change = (next: Basket) => holding.busy || (sale.basket.value = next);
@@ -45,10 +51,9 @@ export function Choose({ event, chart, house, sale }: Props) {
     const now = sale.basket.value;
     setSubmitted(now);
     void holding.run(async () => {
-      const offSale = blocksOf(house, now);
       if (isEmpty(now)) throw new Error(t('Enter a quantity, or name a seat.'));
       if (offSale.length > 0 && !deliberate) throw new Error(t('Some of these seats are not on general sale. Confirm that you want to sell them.'));
-      await sale.hold(event, offSale);
+      await sale.hold(event, blocks);
     });
   }
   const toQuantities = () => document.querySelector<HTMLElement>(FIRST_FIELD)?.focus();
@@ -63,7 +68,7 @@ export function Choose({ event, chart, house, sale }: Props) {
     V: () => focusField('voucher'),
     M: () => setShowMap(!showMap),
     A: () => change({ ...basket, apart: !basket.apart }),
-    H: () => setDeliberate(blocks.length > 0 && !deliberate),
+    H: () => setDeliberate(!deliberate),
     Escape: clear,
   };
   function addPlace(id: string) {

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useReducer, useState } from 'preact/hooks';
-import { useAction, type Attempt } from '../api/action';
+import { useAction } from '../api/action';
 import type { Api } from '../api/types';
 import type { NamedChart } from '../map/seats';
 import { formatMoney } from '../text/format';
@@ -41,6 +41,7 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
   const [reference, setReference] = useState('');
   const [details, setDetails] = useState(NO_DETAILS);
   const [free, setFree] = useState(false);
+  const [complaint, setComplaint] = useState<string>();
   const { run, busy, error } = useAction();
   const extension = useAction();
   const left = useSecondsLeft(endsAt);
@@ -48,22 +49,23 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
   const chosen = tenders.includes(tender) ? tender : undefined;
   useLayoutEffect(() => focusField(tender === 'cash' ? 'received' : 'reference'), [tender]);
 
-  function fail(field: string, text: string): never {
-    focusField(field);
-    throw new Error(text);
+  /** Returns the field that keeps the sale from being completed, and why. */
+  function missing(): [field: string, text: string] | undefined {
+    if (!due && !free) return ['free', t('Confirm that these tickets are free of charge.')];
+    if (due && !chosen) return ['', t('Choose how the customer pays.')];
+    if (due && chosen === 'cash' && received === undefined) return ['received', t('Enter the cash that you have received.')];
+    if (due && chosen === 'cash' && received! < due.amount) return ['received', t('That is {amount} too little.', { amount: formatMoney({ ...due, amount: due.amount - received! }) })];
+    return event.checkout?.terms_url && !details.accepted ? ['accepted_terms', t('The customer must accept the terms.')] : undefined;
   }
-  function pay(attempt: Attempt) {
-    const method = due ? chosen : tenders[0];
-    if (!method) throw new Error(t('Choose how the customer pays.'));
-    if (!due && !free) fail('free', t('Confirm that these tickets are free of charge.'));
-    if (due && method === 'cash' && received === undefined) fail('received', t('Enter the cash that you have received.'));
-    if (due && method === 'cash' && received! < due.amount) fail('received', t('That is {amount} too little.', { amount: formatMoney({ ...due, amount: due.amount - received! }) }));
-    if (event.checkout?.terms_url && !details.accepted) fail('accepted_terms', t('The customer must accept the terms.'));
-    return sale.pay(hold, { ...orderDetails(details, event), payment: paymentOf(method, due, method === 'card' ? reference : '') }, due && received, attempt);
-  }
+  const [field, lack] = missing() ?? [];
+
   function submit(e: Event) {
     e.preventDefault();
-    void run(async (attempt) => pay(attempt));
+    setComplaint(lack);
+    if (lack) return focusField(field!);
+    const method = due ? chosen! : tenders[0];
+    const order = { ...orderDetails(details, event), payment: paymentOf(method, due, method === 'card' ? reference : '') };
+    void run((attempt) => sale.pay(hold, order, due && received, attempt));
   }
   function exact() {
     setTender('cash');
@@ -106,15 +108,21 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
           </Card>
           <Card title={t('Customer')}><Customer {...{ event, chart, hold }} value={details} onChange={setDetails} /></Card>
         </div>
-        <Card title={t('This sale')} actions={!expired && <span role="timer"><Badge tone={left > SOON ? 'info' : 'warn'}>{t('Held for {time}', { time: clock })}</Badge></span>}>
+        <Card title={t('This sale')}>
           <Bill {...{ event, chart }} priced={hold} />
+          {!expired && (
+            <div class="card-head">
+              <span role="timer"><Badge tone={left > SOON ? 'info' : 'warn'}>{t('Held for {time}', { time: clock })}</Badge></span>
+              <Button kind="quiet" busy={extension.busy} aria-keyshortcuts="T" onClick={extend}>{t('More time')}<Key name="T" /></Button>
+            </div>
+          )}
+          {lack && lack === complaint && <Notice tone="bad">{lack}</Notice>}
           {expired && <Notice tone="bad">{t('The hold has expired, and the seats are on sale again. Go back to hold them again.')}</Notice>}
           {Boolean(error) && !hasCode(error, 'hold_expired') && <Problem error={error} />}
           {Boolean(extension.error) && !expired && <Problem error={extension.error} />}
           <div class="row">
             <Button type="submit" kind="primary" busy={busy} aria-keyshortcuts="Enter">{t('Complete sale')}<Key name="Enter" /></Button>
             <Button aria-keyshortcuts="Escape" onClick={back}>{t('Back')}<Key name="Esc" /></Button>
-            {!expired && <Button kind="quiet" busy={extension.busy} aria-keyshortcuts="T" onClick={extend}>{t('More time')}<Key name="T" /></Button>}
           </div>
         </Card>
       </form>

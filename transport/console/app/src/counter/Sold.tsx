@@ -33,7 +33,6 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
             <dl class="stats">
               {amount && received !== undefined && <Stat label={t('Change')} tone="good" value={formatMoney({ ...amount, amount: received - amount.amount })} note={t('from {amount}', { amount: formatMoney({ ...amount, amount: received }) })} />}
               <Stat label={t('Paid')} value={amount?.amount ? formatMoney(amount) : t('Free')} note={amount?.amount ? tenderName(booking.payment_method ?? '') : ''} />
-              <Stat label={t('Booking code')} value={booking.code} note={booking.buyer_name} />
             </dl>
           </div>
           <div class="toolbar">
@@ -42,7 +41,8 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
             <div class="counter-paper"><PaperField /></div>
           </div>
         </Card>
-        <Card title={t('Tickets')} actions={<><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></>}>
+        <Card title={t('Booking {code}', { code: booking.code ?? '' })}>
+          {booking.buyer_name && <p>{booking.buyer_name}</p>}
           <table class="counter-bill" aria-label={t('Tickets')}>
             <tbody>
               {tickets.map((ticket) => (
@@ -53,6 +53,7 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
               ))}
             </tbody>
           </table>
+          <div class="row"><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></div>
         </Card>
       </div>
     </Step>

@@ -1,4 +1,4 @@
-// The counter is used by keyboard. Its shortcuts work while the focus is inside it, so that they do not disturb screen readers elsewhere.
+// The counter is used by keyboard. Its shortcuts do not work while the focus is on another part of the page.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import './counter.css';
@@ -35,7 +35,13 @@ export function Step({ keys, start, children }: Props) {
     e.preventDefault();
     if (!e.repeat) keys[name]();
   }
-  return <div ref={host} class="counter" tabIndex={-1} onKeyDown={pressed}>{children}</div>;
+  useLayoutEffect(() => {
+    // After a click beside the cards, or after printing, the focus is on an element around the counter.
+    const listener = (e: KeyboardEvent) => e.target instanceof Node && (host.current!.contains(e.target) || e.target.contains(host.current)) && pressed(e);
+    document.addEventListener('keydown', listener);
+    return () => document.removeEventListener('keydown', listener);
+  });
+  return <div ref={host} class="counter" tabIndex={-1}>{children}</div>;
 }
 
 /** Moves the focus to a field of the counter. */
