@@ -3,7 +3,9 @@ package transport
 import (
 	"fmt"
 	"testing"
+	"time"
 
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -61,4 +63,43 @@ func TestPayoutSaysHowItWasPaid(t *testing.T) {
 	h.post(path+"/payout", `{"with":"cheque"}`).invalid("with")
 	h.post(path+"/payout", `{"with":"cash"}`, "Idempotency-Key: k").is(200).fields(fields{"ledger.entries.1.method": "card", "ledger.entries.1.paid_out_with": "cash"})
 	h.post(path+"/payout", `{"with":"card"}`, "Idempotency-Key: k").fails(422, "idempotency_mismatch")
+}
+
+func (w *rightsWorld) closeTill() asked {
+	return asked{path: "/v1/till/closings", body: fmt.Sprintf(`{"seller":%q,"to":"2000-01-01T00:00:00Z","counts":[]}`, w.holder)}
+}
+
+func TestTillIsReadAndClosed(t *testing.T) {
+	t.Parallel()
+	clock := enginetest.NewClock(time.Now())
+	h := newServer(t, withCounter, func(s *setup) { s.engine.Clock = clock })
+	first, second := h.hold("s0"), h.hold("s2")
+	_, olga, _ := h.key(`{"name":"=Olga","role":"box-office"}`)
+	pay := func(hold, method string) reply {
+		defer clock.Advance(time.Second)
+		return h.post("/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":%q}}`, hold, method), olga).is(201)
+	}
+	sold := pay(first, "cash")
+	open := h.get("/v1/till/report", olga).is(200).fields(fields{"seller": "=Olga", "items.0.net": 5000, "entries.0.booking_id": sold.str("booking_id")})
+	pay(second, "card")
+	h.get("/v1/till/report?limit=1", olga).is(200).count("items", 2).count("entries", 1).field("entry_count", 2)
+	h.get("/v1/till/report?format=csv&bom=true", olga).is(200).has("\ufeffseller,from,to,", "'=Olga,,", ",cash,1,EUR,5000,0,5000")
+	h.get("/v1/till/report?format=csv&entries=true&to="+open.str("to"), olga).is(200).has(",sale," + sold.str("booking_id")).lacks("card")
+	h.get("/v1/till/report?from=today", olga).invalid("from")
+	h.get("/v1/till/report", olga, "Accept: image/png").fails(406, "not_acceptable")
+	h.get("/v1/till/closings", olga, "Accept: image/png").fails(406, "not_acceptable")
+
+	closing := func(counted int) string {
+		return fmt.Sprintf(`{"seller":"=Olga","from":"2020-01-01T00:00:00Z","to":%q,"counts":[{"method":"cash","currency":"EUR","float":1000,"counted":%d}]}`, open.str("to"), counted)
+	}
+	closed := h.post("/v1/till/closings", closing(5900), olga, "Usher-Reason: a coin fell").is(201).
+		fields(fields{"closed_by": "=Olga", "reason": "a coin fell", "items.0.expected": 6000, "items.0.difference": -100})
+	h.post("/v1/till/closings", closing(5900), olga).is(201).field("closed_at", closed.str("closed_at"))
+	h.post("/v1/till/closings", closing(6000), olga).fails(409, "till_closed")
+
+	h.get("/v1/till/report?seller=%3DOlga", olga).is(200).count("items", 1).fields(fields{"from": open.str("to"), "items.0.method": "card", "last_closing.items.0.float": 1000})
+	h.get("/v1/till/report?from=2020-01-01T00:00:00Z", olga).is(200).count("items", 2)
+	h.get("/v1/till/closings?seller=%3DOlga&limit=5", olga).is(200).count("items", 1)
+	h.get("/v1/till/closings?until=2020-01-01T00:00:00Z", olga).is(200).count("items", 0)
+	h.get("/v1/till/closings?format=csv&bom=true", olga).is(200).has(",'=Olga,a coin fell,cash,EUR,1000,5000,0,6000,5900,-100")
 }

@@ -116,6 +116,9 @@ var rights = []right{
 	{call: "POST /v1/reservations", about: "for 45 days", ask: (*rightsWorld).claimForLong, want: "401 401   400 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations/{hold_id}/extend", about: "by 45 days", ask: hold("/extend", `{"ttl_seconds":3888000,"fencing_token":%d}`), want: "401 401   400 404 404   403 200 200 200   403 404 404"},
 	{call: "GET /v1/counter", ask: path("/v1/counter"), want: "401 401   403 403 403   403 200 200 200   403 200 200"},
+	{call: "GET /v1/till/report", ask: path("/v1/till/report"), want: "401 401   403 403 403   200 200 200 200   200 200 200"},
+	{call: "GET /v1/till/closings", ask: path("/v1/till/closings"), want: "401 401   403 403 403   200 200 200 200   200 200 200"},
+	{call: "POST /v1/till/closings", ask: (*rightsWorld).closeTill, want: "401 401   403 403 403   403 201 201 201   403 201 201", idle: true}, // it changes only the audit log
 	{call: "POST /v1/counter/reservations", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/reservations", body: w.claim().body} }, want: "401 401   403 403 403   403 201 201 201   403 404 404"},
 	{call: "POST /v1/counter/quotes", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/quotes", body: w.claim().body} }, want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "POST /v1/quotes", ask: (*rightsWorld).quote, want: "401 401   200 403 404   403 200 200 200   403 404 404", idle: true},

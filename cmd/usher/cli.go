@@ -49,6 +49,7 @@ type cli struct {
 	Event    events.EventCmd   `cmd:"" help:"Events."`
 	Holds    sales.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
 	Bookings sales.BookingsCmd `cmd:"" help:"Bookings."`
+	Till     sales.TillCmd     `cmd:"" help:"Show and close the tills of a counter."`
 	Resale   sales.ResaleCmd   `cmd:"" help:"Resell the tickets of buyers who cannot come."`
 	Waitlist sales.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
 	Tickets  door.TicketsCmd   `cmd:"" help:"Signed tickets, and lists of them for the doors."`

@@ -40,6 +40,8 @@ type AuditEntry struct {
 	// Privilege is set for the actions that come with every sale or guest, and says why they need an operator:
 	// external_payment, long_hold, staff_ticket, check_in or sign_in. They are retained separately, so that they do not push out other entries.
 	Privilege string `json:"privilege,omitempty"`
+	// Note is the data of an action that the audit log alone records: see [Access.BeginNote].
+	Note string `json:"-"`
 }
 
 // AuditQuery selects a page of the audit log, newest first.
@@ -71,7 +73,7 @@ func (a *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err er
 	if err != nil || version < raftfsm.KeysVersion {
 		return 0, err
 	}
-	r := record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason, Holder: e.HolderID, Privilege: e.Privilege}
+	r := record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason, Holder: e.HolderID, Privilege: e.Privilege, Note: e.Note}
 	if IsSessionID(e.KeyID) {
 		r.KeyID, r.Session = "", e.KeyID
 		if s, _ := a.session(e.KeyID); s != nil { // without a directory, the proposal fails too

@@ -56,6 +56,7 @@ type Record struct {
 	Of        uint32 `json:"of,omitempty"`
 	Status    int    `json:"s,omitempty"`
 	Made      string `json:"m,omitempty"`
+	Note      string `json:"note,omitempty"` // from cluster version 14 on
 }
 
 // overhead is the memory of an entry besides its texts, in bytes.

@@ -11,6 +11,19 @@ tags:
     | Blocked seats | Cannot be held. [Allot](/docs/api/events#block-seats) them to a channel first, so that they are never on general sale |
     | Limits per holder | Apply. Give each customer a `holder_id` of their own |
     | Dates of the sale, ticket rules, the waiting list's priority | Apply, as for every reservation |
+
+    ## Tills
+
+    A till is a name: the `seller` of payments and the `by` of [payouts](/docs/api/bookings#record-a-payout). Both default to the
+    caller's name. Its [report](#read-a-tills-report) adds up the [ledgers](/docs/api/bookings#the-ledger) of all events in the
+    caller's scope, and its [closing](#close-a-till) records what was counted.
+
+    - A payment counts when it is made, and stays in its span if the booking is cancelled later.
+    - A refund counts when it is paid out, against the till that pays it, under the payout's `with` or else the payment's method.
+      Refunds that are still owed, and those that a provider makes, are in no till.
+    - Each span begins where the till's last closing ended. Callers who have no venue in common have separate tills, even under one
+      name. Those who share a till should have the same venues, because a closing covers only the venues of whoever makes it.
+    - Closings are entries of the [audit log](/docs/operations/security#audit-log), and are retained as long as its other changes.
 paths:
   /v1/counter:
     get:
@@ -79,6 +92,92 @@ paths:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1], amount: {amount: 4500, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}]}}
       x-errors: [seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, unknown_event, unknown_seat, unknown_area]
+  /v1/till/report:
+    get:
+      operationId: tillReport
+      tags: [Counter and till]
+      x-right: read
+      summary: Read a till's report
+      description: |
+        Returns what a seller has taken and paid out from `from` until before `to`. The read is linearizable. CSV has a row for each
+        item, or with `entries` for each entry.
+      parameters:
+      - {name: seller, in: query, schema: {type: string, maxLength: 128}, description: 'The till. Defaults to your name.', example: till 2}
+      - {name: from, in: query, schema: {type: string, format: date-time}, description: 'Defaults to the end of the last closing up to `to`. Without one, the span has no beginning.'}
+      - {name: to, in: query, schema: {type: string, format: date-time}, description: Defaults to now.}
+      - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: 'The most entries to list: by default 100, and all in CSV. The items always cover the whole span.'}
+      - {name: format, in: query, schema: {type: string, enum: [json, csv]}, description: 'An alternative to the `Accept` header.'}
+      - {name: entries, in: query, schema: {type: boolean}, description: 'For CSV: lists the entries in place of the items.'}
+      - {name: bom, in: query, schema: {type: boolean}, description: 'Starts CSV with a byte order mark, for Excel.'}
+      responses:
+        '200':
+          description: The report.
+          headers:
+            Content-Disposition: {description: The file name for CSV downloads., schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TillReport'}
+              example:
+                seller: till 2
+                to: '2026-12-24T18:00:00Z'
+                items: [{method: cash, currency: EUR, tickets: 2, paid: 9000, paid_out: 0, net: 9000}]
+                entries: [{at: '2026-12-24T10:01:00Z', type: sale, booking_id: book_9x2m, event_id: 'metalist:2030-05-01:19:30', tickets: 2, method: cash, currency: EUR, amount: 9000}]
+                entry_count: 1
+            text/csv: {schema: {type: string}}
+      x-errors: [not_acceptable]
+  /v1/till/closings:
+    post:
+      operationId: closeTill
+      tags: [Counter and till]
+      x-right: run
+      summary: Close a till
+      description: |
+        Records the counts beside the sums from the ledgers, with the caller's name and the `Usher-Reason`. Send the `from` and `to`
+        of the report that was counted against: later sales then belong to the next span. A closing cannot be changed or undone.
+
+        The same request by the same caller returns the first closing, so it is safe to retry. If somebody else has closed the till
+        meanwhile, the response is 409 [`till_closed`](/docs/api/errors#till_closed).
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TillClosingRequest'}
+            example: {seller: till 9, to: '2026-01-24T18:00:00Z', counts: [{method: cash, currency: EUR, float: 10000, counted: 10000}]}
+      responses:
+        '201':
+          description: The till is closed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TillClosing'}
+              example:
+                seller: till 9
+                to: '2026-01-24T18:00:00Z'
+                items: [{method: cash, currency: EUR, float: 10000, counted: 10000, paid: 0, paid_out: 0, expected: 10000, difference: 0}]
+                closed_at: '2026-12-24T18:04:00Z'
+      x-errors: [till_closed]
+    get:
+      operationId: tillClosings
+      tags: [Counter and till]
+      x-right: read
+      summary: List a till's closings
+      description: |
+        Returns the closings, newest first, except those that cover venues beyond the caller's. CSV has a row for each count.
+      parameters:
+      - {name: seller, in: query, schema: {type: string, maxLength: 128}, description: 'The till. Defaults to your name.', example: till 9}
+      - {name: until, in: query, schema: {type: string, format: date-time}, description: 'Only closings whose `to` is at most this. Send the `from` of the last item to get the next page.'}
+      - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: 'By default 100, and all in CSV.'}
+      - {name: format, in: query, schema: {type: string, enum: [json, csv]}, description: 'An alternative to the `Accept` header.'}
+      - {name: bom, in: query, schema: {type: boolean}, description: 'Starts CSV with a byte order mark, for Excel.'}
+      responses:
+        '200':
+          description: The closings.
+          headers:
+            Content-Disposition: {description: The file name for CSV downloads., schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TillClosingList'}
+            text/csv: {schema: {type: string}}
+      x-errors: [not_acceptable]
 components:
   schemas:
     Counter:
@@ -86,3 +185,86 @@ components:
       required: [payment_methods]
       properties:
         payment_methods: {type: array, items: {type: string, enum: [cash, card]}}
+    TillReport:
+      type: object
+      required: [seller, to, items, entries, entry_count]
+      properties:
+        seller: {type: string}
+        from: {type: string, format: date-time, description: Absent if the span has no beginning.}
+        to: {type: string, format: date-time}
+        items: {type: array, items: {$ref: '#/components/schemas/TillItem'}, description: 'One for each currency and payment method, cash first.'}
+        entries: {type: array, items: {$ref: '#/components/schemas/TillEntry'}, description: Newest first.}
+        entry_count: {type: integer, description: 'How many entries the span has, regardless of `limit`.'}
+        last_closing: {$ref: '#/components/schemas/TillClosing', description: 'The last closing up to `to`, if you may see it.'}
+    TillItem:
+      type: object
+      description: 'Amounts are in minor units of `currency`.'
+      required: [method, currency, tickets, paid, paid_out, net]
+      properties:
+        method: {type: string}
+        currency: {type: string}
+        tickets: {type: integer, description: 'Tickets sold, including those that were cancelled later. Events without prices have no ledgers, and are not counted.'}
+        paid: {type: integer, format: int64, description: 'Sales, and surcharges for moves.'}
+        paid_out: {type: integer, format: int64}
+        net: {type: integer, format: int64, description: '`paid` minus `paid_out`. It can be negative.'}
+    TillEntry:
+      type: object
+      description: A multi-event booking has an entry for each event's share.
+      required: [at, type, booking_id, event_id, tickets, method, currency, amount]
+      properties:
+        at: {type: string, format: date-time}
+        type: {type: string, enum: [sale, move, payout]}
+        booking_id: {type: string}
+        event_id: {$ref: '#/components/schemas/EventID'}
+        tickets: {type: integer, description: '0 unless it is a sale.'}
+        method: {type: string}
+        currency: {type: string}
+        amount: {type: integer, format: int64, description: 'In minor units. Negative for a payout.'}
+    TillClosingRequest:
+      type: object
+      additionalProperties: false
+      required: [to, counts]
+      properties:
+        seller: {type: string, maxLength: 128, description: 'The till. Defaults to your name.'}
+        from: {type: string, format: date-time, description: 'Must be the end of the last closing, which is the default. A first closing may begin at any time.'}
+        to: {type: string, format: date-time, description: A time that has passed.}
+        counts: {type: array, maxItems: 12, items: {$ref: '#/components/schemas/TillCount'}, description: 'Each `cash` and `card` item of the report that has moved money needs one.'}
+    TillCount:
+      type: object
+      description: 'Amounts are in minor units of `currency`.'
+      additionalProperties: false
+      required: [method, currency, counted]
+      properties:
+        method: {type: string, enum: [cash, card]}
+        currency: {type: string}
+        float: {type: integer, format: int64, minimum: 0, default: 0, description: What was in the drawer at the beginning of the span.}
+        counted: {type: integer, format: int64, description: 'What is in the drawer, with the float, or the card terminal''s total. Only that can be negative.'}
+    TillClosing:
+      type: object
+      required: [seller, to, items, closed_at]
+      properties:
+        seller: {type: string}
+        from: {type: string, format: date-time}
+        to: {type: string, format: date-time}
+        items: {type: array, items: {$ref: '#/components/schemas/TillBalance'}}
+        closed_at: {type: string, format: date-time}
+        closed_by: {type: string, description: 'The name of the person or key. Absent on a server without keys.'}
+        reason: {type: string}
+    TillBalance:
+      type: object
+      description: 'A [count](#tillcount), with the sums that the ledgers had at the closing.'
+      required: [method, currency, float, counted, paid, paid_out, expected, difference]
+      properties:
+        method: {type: string, enum: [cash, card]}
+        currency: {type: string}
+        float: {type: integer, format: int64}
+        counted: {type: integer, format: int64}
+        paid: {type: integer, format: int64}
+        paid_out: {type: integer, format: int64}
+        expected: {type: integer, format: int64, description: '`float` plus `paid` minus `paid_out`.'}
+        difference: {type: integer, format: int64, description: '`counted` minus `expected`.'}
+    TillClosingList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/TillClosing'}}

@@ -486,6 +486,12 @@ booking_changed:
   group: Holds and bookings
   cause: 'The booking is cancelled, or some of its seats were cancelled while the move was being paid for. The booking was not moved, and a payment that had begun is refunded automatically.'
   do: 'Read the booking, and retry the move if the buyer still wants it.'
+till_closed:
+  status: 409
+  title: The till has been closed meanwhile
+  group: Holds and bookings
+  cause: 'The span does not begin where the till''s last closing ended, usually because a colleague has closed the same till. Nothing was recorded.'
+  do: 'Read the [till''s report](/docs/api/counter#read-a-tills-report) again, and close its span if there is anything left to count.'
 refund_too_high:
   status: 409
   title: The refund exceeds the remaining payment

@@ -28,7 +28,7 @@ func New(c Config) *API {
 		reports.Routes(a.Engine, a.download),
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), histories.Routes(a.Engine), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
-		counter.Routes(a.Engine),
+		counter.Routes(a.Engine, a.download),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
 		ops.Routes(c.Engine, c.Log, c.Checkup),
 	), func(t Route) bool { return !t.Served() })

@@ -20,6 +20,13 @@ const maxReason = 1000 // characters
 // Because sets the reason for the audit log, in place of the header's.
 func (r *Request) Because(reason string) { r.reason = reason }
 
+// Reason returns the header's reason, for a call that writes its own entry in the audit log.
+func (r *Request) Reason() string {
+	reason, err := readReason(r.Header)
+	r.Reject(err)
+	return reason
+}
+
 // SkipAudit leaves a request out of the audit log, because it changes nothing.
 func (r *Request) SkipAudit() { r.audited = false }
 

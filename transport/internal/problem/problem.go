@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/engine/till"
 )
 
 // Kind has what all problems with one code have in common.
@@ -125,6 +126,7 @@ var kinds = []struct {
 	{engine.ErrUnknownChannel, Kind{403, "channel_key_refused", "The event has no channel with this key", false}},
 	{engine.ErrTokenRequired, BadRequest},
 	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking changed during the move", false}},
+	{till.ErrClosed, Kind{409, "till_closed", "The till has been closed meanwhile", false}},
 	{engine.ErrNotOfBooking, BadRequest},
 	{engine.ErrRefundTooHigh, Kind{409, "refund_too_high", "The refund exceeds the remaining payment", false}},
 	{engine.ErrMoneyWanted, Kind{409, "money_wanted", "The payment may still result in a booking", false}},

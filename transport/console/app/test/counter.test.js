@@ -140,7 +140,7 @@ test('a lost response sells once, and an abandoned sale holds nothing', async (t
 test('house seats are sold only deliberately, and taken seats are named', async (t) => {
   const { server, person, page, event_id, type, ready, bookings } = await open(t, { ...TYPES, unpublished: true, channels: { fans: { key: 'open sesame', seat_ids: ['B-1'] } } }, { flags: [] });
   const blocks = async () => (await server.call('GET', `/v1/events/${event_id}/blocks`)).items;
-  await server.call('POST', `/v1/events/${event_id}/seats`, { action: 'block', seat_ids: ['A-1', 'A-2'], reason: MARKUP });
+  await server.call('POST', `/v1/events/${event_id}/seats`, { action: 'block', seat_ids: ['A-1', 'A-2'], reason: MARKUP, until: '2030-04-01T12:00:00Z' });
   const before = await blocks();
   await ready();
   await person.sees('This event is unpublished.');

@@ -13,11 +13,10 @@ import (
 )
 
 // Routes returns the routes of the package.
-func Routes(e *backend.Backend) []dispatch.Route {
+func Routes(e *backend.Backend, download parts.Download) []dispatch.Route {
 	trusts := trustedMethods(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller))
-	return []dispatch.Route{
-		dispatch.Define("GET", "/v1/counter", access.Run, scope.None, parts.ReadNothing, trusts.describe, parts.OK).If(trusts != nil),
-	}
+	return append(tillRoutes(e, download),
+		dispatch.Define("GET", "/v1/counter", access.Run, scope.None, parts.ReadNothing, trusts.describe, parts.OK).If(trusts != nil))
 }
 
 // description is the response to GET /v1/counter.

@@ -9,7 +9,7 @@
 const FAULTS = new Set([
   'bad_chart', 'bad_notice', 'bad_request', 'chart_in_use', 'cluster_refused', 'event_deleted', 'event_exists', 'event_in_use', 'feed_reset',
   'http_only', 'method_not_allowed', 'node_removed', 'not_acceptable', 'not_found', 'origin_not_allowed', 'precondition_failed', 'quota_exceeded',
-  'skip_refused', 'too_large', 'too_many_changes', 'too_many_invitations', 'too_many_keys', 'too_many_subscriptions', 'too_many_vouchers',
+  'skip_refused', 'till_closed', 'too_large', 'too_many_changes', 'too_many_invitations', 'too_many_keys', 'too_many_subscriptions', 'too_many_vouchers',
   'too_many_webhooks', 'unknown_chart', 'unknown_checkin', 'unknown_erasure', 'unknown_invitation', 'unknown_key', 'unknown_node', 'unknown_webhook',
   'unsupported_media_type', 'upgrade_required', 'webhook_exists',
   'identity_provider_failed', 'too_many_sessions', 'unknown_session',

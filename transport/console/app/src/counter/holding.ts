@@ -59,7 +59,7 @@ export const newAttempt = ({ event_id }: Api['Event'], blocks: Block[]): Taken =
 export async function hold(event: Api['Event'], basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
   const query = { channel: channelOf(blocks) };
   for (const { seat_ids, reason } of borrowed) {
-    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'allot', seat_ids, reason, channel: HOUSE_CHANNEL, channel_key: newKey() } });
+    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'allot', seat_ids, reason, channel: HOUSE_CHANNEL } });
   }
   const named = new Set(basket.seats.map(({ seat_id }) => seat_id));
   for (let search = 1; ; search++) {
@@ -77,8 +77,9 @@ export async function hold(event: Api['Event'], basket: Basket, blocks: Block[],
 export async function giveBack({ event_id, holder_id, hold_id, borrowed }: Taken): Promise<void> {
   const holds = hold_id ? [{ hold_id }] : (await call('GET', '/v1/reservations', { query: { event_id, holder_id, consistency: 'linearizable' } })).items;
   for (const { hold_id } of holds) await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id } });
-  for (const { seat_ids, reason } of borrowed) {
-    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'block', seat_ids, reason } }).catch((error: unknown) => {
+  for (const { seat_ids, reason, until } of borrowed) {
+    const over = until !== undefined && Date.parse(until) <= Date.now();
+    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: over ? { action: 'unblock', seat_ids } : { action: 'block', seat_ids, reason, until } }).catch((error: unknown) => {
       if (!hasCode(error, 'seats_unavailable')) throw error; // another counter has them by now
     });
   }

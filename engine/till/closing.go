@@ -1,0 +1,269 @@
+package till
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// ErrClosed means that a span does not begin where the till's last closing ended: somebody else has closed it meanwhile.
+var ErrClosed = errors.New("usher: the till has been closed meanwhile")
+
+// The methods whose money is counted.
+const (
+	cash = "cash"
+	card = "card"
+)
+
+const (
+	action    = "POST /v1/till/closings" // of a closing's entry in the audit log
+	maxCounts = 12
+	maxAmount = 1 << 50         // so that sums stay exact in JavaScript
+	clockSkew = 5 * time.Second // by which the node that made a report may be ahead of this one
+)
+
+// Count is what a person has found in the drawer, or on the card terminal's receipt. Amounts are in minor units.
+type Count struct {
+	Method   string `json:"method"` // cash or card
+	Currency string `json:"currency"`
+	Float    int64  `json:"float"`   // what was there at the beginning of the span
+	Counted  int64  `json:"counted"` // what is there at its end, with the float
+}
+
+// CloseRequest closes a span. To is required, and is usually that of the Report that the person has counted against.
+type CloseRequest struct {
+	Span
+	Counts []Count // one for each currency in which cash or cards have moved money
+	Reason string  // such as for a difference
+}
+
+// Closing is the record of a closed span.
+type Closing struct {
+	Span
+	Items    []Balance `json:"items"`
+	ClosedAt time.Time `json:"closed_at,omitzero"`
+	ClosedBy string    `json:"closed_by,omitempty"`
+	Reason   string    `json:"reason,omitempty"`
+}
+
+// Balance compares a count with the ledgers.
+type Balance struct {
+	Count
+	Paid       int64 `json:"paid"`
+	PaidOut    int64 `json:"paid_out"`
+	Expected   int64 `json:"expected"`   // Float + Paid − PaidOut
+	Difference int64 `json:"difference"` // Counted − Expected
+}
+
+// record is a closing as the audit log stores it. The entry itself has the time, the person and the reason.
+type record struct {
+	Closing
+	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
+
+	number uint32
+}
+
+func venuesOf(ctx context.Context) []string {
+	if i := engine.CallerFrom(ctx).Identity; i != nil {
+		return i.Venues
+	}
+	return nil
+}
+
+// concerns reports whether a caller for these venues has the same till. Two organizers can each have a "till 1".
+func (r *record) concerns(venues []string) bool {
+	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
+}
+
+// isWithin reports whether a caller for these venues may see the sums.
+func (r *record) isWithin(venues []string) bool {
+	return len(venues) == 0 || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(v string) bool { return !slices.Contains(venues, v) })
+}
+
+// closingsOf returns the closings of the caller's till with this name, the oldest first. Of two that were written at once for the
+// same money, the first in the log counts.
+func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, error) {
+	entries, err := s.audit.Notes(ctx, action)
+	var all []record
+	for _, e := range entries {
+		r := record{number: e.Number}
+		if json.Unmarshal([]byte(e.Note), &r) != nil || r.Seller != seller {
+			continue
+		}
+		r.ClosedAt, r.ClosedBy = e.At, e.Name
+		_, r.Reason, _ = strings.Cut(e.Reason, "\n")
+		if !slices.ContainsFunc(all, func(earlier record) bool { return earlier.To.After(r.From) && earlier.concerns(r.Venues) }) {
+			all = append(all, r)
+		}
+	}
+	venues := venuesOf(ctx)
+	return slices.DeleteFunc(all, func(r record) bool { return !r.concerns(venues) }), err
+}
+
+// lastUntil returns the closing that ended last, up to a time; nil if there is none.
+func lastUntil(all []record, until time.Time) (last *record) {
+	for i := range all {
+		if r := &all[i]; !r.To.After(until) && (last == nil || !r.To.Before(last.To)) {
+			last = r
+		}
+	}
+	return last
+}
+
+// Closings returns a till's closings that the audit log still has, the newest first. seller is as in a Span. Errors: as for Report.
+func (s *Service) Closings(ctx context.Context, seller string) ([]Closing, error) {
+	seller, err := sellerOf(ctx, seller)
+	if err != nil {
+		return nil, err
+	}
+	all, err := s.closingsOf(engine.WithConsistency(ctx, engine.Linearizable), seller)
+	var shown []Closing
+	for _, r := range slices.Backward(all) {
+		if r.isWithin(venuesOf(ctx)) {
+			shown = append(shown, r.Closing)
+		}
+	}
+	return shown, err
+}
+
+// Close records a till's counts beside its sums from the ledgers. The same request by the same person returns the first closing.
+// Errors: ErrClosed, access.ErrForbidden without the permission to run sales, *engine.InvalidError, consensus errors.
+func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
+	ctx = engine.WithConsistency(ctx, engine.Linearizable)
+	if err := s.check(ctx, &q); err != nil {
+		return Closing{}, err
+	}
+	all, err := s.closingsOf(ctx, q.Seller)
+	if err != nil {
+		return Closing{}, err
+	}
+	if first, found := q.findIn(ctx, all); found {
+		return first.Closing, nil
+	}
+	if len(all) > 0 {
+		last := slices.MaxFunc(all, func(a, b record) int { return a.To.Compare(b.To) })
+		if q.From.IsZero() {
+			q.From = last.To
+		}
+		if !q.From.Equal(last.To) || !q.To.After(last.To) {
+			return Closing{}, fmt.Errorf("%w: its next span begins at %s", ErrClosed, last.To.Format(time.RFC3339Nano))
+		}
+	}
+	number, err := s.write(ctx, &q)
+	if err != nil {
+		return Closing{}, err
+	}
+	// The entry is in the log, and counts unless another came first. So it is read back even if the caller has left.
+	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	if all, err = s.closingsOf(lasting, q.Seller); err != nil {
+		return Closing{}, &outcome.Error{Outcome: outcome.Unknown, Err: err}
+	}
+	first, found := q.findIn(ctx, all)
+	if first.number == number {
+		s.audit.End(number, http.StatusCreated, "")
+	} else {
+		s.audit.Reject(number, http.StatusConflict)
+	}
+	if !found {
+		return Closing{}, ErrClosed
+	}
+	return first.Closing, nil
+}
+
+func (s *Service) check(ctx context.Context, q *CloseRequest) error {
+	switch {
+	case !engine.CallerFrom(ctx).Identity.May(access.Run):
+		return fmt.Errorf("%w: closing a till needs the permission to run sales", access.ErrForbidden)
+	case q.To.IsZero() || q.To.After(s.audit.Now().Add(clockSkew)):
+		return input.Invalid("to", "must be a time that has passed")
+	case len(q.Counts) > maxCounts:
+		return input.Invalid("counts", "has %d items, at most %d are allowed", len(q.Counts), maxCounts)
+	}
+	for i, c := range q.Counts {
+		switch field := fmt.Sprintf("counts[%d].", i); {
+		case c.Method != cash && c.Method != card:
+			return input.Invalid(field+"method", "%q is not cash or card", c.Method)
+		case !payment.IsCurrency(c.Currency):
+			return input.Invalid(field+"currency", "%q is not an ISO 4217 code", c.Currency)
+		case min(c.Float, c.Counted) < -maxAmount || max(c.Float, c.Counted) > maxAmount || c.Float < 0 || c.Counted < 0 && c.Method == cash:
+			return input.Invalid(field+"counted", "or its float is out of range: only a card terminal's sum can be negative")
+		case slices.ContainsFunc(q.Counts[:i], func(d Count) bool { return d.Method == c.Method && d.Currency == c.Currency }):
+			return input.Invalid(field+"method", "is counted twice in %s", c.Currency)
+		}
+	}
+	q.Counts = slices.SortedFunc(slices.Values(q.Counts), func(a, b Count) int { return compareKinds(a.Currency, a.Method, b.Currency, b.Method) })
+	return q.complete(ctx)
+}
+
+// findIn returns the closing that an attempt of this request has made.
+func (q *CloseRequest) findIn(ctx context.Context, all []record) (record, bool) {
+	for _, r := range all {
+		if r.To.Equal(q.To) && (q.From.IsZero() || r.From.Equal(q.From)) && r.ClosedBy == entryOf(ctx).Name && r.isWithin(venuesOf(ctx)) &&
+			slices.EqualFunc(r.Items, q.Counts, func(b Balance, c Count) bool { return b.Count == c }) {
+			return r, true
+		}
+	}
+	return record{}, false
+}
+
+// entryOf returns an entry of the audit log that names the caller.
+func entryOf(ctx context.Context) access.AuditEntry {
+	e, caller := access.AuditEntry{Action: action}, engine.CallerFrom(ctx)
+	if caller.Address.IsValid() {
+		e.Address = caller.Address.String()
+	}
+	if i := caller.Identity; i != nil {
+		e.KeyID, e.Name = i.KeyID, i.Name
+	}
+	return e
+}
+
+// write adds the closing to the audit log, and returns its number there.
+func (s *Service) write(ctx context.Context, q *CloseRequest) (uint32, error) {
+	sums, err := s.sum(ctx, q.Span)
+	if err != nil {
+		return 0, err
+	}
+	r := record{Closing: Closing{Span: q.Span, Items: make([]Balance, len(q.Counts))}, Venues: venuesOf(ctx)}
+	for i, c := range q.Counts {
+		r.Items[i] = Balance{Count: c, Expected: c.Float, Difference: c.Counted - c.Float}
+	}
+	for _, it := range sums.Items {
+		if at := slices.IndexFunc(q.Counts, func(c Count) bool { return c.Method == it.Method && c.Currency == it.Currency }); at >= 0 {
+			b := &r.Items[at]
+			b.Paid, b.PaidOut, b.Expected, b.Difference = it.Paid, it.PaidOut, b.Expected+it.Net, b.Difference-it.Net
+		} else if (it.Method == cash || it.Method == card) && it.Paid+it.PaidOut > 0 {
+			return 0, input.Invalid("counts", "has no count for %s in %s", it.Method, it.Currency)
+		}
+	}
+	note, _ := json.Marshal(r) // strings, numbers and times of this era can always be encoded
+	e := entryOf(ctx)
+	e.Note, e.Reason = string(note), strings.TrimSpace(r.summary()+"\n"+q.Reason)
+	return s.audit.BeginNote(ctx, e)
+}
+
+// summary is for those who read the audit log. It is one line.
+func (c *Closing) summary() string {
+	text := fmt.Sprintf("Closed the till %q", c.Seller)
+	if !c.From.IsZero() {
+		text += " from " + c.From.Format(time.RFC3339)
+	}
+	text += " until " + c.To.Format(time.RFC3339)
+	for _, b := range c.Items {
+		money := func(amount int64) payment.Money { return payment.Money{Amount: amount, Currency: b.Currency} }
+		text += fmt.Sprintf("; %s: counted %v, expected %v", b.Method, money(b.Counted), money(b.Expected))
+	}
+	return text + "."
+}

@@ -1,0 +1,170 @@
+// Package till tells what one seller has taken and paid out in a span of time, over all events in the caller's scope, and
+// records when that till is closed.
+//
+// A till is a name: the Seller of payments and the By of payouts. Its money is read from the ledgers, through package report.
+// Its closings are entries of the audit log. Each span begins where the last one ended, so that a payment is in exactly one.
+package till
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/shard/journal"
+)
+
+// Service reads and closes tills. Its methods are safe for concurrent use, and their reads are linearizable.
+type Service struct {
+	reports *report.Service
+	audit   *access.Access
+}
+
+// New returns the service for an engine's Reports and Access.
+func New(reports *report.Service, audit *access.Access) *Service { return &Service{reports, audit} }
+
+// Span selects a till's money from From until before To.
+type Span struct {
+	Seller string    `json:"seller"`        // empty in a request: the caller's name
+	From   time.Time `json:"from,omitzero"` // zero in a request: the end of the last closing before To, if there is one
+	To     time.Time `json:"to"`            // zero in a request: now
+}
+
+// Report is the money of a span.
+type Report struct {
+	Span
+	Items       []Item   `json:"items"`   // by currency and method; never nil
+	Entries     []Entry  `json:"entries"` // the newest first; never nil
+	LastClosing *Closing `json:"last_closing,omitempty"`
+}
+
+// Item sums up one payment method in one currency. Amounts are in minor units.
+type Item struct {
+	Method   string `json:"method"`
+	Currency string `json:"currency"`
+	Tickets  int    `json:"tickets"` // that were sold, also if they have been cancelled since
+	Paid     int64  `json:"paid"`
+	PaidOut  int64  `json:"paid_out"`
+	Net      int64  `json:"net"`
+}
+
+// Entry is money that has entered or left a till. A booking over several events has one for each event.
+type Entry struct {
+	At        time.Time `json:"at"`
+	Type      string    `json:"type"` // sale, move or payout
+	BookingID string    `json:"booking_id"`
+	EventID   string    `json:"event_id"`
+	Tickets   int       `json:"tickets"` // of a sale
+	Method    string    `json:"method"`
+	Currency  string    `json:"currency"`
+	Amount    int64     `json:"amount"` // minor units; negative for a payout
+}
+
+const payout = "payout"
+
+// Report returns the payments that a seller has taken in a span, and the refunds that they have paid out, whoever made those sales.
+// Errors: *engine.InvalidError, read errors.
+func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
+	ctx = engine.WithConsistency(ctx, engine.Linearizable)
+	q.To = cmp.Or(q.To, s.audit.Now())
+	if err := q.complete(ctx); err != nil {
+		return Report{}, err
+	}
+	all, err := s.closingsOf(ctx, q.Seller)
+	if err != nil {
+		return Report{}, err
+	}
+	last := lastUntil(all, q.To)
+	if last != nil && q.From.IsZero() {
+		q.From = last.To
+	}
+	r, err := s.sum(ctx, q)
+	if last != nil && last.isWithin(venuesOf(ctx)) {
+		r.LastClosing = &last.Closing
+	}
+	return r, err
+}
+
+// complete checks a span, and gives it the form in which ledgers have names and times.
+func (q *Span) complete(ctx context.Context) (err error) {
+	q.From, q.To = q.From.UTC().Truncate(time.Millisecond), q.To.UTC().Truncate(time.Millisecond)
+	if q.Seller, err = sellerOf(ctx, q.Seller); err == nil && q.To.Before(q.From) {
+		err = input.Invalid("from", "is after the end of the span")
+	}
+	return err
+}
+
+func sellerOf(ctx context.Context, stated string) (string, error) {
+	name := input.NFC(strings.TrimSpace(stated))
+	if i := engine.CallerFrom(ctx).Identity; name == "" && i != nil && i.Name != "" {
+		return strings.ToValidUTF8(i.Name[:min(len(i.Name), journal.MaxName)], ""), nil
+	}
+	if name == "" || !input.Printable(name, journal.MaxName) {
+		return "", input.Invalid("seller", "must be 1 to %d bytes of printable characters", journal.MaxName)
+	}
+	return name, nil
+}
+
+func (q *Span) has(seller string, at time.Time) bool {
+	return seller == q.Seller && !at.Before(q.From) && at.Before(q.To)
+}
+
+func (s *Service) sum(ctx context.Context, q Span) (Report, error) {
+	r := Report{Span: q, Items: []Item{}, Entries: []Entry{}}
+	if err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: q.From}, r.addShare); err != nil {
+		return Report{}, err
+	}
+	slices.Reverse(r.Entries) // for those of one millisecond
+	slices.SortStableFunc(r.Entries, func(a, b Entry) int { return b.At.Compare(a.At) })
+	slices.SortFunc(r.Items, func(a, b Item) int { return compareKinds(a.Currency, a.Method, b.Currency, b.Method) })
+	return r, nil
+}
+
+// compareKinds orders by currency, and then cash first.
+func compareKinds(currencyA, methodA, currencyB, methodB string) int {
+	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
+}
+
+func (r *Report) addShare(s report.Share) {
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		one := Entry{BookingID: s.BookingID, EventID: s.EventID, Currency: s.Currency}
+		switch {
+		case e.State == ledger.Cancelled:
+			continue
+		case e.Type == ledger.Payment && r.has(e.Seller, e.At):
+			if one.At, one.Type, one.Method, one.Amount = e.At, string(e.Reason), e.Method, e.Amount; e.Reason == ledger.Sale {
+				one.Tickets = s.Sold
+			}
+		case e.Type == ledger.Refund && !e.PaidOutAt.IsZero() && r.has(e.PaidOutBy, e.PaidOutAt):
+			one.At, one.Type, one.Method, one.Amount = e.PaidOutAt, payout, cmp.Or(e.PaidOutWith, e.Method), -e.Amount
+		default:
+			continue
+		}
+		r.add(one)
+	}
+}
+
+func (r *Report) add(e Entry) {
+	at := slices.IndexFunc(r.Items, func(it Item) bool { return it.Method == e.Method && it.Currency == e.Currency })
+	if at < 0 {
+		at, r.Items = len(r.Items), append(r.Items, Item{Method: e.Method, Currency: e.Currency})
+	}
+	it := &r.Items[at]
+	it.Tickets, it.Paid, it.PaidOut, it.Net = it.Tickets+e.Tickets, it.Paid+max(e.Amount, 0), it.PaidOut+max(-e.Amount, 0), it.Net+e.Amount
+
+	if n := len(r.Entries); n > 0 && e.Type == payout { // one payout can settle several refunds
+		last := r.Entries[n-1]
+		if last.Amount = e.Amount; last == e {
+			r.Entries[n-1].Amount += e.Amount
+			return
+		}
+	}
+	r.Entries = append(r.Entries, e)
+}

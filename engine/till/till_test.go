@@ -1,0 +1,182 @@
+package till_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/till"
+)
+
+// office is an engine with a hall, where seats cost 60.00 and places in the pit 30.00. Each of its actions takes a second.
+type office struct {
+	*testing.T
+	*engine.Engine
+	tills *till.Service
+	clock *enginetest.Clock
+	event string
+}
+
+func open(t *testing.T) *office {
+	clock := enginetest.NewClock(time.Now())
+	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{
+		"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
+	}}), enginetest.WithClock(clock))
+	return &office{t, e, till.New(e.Reports(), e.Access()), clock, enginetest.Hall(t, e)}
+}
+
+func (o *office) as(name string, venues ...string) context.Context {
+	return engine.WithCaller(o.Context(), engine.Caller{Identity: &access.Identity{Role: access.BoxOffice, Name: name, Venues: venues}})
+}
+
+func (o *office) ok(_ any, err error) {
+	o.Helper()
+	if err != nil {
+		o.Fatal(err)
+	}
+	enginetest.Drain(o, o.Engine)
+	o.clock.Advance(time.Second)
+}
+
+func options(method string) []byte { return fmt.Appendf(nil, `{"method":%q}`, method) }
+
+func (o *office) sell(ctx context.Context, method string, r engine.HoldRequest) string {
+	o.Helper()
+	r.HolderID = "ada"
+	h, err := o.Hold(ctx, r)
+	o.ok(h, err)
+	b, err := o.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: options(method)})
+	o.ok(b, err)
+	return b.BookingID
+}
+
+func (o *office) seats(ids ...string) engine.HoldRequest {
+	return engine.HoldRequest{EventID: o.event, SeatIDs: ids}
+}
+
+// want compares the items of the open span, each as "method currency tickets paid paid-out net".
+func (o *office) want(ctx context.Context, seller string, items ...string) till.Report {
+	o.Helper()
+	r, err := o.tills.Report(ctx, till.Span{Seller: seller})
+	o.ok(r, err)
+	var got []string
+	for _, it := range r.Items {
+		got = append(got, strings.Trim(fmt.Sprint(it), "{}"))
+	}
+	if !slices.Equal(got, items) {
+		o.Errorf("the till %q has %q, want %q", r.Seller, got, items)
+	}
+	return r
+}
+
+func counted(r till.Report, cash int64) till.CloseRequest {
+	return till.CloseRequest{Span: r.Span, Counts: []till.Count{{Method: "cash", Currency: "EUR", Counted: cash}}}
+}
+
+func TestMoneyCountsWhereAndWhenItMoves(t *testing.T) {
+	o := open(t)
+	ann, bob := o.as("ann"), o.as("bob")
+	cash := o.sell(ann, "cash", o.seats("A-1", "A-2", "A-3"))
+	o.ok(o.tills.Close(ann, counted(o.want(ann, "", "cash EUR 3 18000 0 18000"), 18000)))
+
+	card := o.sell(ann, "card", engine.HoldRequest{EventID: o.event, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
+	o.ok(o.MoveBooking(bob, engine.MoveRequest{BookingID: card, Seats: map[string]string{"pit": "B-1"}, PaymentMethod: "cash", PaymentOptions: options("cash")}))
+	online := o.sell(ann, "sandbox", o.seats("B-2"))
+	for _, r := range []engine.CancelRequest{{BookingID: cash, SeatIDs: []string{"A-1"}}, {BookingID: cash, SeatIDs: []string{"A-2"}}, {BookingID: card}, {BookingID: online}} {
+		o.ok(o.CancelBooking(ann, r))
+	}
+	o.want(bob, "", "cash EUR 0 3000 0 3000") // what is owed is still in the drawer
+
+	o.ok(o.PayOut(bob, engine.PayoutRequest{BookingID: cash}))
+	o.ok(o.PayOut(bob, engine.PayoutRequest{BookingID: card, With: "cash", By: "ann"}))
+	if r := o.want(bob, "", "cash EUR 0 3000 12000 -9000"); len(r.Entries) != 2 || r.Entries[0].Amount != -12000 || r.Entries[1].Type != "move" {
+		t.Errorf("the entries are %+v", r.Entries)
+	}
+	o.want(ann, "", "cash EUR 0 0 6000 -6000", "card EUR 1 3000 0 3000", "sandbox EUR 1 6000 0 6000")
+}
+
+func TestSpansLeaveNoGap(t *testing.T) {
+	o := open(t)
+	ann := o.as("ann")
+	o.sell(ann, "cash", o.seats("A-1"))
+	first := o.want(ann, "", "cash EUR 1 6000 0 6000")
+	o.sell(ann, "cash", o.seats("A-2", "A-3")) // while she counts
+
+	if _, err := o.tills.Close(ann, till.CloseRequest{Span: first.Span}); !errors.As(err, new(*engine.InvalidError)) {
+		t.Errorf("a closing without a count: %v", err)
+	}
+	c, err := o.tills.Close(ann, counted(first, 5950))
+	if o.ok(c, err); c.ClosedBy != "ann" || c.Items[0].Difference != -50 {
+		t.Errorf("the closing is %+v", c)
+	}
+	second := o.want(ann, "", "cash EUR 2 12000 0 12000")
+	for _, shift := range []time.Duration{-time.Millisecond, time.Millisecond} {
+		r := counted(second, 12000)
+		r.From = r.From.Add(shift)
+		if _, err := o.tills.Close(ann, r); !errors.Is(err, till.ErrClosed) {
+			t.Errorf("a span that is off by %v: %v", shift, err)
+		}
+	}
+	future := counted(second, 12000)
+	future.To = future.To.Add(time.Hour)
+	if _, err := o.tills.Close(ann, future); !errors.As(err, new(*engine.InvalidError)) {
+		t.Errorf("a span that has not ended: %v", err)
+	}
+	o.ok(o.tills.Close(ann, counted(second, 12000)))
+	if again, err := o.tills.Close(ann, counted(first, 5950)); err != nil || !again.ClosedAt.Equal(c.ClosedAt) {
+		t.Errorf("a late retry got %+v: %v", again, err)
+	}
+	o.want(ann, "")
+	page, err := o.Access().Audit(t.Context(), access.AuditQuery{About: "till"})
+	if o.ok(page, err); len(page.Items) != 2 || page.Items[1].Name != "ann" || !strings.Contains(page.Items[1].Reason, "counted 59.50 EUR, expected 60.00 EUR") {
+		t.Errorf("the audit log has %+v", page.Items)
+	}
+}
+
+func TestSharedTillIsClosedOnce(t *testing.T) {
+	o := open(t)
+	o.sell(o.as("till 1"), "cash", o.seats("A-1"))
+	r := o.want(o.as("ann"), "till 1", "cash EUR 1 6000 0 6000")
+	errs := make([]error, 8)
+	var all sync.WaitGroup
+	for i := range errs {
+		all.Go(func() { _, errs[i] = o.tills.Close(o.as(fmt.Sprint("clerk ", i)), counted(r, 6000)) })
+	}
+	all.Wait()
+	winner := slices.Index(errs, nil)
+	if errs = slices.DeleteFunc(errs, func(err error) bool { return errors.Is(err, till.ErrClosed) }); len(errs) != 1 || winner < 0 {
+		t.Fatalf("the results other than ErrClosed are %v", errs)
+	}
+	if list, err := o.tills.Closings(t.Context(), "till 1"); err != nil || len(list) != 1 || list[0].ClosedBy != fmt.Sprint("clerk ", winner) {
+		t.Errorf("the closings are %+v: %v", list, err)
+	}
+}
+
+func TestOrganizersHaveTheirOwnTills(t *testing.T) {
+	o := open(t)
+	other := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })
+	hall, arena, both := o.as("till 1", access.VenueOf(o.event)), o.as("till 1", "arena"), o.as("till 1")
+	o.sell(hall, "cash", o.seats("A-1"))
+	o.sell(both, "cash", engine.HoldRequest{Items: []engine.ItemRequest{{EventID: o.event, SeatIDs: []string{"B-1"}}, {EventID: other, SeatIDs: []string{"B-1"}}}})
+	o.want(both, "", "cash EUR 3 18000 0 18000")
+	o.ok(o.tills.Close(hall, counted(o.want(hall, "", "cash EUR 2 12000 0 12000"), 12000)))
+	r := o.want(arena, "", "cash EUR 1 6000 0 6000")
+	if list, _ := o.tills.Closings(arena, ""); len(list) > 0 || r.LastClosing != nil {
+		t.Errorf("the arena sees the hall's closing")
+	}
+	o.ok(o.tills.Close(arena, counted(r, 6000)))
+
+	o.ok(o.tills.Close(both, counted(o.want(both, ""), 0)))
+	if list, _ := o.tills.Closings(arena, ""); len(list) != 1 || o.want(arena, "").LastClosing != nil {
+		t.Errorf("the arena sees a closing over all venues: %+v", list)
+	}
+}

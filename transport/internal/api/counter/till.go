@@ -1,0 +1,128 @@
+package counter
+
+import (
+	"context"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/till"
+	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/api/parts"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/exports"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+const usualLimit, maxLimit = 100, 1000
+
+type tills struct {
+	*till.Service
+	download parts.Download
+}
+
+// tillRoutes returns no routes for an engine without reports or an audit log. They need no scope of their own, because the service
+// reads only the caller's events.
+func tillRoutes(e *backend.Backend, download parts.Download) []dispatch.Route {
+	reports := backend.Method(e, "Reports", e.Core.Reports)
+	if reports == nil || backend.Method(e, "Access", e.Core.Access) == nil {
+		return nil
+	}
+	t := tills{till.New(reports(), e.Keys), download}
+	return []dispatch.Route{
+		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readReport, t.report, parts.AsIs).Costly(),
+		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readClosings, t.closings, parts.AsIs).Costly(),
+		// A closing is itself an entry of the audit log.
+		dispatch.Define("POST", "/v1/till/closings", access.Run, scope.None, readClose, t.Close, closed).Costly().Unaudited(),
+	}
+}
+
+// query asks for a report or for closings.
+type query struct {
+	till.Span
+	exports.Format
+	limit   int
+	entries bool // a sheet has a row for each entry
+}
+
+func readQuery(c *dispatch.Request) query {
+	q := query{Format: parts.ReadFormat(c, answer.TypeJSON, answer.TypeCSV), limit: int(c.Query().Integer("limit", 1, maxLimit))}
+	if q.Seller = c.Query().Text("seller"); q.limit == 0 && !q.IsSheet() {
+		q.limit = usualLimit
+	}
+	return q
+}
+
+func readReport(c *dispatch.Request) query {
+	q, in := readQuery(c), c.Query()
+	q.From, q.To, q.entries = parseTime(in.Refuse, "from", in.Text("from")), parseTime(in.Refuse, "to", in.Text("to")), in.Flag("entries")
+	return q
+}
+
+func readClosings(c *dispatch.Request) query {
+	q := readQuery(c)
+	q.To = parseTime(c.Query().Refuse, "until", c.Query().Text("until"))
+	return q
+}
+
+func readClose(c *dispatch.Request) till.CloseRequest {
+	body := c.Body()
+	r := till.CloseRequest{Reason: c.Reason()}
+	r.Seller, r.From, r.To = body.OptionalText("seller"), parseTime(body.Refuse, "from", body.OptionalText("from")), parseTime(body.Refuse, "to", body.Text("to"))
+	if !body.TakeEmptyList("counts") {
+		r.Counts = request.Objects(body, "counts", func(o *request.Fields) till.Count {
+			return till.Count{
+				Method: o.Text("method"), Currency: o.Text("currency"),
+				Float: o.OptionalInteger("float", 0, request.MaxExact), Counted: o.Integer("counted", -request.MaxExact, request.MaxExact),
+			}
+		})
+	}
+	c.IdempotencyKey() // checked, but not used: the end of the span identifies a closing
+	return r
+}
+
+func parseTime(refuse func(field, problem string), field, text string) time.Time {
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil && text != "" {
+		refuse(field, "must be a time such as 2030-05-01T10:00:00Z")
+	}
+	return at
+}
+
+func closed(c till.Closing) dispatch.Response { return parts.Created("", c) }
+
+// newest returns the first items of a list that has the newest first. A limit of 0 means all.
+func newest[T any](list []T, limit int) []T {
+	if limit > 0 && len(list) > limit {
+		return list[:limit]
+	}
+	return list
+}
+
+func (t tills) report(ctx context.Context, q query) (dispatch.Response, error) {
+	r, err := t.Report(ctx, q.Span)
+	count := len(r.Entries)
+	if r.Entries = newest(r.Entries, q.limit); err != nil || !q.IsSheet() {
+		return parts.OK(struct {
+			till.Report
+			EntryCount int `json:"entry_count"`
+		}{r, count}), err
+	}
+	write := exports.TillItems
+	if q.entries {
+		write = exports.TillEntries
+	}
+	return t.download.Sheet("till-"+r.To.Format(time.DateOnly), q.Format, func(w io.Writer) error { return write(q.Format, w, &r) }), nil
+}
+
+func (t tills) closings(ctx context.Context, q query) (dispatch.Response, error) {
+	all, err := t.Closings(ctx, q.Seller)
+	all = newest(slices.DeleteFunc(all, func(c till.Closing) bool { return !q.To.IsZero() && c.To.After(q.To) }), q.limit)
+	if err != nil || !q.IsSheet() {
+		return parts.Items(all), err
+	}
+	return t.download.Sheet("till-closings", q.Format, func(w io.Writer) error { return exports.TillClosings(q.Format, w, all) }), nil
+}
