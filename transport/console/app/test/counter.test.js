@@ -8,7 +8,7 @@ import { createEvent, euros, MARKUP, sell } from './support/venue.js';
 
 const TYPES = { ticket_types: { child: { Stalls: euros(20), Balcony: euros(12.5) }, comp: { Stalls: euros(0) } }, reserved_types: { comp: {} }, ticket_type_info: { child: { display_name: 'Child' }, comp: { display_name: 'Complimentary' } } };
 
-/** Opens the counter of a new event on a server without the sandbox, unless `flags` say otherwise. */
+/** Opens the counter of a new event on a server without the sandbox, unless `flags` say otherwise. @param {any} t @param {object} [settings] @param {any} [options] */
 async function open(t, settings = {}, { flags = ['--payments', 'cash,card'], ...arrival } = {}) {
   const server = await Server.start(t, { flags });
   const { event_id } = await createEvent(server, settings);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readChart } from '../../../../web/static/event/chart.js';
-import { EMPTY, placesOf, withCount, withSeats } from '../../src/counter/basket.ts';
-import { readSeats } from '../../src/counter/typed.ts';
+import { EMPTY, placesOf, withCount, withSeats } from '../../src/counter/basket';
+import { readSeats } from '../../src/counter/typed';
 
 const section = (name, rows) => ({ name, rows: rows.map((row) => ({ name: row, seats: Array.from({ length: 12 }, (_, i) => ({ seat_id: `${name[0]}/${row}/${i + 1}`, number: `${i + 1}`, category: 'c' })) })) });
 const chart = readChart({ sections: [section('Stalls', ['A', 'B', '1', '11']), section('Upper Circle', ['B'])] });
