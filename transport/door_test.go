@@ -139,6 +139,20 @@ func TestTheDoorListStaysCurrent(t *testing.T) {
 	h.get(named.location()+"/door-list").is(200).field("section_names.s", "Stalls")
 }
 
+// TestTheDoorListFollowsMultiEventBookings: the feed and the order of such a booking are with its first event.
+func TestTheDoorListFollowsMultiEventBookings(t *testing.T) {
+	h := newServer(t)
+	second := h.event("2030-05-03", `,"prices":{"gold":`+eur(5000)+`,"grey":`+eur(5000)+`}`)
+	held := h.post("/v1/reservations", fmt.Sprintf(`{"holder_id":"ann","items":[{"event_id":%q,"seat_ids":["s0"]},{"event_id":%q,"seat_ids":["s0"]}]}`, testEventID, second)).is(201)
+	booking := h.order(held.str("hold_id"), `,"buyer_name":"Ann Lée"`).is(201).location()
+	code, list := h.settled(booking).at("code"), "/v1/events/"+second+"/door-list"
+	page := h.get(list).is(200).count("items", 1).fields(fields{"items.0.buyer_name": "Ann Lée", "items.0.booking_code": code})
+	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, page.str("items.0.tickets.0.ticket_id"))).is(201).field("event_id", second)
+	page = h.get(list+"?after="+page.str("next")).is(200).field("items.0.tickets.0.last_scan.door", "north")
+	h.delete(booking).is(200)
+	h.get(list+"?after="+page.str("next")).is(200).count("items", 1).count("items.0.tickets", 0)
+}
+
 func TestCodesOfTickets(t *testing.T) {
 	h := newServer(t)
 	booking, tickets := h.tickets("ada", "s0")

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -114,7 +116,7 @@ test('a slow server does not hold up the line, and a scan whose response is lost
   assert.equal(await page.getByText('conflict').count(), 0);
 
   // The phone turns away a ticket that is newer than its list, which the server has checked in. That check-in must not stay.
-  await server.call('POST', `/v1/bookings/${moved.booking_id}/move`, { seat_ids: ['A-9'] });
+  await server.call('POST', `/v1/bookings/${moved.booking_id}/move`, { seats: { 'A-2': 'A-9' } });
   const [replacement] = (await server.call('GET', `/v1/bookings/${moved.booking_id}/tickets`)).items;
   let applied = 0;
   await page.route('**/v1/checkins', (route) => route.fetch().then((response) => (applied = response.status())).then(() => route.abort()), { times: 1 });
@@ -158,4 +160,31 @@ test('scans outlast a restart of the browser without a server, and the end of th
   await staff.page.clock.setFixedTime('2030-05-02T12:00:00Z');
   await staff.open('/events');
   await until('the phone to forget the event', async () => !(await stored(staff)).includes(event_id));
+});
+
+test('a new release replaces the phone’s copy of the console', async (t) => {
+  const server = await Server.start(t, { keys: false });
+  let release = 'first';
+  // A proxy that makes releases of the real files, and then fails as one does when Usher is down.
+  const proxy = createServer(async (request, response) => {
+    const real = release && (await fetch(server.base + request.url).catch(() => undefined));
+    if (!real) return response.writeHead(502).end();
+    const type = real.headers.get('Content-Type') ?? '';
+    const bytes = Buffer.from(await real.arrayBuffer());
+    const marked = type.includes('html') || request.url.includes('worker.js');
+    return response.writeHead(real.status, { 'Content-Type': type }).end(marked ? `${bytes}`.replace('<body', `<body id="${release}"`).replace(/hash:"\w+"/, `hash:"${release}"`) : bytes);
+  }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  t.after(() => proxy.close().closeAllConnections());
+  const staff = await Person.arrive(t, server);
+  const { page } = staff;
+  staff.expected.push(/status of 502|bad HTTP response code/);
+  for (release of ['first', 'second']) {
+    await page.goto(`http://127.0.0.1:${/** @type {any} */ (proxy.address()).port}/console/door`);
+    await page.locator(`body#${release}`).waitFor();
+    await until(`the copy of the ${release} release`, () => page.evaluate(async (name) => `${await caches.keys()}` === `usher-console-${name}` && Boolean(await caches.match('/console/')), release));
+  }
+  release = '';
+  await page.reload();
+  await page.locator('body#second').getByLabel('Name of this door').waitFor();
 });

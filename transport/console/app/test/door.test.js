@@ -42,6 +42,11 @@ test('door staff choose today’s event, and scan with the camera', async (t) =>
   await staff.sees('The browser may not use the camera.');
   await staff.inspect('door-camera-refused');
   await page.evaluate(() => (/** @type {any} */ (window).fakeCamera.refusal = ''));
+  const secure = (value) => page.evaluate((to) => void Object.defineProperty(window, 'isSecureContext', { value: to, configurable: true }), value);
+  await secure(false);
+  await staff.press('Start camera');
+  await staff.sees('only over HTTPS');
+  await secure(true);
   await staff.press('Start camera');
   await staff.press('Torch');
   await page.waitForFunction(() => /** @type {any} */ (window).fakeCamera.torch);

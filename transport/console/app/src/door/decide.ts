@@ -52,7 +52,7 @@ export async function decide(station: Station, text: string, { door, exit }: Gat
     station.refreshSoon();
   }
   if (local.refusal) {
-    if (scan.triedAs) await addScan({ ...scan, stray: true, undo: 'wanted' }).catch(() => {});
+    if (scan.triedAs !== undefined) await addScan({ ...scan, stray: true, undo: 'wanted' }).catch(() => {});
     return { ...local, offline: true };
   }
   return addScan(scan).then(

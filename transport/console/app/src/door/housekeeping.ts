@@ -1,8 +1,9 @@
 // What a phone that has been used at a door does in the background, on any screen of the console.
 import { effect } from '@preact/signals';
 import { caller } from '../session/caller';
+import { prompt } from '../session/state';
 import { isPending } from './model';
-import { forgetScans, loadScans, scans, sendScans } from './queue';
+import { forgetScans, loadScans, mayScanFor, scans, sendScans } from './queue';
 import { readKits, removeList } from './storage';
 
 const HOUR = 3_600_000;
@@ -11,12 +12,14 @@ const RESEND = 15_000;
 /** Events have no end, so one is over this long after its start and after the last use of its list, whichever is later. */
 const OVER_AFTER = 12 * HOUR;
 
-async function removeWhatIsOver() {
+/** Removes the lists of events that are over or not the caller's, all lists if nobody is signed in, and old scans that were sent. */
+async function removeUnneeded() {
   const [kits] = await Promise.all([readKits(), loadScans()]);
   const kept = new Set<string>();
   for (const { event, countedAt = 0 } of kits) {
     const lastScan = scans.value.findLast(({ eventId }) => eventId === event.event_id)?.at ?? 0;
-    if (Date.now() > Math.max(Date.parse(event.starts_at), countedAt, lastScan) + OVER_AFTER) await removeList(event.event_id);
+    const isOver = Date.now() > Math.max(Date.parse(event.starts_at), countedAt, lastScan) + OVER_AFTER;
+    if (isOver || prompt.value || (caller.value && !mayScanFor(event.event_id))) await removeList(event.event_id);
     else kept.add(event.event_id);
   }
   await forgetScans((scan) => !isPending(scan) && !kept.has(scan.eventId) && Date.now() > (scan.sentAt ?? scan.at) + OVER_AFTER);
@@ -27,10 +30,11 @@ let started = false;
 export function startHousekeeping(): void {
   if (started) return;
   started = true;
-  const tidy = () => removeWhatIsOver().catch(() => {}); // a browser without storage has nothing to remove
-  void tidy();
+  const tidy = () => removeUnneeded().catch(() => {}); // a browser without storage has nothing to remove
   setInterval(tidy, HOUR / 4);
   setInterval(sendScans, RESEND);
   addEventListener('online', sendScans);
-  effect(() => void (caller.value && sendScans()));
+  void tidy();
+  effect(() => void (prompt.value && tidy()));
+  effect(() => void (caller.value && tidy().then(sendScans)));
 }

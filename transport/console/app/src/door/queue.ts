@@ -65,7 +65,7 @@ export function mayScanFor(eventId: string): boolean {
 }
 
 /** Idempotency keys are the caller's own, so a retry by somebody else is a new request. */
-export const whoSends = () => JSON.stringify(caller.value ?? null);
+export const whoSends = () => caller.value?.session_id ?? '';
 
 /** Returns the server's decision that an error stands for, or undefined if the request must be sent again. */
 export function refusalIn(error: unknown): Refusal | undefined {

@@ -27,9 +27,8 @@ export interface Kit {
 
 // The pages of an event have the keys [id, 0], [id, 1] and so on. Arrays sort after texts, which are the keys of kits.
 const pagesOf = (eventId: string) => IDBKeyRange.bound([eventId, 0], [eventId, Infinity]);
-const ALL_KITS = () => IDBKeyRange.upperBound([], true);
 
-export const readKits = () => lists('readonly', (store) => promisifyRequest<Kit[]>(store.getAll(ALL_KITS())));
+export const readKits = () => lists('readonly', (store) => promisifyRequest<Kit[]>(store.getAll(IDBKeyRange.upperBound([], true))));
 
 export function readList(eventId: string): Promise<[Kit | undefined, string[]]> {
   return lists('readonly', (store) => Promise.all([promisifyRequest<Kit | undefined>(store.get(eventId)), promisifyRequest<string[]>(store.getAll(pagesOf(eventId)))]));
@@ -50,11 +49,9 @@ export function writeList(kit: Kit, cursor: string | undefined, from: number, pa
   });
 }
 
-/** Removes the list of an event, or all lists. */
-export function removeList(eventId?: string): Promise<void> {
+export function removeList(eventId: string): Promise<void> {
   return lists('readwrite', (store) => {
-    if (eventId) [eventId, pagesOf(eventId)].forEach((key) => store.delete(key));
-    else store.clear();
+    for (const key of [eventId, pagesOf(eventId)]) store.delete(key);
     return promisifyRequest(store.transaction);
   });
 }
