@@ -143,6 +143,7 @@ test('scans outlast a restart of the browser without a server, and the end of th
   await staff.sees('1 scan is not sent yet');
   await staff.inspect('door-choice-offline');
   await staff.follow('Hamlet');
+  await staff.sees('Offline, with the list of');
   assert.match(await scanByHand(staff, ada.ticket), /^wait: Already in/);
   assert.match(await scanByHand(staff, bob.ticket), /^go: Welcome \| Stalls, row A, seat 2 \| Ada Lovelace/);
 
@@ -154,6 +155,12 @@ test('scans outlast a restart of the browser without a server, and the end of th
   await staff.open('/events');
   await until('the scans', async () => (await counts()).checked_in === 2);
 
+  await staff.open(`/door/${event_id}`);
+  await until('the list', async () => (await stored(staff)).includes('Lovelace'));
+  await staff.press('Menu');
+  await staff.press('Sign out');
+  await until('the names to be removed', async () => !(await stored(staff)).includes('Lovelace'));
+  await staff.signIn((await server.createKey('box-office')).secret);
   await staff.open(`/door/${event_id}`);
   await until('the list', async () => (await stored(staff)).includes('Lovelace'));
   await staff.page.goto('about:blank');

@@ -51,8 +51,7 @@ export function LastScans({ station, onUndo }: { station: Station; onUndo: (key:
       <ul class="door-rows">
         {recent.map((scan) => (
           <li key={scan.key}>
-            <div><Who scan={scan} station={station} /></div>
-            {isPending(scan) && <Badge tone="warn">{t('Unsent')}</Badge>}
+            <div><Who scan={scan} station={station} />{isPending(scan) && <small class="door-unsent">{t('Not sent yet')}</small>}</div>
             {scan.undo && <Badge>{t('Undone')}</Badge>}
             {!scan.undo && (scan.conflict ? <Badge tone="bad">{t('Conflict')}</Badge> : <Button icon={Undo2} onClick={() => onUndo(scan.key)}>{t('Undo')}</Button>)}
           </li>

@@ -82,8 +82,8 @@ function OpenScanner({ station }: { station: Station }) {
       </div>
       <div class="door-column">
         <Status station={station} />
-        <Counts station={station} />
         <Conflicts station={station} />
+        <Counts station={station} />
         <LastScans station={station} onUndo={undo} />
       </div>
       {shown && <Result key={shown.number} verdict={shown.verdict} kit={kit} onUndo={undo} onClose={close} />}

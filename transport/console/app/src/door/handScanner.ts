@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { recoverTicket, usCharacter } from './keyboard';
 import { isTicketId } from './signature';
 
@@ -12,7 +12,7 @@ export function useHandScanner(onCode: (text: string) => void): void {
   const latest = useRef(onCode);
   latest.current = onCode;
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     let [typed, pressed, lastKey, lastCode] = ['', '', -PAUSE, -PAUSE];
     function keyDown(event: KeyboardEvent) {
       if (event.timeStamp - lastKey > PAUSE) typed = pressed = '';

@@ -8,6 +8,7 @@ interface WorkerEvent extends Event {
   request: Request;
   waitUntil(work: Promise<unknown>): void;
   respondWith(response: Promise<Response>): void;
+  addRoutes?(rule: { condition: { urlPattern: string }; source: 'network' }): Promise<void>;
 }
 
 const worker = self as unknown as {
@@ -47,7 +48,11 @@ async function respond(request: Request, isScreen: boolean): Promise<Response> {
   return (await Promise.race([usable, new Promise<undefined>((resolve) => setTimeout(resolve, PATIENCE))])) ?? copy;
 }
 
-worker.addEventListener('install', (event) => event.waitUntil(install()));
+worker.addEventListener('install', (event) => {
+  // Where the browser can, calls go past the worker, so that a scan does not wait for it to start.
+  const bypass = event.addRoutes?.({ condition: { urlPattern: '/v1/*' }, source: 'network' }).catch(() => {});
+  event.waitUntil(Promise.all([bypass, install()]));
+});
 worker.addEventListener('activate', (event) => event.waitUntil(activate()));
 worker.addEventListener('fetch', (event) => {
   const { request } = event;
