@@ -1,7 +1,7 @@
 import { CircleCheck, CircleX, LogOut, TriangleAlert, Undo2, WifiOff } from 'lucide-preact';
-import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { t } from '../text/t';
-import { Button } from '../ui';
+import { Button, useId } from '../ui';
 import type { Verdict } from './model';
 import type { Kit } from './storage';
 import { placeText, typeText, verdictWords } from './words';

@@ -1,11 +1,12 @@
 import { X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { t } from '../text/t';
 import { Button } from './Button';
 import { TextField } from './fields';
 import { Form } from './Form';
+import { useId } from './id';
 import './dialog.css';
 
 interface Props {

@@ -1,7 +1,7 @@
 // Small pieces that only show something.
 import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { useId } from 'preact/hooks';
+import { useId } from './id';
 import './display.css';
 
 export type Tone = 'good' | 'warn' | 'bad' | 'info' | 'neutral';

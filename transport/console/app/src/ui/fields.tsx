@@ -1,9 +1,10 @@
 // Form fields. `name` is the field's path in the API's request, so that the form can mark the one that an error is about.
 import type { ComponentChildren, InputHTMLAttributes, Ref } from 'preact';
-import { useContext, useId, useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
 import { amountText, parseAmount } from '../text/format';
 import { t } from '../text/t';
 import { FaultyField } from './Form';
+import { useId } from './id';
 import './fields.css';
 
 interface Labelled {

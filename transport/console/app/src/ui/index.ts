@@ -4,6 +4,7 @@ export { Confirm, Dialog } from './Dialog';
 export { Badge, Card, Empty, Facts, Meter, Notice, Stat } from './display';
 export { AmountField, CheckField, Field, FileField, NumberField, SearchField, SelectField, TextField } from './fields';
 export { Form } from './Form';
+export { useId } from './id';
 export { Loaded, Loading } from './Loaded';
 export { Page, Tabs, useTitle } from './Page';
 export { Plot } from './Plot';
