@@ -18,6 +18,9 @@ func TestReportOfAnEvent(t *testing.T) {
 
 	h.get(testEvent+"/report?by=category&consistency=linearizable").is(200).count("items", 2).
 		has(`"items":[{"key":"gold","name":"gold","tickets":2,"checked_in":1,"capacity":10,"bookings":1,"paid":{"amount":15000,"currency":"EUR"},"refunded":{"amount":5000,`)
+	h.get(testEvent+"/report?by=category&top=1").is(200).count("items", 1).field("items.0.key", "gold").
+		has(`"omitted":1,"rest":{"tickets":0,"checked_in":0,"capacity":10,`)
+	h.get(testEvent+"/report?top=1&format=csv").fails(400, "bad_request")
 	h.get(testEvent+"/report?by=payment_method&format=csv").is(200).
 		hasHeader("Content-Disposition", `attachment; filename="report-hall-2030-05-01-20-00-payment_method.csv"`).
 		equals("key,name,tickets,checked_in,capacity,bookings,currency,paid,refunded,charged_back,net,owed,kept,fees,discounts\n" +
@@ -49,6 +52,7 @@ func TestReportOfAVenue(t *testing.T) {
 	h.get("/v1/venues/hall/report?by=event&consistency=leader").is(200).has(`"events":2`).count("items", 1).field("items.0.key", testEventID).
 		field("total.paid.currency", "EUR").field("other_currencies.0.items.0.name", "Tour, 2030-06-01").has(`"paid":{"amount":700,"currency":"USD"}`)
 	h.get("/v1/venues/hall/report?format=csv&bom=true").is(200).has(",EUR,10000,").has(",USD,700,")
+	h.get("/v1/venues/hall/report?by=category&top=1").is(200).count("other_currencies.0.items", 1).occurs(`"omitted":1,"rest":{`, 2)
 	h.get("/v1/venues/hall/report?format=xlsx").is(200).has("PK")
 	h.get("/v1/venues/hall/report?from=2030-05-02&to=2030-06-01").is(200).has(`"events":1`).field("total.paid.currency", "USD")
 	h.get("/v1/venues/club/report").is(200).has(`"tickets":1,`).field("total.paid.currency", "XXX")

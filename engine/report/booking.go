@@ -83,6 +83,9 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	if booked {
 		b.tickets[max(slices.IndexFunc(b.tickets, func(t soldTicket) bool { return !t.cancelled }), 0)].bookings = 1
 	}
+	if terms.Seats == nil {
+		b.noteChannelPlaces(v.Inventory(), record.Hold, sold.List)
+	}
 	b.noteResales(v.Office.Resales(v.No, n), booked)
 	if admits && bookingFees > 0 {
 		divider{b.tickets, make([]int64, len(b.tickets))}.all(bookingFees, func(t *soldTicket, share int64) { t.fees += share },
@@ -106,6 +109,18 @@ func (t *soldTicket) describe(v txn.View, from *ticket.Ticket, terms *boxoffice.
 		t.channel = terms.Channel.Name
 	} else if ev := v.Inventory(); terms.Seats == nil && from.Key < ev.Seats() {
 		t.channel = ev.Channel(from.Key)
+	}
+}
+
+// noteChannelPlaces sets the channel of the standing places of a sale without terms. Only a booking's present places have one.
+func (b *booking) noteChannelPlaces(ev *inventory.Event, hold uint32, tickets ticket.List) {
+	counted := make(map[uint32]uint32) // by area
+	for i, t := range tickets {
+		if area, _, inArea := inventory.SplitCode(t.Seat); inArea && !t.Ended {
+			if places, channel := ev.PlacesOfChannel(hold, area); counted[area] < places {
+				b.tickets[i].channel, counted[area] = channel, counted[area]+1
+			}
+		}
 	}
 }
 

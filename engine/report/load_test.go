@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -108,12 +109,21 @@ func BenchmarkReports(b *testing.B) {
 		read func()
 	}{{"event/first", anew(ofEvent)}, {"event/changed", afterChange}, {"venue/first", anew(ofVenue)}, {"venue/unchanged", ofVenue}} {
 		b.Run(c.name, func(b *testing.B) {
+			before := cpuTime()
 			for b.Loop() {
 				c.read()
 			}
+			b.ReportMetric((cpuTime()-before).Seconds()*1000/float64(b.N), "cpu-ms/op")
 		})
 	}
 	b.Run("claims", func(b *testing.B) { s.compareClaims(b, anew(ofEvent)) })
+}
+
+// cpuTime returns what this process has used, which other work on the machine changes less than the time on the clock.
+func cpuTime() time.Duration {
+	var used syscall.Rusage
+	must(0, syscall.Getrusage(syscall.RUSAGE_SELF, &used))
+	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
 // compareClaims measures claims of the event alone and beside reports. Both take turns, so that a busy machine slows both alike.

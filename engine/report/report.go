@@ -48,7 +48,8 @@ const NoCurrency = "XXX"
 // EventQuery asks for a report about one event.
 type EventQuery struct {
 	EventID string
-	By      By // empty: the report has no items
+	By      By  // empty: the report has no items
+	Top     int // of sales: list only so many items, those with the highest net; 0: all
 }
 
 // VenueQuery asks for a report about the events of a venue that the caller may see.
@@ -56,6 +57,7 @@ type VenueQuery struct {
 	VenueID  string
 	From, To string // the events' dates as YYYY-MM-DD, inclusive; empty: no limit
 	By       By     // empty: the report has no items
+	Top      int    // as in EventQuery
 }
 
 // Report has the sales of an event or a venue. Amounts in different currencies are never added up: Sales is in the currency
@@ -71,6 +73,9 @@ type Report struct {
 type Sales struct {
 	Total Figures `json:"total"`
 	Items []Item  `json:"items"` // never nil
+	// With a query's Top, Omitted is how many items are not listed. Rest has their sums, so that Items and Rest add up to Total.
+	Omitted int      `json:"omitted,omitempty"`
+	Rest    *Figures `json:"rest,omitempty"`
 }
 
 // Item has the sums for one category, seller, day and so on.

@@ -49,7 +49,8 @@ func newShop(t testing.TB, change ...func(*engine.EventSpec)) *shop {
 
 func (s *shop) begin(change ...func(*engine.EventSpec)) {
 	_, _, err := s.PutChart(s.t.Context(), "hall", enginetest.Chart(enginetest.Layout{
-		Seats: 20, Seat: func(i int, seat *chart.Seat) { seat.Category = []string{"gold", "silver"}[i/10] },
+		Seats: 20, Areas: []chart.Area{{AreaID: "pit", Capacity: 10, Category: "silver"}},
+		Seat: func(i int, seat *chart.Seat) { seat.Category = []string{"gold", "silver"}[i/10] },
 	}))
 	must(0, err)
 	s.event = s.newEvent("2030-05-01", change...)
@@ -130,6 +131,20 @@ func TestDiscountsAreThoseOfValidTickets(t *testing.T) {
 	s.wantItems(report.ByCategory, "gold: 0 paid 3000 refunded 3000", "silver: 2 paid 3000 discounts 1000")
 }
 
+func TestTheRestOfTheTopItemsAddsUp(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	for _, seats := range [][]string{{"B-1", "B-2"}, {"A-1"}, {"B-3"}, {"A-2", "A-3"}} {
+		s.sell(seats...)
+		s.clock.Advance(24 * time.Hour)
+	}
+	r := must(s.Reports().Event(t.Context(), report.EventQuery{EventID: s.event, By: report.ByDay, Top: 2}))
+	if len(r.Items) != 2 || r.Items[0].Key != "2030-04-02" || r.Items[1].Key != "2030-04-04" ||
+		r.Omitted != 2 || r.Rest.Tickets != 3 || r.Rest.Net != euros(6000) || r.Total.Net != euros(24000) {
+		t.Errorf("got %+v, with the rest %+v", r, r.Rest)
+	}
+}
+
 func TestMoneyFollowsAMovedTicket(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)
@@ -182,6 +197,24 @@ func TestATicketKeepsItsChannel(t *testing.T) {
 	}}))
 	s.sell("A-2")
 	s.wantItems(report.ByChannel, "fans: 1 paid 6000", ": 2 paid 8000")
+}
+
+func TestStandingPlacesOfAChannel(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	pit := func(places int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: places}} }
+	for date, sold := range map[string]struct {
+		fees []func(*engine.EventSpec)
+		want []string
+	}{
+		"2030-05-02": {want: []string{"fans: 2 paid 4000", ": 1 paid 2000"}},
+		"2030-05-03": {[]func(*engine.EventSpec){withFees}, []string{"fans: 2 paid 4473 fees 473", ": 1 paid 2237 fees 237"}},
+	} {
+		s.event = s.newEvent(date, sold.fees...)
+		must(s.Block(t.Context(), engine.BlockRequest{EventID: s.event, Areas: pit(2), Channel: "fans", ChannelKey: "open sesame"}))
+		s.sellAs(engine.HoldRequest{EventID: s.event, Areas: pit(3), ChannelKey: "open sesame"})
+		s.wantItems(report.ByChannel, sold.want...)
+	}
 }
 
 func TestArchivedEvents(t *testing.T) {

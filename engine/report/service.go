@@ -32,7 +32,7 @@ func (s *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	return newReport(q.By, []*tally{t}), nil
+	return newReport(q.By, q.Top, []*tally{t}), nil
 }
 
 // Attendance returns how many of an event's valid tickets are checked in. q.By is ByDoor, ByTime, ByCategory, BySection,
@@ -60,7 +60,7 @@ func (s *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	return newReport(q.By, tallies), nil
+	return newReport(q.By, q.Top, tallies), nil
 }
 
 func checkDates(from, to string) error {

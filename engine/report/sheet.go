@@ -86,8 +86,28 @@ func (s *sheet) sorted() []*row {
 	return s.rows
 }
 
-func (s *sheet) sales(currency string) Sales {
-	out := Sales{Total: s.total.figures(currency, s.total.capacity), Items: make([]Item, len(s.rows))}
+// cut removes all but the top rows by net, and then by tickets. It returns the sums of the others.
+func (s *sheet) cut(top int) (rest row) {
+	ranked := slices.SortedStableFunc(slices.Values(s.sorted()), func(a, b *row) int {
+		return cmp.Or(cmp.Compare(b.net(), a.net()), cmp.Compare(b.tickets, a.tickets))
+	})
+	for _, r := range ranked[top:] {
+		rest.add(&r.sums)
+		rest.capacity += r.capacity
+		delete(s.byKey, r.key)
+	}
+	s.rows = slices.DeleteFunc(s.rows, func(r *row) bool { return s.byKey[r.key] == nil })
+	return rest
+}
+
+func (s *sheet) sales(currency string, top int) Sales {
+	out := Sales{Total: s.total.figures(currency, s.total.capacity)}
+	if top > 0 && len(s.rows) > top {
+		out.Omitted = len(s.rows) - top
+		rest := s.cut(top)
+		out.Rest = new(rest.figures(currency, rest.capacity))
+	}
+	out.Items = make([]Item, len(s.rows))
 	for i, r := range s.sorted() {
 		out.Items[i] = Item{r.key, r.name, r.figures(currency, r.capacity)}
 	}
@@ -95,7 +115,7 @@ func (s *sheet) sales(currency string) Sales {
 }
 
 // newReport adds up the tallies of some events.
-func newReport(by By, tallies []*tally) Report {
+func newReport(by By, top int, tallies []*tally) Report {
 	main := mainCurrency(tallies)
 	sheets := make(map[string]*sheet)
 	in := func(currency string) *sheet {
@@ -112,10 +132,10 @@ func newReport(by By, tallies []*tally) Report {
 			}
 		}
 	}
-	r := Report{By: by, Events: len(tallies), Sales: in(main).sales(main)}
+	r := Report{By: by, Events: len(tallies), Sales: in(main).sales(main, top)}
 	for _, currency := range slices.Sorted(maps.Keys(sheets)) {
 		if currency != main {
-			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency))
+			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency, top))
 		}
 	}
 	return r

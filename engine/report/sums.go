@@ -25,6 +25,8 @@ func (s *sums) add(more *sums) {
 	s.discounts += more.discounts
 }
 
+func (s *sums) net() int64 { return s.paid - s.refunded - s.chargedBack }
+
 // setMoney takes the totals of a ledger.
 func (s *sums) setMoney(l *ledger.Ledger) {
 	s.paid, s.refunded, s.chargedBack, s.owed, s.kept = l.Paid, l.Refunded, l.ChargedBack, l.Owed, l.Kept
@@ -34,7 +36,7 @@ func (s *sums) figures(currency string, capacity int) Figures {
 	money := func(amount int64) payment.Money { return payment.Money{Amount: amount, Currency: currency} }
 	return Figures{
 		Tickets: int(s.tickets), CheckedIn: int(s.checkedIn), Bookings: int(s.bookings), Capacity: capacity,
-		Paid: money(s.paid), Refunded: money(s.refunded), ChargedBack: money(s.chargedBack), Net: money(s.paid - s.refunded - s.chargedBack),
+		Paid: money(s.paid), Refunded: money(s.refunded), ChargedBack: money(s.chargedBack), Net: money(s.net()),
 		Owed: money(s.owed), Kept: money(s.kept), Fees: money(s.fees), Discounts: money(s.discounts),
 	}
 }

@@ -24,6 +24,7 @@ paths:
         description: What the items are. Without it there are none.
         schema: {type: string, enum: [category, section, ticket_type, channel, voucher, payment_method, seller, day]}
         example: category
+      - {$ref: '#/components/parameters/ReportTop'}
       - {$ref: '#/components/parameters/ReportFormat'}
       - {$ref: '#/components/parameters/BOM'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -89,6 +90,7 @@ paths:
         description: What the items are. Without it there are none.
         schema: {type: string, enum: [event, category, section, ticket_type, channel, voucher, payment_method, seller, day]}
         example: event
+      - {$ref: '#/components/parameters/ReportTop'}
       - {$ref: '#/components/parameters/ReportFormat'}
       - {$ref: '#/components/parameters/BOM'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -143,6 +145,11 @@ paths:
       x-errors: [unknown_event]
 components:
   parameters:
+    ReportTop:
+      name: top
+      in: query
+      description: 'For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others.'
+      schema: {type: integer, format: int64, minimum: 1, maximum: 10000}
     ReportFormat:
       name: format
       in: query
@@ -161,6 +168,8 @@ components:
           type: array
           description: 'Categories and sections are in the order of the chart, and events by date; these are listed even without sales. Other items are ordered by `key`. An empty `key` is last.'
           items: {$ref: '#/components/schemas/ReportItem'}
+        omitted: {type: integer, format: int64, description: 'How many items `top` has left out.'}
+        rest: {$ref: '#/components/schemas/ReportTotal', description: 'The sums of these items. Together with `items`, they add up to `total`.'}
         other_currencies:
           type: array
           description: 'Amounts in different currencies are never added up. `total` and `items` are in the currency of most bookings, and any other bookings are here, with their tickets.'
@@ -172,6 +181,8 @@ components:
       properties:
         total: {$ref: '#/components/schemas/ReportTotal'}
         items: {type: array, items: {$ref: '#/components/schemas/ReportItem'}}
+        omitted: {type: integer, format: int64, description: 'How many items `top` has left out.'}
+        rest: {$ref: '#/components/schemas/ReportTotal', description: 'The sums of these items. Together with `items`, they add up to `total`.'}
     ReportTotal:
       type: object
       description: 'All amounts are in one currency. If nothing has a price, it is `XXX`.'

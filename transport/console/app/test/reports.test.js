@@ -68,6 +68,10 @@ test('a viewer reads the sales and the attendance of an event, and saves them', 
   await viewer.fill({ 'Sales by': 'Voucher' });
   await viewer.sees('No voucher');
   await viewer.inspect('reports-event-vouchers');
+
+  await viewer.page.route(/top=1000/, (route) => route.continue({ url: route.request().url().replace('top=1000', 'top=1') }));
+  await viewer.page.reload();
+  await viewer.page.getByRole('row', { name: /^1 other 2 1 0\.00 EUR 105\.00 EUR/ }).waitFor();
 });
 
 test("a venue's report follows the dates, and keeps currencies apart", async (t) => {

@@ -24,9 +24,9 @@ func Routes(e *backend.Backend, download parts.Download) []dispatch.Route {
 	}
 	s := service()
 	return []dispatch.Route{
-		dispatch.Define("GET", "/v1/events/{event_id}/report", access.Read, scope.Event, readEvent("report"),
+		dispatch.Define("GET", "/v1/events/{event_id}/report", access.Read, scope.Event, readEventSales,
 			respond(s.Event, exports.Report, download), parts.AsIs).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/attendance", access.Read, scope.Event, readEvent("attendance"),
+		dispatch.Define("GET", "/v1/events/{event_id}/attendance", access.Read, scope.Event, readAttendance,
 			respond(s.Attendance, exports.Attendance, download), parts.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/venues/{venue_id}/report", access.Read, scope.Venue, readVenue,
 			respond(s.Venue, exports.Report, download), parts.AsIs).Costly(),
@@ -46,17 +46,34 @@ func newRequest[Query any](c *dispatch.Request, q Query, name ...string) request
 	return request[Query]{q, parts.ReadFormat(c, answer.TypeJSON, answer.TypeCSV, answer.TypeXLSX), file}
 }
 
-func readEvent(what string) func(*dispatch.Request) request[report.EventQuery] {
-	return func(c *dispatch.Request) request[report.EventQuery] {
-		q := report.EventQuery{EventID: c.Path("event_id"), By: report.By(c.Query().Text("by"))}
-		return newRequest(c, q, what, q.EventID, string(q.By))
+func readAttendance(c *dispatch.Request) request[report.EventQuery] {
+	q := report.EventQuery{EventID: c.Path("event_id"), By: report.By(c.Query().Text("by"))}
+	return newRequest(c, q, "attendance", q.EventID, string(q.By))
+}
+
+func readEventSales(c *dispatch.Request) request[report.EventQuery] {
+	q := report.EventQuery{EventID: c.Path("event_id"), By: report.By(c.Query().Text("by"))}
+	r := newRequest(c, q, "report", q.EventID, string(q.By))
+	r.query.Top = readTop(c, r.Format)
+	return r
+}
+
+const maxTop = 10_000
+
+func readTop(c *dispatch.Request, f exports.Format) int {
+	top := c.Query().Integer("top", 1, maxTop)
+	if top != 0 && f.IsSheet() {
+		c.Query().Refuse("top", "is only for JSON: a file has all items")
 	}
+	return int(top)
 }
 
 func readVenue(c *dispatch.Request) request[report.VenueQuery] {
 	in := c.Query()
 	q := report.VenueQuery{VenueID: c.Path("venue_id"), From: in.Text("from"), To: in.Text("to"), By: report.By(in.Text("by"))}
-	return newRequest(c, q, "report", q.VenueID, q.From, q.To, string(q.By))
+	r := newRequest(c, q, "report", q.VenueID, q.From, q.To, string(q.By))
+	r.query.Top = readTop(c, r.Format)
+	return r
 }
 
 // respond returns the call that makes a report, and responds with it in the requested format.

@@ -5,7 +5,7 @@ import { useVenues } from '../events/lists';
 import { t } from '../text/t';
 import { Empty, Loaded, Notice, Page, SelectField, TextField } from '../ui';
 import { useChoice, useParameter } from './choice';
-import { VENUE_KEYS } from './keys';
+import { queryOf, VENUE_KEYS } from './keys';
 import { Sales } from './Sales';
 
 /** The sales of all events of a venue. */
@@ -41,7 +41,7 @@ function VenueReport({ venues }: { venues: string[] }) {
           <Sales
             subject={[path, dates]}
             keys={VENUE_KEYS}
-            fetchReport={(by, signal) => call('GET', '/v1/venues/{venue_id}/report', { path, query: { by, ...dates }, signal })}
+            fetchReport={(by, signal) => call('GET', '/v1/venues/{venue_id}/report', { path, query: { ...queryOf(by), ...dates }, signal })}
             fetchFile={(by, query) => send('GET', '/v1/venues/{venue_id}/report', { path, query: { by, ...dates, ...query } })}
           />
         )}

@@ -52,21 +52,22 @@ export function Sales<B extends By>({ subject, keys, fetchReport, fetchFile }: P
           </div>
         }
       >
-        <Loaded load={load}>{(loaded) => <Rows by={by} events={loaded.events} {...chosen(loaded)} />}</Loaded>
+        <Loaded load={load}>{(loaded) => <Rows by={by} events={loaded.events} sales={chosen(loaded)} />}</Loaded>
       </Card>
     </>
   );
 }
 
-const inEachCurrency = (report: Api['Report']): Api['ReportInCurrency'][] => [{ total: report.total, items: report.items }, ...(report.other_currencies ?? [])];
+const inEachCurrency = (report: Api['Report']): Api['ReportInCurrency'][] => [report, ...(report.other_currencies ?? [])];
 
-function Rows({ by, events, total, items }: Api['ReportInCurrency'] & { by: By; events: number }) {
+function Rows({ by, events, sales }: { by: By; events: number; sales: Api['ReportInCurrency'] }) {
+  const { total, items } = sales;
   if (events === 0) return <Empty icon={ChartColumn} title={t('No events')}>{t('The venue has no events on these dates.')}</Empty>;
   if (total.tickets === 0 && total.paid.amount === 0) return <Empty icon={ChartColumn} title={t('Nothing is sold yet')}>{t('The figures appear here with the first order.')}</Empty>;
   return (
     <>
       <SalesPlots by={by} items={items} currency={total.paid.currency} />
-      <SalesTable by={by} total={total} items={items} />
+      <SalesTable by={by} sales={sales} />
     </>
   );
 }

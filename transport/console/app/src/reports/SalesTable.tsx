@@ -2,14 +2,18 @@ import { Link } from 'wouter-preact';
 import type { Api } from '../api/types';
 import { eventPath } from '../shell/paths';
 import { formatMoney, formatNumber, formatPercent } from '../text/format';
-import { t } from '../text/t';
+import { plural, t } from '../text/t';
 import { Table, type Column } from '../ui';
 import { eventOf, itemName, keyNames, NO_CURRENCY, type By, type Item } from './keys';
 
 type Figures = Api['ReportTotal'];
 
+/** The key of the row that adds up those that are not listed. No other key has a control character. */
+const REST = '\0';
+
 /** A report's rows and their sums. Columns that have only zeros are left out, except for the main ones. */
-export function SalesTable({ by, items, total }: Api['ReportInCurrency'] & { by: By }) {
+export function SalesTable({ by, sales: { total, items: listed, omitted = 0, rest } }: { by: By; sales: Api['ReportInCurrency'] }) {
+  const items = rest ? [...listed, { ...rest, key: REST, name: plural('{n} other', '{n} others', omitted) }] : listed;
   const figure = (title: string, cell: (row: Figures) => string, minor = true): Column<Item> => ({ title, cell, total: cell(total), end: true, minor });
   const priced = total.paid.currency !== NO_CURRENCY;
   const money = (title: string, field: 'paid' | 'refunded' | 'charged_back' | 'net' | 'fees' | 'discounts') => priced && figure(title, (row) => formatMoney(row[field]), field !== 'net');

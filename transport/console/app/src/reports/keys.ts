@@ -10,6 +10,9 @@ export type Item = Api['ReportItem'];
 export const EVENT_KEYS = ['category', 'section', 'ticket_type', 'channel', 'voucher', 'payment_method', 'seller', 'day'] as const;
 export const VENUE_KEYS = ['event', ...EVENT_KEYS] as const;
 
+/** Each order may have a voucher of its own, so only the largest are listed. */
+export const queryOf = <B extends By>(by: B) => ({ by, top: by === 'voucher' ? 1000 : undefined });
+
 /** The currency of a report in which nothing has a price. */
 export const NO_CURRENCY = 'XXX';
 
