@@ -50,7 +50,7 @@ export function ChartUpload() {
       if (error instanceof UsherError && error.code === 'bad_chart') return error as Trial;
       throw error;
     });
-  }, [round, tried]);
+  }, [round, tried.sheet, [...tried.columns]]);
   const { report, problems } = trial.value ?? {};
   const venues = caller.value?.venues ?? [];
   const checked = report && tried === reading && settledId === chartId && !existing.loading;
