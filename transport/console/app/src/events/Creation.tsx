@@ -61,6 +61,7 @@ export function SlotTable({ slots, resultOf }: { slots: Slot[]; resultOf: (slot:
 function Outcome({ event, error }: Result) {
   if (event) return <><Badge tone="good">{t('Created')}</Badge> <small>{event.warnings?.map(warningText).join('. ')}</small></>;
   if (error instanceof UsherError && error.code === 'event_exists') return <><Badge tone="warn">{t('Skipped')}</Badge> <small>{t('The venue has an event at this time.')}</small></>;
+  if (error instanceof UsherError && error.outcome === 'unknown') return <Badge tone="warn">{t('Not confirmed')}</Badge>;
   if (error) return <><Badge tone="bad">{t('Failed')}</Badge> <small>{explain(error)}</small></>;
   return <span class="muted">{t('Not created yet')}</span>;
 }
