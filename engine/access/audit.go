@@ -226,9 +226,17 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		return page, err
 	}
 	ends := map[uint32]record{} // by the number of the entry; an end is always newer than its entry
+	// Decoding an entry takes far longer than searching its JSON, which has the text as it is unless it needs escapes.
+	quoted, _ := json.Marshal(q.About)
+	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
 	for one := range log.Newest() {
-		if one.Result != "" && before != 0 && uint64(one.Number) >= before {
+		switch {
+		case timeOf(one.At).Before(q.Since):
+			return page, nil
+		case one.Result != "" && before != 0 && uint64(one.Number) >= before:
 			continue // on an earlier page
+		case one.Result != "" && verbatim && !strings.Contains(one.Action, q.About) && !strings.Contains(one.Result, q.About):
+			continue
 		}
 		var r record
 		if json.Unmarshal([]byte(one.Action), &r) != nil {
@@ -246,8 +254,6 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		switch {
 		case before != 0 && uint64(one.Number) >= before, q.KeyID != "" && r.KeyID != q.KeyID && r.Session != q.KeyID, !strings.Contains(r.Action+" "+end.Made, q.About):
 			continue
-		case at.Before(q.Since):
-			return page, nil
 		case len(page.Items) == q.Limit:
 			page.Next = strconv.FormatUint(uint64(page.Items[q.Limit-1].Number), 10)
 			return page, nil
