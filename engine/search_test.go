@@ -1,8 +1,10 @@
 package engine_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -98,7 +100,7 @@ func TestSearchPagesThroughManyEvents(t *testing.T) {
 	check("archived", engine.BookingQuery{Search: "smi", EventID: events[0]}, []string{"W-1202", "W-2"})
 }
 
-// BenchmarkSearch reads the first page of searches among 3,000 events, one of which has 50,000 bookings.
+// BenchmarkSearch reads the first page of searches among 3,000 events, one of which has 50,000 bookings. It then measures claims beside them.
 func BenchmarkSearch(b *testing.B) {
 	e := enginetest.Open(b)
 	putChart(b, e, "small", smallChart(1))
@@ -117,5 +119,31 @@ func BenchmarkSearch(b *testing.B) {
 				}
 			})
 		}
+	}
+
+	// The claims go to the event that is being scanned. One seat is freed for them.
+	noError(b, errOf(e.CancelBooking(b.Context(), engine.CancelRequest{BookingID: must(e.Bookings(b.Context(), engine.BookingQuery{EventID: large, Limit: 1}))(b).Items[0].BookingID})))
+	for _, searching := range []bool{false, true} {
+		b.Run(fmt.Sprint("claim/searching=", searching), func(b *testing.B) {
+			ctx, stop := context.WithCancel(b.Context())
+			var searcher sync.WaitGroup
+			searcher.Go(func() {
+				for searching && ctx.Err() == nil {
+					_, _ = e.Bookings(ctx, engine.BookingQuery{EventID: large, Search: "nobody"}) // it fails only when it is stopped
+				}
+			})
+			var times []time.Duration
+			for b.Loop() {
+				start := time.Now()
+				hold := must(e.Hold(b.Context(), engine.HoldRequest{EventID: large, SeatIDs: seats[:1], HolderID: "ann"}))(b)
+				times = append(times, time.Since(start))
+				noError(b, e.Release(b.Context(), engine.ReleaseRequest{HoldID: hold.HoldID}))
+			}
+			stop()
+			searcher.Wait()
+			slices.Sort(times)
+			b.ReportMetric(float64(times[len(times)/2].Microseconds()), "p50-µs")
+			b.ReportMetric(float64(times[len(times)*99/100].Microseconds()), "p99-µs")
+		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -16,12 +17,17 @@ type word struct {
 	joined string // without
 }
 
-type words []word
+// words are those of one search.
+type words struct {
+	all    []word
+	folded map[rune]string // the characters beyond ASCII that mayBeIn has seen
+}
 
 // maxWords is how many words of a search count. It is the number of bits in areIn's mask.
 const maxWords = 16
 
-func wordsOf(text string) (all words) {
+func wordsOf(text string) words {
+	var all []word
 	fields := strings.Fields(text)
 	if slices.ContainsFunc(fields, isWord) { // a dash between two names is no part of either
 		fields = slices.DeleteFunc(fields, func(f string) bool { return !isWord(f) })
@@ -30,7 +36,7 @@ func wordsOf(text string) (all words) {
 		folded := spelling.Fold(f)
 		all = append(all, word{folded, strings.ReplaceAll(folded, " ", "")})
 	}
-	return all
+	return words{all, map[rune]string{}}
 }
 
 func isWord(text string) bool {
@@ -38,14 +44,17 @@ func isWord(text string) bool {
 }
 
 // areIn reports whether each word is a part of an order's number, of its e-mail address, or of one of its names.
-func (all words) areIn(o *boxoffice.Order) bool {
-	missing := uint16(1<<len(all) - 1)
+func (ws words) areIn(o *boxoffice.Order) bool {
+	missing := uint16(1<<len(ws.all) - 1)
 	completes := func(text string) bool {
-		if text == "" {
-			return false
-		}
-		folded := spelling.Fold(text)
-		for i, w := range all {
+		folded := ""
+		for i, w := range ws.all {
+			if missing&(1<<i) == 0 || !ws.mayBeIn(w.joined, text) {
+				continue
+			}
+			if folded == "" {
+				folded = spelling.Fold(text)
+			}
 			if w.isIn(folded) {
 				missing &^= 1 << i
 			}
@@ -54,6 +63,37 @@ func (all words) areIn(o *boxoffice.Order) bool {
 	}
 	return completes(o.BuyerName) || completes(o.Email) || completes(o.Reference) ||
 		slices.ContainsFunc(o.Names, func(n boxoffice.SeatName) bool { return n.Name != o.BuyerName && completes(n.Name) })
+}
+
+// mayBeIn reports whether the characters of a text, each folded by itself, have the bytes of a word in their order. Folding the whole
+// text only drops more of them, and takes ten times as long.
+func (ws words) mayBeIn(word, text string) bool {
+	n := 0
+	for _, r := range text {
+		if n == len(word) {
+			break
+		}
+		if r < utf8.RuneSelf {
+			if 'A' <= r && r <= 'Z' {
+				r += 'a' - 'A'
+			}
+			if byte(r) == word[n] {
+				n++
+			}
+			continue
+		}
+		folded, known := ws.folded[r]
+		if !known {
+			folded = spelling.Fold(string(r))
+			ws.folded[r] = folded
+		}
+		for i := 0; i < len(folded) && n < len(word); i++ {
+			if folded[i] == word[n] {
+				n++
+			}
+		}
+	}
+	return n == len(word)
 }
 
 // isIn ignores spaces only from the start of a word: O'Brien is found as obrien, but Stefan Nagel not as anna.
