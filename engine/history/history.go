@@ -23,7 +23,7 @@ type Item struct {
 	At     time.Time `json:"at"`
 	By     string    `json:"by,omitempty"`     // a seller, or the name of a key or a person; empty: unknown
 	Reason string    `json:"reason,omitempty"` // as it was given
-	Door   string    `json:"door,omitempty"`   // of a check-in
+	Door   string    `json:"door,omitempty"`   // of a scan
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
 
 	Method   string         `json:"method,omitempty"` // of the payment that the amounts are about, if it is only one
@@ -58,6 +58,8 @@ const (
 	Withdrawn        Type = "withdrawn"
 	Resold           Type = "resold"
 	CheckedIn        Type = "checked_in"
+	CheckedOut       Type = "checked_out"
+	ScannedTwice     Type = "scanned_twice" // a door that was offline has admitted a ticket that was in already
 	Disputed         Type = "disputed"
 	DisputeWon       Type = "dispute_won"
 	DisputeLost      Type = "dispute_lost"

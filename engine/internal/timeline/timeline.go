@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/passage"
 )
 
 // timeline collects the items of a history. What has happened in one log entry is one item.
@@ -154,6 +155,8 @@ func unspentPayments(v txn.View, booking uint32) (ids []string) {
 	return ids
 }
 
+var scans = map[passage.Kind]history.Type{passage.Entry: history.CheckedIn, passage.Exit: history.CheckedOut, passage.Duplicate: history.ScannedTwice}
+
 // addTickets adds what has happened in one event of the booking.
 func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	tickets, err := billing.Tickets(v, booking)
@@ -166,8 +169,8 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		if one.ReissuedAt != 0 {
 			about(t.logged(history.Reissued, one.ReissuedAt), one.Seat)
 		}
-		if in, used := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: one.Key}); used {
-			about(t.item(history.CheckedIn, localtime.FromLog(in.At), in.Door), one.Seat)
+		for _, scan := range v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: one.Key}) {
+			about(t.item(scans[scan.Kind], localtime.FromLog(scan.At), scan.Door), one.Seat)
 		}
 		if one.Ended || b.State == inventory.BookingCancelled {
 			t.Ended = append(t.Ended, placeOf(v, one.Seat))

@@ -1231,13 +1231,13 @@ components:
       properties:
         type:
           type: string
-          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, listed, withdrawn, resold, checked_in, disputed, dispute_won, dispute_lost, event_cancelled]
-          description: '`changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale.'
+          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, listed, withdrawn, resold, checked_in, checked_out, scanned_twice, disputed, dispute_won, dispute_lost, event_cancelled]
+          description: '`changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.'
         at: {type: string, format: date-time}
         by: {type: string, description: 'A seller, or the name of a key or a person.'}
         reason: {type: string, description: 'The `Usher-Reason` of the call, or the reason for a dispute or for the event''s cancellation.'}
-        door: {type: string, description: Of a check-in.}
-        places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a check-in: the places that its tickets have now.'}
+        door: {type: string, description: Of a scan.}
+        places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a scan: the places that its tickets have now.'}
         method: {type: string, description: 'The payment method that the amounts are about, if it is only one.'}
         paid: {$ref: '#/components/schemas/Money'}
         refunded: {$ref: '#/components/schemas/Money', description: 'For `paid_out`: what was handed over.'}

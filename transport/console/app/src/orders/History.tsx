@@ -15,6 +15,7 @@ function titleOf({ type, door }: Item): string {
     booked: t('Booked'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),
     tickets_cancelled: t('Tickets cancelled'), cancelled: t('Order cancelled'), returned: t('Surcharge returned'), paid_out: t('Paid out'),
     listed: t('Listed for resale'), withdrawn: t('Withdrawn from resale'), resold: t('Resold'), checked_in: door ? t('Checked in at {door}', { door }) : t('Checked in'),
+    checked_out: door ? t('Left at {door}', { door }) : t('Left'), scanned_twice: door ? t('Admitted a second time at {door}', { door }) : t('Admitted a second time'),
     disputed: t('Payment disputed'), dispute_won: t('Dispute won'), dispute_lost: t('Dispute lost'), event_cancelled: t('Event cancelled'),
   };
   return titles[type] ?? type;
