@@ -45,7 +45,7 @@ test('a file is mapped, previewed and imported, and can be imported again', asyn
   const answers = { 'Lines with “on hold”': 'Import these lines', 'Lines with “Floor”': 'Pit' };
   await clerk.fill(answers);
   await clerk.sees('75.50 EUR');
-  await clerk.sees('Order 1004');
+  await clerk.sees('Order 1004: seat B-1 is not available');
   await clerk.inspect('orders-import-preview');
   assert.deepEqual(await imported(), []);
 

@@ -26,12 +26,16 @@ function lists({ page }, ...bookings) {
 }
 
 /** Presses a button of the order page, and waits for its dialog. @param {Person} person */
-async function begin(person, button) {
-  await person.page.locator('dialog[open]').waitFor({ state: 'detached' });
-  await until('the dialog', async () => {
-    await person.page.locator('main').getByRole('button', { name: button, exact: true }).click();
-    return person.page.locator('dialog[open]').isVisible();
-  });
+async function begin({ page }, button) {
+  await page.locator('dialog[open]').waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: button, exact: true }).click();
+  await page.locator('dialog[open]').waitFor();
+}
+
+/** @param {Person} person @param {string} seatId */
+async function clickSeat({ page }, seatId) {
+  const position = await page.locator('.map-canvas').evaluate((/** @type {any} */ { seatMap: { chart, view } }, id) => view.toScreen(chart.x[chart.indexOf(id)], chart.y[chart.indexOf(id)]), seatId);
+  await page.locator('.map-canvas').click({ position });
 }
 
 test('one box finds orders, in an event and over all events', async (t) => {
@@ -97,6 +101,10 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
 
   await sell(server, { event_id, seat_ids: ['B-5'] });
   await begin(clerk, 'Move or change');
+  await clerk.sees('Sold 3');
+  await clickSeat(clerk, 'G-7');
+  await clerk.sees('→ Balcony, row G, seat 7');
+  await clerk.sees('The price stays the same.');
   await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'b5' });
   await clerk.sees('Not free: Stalls, row B, seat 5.');
   await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'b4', 'Type for Pit': 'Child', Reason: 'a pillar' });

@@ -42,8 +42,11 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
   }, [event?.event_id, lines]);
 
   async function confirm(attempt: Attempt & { reason: string }) {
-    const steps = exchange({ order, eventId: event!.event_id, lines, price: sums.value!.price, tender: tender!, ...attempt }, progress, setProgress);
-    const { sold, cancelled } = await steps.catch(explainTaken(chart.value!)).catch(explainConflict);
+    const done = { ...progress };
+    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, price: sums.value!.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
+      setProgress(done);
+      return explainTaken(chart.value!)(error);
+    });
     toast(t('The new tickets are in order {code}.', { code: sold.code ?? '' }));
     if (cancelled.ledger?.owed) onDone(cancelled);
     else navigate(orderPath(sold.booking_id));

@@ -24,14 +24,14 @@ const named = (names: string[]): Options => names.map((name) => [name, name]);
 export function ImportOptions({ preview: { sheet = '', sheets = [] }, event, answers, onChange }: Props) {
   const areas = useAreas(event);
   const field = <K extends 'currency' | 'timezone' | 'dates' | 'area'>(name: K) => ({ value: answers[name] as string, onChange: (value: string) => onChange({ [name]: value }) });
-  const usual = event ? t('As the file or the event says') : t('As the file says');
+  const usual = t('Automatic');
   return (
     <div class="fields">
-      {sheets.length > 1 && <SelectField label={t('Sheet')} value={answers.sheet} options={[['', answers.sheet ? t('Automatic') : t('Automatic ({sheet})', { sheet })], ...named(sheets)]} onChange={(chosen) => onChange({ ...noAnswers(), sheet: chosen })} />}
-      <SelectField label={t('Order of dates')} {...field('dates')} options={[['', t('As the file says')], ['day', t('Day first (31/12)')], ['month', t('Month first (12/31)')]]} />
+      {sheets.length > 1 && <SelectField label={t('Sheet')} value={answers.sheet} options={[['', answers.sheet ? usual : t('Automatic ({sheet})', { sheet })], ...named(sheets)]} onChange={(chosen) => onChange({ ...noAnswers(), sheet: chosen })} />}
+      <SelectField label={t('Order of dates')} {...field('dates')} options={[['', usual], ['day', t('Day first (31/12)')], ['month', t('Month first (12/31)')]]} />
       <SelectField label={t('Currency')} {...field('currency')} options={[['', usual], ...named(Intl.supportedValuesOf('currency'))]} />
       <SelectField label={t('Time zone')} {...field('timezone')} options={[['', usual], ...named([...new Set(['UTC', ...Intl.supportedValuesOf('timeZone')])])]} />
-      {areas.length > 0 && <SelectField label={t('Area for lines without a seat')} {...field('area')} options={[['', t('None')], ...areas]} />}
+      {areas.length > 0 && <SelectField label={t('Default area')} {...field('area')} options={[['', t('None')], ...areas]} />}
     </div>
   );
 }

@@ -12,8 +12,11 @@ type Item = Api['ImportedFileItem'];
 
 const lineOf = (where: string) => Number(/(?:line|row) (\d+)/.exec(where)?.[1] ?? 0);
 
+/** Returns why an order was rejected, without the id of its event and the brackets of a list. */
+const reasonOf = ({ error, event_id }: Item) => error!.detail.replace(` of ${event_id}`, '').replace(/\[(".*")\]/, '$1');
+
 function problemsOf({ items, problems }: Api['ImportedFile']): Api['Warning'][] {
-  const rejected = items.filter((item) => item.error).map(({ where, order_reference, error }) => ({ where, problem: t('Order {number}: {problem}', { number: order_reference, problem: error!.detail }) }));
+  const rejected = items.filter((item) => item.error).map((item) => ({ where: item.where, problem: t('Order {number}: {problem}', { number: item.order_reference, problem: reasonOf(item) }) }));
   return [...problems, ...rejected].map((one) => ({ ...one, line: lineOf(one.where) })).sort((a, b) => a.line - b.line);
 }
 

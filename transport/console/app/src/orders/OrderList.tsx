@@ -1,6 +1,6 @@
 import { Download, ReceiptText, SearchX } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { call, saveAs, send } from '../api/client';
 import { useLoad, usePages, useSettled } from '../api/load';
@@ -36,7 +36,18 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
     return call('GET', '/v1/bookings', { query: { ...filters, sort: 'newest', limit: PAGE, after }, signal });
   }, [filters]);
 
-  // A hand scanner ends with Enter.
+  // A hand scanner ends with Enter, and its next scan must replace this one. On a phone, the focus would open the keyboard.
+  const box = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    if (matchMedia('(pointer: coarse)').matches) return;
+    box.current?.focus();
+    box.current?.select();
+  }, []);
+  function pressed(e: KeyboardEvent) {
+    if (e.key !== 'Enter') return;
+    setEntered(true);
+    box.current?.select();
+  }
   const results = pages.value?.items;
   useEffect(() => void (entered && results?.length === 1 && navigate(orderPath(results[0].booking_id))), [entered, results, navigate]);
 
@@ -55,9 +66,9 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
     <div class="stack orders-list">
       <div class="toolbar">
         <SearchField
-          label={t('Search orders')} autoFocus maxLength={2000} value={search.text} onChange={(typed) => change({ text: typed })}
+          label={t('Search orders')} inputRef={box} maxLength={2000} value={search.text} onChange={(typed) => change({ text: typed })}
           placeholder={event ? t('Name, e-mail, code, order number, ticket or seat') : t('Name, e-mail, code, order number or ticket')}
-          onKeyDown={(e) => e.key === 'Enter' && setEntered(true)}
+          onKeyDown={pressed}
         />
         <SelectField
           label={t('Show')} hideLabel value={search.filter} onChange={(filter) => change({ filter })}

@@ -31,6 +31,7 @@ interface Open {
 export function OrderPage({ bookingId }: { bookingId: string }) {
   const load = useOrder(bookingId);
   const [open, setOpen] = useState<Open>();
+  const [outdated, setOutdated] = useState<Order>();
   const order = load.value;
   if (load.error instanceof UsherError && load.error.code === 'unknown_booking') return <NotFound />;
   if (!order) return <Page title={t('Order')}><Loaded load={load}>{() => null}</Loaded></Page>;
@@ -38,12 +39,14 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
   const { booking, event } = order;
   const owed = booking.ledger?.owed ?? 0;
   // A dialog keeps the revision that it opens with, so it must not open with the one from before this clerk's own change.
-  const opener = (Dialog: Open['Dialog']) => ({ busy: load.loading, onClick: () => load.loading || setOpen({ Dialog, order }) });
+  const busy = load.loading || order === outdated;
+  const opener = (Dialog: Open['Dialog']) => ({ busy, onClick: () => busy || setOpen({ Dialog, order }) });
   function done(changed: Api['Booking']) {
     if ((changed.ledger?.owed ?? 0) > owed) setOpen({ Dialog: PayoutDialog, order: { ...order!, booking: changed } });
   }
   function close() {
     setOpen((now) => (now === open ? undefined : now));
+    setOutdated(order);
     load.reload();
   }
   const subtitle = <><Link href={eventPath(event.event_id, 'orders')}>{eventName(event)}</Link><span aria-hidden>·</span><span>{eventStart(event)}</span><OrderStatus booking={booking} /></>;

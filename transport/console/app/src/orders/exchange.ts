@@ -3,7 +3,7 @@ import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { paymentOf, tillName, type Tender } from '../counter/payment';
 import { t } from '../text/t';
-import type { Order } from './order';
+import { explainConflict, type Order } from './order';
 import type { Place } from './places';
 import { methodsOf } from './words';
 
@@ -62,15 +62,13 @@ interface Exchange {
   idempotencyKey: string;
 }
 
-/** Sells before it refunds: if a step fails, the buyer has two tickets for a moment, and never none. */
-export async function exchange(x: Exchange, done: Progress, onProgress: (progress: Progress) => void): Promise<Required<Progress>> {
+/** Sells before it refunds: if a step fails, the buyer has two tickets for a moment, and never none. It notes its steps in `done`. */
+export async function exchange(x: Exchange, done: Progress): Promise<Required<Progress>> {
   const path = { booking_id: x.order.booking.booking_id };
   const body = cancellationOf(x.order, x.lines);
-  const sold = done.sold ?? await sell(x);
-  onProgress({ ...done, sold });
+  const sold = (done.sold ??= await sell(x).catch(explainConflict));
   const reason = t('Exchanged for order {code}: {reason}', { code: sold.code ?? '', reason: x.reason });
-  let cancelled = done.cancelled ?? await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, reason, idempotencyKey: `${x.idempotencyKey}-cancel` });
-  onProgress({ sold, cancelled });
+  let cancelled = (done.cancelled ??= await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, reason, idempotencyKey: `${x.idempotencyKey}-cancel` }));
   const { owed = 0, currency = '' } = cancelled.ledger ?? {};
   if (owed > 0 && setsOff(x.order, x.price)) {
     const payout = { amount: { amount: owed, currency }, by: tillName(), with: x.tender };

@@ -18,7 +18,7 @@ export const answerNames = (): Record<'import' | 'skip' | 'extra', string> => ({
 /** The server's messages name the flags of `usher bookings import`. This puts the console's labels in their place. */
 export function withLabels(message: string): string {
   const values = new Map([...bookingFields(), ...Object.entries(answerNames()), ['AREA', t('an area')], ['EVENT_ID', t('an event')], ['FIELD', t('this list')]]);
-  const options = new Map([['event', t('Event')], ['sheet', t('Sheet')], ['dates', t('Order of dates')], ['timezone', t('Time zone')], ['currency', t('Currency')], ['area', t('Area for lines without a seat')]]);
+  const options = new Map([['event', t('Event')], ['sheet', t('Sheet')], ['dates', t('Order of dates')], ['timezone', t('Time zone')], ['currency', t('Currency')], ['area', t('Default area')]]);
   const label = (value: string) => (/^[A-Z_]+$/.test(value) ? values.get(value) ?? value : `“${values.get(value) ?? value}”`);
   const text = message
     .replace(/Say what it is with --column '(?:[^']|'\\'')*', where FIELD is (.*?); or/, (_, fields: string) => `Read it as ${fields.replace(/\b[a-z_]+\b/g, (word) => (values.has(word) ? label(word) : word))}; or`)
