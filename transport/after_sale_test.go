@@ -206,8 +206,9 @@ func TestTwoClerksDoNotOverwriteEachOther(t *testing.T) {
 		for _, preview := range []string{"", "/preview"} {
 			h.post(b+"/cancel"+preview, `{`+seen+`}`).fails(409, "booking_changed")
 			h.post(b+"/cancel"+preview, `{"seat_ids":["s2"],`+seen+`}`).fails(409, "booking_changed")
-			h.post(b+"/move"+preview, `{"seats":{"s1":"s4"},"payment":{"method":"external","reference":"till"},`+seen+`}`, fmt.Sprint("Idempotency-Key: m", i)).fails(409, "booking_changed")
+			h.post(b+"/move"+preview, `{"seats":{"s1":"s4"},`+seen+`}`).fails(409, "booking_changed")
 		}
+		h.post(b+"/move", `{"seats":{"s1":"s4"},"payment":{"method":"external","reference":"till"},`+seen+`}`, fmt.Sprint("Idempotency-Key: m", i)).fails(409, "booking_changed")
 		if ifSeen() != now {
 			t.Fatalf("a rejected request has changed the booking after change %d", i)
 		}

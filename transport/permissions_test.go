@@ -141,8 +141,8 @@ var rights = []right{
 	{call: "GET /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   200 404 404   200 200 200 200   404 404 404"},
 	{call: "DELETE /v1/bookings/{booking_id}", ask: booking(""), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/{booking_id}/cancel", ask: booking("/cancel"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
-	{call: "POST /v1/bookings/{booking_id}/cancel/preview", ask: booking("/cancel/preview"), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
-	{call: "POST /v1/bookings/{booking_id}/move/preview", ask: (*rightsWorld).previewMove, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/cancel/preview", ask: booking("/cancel/preview"), want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
+	{call: "POST /v1/bookings/{booking_id}/move/preview", ask: (*rightsWorld).previewMove, want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "GET /v1/bookings/{booking_id}/history", ask: (*rightsWorld).history, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/bookings", about: "by a search", ask: bookings("limit=1000&sort=newest", ""), want: "401 401   200 200- 200-   200 200 200 200   200- 200- 200-"},
 	{call: "POST /v1/bookings/{booking_id}/payout", ask: (*rightsWorld).payout, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
@@ -292,7 +292,8 @@ func TestWhoMayCall(t *testing.T) {
 // needsOperator reports whether a call that the row's buyer may not make changes something. The audit log must have it.
 func (r right) needsOperator() bool {
 	buyer := strings.Fields(r.want)[slices.Index(rightsColumns, "buyer")]
-	return (buyer == "400" || buyer == "403" || r.call == "POST /v1/sign-in") && r.call != "POST /v1/admissions" && r.call != "POST /v1/counter/quotes" // which only read
+	onlyReads := r.call == "POST /v1/admissions" || r.call == "POST /v1/counter/quotes" || strings.HasSuffix(r.call, "/preview")
+	return (buyer == "400" || buyer == "403" || r.call == "POST /v1/sign-in") && !onlyReads
 }
 
 // TestNamingAHolderDoesNotAvoidTheAudit makes each change that needs an operator, for a holder.

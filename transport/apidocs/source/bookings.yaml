@@ -741,7 +741,6 @@ paths:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
-      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:
@@ -930,7 +929,6 @@ paths:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
       - {$ref: '#/components/parameters/Holder'}
-      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:

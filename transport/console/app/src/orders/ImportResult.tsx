@@ -31,7 +31,7 @@ export function ImportResult({ file, status }: { file: Api['ImportedFile']; stat
   const lines = (label: string, rows: Api['Warning'][]) => rows.length > 0 && (
     <>
       <h3>{label}</h3>
-      <Table label={label} rows={rows} rowKey={(_, i) => i} columns={[{ title: t('Where'), cell: (row) => <span class="nowrap">{row.where}</span> }, { title: t('What'), cell: (row) => <span class="orders-text">{withLabels(row.problem)}</span> }]} />
+      <Table label={label} rows={rows} rowKey={(_, i) => i} columns={[{ title: t('Where'), cell: (row) => <span class="nowrap">{row.where.replace(/^sheet .*, (?=row \d)/, '')}</span> }, { title: t('What'), cell: (row) => <span class="orders-text">{withLabels(row.problem)}</span> }]} />
     </>
   );
   return (
