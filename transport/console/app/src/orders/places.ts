@@ -1,6 +1,6 @@
 // The new places and types that a clerk gives tickets.
+import type { Chart } from '../../../../web/static/event/chart.js';
 import { readSeats } from '../counter/typed';
-import type { Chart } from '../map/seats';
 import { t } from '../text/t';
 
 /** What is entered for one ticket. */

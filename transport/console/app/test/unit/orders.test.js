@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withLabels } from '../../src/orders/importWords.ts';
-import { withClicked } from '../../src/orders/places.ts';
+import { withLabels } from '../../src/orders/importWords';
+import { withClicked } from '../../src/orders/places';
 
 test('the flags in a message become labels', () => {
   for (const [message, want] of [
