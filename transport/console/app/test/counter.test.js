@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import jsQR from 'jsqr';
 import { PNG } from 'pngjs';
-import { Person, PHONE } from './support/person.js';
+import { DESKTOP, Person, PHONE } from './support/person.js';
 import { Server, until } from './support/server.js';
 import { createEvent, euros, MARKUP, sell } from './support/venue.js';
 
+const SHOTS = process.env.CONSOLE_SCREENSHOTS ?? 'screenshots';
 const TYPES = { ticket_types: { child: { Stalls: euros(20), Balcony: euros(12.5) }, comp: { Stalls: euros(0) } }, reserved_types: { comp: {} }, ticket_type_info: { child: { display_name: 'Child' }, comp: { display_name: 'Complimentary' } } };
 
 /** Opens the counter of a new event on a server without the sandbox, unless `flags` say otherwise. @param {any} t @param {object} [settings] @param {any} [options] */
@@ -65,9 +66,10 @@ test('customers are served by keyboard alone, past a waiting room and a limit pe
     await page.locator('.counter-result').focus();
     await type('p');
     await page.locator(`html[data-printed] .print-on-${paper}`).waitFor({ state: 'attached' });
-    const pdf = (await page.pdf({ preferCSSPageSize: true, path: `${process.env.CONSOLE_SCREENSHOTS ?? 'screenshots'}/counter-${paper}.pdf` })).toString('latin1');
+    const pdf = (await page.pdf({ preferCSSPageSize: true })).toString('latin1');
     const widths = [...pdf.matchAll(/MediaBox \[0 0 ([\d.]+)/g)].map(([, points]) => Math.round((Number(points) / 72) * 25.4));
     assert.deepEqual(widths, paper === 'roll' ? [80, 80, 80, 80, 80] : [216, 216]);
+    await page.setViewportSize({ width: paper === 'roll' ? 272 : 700, height: 800 }); // the paper within its margins
     await page.emulateMedia({ media: 'print' });
     assert.equal(await page.getByRole('navigation').count(), 0);
     const ticket = page.locator('.print-ticket').nth(index);
@@ -75,9 +77,11 @@ test('customers are served by keyboard alone, past a waiting room and a limit pe
     const image = PNG.sync.read(await ticket.screenshot());
     const scanned = /** @type {any} */ (jsQR)(new Uint8ClampedArray(image.data), image.width, image.height).data;
     assert.equal((await server.call('POST', '/v1/checkins', { ticket: scanned, event_id })).seat_id, first.tickets[index].seat_id);
+    await page.locator('.print-sheet').screenshot({ path: `${SHOTS}/counter-${paper}.png` });
     await page.emulateMedia({ media: null });
   }
 
+  await page.setViewportSize(DESKTOP.viewport);
   await type('n');
   await ready();
   await type('s', 'e1-2', 'Enter', 'Enter');

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
@@ -55,6 +55,7 @@ function Counts({ report, onClosed, onOutdated }: { report: Api['TillReport']; o
   const [lines, setLines] = useState(() => linesOf(report));
   const [reason, setReason] = useState('');
   const differs = lines.some((line) => line.counted !== undefined && line.counted !== expected(line));
+  useEffect(() => document.querySelector<HTMLElement>('dialog[open] input')?.focus(), []); // the dialog was opened before it had fields
 
   async function close(attempt: Attempt) {
     const { seller, from, to } = report;

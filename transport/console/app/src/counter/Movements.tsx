@@ -3,7 +3,7 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { orderPath } from '../shell/paths';
-import { eventName, formatDateTime, formatDay, formatMoney } from '../text/format';
+import { eventName, formatDateTime, formatDay, formatMoney, formatTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Table } from '../ui';
 import { tenderName } from './payment';
@@ -11,6 +11,8 @@ import { tenderName } from './payment';
 function what({ type, tickets }: Api['TillEntry']): string {
   return type === 'payout' ? t('Refund paid out') : type === 'move' ? t('Surcharge') : plural('{n} ticket', '{n} tickets', tickets);
 }
+
+const isToday = (moment: string) => new Date(moment).toDateString() === new Date().toDateString();
 
 /** Loads what events are called. Until then, and if that fails, their ids are shown. */
 function useEventNames(entries: Api['TillEntry'][]): Map<string, string> | undefined {
@@ -29,7 +31,7 @@ export function Movements({ report: { entries, entry_count } }: { report: Api['T
       <Table
         label={t('Newest sales and payouts')} rows={entries} rowKey={(_, i) => i}
         columns={[
-          { title: t('Time'), cell: (one) => formatDateTime(one.at) },
+          { title: t('Time'), cell: ({ at }) => (isToday(at) ? formatTime(at) : formatDateTime(at)) },
           { title: t('Order'), cell: (one) => <Link href={orderPath(one.booking_id)}>{what(one)}</Link> },
           { title: t('Event'), minor: true, cell: (one) => names?.get(one.event_id) ?? one.event_id },
           { title: t('Payment'), cell: (one) => tenderName(one.method) },
