@@ -59,7 +59,7 @@ export const newAttempt = ({ event_id }: Api['Event'], blocks: Block[]): Taken =
 export async function hold(event: Api['Event'], basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
   const query = { channel: channelOf(blocks) };
   for (const { seat_ids, reason } of borrowed) {
-    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'allot', seat_ids, reason, channel: HOUSE_CHANNEL } });
+    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'allot', seat_ids, reason, channel: HOUSE_CHANNEL, channel_key: newKey() } });
   }
   const named = new Set(basket.seats.map(({ seat_id }) => seat_id));
   for (let search = 1; ; search++) {
