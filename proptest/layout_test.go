@@ -30,7 +30,7 @@ var internalLayers = map[string]int{
 	"bundles": 1, "chartstore": 1, "claims": 1, "datadir": 1, "queue": 1, "settings": 1,
 	"catalog": 2, "checkout": 2, "metrics": 2, "nodes": 2,
 	"orders": 3, "outbox": 3, "routing": 3, "txn": 3,
-	"records": 4, "vouchers": 4,
+	"figures": 4, "records": 4, "vouchers": 4,
 	"billing": 5, "events": 5, "holdings": 5,
 	"payments": 6, "tickets": 6,
 	"changes": 7,
