@@ -31,6 +31,7 @@ func TestEndedSessionDoesNotWriteThroughALaggingNode(t *testing.T) {
 		sessions, callers = append(sessions, s), append(callers, must(lagging.Access().RecogniseSession(t.Context(), s.Secret))(t))
 	}
 
+	must(lagging.Hold(t.Context(), engine.HoldRequest{EventID: id, HolderID: "bob", SeatIDs: []string{"A-2"}}))(t) // now it has the event cached
 	defer lagging.StallReplica(0)()
 	wantIs(t, "revoking", other.RevokeSession(t.Context(), sessions[0].SessionID), nil)
 	wantIs(t, "signing out", other.SignOut(t.Context(), sessions[1].Secret), nil)

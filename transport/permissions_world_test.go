@@ -250,7 +250,8 @@ func (w *rightsWorld) state() string {
 			note([]any{hook.WebhookID, hook.Settings, hook.OldSecretExpiresAt}, nil)
 		}
 	}
-	note(w.e.Access().Sessions(ctx))
+	sessions, err := w.e.Access().Sessions(ctx)
+	note(sessions[:min(len(sessions), 1)], err) // a request is about the newest
 	keys, err := w.e.Access().Keys(w.Context())
 	for _, k := range keys {
 		note(k.Status, err)

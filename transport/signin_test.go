@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -236,6 +237,22 @@ func TestSessionsOnServersWithoutKeys(t *testing.T) {
 	embedded.get("/v1/caller", open.sessionFor("door").headers()...).field("name", "the application's")
 	embedded.signInWith("link", "usl_x").fails(404, "not_found")
 	embedded.get("/v1/sessions").fails(404, "not_found")
+}
+
+// An application with Config.Callers can still start sessions with package access, and carry their secrets in its own way.
+func TestApplicationUsesSessionsItself(t *testing.T) {
+	e := enginetest.Open(t)
+	h := newServer(t, onEngine(e), onlyNode, config(func(c *Config) {
+		c.Callers = func(r *http.Request) (engine.Caller, error) {
+			i, err := e.Access().RecogniseSession(r.Context(), bearerOf(r.Header.Get("Authorization")))
+			return engine.Caller{Identity: i}, err
+		}
+	}))
+	person := access.Person{Name: "Ada", Role: access.Viewer}
+	first, second := must(e.Access().SignIn(t.Context(), person, 0)), must(e.Access().SignIn(t.Context(), person, 0))
+	socket := h.dial(live.ProtocolJSON, "Authorization: Bearer "+first.Secret)
+	socket.send(`{"id":1,"auth":{"token":%q}}`, second.Secret)
+	socket.skipTo("id", 1).field("caller.session_id", second.SessionID)
 }
 
 // echoingProvider accepts the code that names the attempt's verifier.
