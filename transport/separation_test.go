@@ -94,6 +94,9 @@ func (s *sharedServer) send(key, method, target, body string) (text string) {
 		if json.Unmarshal(w.Body.Bytes(), &page) != nil || page.Next == "" || page.More != nil && !*page.More {
 			return text
 		}
+		if page.More == nil && strings.Contains(target, "/door-list") { // its cursor never ends, since it also leads to later changes
+			return text
+		}
 		target, _, _ = strings.Cut(target, "&after=")
 		target += "&after=" + url.QueryEscape(page.Next)
 	}
