@@ -152,7 +152,8 @@ type caller struct {
 	header       func(holder string) string // proves who calls
 }
 
-const seatsOfRights = 12_000
+// seatsOfRights must grow with the table of rights: once seat wraps around, it returns seats that are taken.
+const seatsOfRights = 24_000
 
 // makeCallers makes one caller or more for each column. Some of their keys expire within two minutes.
 func (w *rightsWorld) makeCallers() {
