@@ -20,6 +20,7 @@ export default [
       '@typescript-eslint/no-unused-vars': rules['no-unused-vars'],
       'react-hooks/rules-of-hooks': 'error',
       'react-hooks/exhaustive-deps': 'error',
+      'no-restricted-imports': ['error', { name: 'preact/hooks', importNames: ['useId'], message: 'Its ids can repeat. Import it from ui.' }],
       'no-restricted-syntax': [
         'error',
         { selector: 'JSXText[value=/[A-Za-z]{2}/]', message: untranslated },

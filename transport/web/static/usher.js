@@ -158,7 +158,7 @@ export class Usher {
       token: this.#token,
       base: this.base,
       reads: o.reads?.replace(/\/+$/, ''),
-      fetch: o.fetch ?? ((...a) => globalThis.fetch(...a)),
+      fetch: o.fetch ?? ((url, init) => globalThis.fetch(url, init)),
       attempts: o.attempts ?? 5,
       timeout: o.timeout ?? 20_000,
       headers: () => withHolder(o.headers?.() ?? {}, o.holderId),

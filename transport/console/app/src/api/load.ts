@@ -31,7 +31,7 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, inputs: un
 
   useEffect(() => {
     const stop = new AbortController();
-    let timer: number | undefined;
+    let timer: ReturnType<typeof setTimeout> | undefined;
     const update = (change: Partial<State<T>>) => stop.signal.aborted || setState((old) => ({ ...(old.key === key ? old : {}), key, loading: false, ...change }));
     const run = async () => {
       await latest.current(stop.signal).then((value) => update({ value, error: undefined }), (error: unknown) => update({ error }));

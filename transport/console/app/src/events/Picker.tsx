@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { useLoad, useSettled } from '../api/load';
 import { t } from '../text/t';
-import { explain, Field } from '../ui';
+import { explain, Field, useId } from '../ui';
 import './picker.css';
 
 export interface PickerProps<T> {

@@ -1,11 +1,11 @@
 // The parts of the form for new events.
-import { useId, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
 import type { Chart } from '../map/seats';
 import { caller } from '../session/caller';
 import { t } from '../text/t';
-import { CheckField, NumberField, SelectField, TextField } from '../ui';
+import { CheckField, NumberField, SelectField, TextField, useId } from '../ui';
 import { currencyIn, inCurrency, type Editing } from './editable';
 import { CurrencyField, LimitFields, MoneyField, SaleBeginsField, usualCurrency } from './fields';
 import { useVenues } from './lists';

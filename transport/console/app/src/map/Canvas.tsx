@@ -1,9 +1,9 @@
 import { Maximize, Minus, Plus } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useLayoutEffect, useRef, useState, type MutableRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState, type MutableRef } from 'preact/hooks';
 import type { Target } from '../../../../web/static/map/steering.js';
 import { t } from '../text/t';
-import { Button, SelectField } from '../ui';
+import { Button, SelectField, useId } from '../ui';
 import { isDark } from '../ui/theme';
 import type { House } from './house';
 import { Legend } from './Legend';

@@ -4,6 +4,7 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { caller } from '../session/caller';
+import { roles } from '../session/roles';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Button, CheckField, Confirm, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
@@ -12,9 +13,7 @@ import { Secrets } from './Secrets';
 type Key = Api['Key'];
 type Role = Key['role'];
 
-const roles = (): [Role, string][] => [
-  ['door', t('Door')], ['viewer', t('Viewer')], ['box-office', t('Box office')], ['shop', t('Shop')], ['admin', t('Admin')], ['gateway', t('Gateway')],
-];
+const keyRoles = () => ({ ...roles(), gateway: { name: t('Gateway'), hint: t('For usher gateway only.') } });
 
 export function Keys() {
   const load = useLoad((signal) => call('GET', '/v1/keys', { signal }), []);
@@ -47,7 +46,7 @@ export function Keys() {
             empty={<Empty icon={KeyRound} title={t('No keys')} />}
             columns={[
               { title: t('Name'), cell: (key) => <>{key.name} <KeyStatus status={key.status} /></> },
-              { title: t('Role'), cell: (key) => new Map(roles()).get(key.role) },
+              { title: t('Role'), cell: (key) => keyRoles()[key.role].name },
               { title: t('Venues'), minor: true, cell: (key) => key.venues.join(', ') || t('All') },
               { title: t('Key id'), minor: true, cell: (key) => <code>{key.key_id}</code> },
               { title: t('Last used on this node'), minor: true, cell: (key) => key.last_used_at && formatDateTime(key.last_used_at) },
@@ -79,14 +78,7 @@ function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key
   const [venues, setVenues] = useState('');
   const [lastDay, setLastDay] = useState('');
   const hasVenues = role !== 'admin' && role !== 'gateway';
-  const hints: Record<Role, string> = {
-    door: t('Checks tickets in.'),
-    viewer: t('Sees orders and reports, and changes nothing.'),
-    'box-office': t('Sells, refunds, blocks seats and runs waiting rooms.'),
-    shop: t('Also creates events and charts, and signs tokens for buyers.'),
-    admin: t('May do everything.'),
-    gateway: t('For usher gateway only.'),
-  };
+  const options = Object.entries(keyRoles()).map(([id, one]): [Role, string] => [id as Role, one.name]);
 
   async function create() {
     const body = { name, role, venues: hasVenues ? venues.split(/[\s,;]+/).filter(Boolean) : undefined, expires_at: lastDay || undefined };
@@ -98,7 +90,7 @@ function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key
       <Form submit={t('Create key')} onSubmit={create}>
         {first && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself.')}</Notice>}
         <TextField label={t('Name')} name="name" hint={t('The person or program that uses it. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
-        <SelectField<Role> label={t('Role')} name="role" hint={hints[role]} options={roles()} value={role} onChange={setRole} />
+        <SelectField<Role> label={t('Role')} name="role" hint={keyRoles()[role].hint} options={options} value={role} onChange={setRole} />
         {hasVenues && <TextField label={t('Venues')} name="venues" hint={t('Their ids, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
         <TextField label={t('Last valid day')} name="expires_at" type="date" hint={t('In UTC. Leave it empty for a key that does not expire.')} value={lastDay} onChange={setLastDay} />
       </Form>

@@ -1,5 +1,6 @@
 import type { ComponentType } from 'preact';
 import { useLocation } from 'wouter-preact';
+import { Sessions } from '../session/Sessions';
 import { NotOffered } from '../shell/NotFound';
 import { t } from '../text/t';
 import { Page, Tabs } from '../ui';
@@ -21,6 +22,7 @@ export function Operations() {
     ['/operations/payments', t('Payments'), Payments],
     ['/operations/webhooks', t('Webhooks'), Webhooks],
     ['/operations/keys', t('Keys'), Keys],
+    ['/operations/sessions', t('Sessions'), Sessions],
     ['/operations/audit', t('Audit log'), Audit],
   ];
   const Screen = tabs.find(([path]) => path === location.replace(/\/$/, ''))?.[2] ?? NotOffered;

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact';
-import { useId, useRef } from 'preact/hooks';
+import { useRef } from 'preact/hooks';
 import { placeName, typeName } from '../counter/names';
 import { StaffMap } from '../map/StaffMap';
 import { t } from '../text/t';
-import { Badge, SelectField, TextField } from '../ui';
+import { Badge, SelectField, TextField, useId } from '../ui';
 import { placeIn, type Order, type Venue } from './order';
 import { readPlace, withClicked, type Target } from './places';
 

@@ -28,7 +28,7 @@ export function Page({ title, subtitle, actions, children }: { title: string; su
 /** Links between the parts of a screen. The one with the longest address that the location begins with is the current one. */
 export function Tabs({ label, tabs }: { label: string; tabs: [href: string, label: string][] }) {
   const [location] = useLocation();
-  const [current] = tabs.map(([href]) => href).filter((href) => `${location}/`.startsWith(`${href}/`)).sort((a, b) => b.length - a.length);
+  const [current] = tabs.map(([href]) => href).filter((href) => `${location.replace(/%3A/gi, ':')}/`.startsWith(`${href}/`)).sort((a, b) => b.length - a.length);
   const strip = useRef<HTMLElement>(null);
   useEffect(() => {
     const [nav, link] = [strip.current!, strip.current!.querySelector('[aria-current]')];
