@@ -25,19 +25,6 @@ function lists({ page }, ...bookings) {
   return until(`the orders ${bookings.map((b) => b.code)}`, async () => String(await page.locator('.orders-code').allTextContents()) === String(bookings.map((b) => b.code)));
 }
 
-/** Presses a button of the order page, and waits for its dialog. @param {Person} person */
-async function begin({ page }, button) {
-  await page.locator('dialog[open]').waitFor({ state: 'detached' });
-  await page.getByRole('button', { name: button, exact: true }).click();
-  await page.locator('dialog[open]').waitFor();
-}
-
-/** @param {Person} person @param {string} seatId */
-async function clickSeat({ page }, seatId) {
-  const position = await page.locator('.map-canvas').evaluate((/** @type {any} */ { seatMap: { chart, view } }, id) => view.toScreen(chart.x[chart.indexOf(id)], chart.y[chart.indexOf(id)]), seatId);
-  await page.locator('.map-canvas').click({ position });
-}
-
 test('one box finds orders, in an event and over all events', async (t) => {
   const { server, event_id } = await start(t);
   const clerk = await Person.arrive(t, server, { role: 'box-office', venues: ['playhouse'] });
@@ -91,7 +78,7 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
   const clerk = await Person.arrive(t, server, { role: 'box-office', name: 'Olive' });
   await clerk.inspectLoadingAndFailed('orders-page', `/orders/${sold.booking_id}`, /\/v1\/bookings\/\w+\?/);
 
-  await begin(clerk, 'Edit');
+  await clerk.openDialog('Edit');
   await clerk.fill({ Name: 'Ada Lovelace', 'E-mail': 'ada@example.org', Note: FORMULA, Pit: 'Charles' });
   await clerk.inspect('orders-edit');
   await clerk.press('Save');
@@ -100,7 +87,7 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
   assert.deepEqual([now.buyer_name, now.email, now.metadata, now.tickets.map((ticket) => ticket.name)], ['Ada Lovelace', 'ada@example.org', { note: FORMULA }, [MARKUP, undefined, 'Charles']]);
 
   await sell(server, { event_id, seat_ids: ['B-5'] });
-  await begin(clerk, 'Move or change');
+  await clerk.openDialog('Move or change');
   await clerk.sees('Sold 3');
   await clickSeat(clerk, 'G-7');
   await clerk.sees('→ Balcony, row G, seat 7');
@@ -117,7 +104,7 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
   assert.deepEqual(now.tickets.map((ticket) => [ticket.seat_id ?? ticket.area_id, ticket.ticket_type]), [['B-4', undefined], ['F-2', undefined], ['pit', 'child']]);
   assert.deepEqual(now.ledger.entries.map((e) => [e.method, e.seller, e.amount]), [['cash', 'till 1', 7250], ['card', 'Olive', 500]]);
 
-  await begin(clerk, 'Reissue');
+  await clerk.openDialog('Reissue');
   await clerk.fill({ 'All tickets': false, Pit: true, Reason: 'lost' });
   await clerk.inspect('orders-reissue');
   await clerk.press('Reissue');
@@ -126,7 +113,7 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
 
   await server.call('POST', '/v1/checkins', { ticket: now.tickets[1].ticket_id, door: 'North' });
   await clerk.page.reload();
-  await begin(clerk, 'Refund');
+  await clerk.openDialog('Refund');
   await clerk.sees('Cancels 3 tickets and refunds 77.50 EUR.');
   await clerk.fill({ Keep: 'An amount', 'Amount to keep': '80' });
   await clerk.sees('At most 77.50 EUR can be kept.');
@@ -155,14 +142,14 @@ test('the second of two clerks is stopped', async (t) => {
   const sold = await sell(server, { event_id, seat_ids: ['A-1', 'A-2'] }, { buyer_name: 'Ada' });
   const clerk = await Person.arrive(t, server, { role: 'box-office' });
   await clerk.open(`/orders/${sold.booking_id}`);
-  await begin(clerk, 'Edit');
+  await clerk.openDialog('Edit');
   await server.call('PATCH', `/v1/bookings/${sold.booking_id}`, { buyer_name: 'Bo' });
   await clerk.fill({ Name: 'Cy' });
   await clerk.press('Save');
   await clerk.sees('Somebody else has changed this order');
   await clerk.press('Cancel');
 
-  await begin(clerk, 'Refund');
+  await clerk.openDialog('Refund');
   await clerk.sees('Cancels 2 tickets and refunds 85.50 EUR.');
   await server.call('POST', `/v1/bookings/${sold.booking_id}/cancel`, { seat_ids: ['A-1'] });
   await clerk.fill({ Reason: 'ill' });
@@ -179,7 +166,7 @@ test('tickets are exchanged for another event, also if a step fails', async (t) 
   const sold = await sell(server, claim, { ...CASH, buyer_name: 'Ada', names: { 'F-1': 'Ada', 'pit#1': 'Byron' } });
   const clerk = await Person.arrive(t, server, { role: 'box-office', name: 'Olive' });
   await clerk.open(`/orders/${sold.booking_id}`);
-  await begin(clerk, 'Another event');
+  await clerk.openDialog('Another event');
   await clerk.fill({ 'New event': 'lear' });
   await clerk.page.getByRole('option', { name: /King Lear/ }).click();
   await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'A 1', 'New seat for Pit': 'pit', Reason: 'a wedding' });
@@ -225,16 +212,16 @@ test('each kind of order offers only what can be done with it', async (t) => {
 
   assert.deepEqual(await offers(clerk, season), ['Print tickets', 'Reissue', 'Refund', 'Edit']);
   await clerk.inspect('orders-phone-season');
-  await begin(clerk, 'Refund');
+  await clerk.openDialog('Refund');
   await clerk.sees('Cancels 2 tickets and refunds 87.00 EUR.');
   await clerk.sees('The payment is disputed.');
 
   await offers(clerk, listed);
-  await begin(clerk, 'Move or change');
+  await clerk.openDialog('Move or change');
   await clerk.page.getByRole('application', { name: 'Seat map' }).waitFor();
   await clerk.inspect('orders-phone-move');
   await clerk.press('Cancel');
-  await begin(clerk, 'Refund');
+  await clerk.openDialog('Refund');
   await clerk.sees('Cancels 2 tickets and refunds 85.50 EUR.');
   await clerk.fill({ 'Also the ticket that is listed for resale': false, Reason: 'ill' });
   await clerk.sees('Cancels 1 ticket and refunds 42.00 EUR.');
@@ -251,7 +238,7 @@ test('each kind of order offers only what can be done with it', async (t) => {
   await until('the refund', async () => (await read(imported)).ledger.owed > 0);
   assert.deepEqual(await offers(clerk, imported), ['Pay out', 'Edit']);
   await clerk.inspect('orders-phone-cancelled');
-  await begin(clerk, 'Pay out');
+  await clerk.openDialog('Pay out');
   await clerk.press('Record payout');
   await clerk.sees('The payout of 30.00 EUR is recorded.');
   assert.deepEqual((await read(imported)).ledger.entries.map((e) => [e.state, e.paid_out_with]), [['succeeded', undefined], ['succeeded', undefined]]);

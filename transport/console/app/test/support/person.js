@@ -91,6 +91,14 @@ export class Person {
     await (await this.#front()).getByRole('button', { name, exact: true }).click();
   }
 
+  /** Clicks a button of the screen, and waits for its dialog. @param {string} name */
+  async openDialog(name) {
+    const dialog = this.page.locator('dialog[open]');
+    await dialog.waitFor({ state: 'detached' });
+    await this.page.locator('main').getByRole('button', { name, exact: true }).and(this.page.locator(':not([aria-disabled=true])')).click();
+    await dialog.waitFor();
+  }
+
   /** Clicks the link with this name, in the screen if it has one, else in the navigation. @param {string|RegExp} name */
   follow(name) {
     return this.page.getByRole('link', { name, exact: true }).last().click();

@@ -91,8 +91,8 @@ export class Server {
     return this.call('POST', `${this.operations}/v1/keys`, { name: role, role, ...more }, { 'Usher-Operator': 'test' });
   }
 
-  /** Runs a command of the CLI against this server, and returns what it prints. @param {string[]} words */
+  /** Runs a command of the CLI against this server's operations listener, and returns what it prints. @param {string[]} words */
   usher(...words) {
-    return execFileSync(program, words, { encoding: 'utf8', env: { ...process.env, USHER_SERVER: this.base, USHER_ADMIN: this.operations, USHER_KEY: this.adminKey } });
+    return execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe', env: { ...process.env, USHER_ADMIN: this.operations } });
   }
 }

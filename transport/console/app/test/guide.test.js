@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import jsQR from 'jsqr';
+import { PNG } from 'pngjs';
+import { Camera } from './support/camera.js';
+import { Person, PHONE } from './support/person.js';
+import { Server } from './support/server.js';
+
+const guide = readFileSync(new URL('../../../../docs/console/first-ticket.md', import.meta.url), 'utf8');
+
+/** Reads a QR code from the screen. @param {import('playwright-core').Locator} picture @returns {Promise<string>} */
+async function readCode(picture) {
+  const { data, width, height } = PNG.sync.read(await picture.screenshot());
+  return /** @type {any} */ (jsQR)(new Uint8ClampedArray(data), width, height).data;
+}
+
+test('the guide leads from an empty server to the first scanned ticket', async (t) => {
+  // The test takes each label from the guide, in its order, so that neither can change alone.
+  const labels = [...guide.matchAll(/\*\*(.+?)\*\*/g)].map(([, label]) => label);
+  const next = () => labels.shift();
+
+  const server = await Server.start(t, { keys: false });
+  const organiser = await Person.arrive(t, server, { role: null });
+  const { page } = organiser;
+  await page.addInitScript(() => (window.print = () => {}));
+  await page.goto(server.usher('console').trim());
+  await organiser.follow(next());
+  const [example] = await Promise.all([page.waitForEvent('download'), organiser.press(next())]);
+  await page.getByLabel(next(), { exact: true }).setInputFiles({ name: 'town-hall.csv', mimeType: 'text/csv', buffer: readFileSync(await example.path()) });
+  await page.locator('canvas').first().waitFor();
+  await organiser.press(next());
+
+  await organiser.follow(next());
+  await organiser.fill({ [next()]: 'Opening night', [next()]: '2030-05-01', [next()]: '19:30', [next()]: 20, [next()]: 15, [next()]: 10 });
+  await organiser.press(next());
+  await organiser.sees(next());
+
+  await organiser.follow(next());
+  await page.locator('.counter-grid input:focus').waitFor();
+  await page.keyboard.type('2');
+  await page.getByRole('button', { name: next() }).click();
+  await organiser.sees('To pay: 40.00 EUR');
+  await organiser.fill({ [next()]: 50 });
+  await page.getByRole('button', { name: next() }).click();
+  await organiser.sees('Sold 2 tickets');
+  await organiser.sees('10.00 EUR');
+  await page.getByRole('button', { name: next() }).click();
+  await page.locator('.print-ticket').first().waitFor({ state: 'attached' });
+  await page.emulateMedia({ media: 'print' });
+  const ticket = await readCode(page.locator('.print-ticket').first());
+  await page.emulateMedia({ media: null });
+
+  await organiser.follow(next());
+  await organiser.follow(next());
+  await organiser.press(next());
+  const [name, door, role] = [next(), next(), next()];
+  await organiser.fill({ [name]: 'Main door', [role]: door });
+  await organiser.press(next());
+  const phone = await Person.arrive(t, server, { role: null, device: PHONE });
+  const camera = await Camera.of(phone);
+  await phone.page.goto(await readCode(page.getByRole('img', { name: /QR code/ })));
+  await phone.page.getByRole('heading', { name: next(), exact: true }).waitFor();
+  await organiser.press('Done');
+
+  await phone.follow('Opening night');
+  await phone.press(next());
+  assert.ok((await camera.scan(ticket)).startsWith(`go: ${next()} |`));
+
+  await organiser.follow(next());
+  await organiser.follow('Opening night');
+  await organiser.follow(next());
+  await organiser.sees('40.00 EUR');
+  await organiser.sees('1 of 2 tickets');
+  assert.deepEqual(labels, []);
+});
