@@ -31,9 +31,9 @@ var internalLayers = map[string]int{
 	"catalog": 2, "checkout": 2, "metrics": 2, "nodes": 2,
 	"orders": 3, "outbox": 3, "routing": 3, "txn": 3,
 	"figures": 4, "records": 4, "vouchers": 4,
-	"billing": 5, "events": 5, "holdings": 5,
-	"payments": 6, "tickets": 6,
-	"changes": 7,
+	"billing": 5, "holdings": 5,
+	"events": 6, "payments": 6, "tickets": 6, "timeline": 6,
+	"changes": 7, "search": 7,
 }
 
 // forbiddenImports are the packages that a deterministic state machine must not import.
