@@ -104,7 +104,7 @@ func (s *sharedServer) send(key, method, target, body string) (text string) {
 
 // listFilters has values for the optional parameters that select a list's items, or its format.
 var listFilters = map[string][]string{
-	"/v1/bookings":     {"holder_id=ada&limit=1", "email=ada@example.org&limit=1", "holder_id=ada&format=ndjson", "email=ada@example.org&format=csv"},
+	"/v1/bookings":     {"holder_id=ada&limit=1", "email=ada@example.org&limit=1", "holder_id=ada&format=ndjson", "email=ada@example.org&format=csv", "q=ada&limit=1", "sort=newest&limit=1"},
 	"/v1/reservations": {"holder_id=ada&limit=1"},
 	"/v1/feed":         {"limit=1", "news=true"},
 	"/v1/events":       {"venue_id=hall&limit=1"}, // the events of others are public
