@@ -1,12 +1,16 @@
 package tickets
 
 import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/sha256"
 	"encoding/binary"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -26,30 +30,63 @@ type Pass struct {
 	at passPosition
 }
 
-// passPosition is the content of a cursor.
+// passPosition is where a pass stands.
 type passPosition struct {
 	Epoch   [16]byte
-	Since   uint64 // the reader has all changes up to this place in the feed; 0: nothing
-	Until   uint64 // the end of the feed on the node that was furthest behind in this pass
+	First   bool   // the reader has nothing, and needs all valid bookings
+	Since   uint64 // else it has all changes up to this place in the feed
+	Until   uint64 // the event's last change when this pass began, or on a node that was further behind
 	Booking uint32 // the last one that this pass has checked; 0: it has not begun
+}
+
+// passCursor is the content of a cursor.
+type passCursor struct {
+	Epoch   [16]byte
+	First   bool
+	Keyed   bool     // the feed had its key already
+	Places  [16]byte // Since and Until, encrypted: the feed also counts the changes of other organizers
+	Booking uint32
+}
+
+func cursorCipher(key shard.FeedKey) cipher.Block {
+	own := sha256.Sum256(append([]byte("door list"), key.Secret[:]...))
+	block, _ := aes.NewCipher(own[:]) // the size is valid
+	return block
 }
 
 // Resume returns the pass that a cursor of [Pass.Cursor] continues, or the first one.
 func Resume(v txn.View, cursor string) (*Pass, error) {
-	p := new(Pass)
+	var c passCursor
 	if cursor != "" {
 		b, ok := publicid.OpenPosition(cursor, "door list", v.ID)
-		if _, err := binary.Decode(b, binary.BigEndian, &p.at); !ok || err != nil {
+		if _, err := binary.Decode(b, binary.BigEndian, &c); !ok || err != nil {
 			return nil, input.ErrCursor
 		}
 	}
-	if epoch := v.Inventory().Epoch(); cursor == "" || p.at.Epoch != epoch {
-		p.Reset, p.at = true, passPosition{Epoch: epoch}
+	key, epoch := v.Seats().FeedKey(), v.Inventory().Epoch()
+	p := &Pass{Reset: cursor == "" || c.Epoch != epoch || c.Keyed == key.IsZero(), at: passPosition{Epoch: epoch, First: true}}
+	if !p.Reset {
+		cursorCipher(key).Decrypt(c.Places[:], c.Places[:])
+		p.at = passPosition{epoch, c.First, binary.BigEndian.Uint64(c.Places[:]), binary.BigEndian.Uint64(c.Places[8:]), c.Booking}
 	}
-	if end := v.Seats().FeedEnd(); p.at.Booking == 0 || end < p.at.Until {
-		p.at.Until = end
+	if p.at.Booking == 0 || v.Seats().FeedEnd() < p.at.Until {
+		p.at.Until = 0
+		for n := range v.Inventory().Bookings() {
+			p.at.Until = max(p.at.Until, lastChange(v, n+1))
+		}
 	}
 	return p, nil
+}
+
+// lastChange returns the place in the feed of a booking's last change. The feed has the changes of a multi-event booking under
+// its first event.
+func lastChange(v txn.View, n uint32) uint64 {
+	b := v.Inventory().Booking(n)
+	if b.Bundle == 0 {
+		return b.Seq
+	}
+	lead := Lead(v, n)
+	return max(b.Seq, v.Seats().Event(lead.Event).Booking(lead.Booking).Seq)
 }
 
 // Changed yields the changed bookings of one page, until the caller has enough.
@@ -66,21 +103,21 @@ func (p *Pass) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 }
 
 func (p *Pass) wants(v txn.View, n uint32) bool {
-	b := v.Inventory().Booking(n)
-	changed := b.Seq > p.at.Since
-	switch {
-	case p.at.Since == 0:
-		changed = b.State == inventory.BookingBooked
-	case !changed && b.Bundle != 0: // the feed has the changes of a multi-event booking under its first event
-		lead := Lead(v, n)
-		changed = v.Seats().Event(lead.Event).Booking(lead.Booking).Seq > p.at.Since
+	changed := lastChange(v, n) > p.at.Since
+	if p.at.First {
+		changed = v.Inventory().Booking(n).State == inventory.BookingBooked
 	}
 	return changed && v.Seats().PaidFor(v.No, n) == 0
 }
 
 // Cursor returns the position of the next page or, once the pass is done, of the next pass.
 func (p *Pass) Cursor(v txn.View) string {
-	b, _ := binary.Append(nil, binary.BigEndian, &p.at) // it fails only for types of no fixed size
+	key := v.Seats().FeedKey()
+	c := passCursor{Epoch: p.at.Epoch, First: p.at.First, Keyed: !key.IsZero(), Booking: p.at.Booking}
+	binary.BigEndian.PutUint64(c.Places[:], p.at.Since)
+	binary.BigEndian.PutUint64(c.Places[8:], p.at.Until)
+	cursorCipher(key).Encrypt(c.Places[:], c.Places[:])
+	b, _ := binary.Append(nil, binary.BigEndian, &c) // it fails only for types of no fixed size
 	return publicid.SealPosition(b, "door list", v.ID)
 }
 
