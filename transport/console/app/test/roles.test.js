@@ -21,10 +21,10 @@ function screens(event_id, booking_id, ticket_id) {
   return [
     { link: 'Events', path: '/events', roles: from('viewer'), call: ['GET', `${event}/blocks`] },
     { link: 'Orders', path: '/orders', roles: from('viewer'), call: ['GET', `/v1/bookings/${booking_id}`] },
-    { link: 'Till', path: '/till', roles: from('box-office'), call: ['GET', '/v1/till/report'] },
+    { link: 'Till', path: '/till', roles: from('box-office'), call: ['POST', '/v1/till/closings', { to: new Date().toISOString(), counts: [] }] },
     { link: 'Reports', path: '/reports', roles: from('viewer'), call: ['GET', '/v1/venues/playhouse/report'] },
     { link: 'Door', path: '/door', roles: SCANNERS, call: ['POST', '/v1/checkins', { ticket: ticket_id }, { 'Idempotency-Key': 'scan' }], refusedAs: [409] },
-    { link: 'Charts', path: '/charts', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse?dry_run=true', PLAYHOUSE] },
+    { link: 'Charts', path: '/charts', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse', PLAYHOUSE] },
     { link: 'Operations', path: '/operations', roles: ['admin'], call: ['GET', '/v1/admin/cluster'] },
     { tab: 'Overview', path: tab, roles: from('viewer'), call: ['GET', `${event}/report`] },
     { tab: 'Map', path: `${tab}/map`, roles: from('viewer'), call: ['GET', `/v1/bookings?event_id=${event_id}&seat_id=A-1`] },
@@ -39,7 +39,7 @@ function screens(event_id, booking_id, ticket_id) {
     { path: '/operations/keys', roles: ['admin'], call: ['GET', '/v1/keys'] },
     { path: '/operations/sessions', roles: ['admin'], call: ['GET', '/v1/sessions'] },
     { path: `/orders/${booking_id}`, button: 'Refund', roles: from('box-office'), call: ['POST', `/v1/bookings/${booking_id}/reissue`, {}] },
-    { path: `${tab}/map`, button: 'Block', roles: from('box-office'), call: ['POST', `${event}/seats`, { seat_ids: ['H-1'], status: 'blocked' }] },
+    { path: `${tab}/map`, button: 'Block', roles: from('box-office'), call: ['POST', `${event}/seats`, { seat_ids: ['H-1'], action: 'block' }] },
     { path: `${tab}/onsale`, button: 'Pause', roles: from('box-office'), call: ['PATCH', `${event}/room`, { new_per_minute: 600 }] },
     { path: tab, button: 'Cancel event…', roles: from('shop'), call: ['POST', `${event}/cancel`, { reason: 'A test', dry_run: true }] },
   ];
