@@ -114,10 +114,14 @@ shop() {
 	.ci/shop/run "$WORK/usher" "$WORK/shop"
 }
 
-# console uses every screen of the console in Chromium. Screenshots go into the directory that CONSOLE_SCREENSHOTS names.
-console() {
+# console uses every screen of the console in Chromium, and runs its benchmark once. Screenshots go into the directory that
+# CONSOLE_SCREENSHOTS names.
+console() { CONSOLE_RUNS=1 console_tests 'test/*.test.js' test/screens.bench.js; }
+
+# console_tests runs browser tests of the console. Its arguments are patterns of files in transport/console/app.
+console_tests() (
 	need_usher
 	need_console
 	cd transport/console/app
-	USHER_PROGRAM=$WORK/usher CONSOLE_SCREENSHOTS=${CONSOLE_SCREENSHOTS:-$WORK/screenshots} node_tests 1800 --test-concurrency=1 test/*.test.js
-}
+	USHER_PROGRAM=$WORK/usher CONSOLE_SCREENSHOTS=${CONSOLE_SCREENSHOTS:-$WORK/screenshots} node_tests 1800 --test-concurrency=1 $*
+)

@@ -70,8 +70,11 @@ docs() {
 # cluster kills the leader of three real nodes under load, and checks that the history is linearizable.
 cluster() { go_test_slow ./proptest/cluster -run '^TestClusterLeaderKilled$'; }
 
-# browser buys seats in Chromium.
-browser() { go_test_slow ./proptest/browser -run '^TestBrowser$'; }
+# browser buys seats in Chromium, and follows the console's guide.
+browser() {
+	go_test_slow ./proptest/browser -run '^TestBrowser$'
+	console_tests test/guide.test.js
+}
 
 # disaster deletes the disks of a cluster under load, and restores it from SeaweedFS. It checks a deadline of two seconds, so it
 # runs alone.
