@@ -37,6 +37,21 @@ const (
 	BookingStatusCancelled BookingStatus = "cancelled"
 )
 
+// Defines values for CallerPermissions.
+const (
+	CallerPermissionsAsk      CallerPermissions = "ask"
+	CallerPermissionsBuy      CallerPermissions = "buy"
+	CallerPermissionsCheckIn  CallerPermissions = "check-in"
+	CallerPermissionsGovern   CallerPermissions = "govern"
+	CallerPermissionsMake     CallerPermissions = "make"
+	CallerPermissionsRead     CallerPermissions = "read"
+	CallerPermissionsReadDoor CallerPermissions = "read-door"
+	CallerPermissionsReadOwn  CallerPermissions = "read-own"
+	CallerPermissionsRelay    CallerPermissions = "relay"
+	CallerPermissionsRun      CallerPermissions = "run"
+	CallerPermissionsSee      CallerPermissions = "see"
+)
+
 // Defines values for CallerRole.
 const (
 	CallerRoleAdmin     CallerRole = "admin"
@@ -46,6 +61,14 @@ const (
 	CallerRoleGateway   CallerRole = "gateway"
 	CallerRoleShop      CallerRole = "shop"
 	CallerRoleViewer    CallerRole = "viewer"
+)
+
+// Defines values for CertificateState.
+const (
+	CertificateStateEndsNow  CertificateState = "ends_now"
+	CertificateStateEndsSoon CertificateState = "ends_soon"
+	CertificateStateExpired  CertificateState = "expired"
+	CertificateStateGood     CertificateState = "good"
 )
 
 // Defines values for ChartDrawingIcon.
@@ -135,6 +158,12 @@ const (
 	ConsistencyLeader       Consistency = "leader"
 	ConsistencyLinearizable Consistency = "linearizable"
 	ConsistencyStale        Consistency = "stale"
+)
+
+// Defines values for CounterPaymentMethods.
+const (
+	CounterPaymentMethodsCard CounterPaymentMethods = "card"
+	CounterPaymentMethodsCash CounterPaymentMethods = "cash"
 )
 
 // Defines values for DeletionItemType.
@@ -254,6 +283,21 @@ const (
 	EventSpecStrategySkipLocked EventSpecStrategy = "skip_locked"
 )
 
+// Defines values for FailedRefundState.
+const (
+	FailedRefundStateBooked      FailedRefundState = "booked"
+	FailedRefundStateCaptured    FailedRefundState = "captured"
+	FailedRefundStateDeclined    FailedRefundState = "declined"
+	FailedRefundStateFailed      FailedRefundState = "failed"
+	FailedRefundStateLapsed      FailedRefundState = "lapsed"
+	FailedRefundStatePaying      FailedRefundState = "paying"
+	FailedRefundStateRefunded    FailedRefundState = "refunded"
+	FailedRefundStateRefunding   FailedRefundState = "refunding"
+	FailedRefundStateUncollected FailedRefundState = "uncollected"
+	FailedRefundStateUnwinding   FailedRefundState = "unwinding"
+	FailedRefundStateVoided      FailedRefundState = "voided"
+)
+
 // Defines values for FeePer.
 const (
 	FeePerBooking FeePer = "booking"
@@ -270,6 +314,36 @@ const (
 // Defines values for FenceValid.
 const (
 	FenceValidTrue FenceValid = true
+)
+
+// Defines values for FindingState.
+const (
+	FindingStateDone    FindingState = "done"
+	FindingStateOpen    FindingState = "open"
+	FindingStateUnknown FindingState = "unknown"
+)
+
+// Defines values for HistoryItemType.
+const (
+	HistoryItemTypeBooked           HistoryItemType = "booked"
+	HistoryItemTypeCancelled        HistoryItemType = "cancelled"
+	HistoryItemTypeChanged          HistoryItemType = "changed"
+	HistoryItemTypeCheckedIn        HistoryItemType = "checked_in"
+	HistoryItemTypeCheckedOut       HistoryItemType = "checked_out"
+	HistoryItemTypeDisputeLost      HistoryItemType = "dispute_lost"
+	HistoryItemTypeDisputeWon       HistoryItemType = "dispute_won"
+	HistoryItemTypeDisputed         HistoryItemType = "disputed"
+	HistoryItemTypeEventCancelled   HistoryItemType = "event_cancelled"
+	HistoryItemTypeImported         HistoryItemType = "imported"
+	HistoryItemTypeListed           HistoryItemType = "listed"
+	HistoryItemTypeMoved            HistoryItemType = "moved"
+	HistoryItemTypePaidOut          HistoryItemType = "paid_out"
+	HistoryItemTypeReissued         HistoryItemType = "reissued"
+	HistoryItemTypeResold           HistoryItemType = "resold"
+	HistoryItemTypeReturned         HistoryItemType = "returned"
+	HistoryItemTypeScannedTwice     HistoryItemType = "scanned_twice"
+	HistoryItemTypeTicketsCancelled HistoryItemType = "tickets_cancelled"
+	HistoryItemTypeWithdrawn        HistoryItemType = "withdrawn"
 )
 
 // Defines values for HoldMode.
@@ -346,6 +420,12 @@ const (
 	KeyStatusRevoked KeyStatus = "revoked"
 )
 
+// Defines values for LedgerEntryPaidOutWith.
+const (
+	LedgerEntryPaidOutWithCard LedgerEntryPaidOutWith = "card"
+	LedgerEntryPaidOutWithCash LedgerEntryPaidOutWith = "cash"
+)
+
 // Defines values for LedgerEntryReason.
 const (
 	LedgerEntryReasonCancellation LedgerEntryReason = "cancellation"
@@ -386,6 +466,51 @@ const (
 	NewKeyStatusActive NewKeyStatus = "active"
 )
 
+// Defines values for NodeViewState.
+const (
+	NodeViewStateActive   NodeViewState = "active"
+	NodeViewStateDraining NodeViewState = "draining"
+	NodeViewStateRemoved  NodeViewState = "removed"
+)
+
+// Defines values for OpenPaymentState.
+const (
+	OpenPaymentStateBooked      OpenPaymentState = "booked"
+	OpenPaymentStateCaptured    OpenPaymentState = "captured"
+	OpenPaymentStateDeclined    OpenPaymentState = "declined"
+	OpenPaymentStateFailed      OpenPaymentState = "failed"
+	OpenPaymentStateLapsed      OpenPaymentState = "lapsed"
+	OpenPaymentStatePaying      OpenPaymentState = "paying"
+	OpenPaymentStateRefunded    OpenPaymentState = "refunded"
+	OpenPaymentStateRefunding   OpenPaymentState = "refunding"
+	OpenPaymentStateUncollected OpenPaymentState = "uncollected"
+	OpenPaymentStateUnwinding   OpenPaymentState = "unwinding"
+	OpenPaymentStateVoided      OpenPaymentState = "voided"
+)
+
+// Defines values for OpenPaymentWants.
+const (
+	OpenPaymentWantsAuthorize OpenPaymentWants = "authorize"
+	OpenPaymentWantsCapture   OpenPaymentWants = "capture"
+	OpenPaymentWantsRefund    OpenPaymentWants = "refund"
+	OpenPaymentWantsVoid      OpenPaymentWants = "void"
+)
+
+// Defines values for PaymentState.
+const (
+	PaymentStateBooked      PaymentState = "booked"
+	PaymentStateCaptured    PaymentState = "captured"
+	PaymentStateDeclined    PaymentState = "declined"
+	PaymentStateFailed      PaymentState = "failed"
+	PaymentStateLapsed      PaymentState = "lapsed"
+	PaymentStatePaying      PaymentState = "paying"
+	PaymentStateRefunded    PaymentState = "refunded"
+	PaymentStateRefunding   PaymentState = "refunding"
+	PaymentStateUncollected PaymentState = "uncollected"
+	PaymentStateUnwinding   PaymentState = "unwinding"
+	PaymentStateVoided      PaymentState = "voided"
+)
+
 // Defines values for PaymentRequestOutcome.
 const (
 	PaymentRequestOutcomeCaptureFail PaymentRequestOutcome = "capture_fail"
@@ -395,6 +520,12 @@ const (
 	PaymentRequestOutcomePending     PaymentRequestOutcome = "pending"
 	PaymentRequestOutcomeTimeout     PaymentRequestOutcome = "timeout"
 	PaymentRequestOutcomeTwice       PaymentRequestOutcome = "twice"
+)
+
+// Defines values for PayoutRequestWith.
+const (
+	PayoutRequestWithCard PayoutRequestWith = "card"
+	PayoutRequestWithCash PayoutRequestWith = "cash"
 )
 
 // Defines values for PlacePhase.
@@ -502,6 +633,57 @@ const (
 	SeatStatusHeld      SeatStatus = "held"
 )
 
+// Defines values for SessionMethod.
+const (
+	SessionMethodKey  SessionMethod = "key"
+	SessionMethodLink SessionMethod = "link"
+	SessionMethodOidc SessionMethod = "oidc"
+)
+
+// Defines values for SessionRole.
+const (
+	SessionRoleAdmin     SessionRole = "admin"
+	SessionRoleBoxOffice SessionRole = "box-office"
+	SessionRoleDoor      SessionRole = "door"
+	SessionRoleShop      SessionRole = "shop"
+	SessionRoleViewer    SessionRole = "viewer"
+)
+
+// Defines values for SessionStatus.
+const (
+	SessionStatusActive SessionStatus = "active"
+	SessionStatusUnused SessionStatus = "unused"
+)
+
+// Defines values for SignInLinkMethod.
+const (
+	SignInLinkMethodKey  SignInLinkMethod = "key"
+	SignInLinkMethodLink SignInLinkMethod = "link"
+	SignInLinkMethodOidc SignInLinkMethod = "oidc"
+)
+
+// Defines values for SignInLinkRole.
+const (
+	SignInLinkRoleAdmin     SignInLinkRole = "admin"
+	SignInLinkRoleBoxOffice SignInLinkRole = "box-office"
+	SignInLinkRoleDoor      SignInLinkRole = "door"
+	SignInLinkRoleShop      SignInLinkRole = "shop"
+	SignInLinkRoleViewer    SignInLinkRole = "viewer"
+)
+
+// Defines values for SignInLinkStatus.
+const (
+	SignInLinkStatusActive SignInLinkStatus = "active"
+	SignInLinkStatusUnused SignInLinkStatus = "unused"
+)
+
+// Defines values for SignInOptionsKeyless.
+const (
+	SignInOptionsKeylessEverything SignInOptionsKeyless = "everything"
+	SignInOptionsKeylessNothing    SignInOptionsKeyless = "nothing"
+	SignInOptionsKeylessPublic     SignInOptionsKeyless = "public"
+)
+
 // Defines values for TicketKeyAlg.
 const (
 	TicketKeyAlgEdDSA TicketKeyAlg = "EdDSA"
@@ -520,6 +702,25 @@ const (
 // Defines values for TicketKeyUse.
 const (
 	TicketKeyUseSig TicketKeyUse = "sig"
+)
+
+// Defines values for TillBalanceMethod.
+const (
+	TillBalanceMethodCard TillBalanceMethod = "card"
+	TillBalanceMethodCash TillBalanceMethod = "cash"
+)
+
+// Defines values for TillCountMethod.
+const (
+	TillCountMethodCard TillCountMethod = "card"
+	TillCountMethodCash TillCountMethod = "cash"
+)
+
+// Defines values for TillEntryType.
+const (
+	TillEntryTypeMove   TillEntryType = "move"
+	TillEntryTypePayout TillEntryType = "payout"
+	TillEntryTypeSale   TillEntryType = "sale"
 )
 
 // Defines values for VerifiedAdmissionValid.
@@ -553,6 +754,11 @@ const (
 	WaitlistEntryPricingVoucherApplied  WaitlistEntryPricingVoucher = "applied"
 	WaitlistEntryPricingVoucherPending  WaitlistEntryPricingVoucher = "pending"
 	WaitlistEntryPricingVoucherRejected WaitlistEntryPricingVoucher = "rejected"
+)
+
+// Defines values for BookingsParamsSort.
+const (
+	BookingsParamsSortNewest BookingsParamsSort = "newest"
 )
 
 // Defines values for BookingsParamsStatus.
@@ -592,6 +798,27 @@ const (
 	EventsParamsStatusOpen      EventsParamsStatus = "open"
 )
 
+// Defines values for AttendanceParamsBy.
+const (
+	AttendanceParamsByCategory   AttendanceParamsBy = "category"
+	AttendanceParamsByDoor       AttendanceParamsBy = "door"
+	AttendanceParamsBySection    AttendanceParamsBy = "section"
+	AttendanceParamsByTicketType AttendanceParamsBy = "ticket_type"
+	AttendanceParamsByTime       AttendanceParamsBy = "time"
+)
+
+// Defines values for EventReportParamsBy.
+const (
+	EventReportParamsByCategory      EventReportParamsBy = "category"
+	EventReportParamsByChannel       EventReportParamsBy = "channel"
+	EventReportParamsByDay           EventReportParamsBy = "day"
+	EventReportParamsByPaymentMethod EventReportParamsBy = "payment_method"
+	EventReportParamsBySection       EventReportParamsBy = "section"
+	EventReportParamsBySeller        EventReportParamsBy = "seller"
+	EventReportParamsByTicketType    EventReportParamsBy = "ticket_type"
+	EventReportParamsByVoucher       EventReportParamsBy = "voucher"
+)
+
 // Defines values for SeatListParamsVersions.
 const (
 	SeatListParamsVersionsN1 SeatListParamsVersions = 1
@@ -601,6 +828,19 @@ const (
 const (
 	TicketCodeParamsFormatPng TicketCodeParamsFormat = "png"
 	TicketCodeParamsFormatSvg TicketCodeParamsFormat = "svg"
+)
+
+// Defines values for VenueReportParamsBy.
+const (
+	VenueReportParamsByCategory      VenueReportParamsBy = "category"
+	VenueReportParamsByChannel       VenueReportParamsBy = "channel"
+	VenueReportParamsByDay           VenueReportParamsBy = "day"
+	VenueReportParamsByEvent         VenueReportParamsBy = "event"
+	VenueReportParamsByPaymentMethod VenueReportParamsBy = "payment_method"
+	VenueReportParamsBySection       VenueReportParamsBy = "section"
+	VenueReportParamsBySeller        VenueReportParamsBy = "seller"
+	VenueReportParamsByTicketType    VenueReportParamsBy = "ticket_type"
+	VenueReportParamsByVoucher       VenueReportParamsBy = "voucher"
 )
 
 // AddVouchersResult defines model for AddVouchersResult.
@@ -633,7 +873,10 @@ type Answer struct {
 
 // Area defines model for Area.
 type Area struct {
-	AreaID   string `json:"area_id"`
+	AreaID string `json:"area_id"`
+
+	// Blocked Places that are blocked, or free for a channel only. Absent if there are none.
+	Blocked  *int64 `json:"blocked,omitempty"`
 	Booked   int64  `json:"booked"`
 	Capacity int64  `json:"capacity"`
 	Category string `json:"category"`
@@ -661,6 +904,44 @@ type AreaRequest struct {
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
+// Attendance defines model for Attendance.
+type Attendance struct {
+	// By As in the request.
+	By    string           `json:"by,omitzero"`
+	Items []AttendanceItem `json:"items"`
+	Total AttendanceTotal  `json:"total"`
+}
+
+// AttendanceItem defines model for AttendanceItem.
+type AttendanceItem struct {
+	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	Capacity *int64 `json:"capacity,omitempty"`
+
+	// CheckedIn How many of them are checked in.
+	CheckedIn int64 `json:"checked_in"`
+
+	// Key As in a report. With `by=time`, the start of the five minutes in the event's time zone, such as `2030-05-01T18:40:00+02:00`.
+	Key string `json:"key"`
+
+	// Name As in a report.
+	Name string `json:"name"`
+
+	// Tickets Tickets that are valid now. A cancelled event has none.
+	Tickets int64 `json:"tickets"`
+}
+
+// AttendanceTotal defines model for AttendanceTotal.
+type AttendanceTotal struct {
+	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	Capacity *int64 `json:"capacity,omitempty"`
+
+	// CheckedIn How many of them are checked in.
+	CheckedIn int64 `json:"checked_in"`
+
+	// Tickets Tickets that are valid now. A cancelled event has none.
+	Tickets int64 `json:"tickets"`
+}
+
 // AuditPage defines model for AuditPage.
 type AuditPage struct {
 	Items []AuditPageItems `json:"items"`
@@ -681,22 +962,53 @@ type AuditPageItems struct {
 	// HolderID The holder that the request named.
 	HolderID string `json:"holder_id,omitzero"`
 
-	// KeyID Absent for a request without a key.
+	// KeyID The key, or the one from which the session was made. Absent if there is none.
 	KeyID string `json:"key_id,omitzero"`
 
 	// Made The URL of the created resource.
 	Made string `json:"made,omitzero"`
 
-	// Name The key's name.
+	// Name The name of the key, or of the session's person.
 	Name   string `json:"name,omitzero"`
 	Number int64  `json:"number"`
 
-	// Privilege Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override` or `check_in`.
+	// Privilege Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override`, `check_in` or `sign_in`.
 	Privilege string `json:"privilege,omitzero"`
 	Reason    string `json:"reason,omitzero"`
 
+	// SessionID The session in which the request was made.
+	SessionID string `json:"session_id,omitzero"`
+
 	// Status The response status, or 499 if the caller left before the change was attempted. Absent while the request is in flight, or if its node stopped before responding.
 	Status *int `json:"status,omitempty"`
+}
+
+// BackupStatus defines model for BackupStatus.
+type BackupStatus struct {
+	// Conflict The store belongs to another cluster.
+	Conflict bool `json:"conflict"`
+
+	// Enabled The responding node has `--backup-to`.
+	Enabled bool `json:"enabled"`
+
+	// Error What is failing now.
+	Error string `json:"error,omitzero"`
+
+	// LagSeconds The age of the oldest change that a restore would lack, or 0.
+	LagSeconds   float64   `json:"lag_seconds"`
+	LastSnapshot time.Time `json:"last_snapshot,omitzero"`
+
+	// Newest The last moment that can be restored.
+	Newest time.Time `json:"newest,omitzero"`
+
+	// Oldest The first moment that can be restored.
+	Oldest time.Time `json:"oldest,omitzero"`
+
+	// Restorable The store is known to have a complete backup.
+	Restorable bool `json:"restorable"`
+
+	// Shipper The node that writes to the store. Absent while there is none.
+	Shipper string `json:"shipper,omitzero"`
 }
 
 // Batch defines model for Batch.
@@ -708,6 +1020,11 @@ type Batch struct {
 type BatchAnswer struct {
 	// Answers In the order of the calls.
 	Answers []Answer `json:"answers"`
+}
+
+// BeginSignInResult defines model for BeginSignInResult.
+type BeginSignInResult struct {
+	URL string `json:"url"`
 }
 
 // BestRequest defines model for BestRequest.
@@ -756,11 +1073,24 @@ type BlockList struct {
 	Version int64            `json:"version"`
 }
 
+// BlockListItems_Areas defines model for BlockList.Items.Areas.
+type BlockListItems_Areas struct {
+	AreaID   string `json:"area_id"`
+	Quantity int64  `json:"quantity"`
+
+	// Taken How many of these places the channel's buyers hold or have booked.
+	Taken int64 `json:"taken"`
+}
+
 // BlockListItems defines model for BlockList.Items.
 type BlockListItems struct {
-	Channel string   `json:"channel,omitzero"`
-	Reason  string   `json:"reason,omitzero"`
-	SeatIDs []string `json:"seat_ids"`
+	Areas   []BlockListItems_Areas `json:"areas,omitzero"`
+	Channel string                 `json:"channel,omitzero"`
+	Reason  string                 `json:"reason,omitzero"`
+	SeatIDs []string               `json:"seat_ids"`
+
+	// Until When they go on general sale, with the offset of the event's time zone.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // BlockRequest defines model for BlockRequest.
@@ -768,19 +1098,33 @@ type BlockRequest struct {
 	// Action `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
 	Action BlockRequestAction `json:"action"`
 
+	// Areas `block` and `allot` take these places from general sale. `unblock` returns up to so many: those of `channel`, or without it blocked ones, and first those with this `reason` and `until`.
+	Areas []BlockRequestAreas `json:"areas,omitzero"`
+
 	// Channel With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels.
 	Channel string `json:"channel,omitzero"`
 
-	// ChannelKey With `allot`: the key that buyers must send, in printable ASCII. A new key for an existing channel replaces the old one. The log stores only its hash.
+	// ChannelKey With `allot`: the key that buyers must send, in printable ASCII. It is required for a new channel, and replaces the key of an existing one. The log stores only its hash.
 	ChannelKey string `json:"channel_key,omitzero"`
 
 	// Reason A note for operators, at most 255 bytes.
-	Reason  string   `json:"reason,omitzero"`
-	SeatIDs []string `json:"seat_ids"`
+	Reason string `json:"reason,omitzero"`
+
+	// SeatIDs Required unless there are `areas`.
+	SeatIDs []string `json:"seat_ids,omitzero"`
+
+	// Until When the block or allotment ends: a future time with an offset, or without one in the event's time zone. By default it does not end.
+	Until string `json:"until,omitzero"`
 }
 
 // BlockRequestAction `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
 type BlockRequestAction string
+
+// BlockRequestAreas defines model for BlockRequest.Areas.
+type BlockRequestAreas struct {
+	AreaID   string `json:"area_id"`
+	Quantity int64  `json:"quantity"`
+}
 
 // BlockResult defines model for BlockResult.
 type BlockResult struct {
@@ -886,6 +1230,9 @@ type Booking struct {
 	// Refunded What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0.
 	Refunded *Money `json:"refunded,omitempty"`
 
+	// Revision For conditional changes. Only when a single booking is read.
+	Revision string `json:"revision,omitzero"`
+
 	// SeatIDs Excludes cancelled seats. A fully cancelled booking lists the last seats it had.
 	SeatIDs []string `json:"seat_ids"`
 
@@ -914,6 +1261,20 @@ type BookingPaymentStatus string
 
 // BookingStatus defines model for Booking.Status.
 type BookingStatus string
+
+// BookingHistory defines model for BookingHistory.
+type BookingHistory struct {
+	BookingID string `json:"booking_id"`
+
+	// Ended The places of the tickets that were cancelled or resold, or are for resale.
+	Ended []HistoryPlace `json:"ended"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// Items Oldest first.
+	Items []HistoryItem `json:"items"`
+}
 
 // BookingPage defines model for BookingPage.
 type BookingPage struct {
@@ -947,30 +1308,42 @@ type Call struct {
 type Caller struct {
 	Events []string `json:"events,omitzero"`
 
-	// ExpiresAt When the key or token expires.
+	// ExpiresAt When the key, token or session expires.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 
 	// HolderID The only holder that the caller may act for.
 	HolderID string `json:"holder_id,omitzero"`
 	KeyID    string `json:"key_id,omitzero"`
 
-	// Name The key's name.
+	// Name The name of the key, or of the session's person.
 	Name string `json:"name,omitzero"`
+
+	// Permissions What the caller may do, at least for some venues. Each operation names the one that it needs in `x-right`.
+	Permissions []CallerPermissions `json:"permissions"`
 
 	// Role Absent for callers without a key.
 	Role CallerRole `json:"role,omitzero"`
-	Tier string     `json:"tier,omitzero"`
+
+	// SessionID The caller's session.
+	SessionID string `json:"session_id,omitzero"`
+	Tier      string `json:"tier,omitzero"`
 
 	// Trusted The caller has full access without a key.
 	Trusted bool     `json:"trusted"`
 	Venues  []string `json:"venues,omitzero"`
 }
 
+// CallerPermissions defines model for Caller.Permissions.
+type CallerPermissions string
+
 // CallerRole Absent for callers without a key.
 type CallerRole string
 
 // CancelEventRequest defines model for CancelEventRequest.
 type CancelEventRequest struct {
+	// DryRun Only previews the cancellation. `reason` is then ignored.
+	DryRun bool `json:"dry_run,omitzero"`
+
 	// Reason A human-readable reason, visible to anyone who can read the event.
 	Reason string `json:"reason"`
 
@@ -986,6 +1359,9 @@ type CancelRequest struct {
 	// HolderID An alternative to the query parameter.
 	HolderID string `json:"holder_id,omitzero"`
 
+	// IfRevision For a cancellation: the `revision` that the booking must have.
+	IfRevision string `json:"if_revision,omitzero"`
+
 	// Keep For a cancellation: how much of the refund to keep, such as a cancellation fee.
 	Keep *Money `json:"keep,omitempty"`
 
@@ -1000,6 +1376,66 @@ type CancelRequest struct {
 
 	// TicketIDs More tickets to select.
 	TicketIDs []string `json:"ticket_ids,omitzero"`
+}
+
+// CancellationPreview What cancelling an event would do now. Sales and refunds that follow the preview change it.
+type CancellationPreview struct {
+	// Bookings How many would be cancelled, including free ones.
+	Bookings int64 `json:"bookings"`
+
+	// MultiEventBookings How many of them would lose their tickets for other events too. The refunds include those tickets.
+	MultiEventBookings int64 `json:"multi_event_bookings"`
+
+	// Refunds One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one.
+	Refunds []CancellationPreviewRefunds `json:"refunds"`
+
+	// Tickets Their tickets for this event.
+	Tickets int64 `json:"tickets"`
+}
+
+// CancellationPreviewRefunds defines model for CancellationPreview.Refunds.
+type CancellationPreviewRefunds struct {
+	// Amount The sum of the next two.
+	Amount int64 `json:"amount"`
+
+	// Bookings How many would get a refund.
+	Bookings int64 `json:"bookings"`
+
+	// ByProvider What payment providers would refund, or release if they have not captured it yet.
+	ByProvider int64 `json:"by_provider"`
+
+	// ByStaff What the shop, the box office or an earlier system has collected, and would have to pay out.
+	ByStaff  int64  `json:"by_staff"`
+	Currency string `json:"currency"`
+}
+
+// Certificate The certificate that the node presents to its peers.
+type Certificate struct {
+	// CaNotAfter When the issuing CA expires.
+	CaNotAfter time.Time `json:"ca_not_after"`
+
+	// NotAfter When it expires.
+	NotAfter time.Time `json:"not_after"`
+
+	// State `ends_soon` means that it expires within 14 days, and `ends_now` within 2 days.
+	State CertificateState `json:"state"`
+}
+
+// CertificateState `ends_soon` means that it expires within 14 days, and `ends_now` within 2 days.
+type CertificateState string
+
+// ChangePreview What a change would add to a booking's ledger. Amounts are in minor units of `currency`.
+type ChangePreview struct {
+	// Currency Absent if nothing has a price.
+	Currency string `json:"currency,omitzero"`
+
+	// Due What the buyer would have to pay.
+	Due int64 `json:"due"`
+
+	// Fees For a cancellation: the part of `refund` and `kept` that was paid as fees. Fees per booking count if the booking would end.
+	Fees   int64 `json:"fees"`
+	Kept   int64 `json:"kept"`
+	Refund int64 `json:"refund"`
 }
 
 // ChangeVenueWebhookRequest defines model for ChangeVenueWebhookRequest.
@@ -1216,6 +1652,9 @@ type ChartMove struct {
 	// ChartID The new chart. The currently stored version is used.
 	ChartID string `json:"chart_id"`
 
+	// DryRun Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.
+	DryRun bool `json:"dry_run,omitzero"`
+
 	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
 	IfVersion int64 `json:"if_version,omitzero"`
 
@@ -1226,11 +1665,34 @@ type ChartMove struct {
 	Renamed map[string]string `json:"renamed,omitzero"`
 }
 
+// ChartMovePreview What a move to another chart would do. A renamed seat is neither added nor removed.
+type ChartMovePreview struct {
+	AddedSeats   int64 `json:"added_seats"`
+	RemovedSeats int64 `json:"removed_seats"`
+
+	// Seats Of the new chart.
+	Seats int64 `json:"seats"`
+
+	// Standing Places in its areas.
+	Standing int64 `json:"standing"`
+}
+
+// ChartPage defines model for ChartPage.
+type ChartPage struct {
+	Items []ListedChart `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
 // ChartReport A summary of an imported chart.
 type ChartReport struct {
-	Areas      int64  `json:"areas"`
-	Categories int64  `json:"categories"`
-	ChartID    string `json:"chart_id"`
+	Areas      int64 `json:"areas"`
+	Categories int64 `json:"categories"`
+
+	// Chart With `with_chart`: the chart in Usher's format, with its layout.
+	Chart   *Chart `json:"chart,omitempty"`
+	ChartID string `json:"chart_id"`
 
 	// Contents Its lists are in chart order, with at most 5,000 entries each.
 	Contents ChartContents `json:"contents"`
@@ -1347,12 +1809,14 @@ type Check struct {
 // CheckKind Proof of work in the browser, or a third-party verification widget.
 type CheckKind string
 
-// Checkin The check-in of a ticket.
+// Checkin An entry or an exit of a ticket.
 type Checkin struct {
 	// AreaID Set for a place in a standing area.
-	AreaID      string    `json:"area_id,omitzero"`
-	BookingID   string    `json:"booking_id"`
-	Category    string    `json:"category,omitzero"`
+	AreaID    string `json:"area_id,omitzero"`
+	BookingID string `json:"booking_id"`
+	Category  string `json:"category,omitzero"`
+
+	// CheckedInAt The time of this scan.
 	CheckedInAt time.Time `json:"checked_in_at"`
 	CheckinID   string    `json:"checkin_id"`
 	Door        string    `json:"door,omitzero"`
@@ -1360,10 +1824,19 @@ type Checkin struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
 
+	// Exit The holder has left.
+	Exit bool `json:"exit,omitzero"`
+
 	// Name The attendee's name, from the booking's `names`.
-	Name   string `json:"name,omitzero"`
-	Number string `json:"number,omitzero"`
-	Row    string `json:"row,omitzero"`
+	Name string `json:"name,omitzero"`
+
+	// NotInside With `exit`: as far as the server knows, the ticket was not inside.
+	NotInside bool   `json:"not_inside,omitzero"`
+	Number    string `json:"number,omitzero"`
+
+	// Reentry The ticket had come in before.
+	Reentry bool   `json:"reentry,omitzero"`
+	Row     string `json:"row,omitzero"`
 
 	// ScannerFault What staff should correct, if the ticket was typed with the wrong keyboard layout or Caps Lock. Only in the response to the check-in.
 	ScannerFault string `json:"scanner_fault,omitzero"`
@@ -1382,12 +1855,15 @@ type Checkin struct {
 
 // CheckinCounts defines model for CheckinCounts.
 type CheckinCounts struct {
-	// CheckedIn The number of check-ins, including tickets that were later cancelled.
+	// CheckedIn The number of tickets that have come in, including those that have left or were later cancelled.
 	CheckedIn int                  `json:"checked_in"`
 	Doors     []CheckinCountsDoors `json:"doors"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id"`
+
+	// Inside How many of these have not left. Earlier releases omit it.
+	Inside *int `json:"inside,omitempty"`
 
 	// Tickets The number of currently valid tickets.
 	Tickets int `json:"tickets"`
@@ -1395,6 +1871,7 @@ type CheckinCounts struct {
 
 // CheckinCountsDoors defines model for CheckinCounts.Doors.
 type CheckinCountsDoors struct {
+	// CheckedIn The number of tickets that first came in at this door.
 	CheckedIn int `json:"checked_in"`
 
 	// Door Empty for check-ins that did not name a door.
@@ -1408,6 +1885,9 @@ type CheckinRequest struct {
 
 	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted.
 	EventID string `json:"event_id,omitzero"`
+
+	// Exit The holder leaves.
+	Exit bool `json:"exit,omitzero"`
 
 	// ScannedAt The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.
 	ScannedAt string `json:"scanned_at,omitzero"`
@@ -1440,6 +1920,33 @@ type CheckoutSettingsName string
 // CheckoutSettingsTicketNames A name for each ticket, stored in `names`.
 type CheckoutSettingsTicketNames string
 
+// Checkup defines model for Checkup.
+type Checkup struct {
+	// Findings Sorted by status (open and required, other open, unknown, done), then by importance.
+	Findings []Finding `json:"findings"`
+
+	// Fit `false` while any finding is both `open` and `required`.
+	Fit bool `json:"fit"`
+}
+
+// ClusterView defines model for ClusterView.
+type ClusterView struct {
+	// Cluster The cluster id. All zeros for a standalone node.
+	Cluster string      `json:"cluster"`
+	Groups  []GroupView `json:"groups"`
+	Nodes   []NodeView  `json:"nodes"`
+
+	// Problem Why the response is incomplete.
+	Problem string `json:"problem,omitzero"`
+
+	// SeenBy The node that served this response.
+	SeenBy string `json:"seen_by"`
+
+	// Version The cluster version, which determines the available features.
+	Version        int64 `json:"version"`
+	VotersPerGroup int64 `json:"voters_per_group"`
+}
+
 // CodedVoucher A voucher with its code.
 type CodedVoucher struct {
 	Amount *Money `json:"amount,omitempty"`
@@ -1459,6 +1966,14 @@ type CodedVoucher struct {
 
 // Consistency defines model for Consistency.
 type Consistency string
+
+// Counter defines model for Counter.
+type Counter struct {
+	PaymentMethods []CounterPaymentMethods `json:"payment_methods"`
+}
+
+// CounterPaymentMethods defines model for Counter.PaymentMethods.
+type CounterPaymentMethods string
 
 // CreateVenueWebhookRequest defines model for CreateVenueWebhookRequest.
 type CreateVenueWebhookRequest struct {
@@ -1594,6 +2109,78 @@ type DisputeRequest struct {
 // DisputeRequestStatus defines model for DisputeRequest.Status.
 type DisputeRequestStatus string
 
+// DoorBooking What door staff may know of a booking.
+type DoorBooking struct {
+	// BookingCode The booking's short code.
+	BookingCode string `json:"booking_code,omitzero"`
+	BookingID   string `json:"booking_id"`
+	BuyerName   string `json:"buyer_name,omitzero"`
+
+	// Tickets The valid tickets.
+	Tickets []DoorTicket `json:"tickets"`
+}
+
+// DoorList defines model for DoorList.
+type DoorList struct {
+	// AreaNames With `reset`: the names of standing areas, by `area_id`.
+	AreaNames map[string]string `json:"area_names,omitzero"`
+
+	// Cancelled The event is cancelled, so no ticket admits.
+	Cancelled bool          `json:"cancelled,omitzero"`
+	Items     []DoorBooking `json:"items"`
+
+	// More The next page is there already.
+	More bool `json:"more,omitzero"`
+
+	// Next Pass this as `after` to get the next page or, after the last one, later changes. Absent with `name`.
+	Next string `json:"next,omitzero"`
+
+	// Reset The list begins again, so empty the copy first. Set on the first page, and after a change of the chart or a restore.
+	Reset bool `json:"reset,omitzero"`
+
+	// SectionNames With `reset`: the display names of sections, by `section`. An unnamed section has an empty one.
+	SectionNames map[string]string `json:"section_names,omitzero"`
+
+	// SoldAfter On the last page. The ids of tickets that are sold later sort after it, and all others before it.
+	SoldAfter string `json:"sold_after,omitzero"`
+}
+
+// DoorTicket A valid ticket with its newest scan.
+type DoorTicket struct {
+	// AreaID Set for a place in a standing area.
+	AreaID   string `json:"area_id,omitzero"`
+	Category string `json:"category,omitzero"`
+
+	// CheckedInAt The time of the first entry.
+	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// LastScan The newest entry or exit.
+	LastScan *DoorTicketLastScan `json:"last_scan,omitempty"`
+
+	// Name The attendee's name, from the booking's `names`.
+	Name   string `json:"name,omitzero"`
+	Number string `json:"number,omitzero"`
+	Row    string `json:"row,omitzero"`
+
+	// SeatID Set for a seat.
+	SeatID   string `json:"seat_id,omitzero"`
+	Section  string `json:"section,omitzero"`
+	TicketID string `json:"ticket_id"`
+
+	// TicketType For example, `child`. Absent if the ticket has no type.
+	TicketType string `json:"ticket_type,omitzero"`
+}
+
+// DoorTicketLastScan The newest entry or exit.
+type DoorTicketLastScan struct {
+	At   time.Time `json:"at"`
+	Door string    `json:"door,omitzero"`
+	Exit bool      `json:"exit,omitzero"`
+}
+
 // Draw defines model for Draw.
 type Draw struct {
 	// At When the draw began.
@@ -1618,6 +2205,18 @@ type Draw struct {
 // DropDeadLettersResult defines model for DropDeadLettersResult.
 type DropDeadLettersResult struct {
 	Messages int `json:"messages"`
+}
+
+// EndPaymentRequest defines model for EndPaymentRequest.
+type EndPaymentRequest struct {
+	// By Who is resolving the payment.
+	By string `json:"by"`
+
+	// CheckoutID As shown in the list.
+	CheckoutID string `json:"checkout_id"`
+
+	// Reason What happened to the money, for auditors.
+	Reason string `json:"reason"`
 }
 
 // EraseRequest defines model for EraseRequest.
@@ -1681,7 +2280,10 @@ type Event struct {
 	Areas           []EventAreas         `json:"areas,omitzero"`
 	CancelOnDispute EventCancelOnDispute `json:"cancel_on_dispute,omitzero"`
 	CancelReason    string               `json:"cancel_reason,omitzero"`
-	CancelledAt     time.Time            `json:"cancelled_at,omitzero"`
+
+	// Cancellation Only after a dry run of cancelling the event.
+	Cancellation *CancellationPreview `json:"cancellation,omitempty"`
+	CancelledAt  time.Time            `json:"cancelled_at,omitzero"`
 
 	// ChannelPrices Only for keys, and for buyers whose token names the channel.
 	ChannelPrices map[string]ChannelPrices `json:"channel_prices,omitzero"`
@@ -1690,12 +2292,18 @@ type Event struct {
 	Channels map[string]EventChannels `json:"channels,omitzero"`
 	ChartID  string                   `json:"chart_id"`
 
+	// ChartMove Only after a dry run of a move to another chart.
+	ChartMove *ChartMovePreview `json:"chart_move,omitempty"`
+
 	// ChartSHA256 Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`.
 	ChartSHA256 string `json:"chart_sha256"`
 
 	// Checkout What buyers are asked before they pay. They are not asked for what is absent.
 	Checkout  *CheckoutSettings `json:"checkout,omitempty"`
 	CreatedAt time.Time         `json:"created_at"`
+
+	// DryRun True in the response to a dry run, absent otherwise.
+	DryRun bool `json:"dry_run,omitzero"`
 
 	// Epoch Changes only when the event is restored from a backup. Versions from different epochs are not comparable.
 	Epoch     string `json:"epoch"`
@@ -1766,7 +2374,10 @@ type Event struct {
 
 // EventAreas defines model for Event.Areas.
 type EventAreas struct {
-	AreaID   string `json:"area_id"`
+	AreaID string `json:"area_id"`
+
+	// Blocked Places that are blocked, or free for a channel only. Absent if there are none.
+	Blocked  *int64 `json:"blocked,omitempty"`
 	Booked   int64  `json:"booked"`
 	Capacity int64  `json:"capacity"`
 	Free     int64  `json:"free"`
@@ -1999,6 +2610,78 @@ type ExtendRequest struct {
 	TTLSeconds int64 `json:"ttl_seconds"`
 }
 
+// FailedMessage defines model for FailedMessage.
+type FailedMessage struct {
+	BookingID string `json:"booking_id"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// Hook The receiver's zero-based position among the `--hook` flags.
+	Hook      int64  `json:"hook"`
+	Host      string `json:"host"`
+	MessageID string `json:"message_id"`
+
+	// Retrying The message is being resent.
+	Retrying   bool      `json:"retrying,omitzero"`
+	SetAsideAt time.Time `json:"set_aside_at"`
+
+	// Status The shop's latest response. Absent if it did not respond.
+	Status *int64 `json:"status,omitempty"`
+
+	// Type As in the feed.
+	Type string `json:"type"`
+}
+
+// FailedMessageChoice Specify either `message_ids` or `all`.
+type FailedMessageChoice struct {
+	All bool `json:"all,omitzero"`
+
+	// Hook Only this receiver's messages. Defaults to all receivers.
+	Hook       *int64   `json:"hook,omitempty"`
+	MessageIDs []string `json:"message_ids,omitzero"`
+}
+
+// FailedMessagePage defines model for FailedMessagePage.
+type FailedMessagePage struct {
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool            `json:"incomplete,omitzero"`
+	Items      []FailedMessage `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
+// FailedRefund A refund that the bank has bounced. You must refund the buyer some other way.
+type FailedRefund struct {
+	Amount    Money  `json:"amount"`
+	BookingID string `json:"booking_id,omitzero"`
+
+	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
+	CheckoutID string `json:"checkout_id"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID  EventID   `json:"event_id"`
+	FailedAt time.Time `json:"failed_at"`
+	HoldID   string    `json:"hold_id"`
+	Method   string    `json:"method"`
+
+	// PaymentID The provider's payment id, once known.
+	PaymentID string `json:"payment_id,omitzero"`
+
+	// Reason The reason given by the provider.
+	Reason string `json:"reason"`
+
+	// RefundID The provider's refund id.
+	RefundID string `json:"refund_id"`
+
+	// State See payment states.
+	State FailedRefundState `json:"state"`
+}
+
+// FailedRefundState See payment states.
+type FailedRefundState string
+
 // Fee Requires either `amount` or `percent`.
 type Fee struct {
 	Amount *Money `json:"amount,omitempty"`
@@ -2059,6 +2742,83 @@ type FileColumn struct {
 	// Field One of the fields, `metadata` or `ignore`.
 	Field  string `json:"field"`
 	Header string `json:"header"`
+
+	// Samples Up to three different values from its first lines.
+	Samples []string `json:"samples,omitzero"`
+}
+
+// Finding The result of one check.
+type Finding struct {
+	// Check The name of the check, which is stable.
+	Check string `json:"check"`
+
+	// Do The fix: a command, or a flag for `usher serve`.
+	Do string `json:"do,omitzero"`
+
+	// Required Do not expose the node to the public while this finding is open.
+	Required bool `json:"required,omitzero"`
+
+	// State `unknown` means that the node cannot determine the result.
+	State FindingState `json:"state"`
+
+	// Text A human-readable description of the finding.
+	Text string `json:"text"`
+}
+
+// FindingState `unknown` means that the node cannot determine the result.
+type FindingState string
+
+// GroupPanic A panic that has halted a replica.
+type GroupPanic struct {
+	// Cause The kind of panic, with its function and line.
+	Cause string `json:"cause"`
+
+	// Command The position of the command in the entry, from 1, or 0 if the panic was not in a command.
+	Command int64 `json:"command"`
+
+	// Commands The number of commands in the entry.
+	Commands int64 `json:"commands"`
+
+	// Entry The index of the log entry, or 0 if the panic was not in one.
+	Entry int64 `json:"entry"`
+
+	// Objection Why this replica does not let the command be skipped.
+	Objection string `json:"objection,omitzero"`
+
+	// Type The type of the command, such as `boxoffice.CheckIn`.
+	Type string `json:"type"`
+}
+
+// GroupView defines model for GroupView.
+type GroupView struct {
+	// Commit The last committed entry.
+	Commit int64 `json:"commit"`
+
+	// Group Group 0 is the directory.
+	Group int64 `json:"group"`
+
+	// Lag Replication lag in entries, keyed by node.
+	Lag map[string]int64 `json:"lag"`
+
+	// Leader Empty while there is no leader.
+	Leader string `json:"leader"`
+
+	// Panics The replicas that a panic has halted, keyed by node.
+	Panics map[string]GroupPanic `json:"panics,omitzero"`
+
+	// Quorum A majority of the voters are following the leader.
+	Quorum       bool     `json:"quorum"`
+	ReadReplicas []string `json:"read_replicas,omitzero"`
+
+	// Selling One of the group's events is on sale.
+	Selling bool `json:"selling"`
+
+	// Term As reported by Raft.
+	Term   int64    `json:"term"`
+	Voters []string `json:"voters"`
+
+	// Wanted The intended voters, if they differ from the actual ones. The first is the preferred leader.
+	Wanted []string `json:"wanted,omitzero"`
 }
 
 // Guest A valid ticket in the door list.
@@ -2080,6 +2840,9 @@ type Guest struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID  EventID `json:"event_id"`
 	HolderID string  `json:"holder_id"`
+
+	// LeftAt When the ticket left, if it has not come in since.
+	LeftAt time.Time `json:"left_at,omitzero"`
 
 	// Name The attendee's name, from the booking's `names`.
 	Name   string `json:"name,omitzero"`
@@ -2148,6 +2911,47 @@ type HeatReportSections struct {
 	Section  string  `json:"section"`
 	Viewers  int64   `json:"viewers"`
 	Won      float64 `json:"won"`
+}
+
+// HistoryItem defines model for HistoryItem.
+type HistoryItem struct {
+	At time.Time `json:"at"`
+
+	// By A seller, or the name of a key or a person.
+	By       string `json:"by,omitzero"`
+	Disputed *Money `json:"disputed,omitempty"`
+
+	// Door Of a scan.
+	Door string `json:"door,omitzero"`
+	Kept *Money `json:"kept,omitempty"`
+
+	// Method The payment method that the amounts are about, if it is only one.
+	Method string `json:"method,omitzero"`
+	Paid   *Money `json:"paid,omitempty"`
+
+	// Places For a reissue, a resale or a scan: the places that its tickets have now.
+	Places []HistoryPlace `json:"places,omitzero"`
+
+	// Reason The `Usher-Reason` of the call, or the reason for a dispute or for the event's cancellation.
+	Reason string `json:"reason,omitzero"`
+
+	// Refunded For `paid_out`: what was handed over.
+	Refunded *Money `json:"refunded,omitempty"`
+
+	// Type `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
+	Type HistoryItemType `json:"type"`
+}
+
+// HistoryItemType `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
+type HistoryItemType string
+
+// HistoryPlace defines model for HistoryPlace.
+type HistoryPlace struct {
+	AreaID string `json:"area_id,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+	SeatID  string  `json:"seat_id,omitzero"`
 }
 
 // Hold For a multi-event hold, the per-event fields describe the first event.
@@ -2433,6 +3237,12 @@ type ImportedFile struct {
 	// Problems Lines that could not be read. Their orders are not in `items`.
 	Problems []Warning `json:"problems"`
 
+	// Sheet For a workbook: the sheet that was read.
+	Sheet string `json:"sheet,omitzero"`
+
+	// Sheets For a workbook: all its sheets.
+	Sheets []string `json:"sheets,omitzero"`
+
 	// Warnings What was left out, such as cancelled lines and totals.
 	Warnings []Warning `json:"warnings"`
 }
@@ -2653,11 +3463,14 @@ type LedgerEntry struct {
 	Method string `json:"method"`
 
 	// PaidOutAt When a payout was recorded, or an operator resolved the refund manually.
-	PaidOutAt time.Time         `json:"paid_out_at,omitzero"`
-	PaidOutBy string            `json:"paid_out_by,omitzero"`
-	PaymentID string            `json:"payment_id,omitzero"`
-	Reason    LedgerEntryReason `json:"reason,omitzero"`
-	Seller    string            `json:"seller,omitzero"`
+	PaidOutAt time.Time `json:"paid_out_at,omitzero"`
+	PaidOutBy string    `json:"paid_out_by,omitzero"`
+
+	// PaidOutWith How the refund was paid out, if the payout says so. Otherwise it was by `method`.
+	PaidOutWith LedgerEntryPaidOutWith `json:"paid_out_with,omitzero"`
+	PaymentID   string                 `json:"payment_id,omitzero"`
+	Reason      LedgerEntryReason      `json:"reason,omitzero"`
+	Seller      string                 `json:"seller,omitzero"`
 
 	// State `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 	State LedgerEntryState `json:"state"`
@@ -2668,6 +3481,9 @@ type LedgerEntry struct {
 	// Voucher For the payment of the sale: the voucher that was used.
 	Voucher string `json:"voucher,omitzero"`
 }
+
+// LedgerEntryPaidOutWith How the refund was paid out, if the payout says so. Otherwise it was by `method`.
+type LedgerEntryPaidOutWith string
 
 // LedgerEntryReason defines model for LedgerEntry.Reason.
 type LedgerEntryReason string
@@ -2693,6 +3509,32 @@ type Limits struct {
 	PerHolder int64 `json:"per_holder,omitzero"`
 }
 
+// ListedChart defines model for ListedChart.
+type ListedChart struct {
+	Areas      int64  `json:"areas"`
+	Categories int64  `json:"categories"`
+	ChartID    string `json:"chart_id"`
+
+	// Events How many of the caller's events are on any version. They prevent its deletion.
+	Events int64 `json:"events"`
+
+	// Name Absent if the chart has none.
+	Name     string `json:"name,omitzero"`
+	Seats    int64  `json:"seats"`
+	Sections int64  `json:"sections"`
+
+	// SHA256 Of the current version. An event whose `chart_sha256` differs is on an earlier one.
+	SHA256 string `json:"sha256"`
+
+	// Standing Places in areas.
+	Standing int64 `json:"standing"`
+}
+
+// MessageCount defines model for MessageCount.
+type MessageCount struct {
+	Messages int64 `json:"messages"`
+}
+
 // Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 type Metadata map[string]any
 
@@ -2709,6 +3551,9 @@ type Money struct {
 type MoveRequest struct {
 	// Areas Moves any number of places from one area to another.
 	Areas []AreaMove `json:"areas,omitzero"`
+
+	// IfRevision The `revision` that the booking must have.
+	IfRevision string `json:"if_revision,omitzero"`
 
 	// Override Allows splitting a table that is sold whole.
 	Override bool `json:"override,omitzero"`
@@ -2800,6 +3645,74 @@ type NextStep struct {
 	AdditionalProperties map[string]any `json:"-"`
 }
 
+// NodeView defines model for NodeView.
+type NodeView struct {
+	// API The node's API address.
+	API string `json:"api,omitzero"`
+
+	// Certificate The certificate that the node presents to its peers.
+	Certificate *Certificate `json:"certificate,omitempty"`
+
+	// Disk The file system that holds its data directory.
+	Disk *NodeViewDisk `json:"disk,omitempty"`
+
+	// Gateways The gateways that are connected to this node directly, at most 256.
+	Gateways []NodeViewGateways `json:"gateways,omitzero"`
+
+	// Health `ready`, `silent`, `gone` for a removed node, or a description of the problem.
+	Health string `json:"health"`
+
+	// Leads How many groups it leads.
+	Leads  int64  `json:"leads"`
+	NodeID string `json:"node_id"`
+
+	// RaftAddr The node's peer address.
+	RaftAddr string `json:"raft_addr"`
+
+	// ReadReplica The node never becomes a voter.
+	ReadReplica bool `json:"read_replica,omitzero"`
+
+	// Since When it joined.
+	Since time.Time     `json:"since"`
+	State NodeViewState `json:"state"`
+
+	// Version The highest cluster version that the node's binary supports.
+	Version int64 `json:"version"`
+
+	// Votes How many groups it is a voter in.
+	Votes int64 `json:"votes"`
+
+	// Warnings Problems that need attention even though the node is working.
+	Warnings []string `json:"warnings,omitzero"`
+	Zone     string   `json:"zone,omitzero"`
+}
+
+// NodeViewDisk The file system that holds its data directory.
+type NodeViewDisk struct {
+	Folder    string `json:"folder"`
+	FreeBytes int64  `json:"free_bytes"`
+
+	// Problem A description of the problem.
+	Problem string `json:"problem,omitzero"`
+
+	// ReserveBytes `--disk-reserve`.
+	ReserveBytes int64 `json:"reserve_bytes"`
+	TotalBytes   int64 `json:"total_bytes"`
+}
+
+// NodeViewGateways defines model for NodeView.Gateways.
+type NodeViewGateways struct {
+	// Address Where the connection comes from.
+	Address string `json:"address"`
+
+	// KeyName The name of the gateway's API key.
+	KeyName string    `json:"key_name,omitzero"`
+	Since   time.Time `json:"since"`
+}
+
+// NodeViewState defines model for NodeView.State.
+type NodeViewState string
+
 // OfferTickets defines model for OfferTickets.
 type OfferTickets struct {
 	// HolderID Change the entry only if it is this holder's.
@@ -2812,14 +3725,180 @@ type OfferTickets struct {
 	Voucher string `json:"voucher,omitzero"`
 }
 
+// OnSale defines model for OnSale.
+type OnSale struct {
+	// Bookings All bookings ever made, including imported ones and those that were cancelled since.
+	Bookings int64 `json:"bookings"`
+
+	// BookingsLastMinute Those of the last 60 seconds.
+	BookingsLastMinute int64 `json:"bookings_last_minute"`
+
+	// Categories The categories that have places, in chart order.
+	Categories []OnSaleCategory `json:"categories"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+
+	// LastDay How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count.
+	LastDay OnSaleCheckouts `json:"last_day"`
+
+	// Latency The time from a claim's arrival at the leader to its result, without the network and the HTTP server. The leader measures it on a sample of the claims for all events in this event's Raft group, since those wait for each other. Absent if this event has granted no hold within the window, or if the leader does not respond within 500 ms.
+	Latency *OnSaleLatency `json:"latency,omitempty"`
+	Places  OnSalePlaces   `json:"places"`
+
+	// Recent How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count.
+	Recent OnSaleCheckouts `json:"recent"`
+
+	// Room `in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`.
+	Room       *Room     `json:"room,omitempty"`
+	ServerTime time.Time `json:"server_time"`
+
+	// StaleSeconds For how long this node has had no contact with the leader. Absent unless the figures may be old.
+	StaleSeconds *int64 `json:"stale_seconds,omitempty"`
+}
+
+// OnSaleLatency The time from a claim's arrival at the leader to its result, without the network and the HTTP server. The leader measures it on a sample of the claims for all events in this event's Raft group, since those wait for each other. Absent if this event has granted no hold within the window, or if the leader does not respond within 500 ms.
+type OnSaleLatency struct {
+	// P99Ms The 99th percentile, in milliseconds.
+	P99Ms float64 `json:"p99_ms"`
+
+	// WindowSeconds How far back the sample goes.
+	WindowSeconds int64 `json:"window_seconds"`
+}
+
+// OnSaleCategory defines model for OnSaleCategory.
+type OnSaleCategory struct {
+	// Blocked Including the unsold seats of channels.
+	Blocked int64 `json:"blocked"`
+	Booked  int64 `json:"booked"`
+	Free    int64 `json:"free"`
+	Held    int64 `json:"held"`
+
+	// Name Empty for places without a category.
+	Name string `json:"name"`
+
+	// Standing How many of `total` are standing places.
+	Standing int64 `json:"standing"`
+
+	// Total Seats and standing places. The next four add up to it.
+	Total int64 `json:"total"`
+}
+
+// OnSaleCheckouts How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count.
+type OnSaleCheckouts struct {
+	// Booked Bookings, as in `bookings`.
+	Booked int64 `json:"booked"`
+
+	// Declined Payments that the provider has declined.
+	Declined int64 `json:"declined"`
+
+	// Failed Payments that the provider has rejected as invalid, has cancelled, or could not capture.
+	Failed int64 `json:"failed"`
+
+	// Since When the window begins: a whole minute.
+	Since time.Time `json:"since"`
+}
+
+// OnSalePlaces defines model for OnSalePlaces.
+type OnSalePlaces struct {
+	// Blocked Including the unsold seats of channels.
+	Blocked int64 `json:"blocked"`
+	Booked  int64 `json:"booked"`
+	Free    int64 `json:"free"`
+	Held    int64 `json:"held"`
+
+	// Total Seats and standing places. The next four add up to it.
+	Total int64 `json:"total"`
+}
+
+// OpenPayment defines model for OpenPayment.
+type OpenPayment struct {
+	Amount    *Money `json:"amount,omitempty"`
+	BookingID string `json:"booking_id,omitzero"`
+
+	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
+	CheckoutID string `json:"checkout_id"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+	HoldID  string  `json:"hold_id"`
+	Method  string  `json:"method"`
+
+	// OnItsWay The refund was issued but has not arrived yet, which can take banks several days. Like `problem`, it is reported only by the leader.
+	OnItsWay bool `json:"on_its_way,omitzero"`
+
+	// PaymentID The provider's payment id, once known.
+	PaymentID string `json:"payment_id,omitzero"`
+
+	// Problem The latest alarm. Only the leader of the event's group reports it.
+	Problem string    `json:"problem,omitzero"`
+	Since   time.Time `json:"since"`
+
+	// State See payment states.
+	State OpenPaymentState `json:"state"`
+
+	// ToReturn The amount currently due to be refunded.
+	ToReturn *Money `json:"to_return,omitempty"`
+
+	// Wants The next action required of the provider.
+	Wants OpenPaymentWants `json:"wants"`
+}
+
+// OpenPaymentState See payment states.
+type OpenPaymentState string
+
+// OpenPaymentWants The next action required of the provider.
+type OpenPaymentWants string
+
+// OpenPaymentPage defines model for OpenPaymentPage.
+type OpenPaymentPage struct {
+	// FailedRefunds Refunds that failed after being issued. They are all on the first page.
+	FailedRefunds []FailedRefund `json:"failed_refunds,omitzero"`
+
+	// FailedRefundsProblem Why `failed_refunds` may be incomplete.
+	FailedRefundsProblem string `json:"failed_refunds_problem,omitzero"`
+
+	// Incomplete Present if items may be missing because a group has halted.
+	Incomplete bool          `json:"incomplete,omitzero"`
+	Items      []OpenPayment `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
 // OrderChange defines model for OrderChange.
 type OrderChange struct {
-	BuyerName      nullable.Nullable[string]             `json:"buyer_name,omitempty"`
-	Email          nullable.Nullable[string]             `json:"email,omitempty"`
+	BuyerName nullable.Nullable[string] `json:"buyer_name,omitempty"`
+	Email     nullable.Nullable[string] `json:"email,omitempty"`
+
+	// IfRevision The `revision` that the booking must have.
+	IfRevision     string                                `json:"if_revision,omitzero"`
 	Metadata       nullable.Nullable[map[string]any]     `json:"metadata,omitempty"`
 	Names          nullable.Nullable[map[string]*string] `json:"names,omitempty"`
 	OrderReference nullable.Nullable[string]             `json:"order_reference,omitempty"`
 }
+
+// Payment defines model for Payment.
+type Payment struct {
+	BookingID string `json:"booking_id,omitzero"`
+
+	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
+	CheckoutID string `json:"checkout_id"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+	HoldID  string  `json:"hold_id"`
+	Method  string  `json:"method"`
+
+	// PaymentID The provider's payment id, once known.
+	PaymentID string `json:"payment_id,omitzero"`
+
+	// State See payment states.
+	State PaymentState `json:"state"`
+}
+
+// PaymentState See payment states.
+type PaymentState string
 
 // PaymentRequest The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
 type PaymentRequest struct {
@@ -2861,7 +3940,13 @@ type PayoutRequest struct {
 
 	// Method Only the refunds of payments by this method, such as `cash` or `imported`.
 	Method string `json:"method,omitzero"`
+
+	// With How you pay, for the till's report. By default, each refund counts as paid out by the method of its payment.
+	With PayoutRequestWith `json:"with,omitzero"`
 }
+
+// PayoutRequestWith How you pay, for the till's report. By default, each refund counts as paid out by the method of its payment.
+type PayoutRequestWith string
 
 // Place | `state` | the buyer | next |
 // |---|---|---|
@@ -2897,6 +3982,9 @@ type Place struct {
 
 	// InLobby The number of people in the lobby. Only in state `lobby`.
 	InLobby *int64 `json:"in_lobby,omitempty"`
+
+	// Message The message to everybody who waits, as plain text. Only in the states `lobby` and `waiting`.
+	Message string `json:"message,omitzero"`
 
 	// NothingLeft The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.
 	NothingLeft bool `json:"nothing_left,omitzero"`
@@ -3122,7 +4210,13 @@ type Problem struct {
 
 	// SeatIDs The seats that are not in the chart, that would be left isolated, or that are needed to complete a table.
 	SeatIDs []string `json:"seat_ids,omitzero"`
-	Status  int      `json:"status"`
+
+	// Sheet With `columns`, for a workbook: the sheet that was read.
+	Sheet string `json:"sheet,omitzero"`
+
+	// Sheets With `sheet`: all sheets of the workbook.
+	Sheets []string `json:"sheets,omitzero"`
+	Status int      `json:"status"`
 
 	// StillHeld With `payment_declined`: whether the seats are still held, so that the buyer can try again.
 	StillHeld bool `json:"still_held,omitzero"`
@@ -3216,6 +4310,9 @@ type Progress struct {
 
 	// Lanes The general lane, then the tiers by name.
 	Lanes []ProgressLane `json:"lanes"`
+
+	// Message The message to everybody who waits, as plain text.
+	Message string `json:"message,omitzero"`
 
 	// Near Buyers connect when they are fewer than this many positions from the front.
 	Near int64 `json:"near"`
@@ -3403,6 +4500,128 @@ type ReissueRequest struct {
 	TicketIDs []string `json:"ticket_ids,omitzero"`
 }
 
+// Report defines model for Report.
+type Report struct {
+	// By As in the request.
+	By string `json:"by,omitzero"`
+
+	// Events How many events the report covers.
+	Events int64 `json:"events"`
+
+	// Items Categories and sections are in the order of the chart, and events by date; these are listed even without sales. Other items are ordered by `key`. An empty `key` is last.
+	Items []ReportItem `json:"items"`
+
+	// Omitted How many items `top` has left out.
+	Omitted *int64 `json:"omitted,omitempty"`
+
+	// OtherCurrencies Amounts in different currencies are never added up. `total` and `items` are in the currency of most bookings, and any other bookings are here, with their tickets.
+	OtherCurrencies []ReportInCurrency `json:"other_currencies,omitzero"`
+
+	// Rest The sums of these items. Together with `items`, they add up to `total`.
+	Rest *ReportTotal `json:"rest,omitempty"`
+
+	// Total All amounts are in one currency. If nothing has a price, it is `XXX`.
+	Total ReportTotal `json:"total"`
+}
+
+// ReportInCurrency defines model for ReportInCurrency.
+type ReportInCurrency struct {
+	Items []ReportItem `json:"items"`
+
+	// Omitted How many items `top` has left out.
+	Omitted *int64 `json:"omitted,omitempty"`
+
+	// Rest The sums of these items. Together with `items`, they add up to `total`.
+	Rest *ReportTotal `json:"rest,omitempty"`
+
+	// Total All amounts are in one currency. If nothing has a price, it is `XXX`.
+	Total ReportTotal `json:"total"`
+}
+
+// ReportItem defines model for ReportItem.
+type ReportItem struct {
+	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
+	Bookings int64 `json:"bookings"`
+
+	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	Capacity *int64 `json:"capacity,omitempty"`
+
+	// ChargedBack Chargebacks that are open or lost.
+	ChargedBack Money `json:"charged_back"`
+
+	// CheckedIn How many of them are checked in.
+	CheckedIn int64 `json:"checked_in"`
+
+	// Discounts How much more the valid tickets would have cost without vouchers.
+	Discounts Money `json:"discounts"`
+
+	// Fees The fees in the prices of the valid tickets, and those of their bookings.
+	Fees Money `json:"fees"`
+
+	// Kept The part of `net` that was paid for cancelled tickets.
+	Kept Money `json:"kept"`
+
+	// Key The category, seller, date and so on. A standing area is a section whose key is its `area_id`. Empty for what has none, such as the sales without a voucher.
+	Key string `json:"key"`
+
+	// Name For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`.
+	Name string `json:"name"`
+
+	// Net `paid` − `refunded` − `charged_back`.
+	Net Money `json:"net"`
+
+	// Owed The part of `refunded` that has yet to be paid out without a provider.
+	Owed Money `json:"owed"`
+
+	// Paid Payments, including those that were refunded later.
+	Paid Money `json:"paid"`
+
+	// Refunded Refunds, including those that are pending or owed.
+	Refunded Money `json:"refunded"`
+
+	// Tickets Tickets that are valid now. A cancelled event has none.
+	Tickets int64 `json:"tickets"`
+}
+
+// ReportTotal All amounts are in one currency. If nothing has a price, it is `XXX`.
+type ReportTotal struct {
+	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
+	Bookings int64 `json:"bookings"`
+
+	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	Capacity *int64 `json:"capacity,omitempty"`
+
+	// ChargedBack Chargebacks that are open or lost.
+	ChargedBack Money `json:"charged_back"`
+
+	// CheckedIn How many of them are checked in.
+	CheckedIn int64 `json:"checked_in"`
+
+	// Discounts How much more the valid tickets would have cost without vouchers.
+	Discounts Money `json:"discounts"`
+
+	// Fees The fees in the prices of the valid tickets, and those of their bookings.
+	Fees Money `json:"fees"`
+
+	// Kept The part of `net` that was paid for cancelled tickets.
+	Kept Money `json:"kept"`
+
+	// Net `paid` − `refunded` − `charged_back`.
+	Net Money `json:"net"`
+
+	// Owed The part of `refunded` that has yet to be paid out without a provider.
+	Owed Money `json:"owed"`
+
+	// Paid Payments, including those that were refunded later.
+	Paid Money `json:"paid"`
+
+	// Refunded Refunds, including those that are pending or owed.
+	Refunded Money `json:"refunded"`
+
+	// Tickets Tickets that are valid now. A cancelled event has none.
+	Tickets int64 `json:"tickets"`
+}
+
 // Resale defines model for Resale.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
@@ -3473,8 +4692,11 @@ type Room struct {
 	Joined int64 `json:"joined"`
 
 	// KeyNo The number of the key that currently signs tokens.
-	KeyNo        int64     `json:"key_no"`
-	MaxActive    int64     `json:"max_active"`
+	KeyNo     int64 `json:"key_no"`
+	MaxActive int64 `json:"max_active"`
+
+	// Message The message to everybody who waits, in any state.
+	Message      string    `json:"message,omitzero"`
 	NewPerMinute int64     `json:"new_per_minute"`
 	OpensAt      time.Time `json:"opens_at,omitzero"`
 
@@ -3533,8 +4755,11 @@ type RoomState string
 // RoomChange defines model for RoomChange.
 type RoomChange struct {
 	// MaxActive This field and the next are the same as in the event.
-	MaxActive    int64 `json:"max_active,omitzero"`
-	NewPerMinute int64 `json:"new_per_minute,omitzero"`
+	MaxActive int64 `json:"max_active,omitzero"`
+
+	// Message A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 14.
+	Message      string `json:"message,omitzero"`
+	NewPerMinute int64  `json:"new_per_minute,omitzero"`
 
 	// Pace Sets the current admissions per minute of a room with `"pace":"auto"`, which keeps adjusting from there. At most `new_per_minute`.
 	Pace int64 `json:"pace,omitzero"`
@@ -3631,10 +4856,138 @@ type SeatVersion struct {
 	Version int64 `json:"version"`
 }
 
+// Session defines model for Session.
+type Session struct {
+	CreatedAt time.Time `json:"created_at"`
+
+	// ExpiresAt When the session ends, or the link while it is unused.
+	ExpiresAt time.Time `json:"expires_at"`
+
+	// KeyID The key from which the session was made. Revoking it ends the session.
+	KeyID     string        `json:"key_id,omitzero"`
+	Method    SessionMethod `json:"method"`
+	Name      string        `json:"name"`
+	Role      SessionRole   `json:"role"`
+	SessionID string        `json:"session_id"`
+
+	// Status `unused` until the link is opened.
+	Status SessionStatus `json:"status"`
+
+	// Subject The person's id at the identity provider.
+	Subject string `json:"subject,omitzero"`
+
+	// Venues Empty for all venues.
+	Venues []string `json:"venues"`
+}
+
+// SessionMethod defines model for Session.Method.
+type SessionMethod string
+
+// SessionRole defines model for Session.Role.
+type SessionRole string
+
+// SessionStatus `unused` until the link is opened.
+type SessionStatus string
+
+// SessionsResult defines model for SessionsResult.
+type SessionsResult struct {
+	Items []Session `json:"items"`
+}
+
 // SetVenueOriginsRequest defines model for SetVenueOriginsRequest.
 type SetVenueOriginsRequest struct {
 	// Origins Each has a scheme, a host and optionally a port. Wildcards are not supported. Write non-ASCII host names in Punycode.
 	Origins []string `json:"origins"`
+}
+
+// SignInLink defines model for SignInLink.
+type SignInLink struct {
+	CreatedAt time.Time `json:"created_at"`
+
+	// ExpiresAt When the session ends, or the link while it is unused.
+	ExpiresAt time.Time `json:"expires_at"`
+
+	// KeyID The key from which the session was made. Revoking it ends the session.
+	KeyID  string           `json:"key_id,omitzero"`
+	Method SignInLinkMethod `json:"method"`
+	Name   string           `json:"name"`
+
+	// QrSvg The URL as a QR code, in SVG.
+	QrSvg     string         `json:"qr_svg"`
+	Role      SignInLinkRole `json:"role"`
+	SessionID string         `json:"session_id"`
+
+	// Status `unused` until the link is opened.
+	Status SignInLinkStatus `json:"status"`
+
+	// Token The `link` for signing in.
+	Token string `json:"token"`
+
+	// URL Opens the console and signs in.
+	URL string `json:"url"`
+
+	// Venues Empty for all venues.
+	Venues []string `json:"venues"`
+}
+
+// SignInLinkMethod defines model for SignInLink.Method.
+type SignInLinkMethod string
+
+// SignInLinkRole defines model for SignInLink.Role.
+type SignInLinkRole string
+
+// SignInLinkStatus `unused` until the link is opened.
+type SignInLinkStatus string
+
+// SignInLinkRequest defines model for SignInLinkRequest.
+type SignInLinkRequest struct {
+	// Name The person or device, as the audit log will name it.
+	Name string `json:"name"`
+
+	// Origin Where the person reaches the console, such as `https://tickets.example.com`. Defaults to the server's `--console-url`, or else to the address of this request's node.
+	Origin string `json:"origin,omitzero"`
+
+	// Role `door`, `viewer`, `box-office`, `shop` or `admin`.
+	Role string `json:"role"`
+
+	// SessionSeconds How long the session lasts from then on. Defaults to the server's `--session-length`.
+	SessionSeconds int `json:"session_seconds,omitzero"`
+
+	// ValidSeconds How long the link can be opened.
+	ValidSeconds int `json:"valid_seconds,omitzero"`
+
+	// Venues The `venue_id`s that the session is scoped to. Defaults to all venues.
+	Venues []string `json:"venues,omitzero"`
+}
+
+// SignInOptions defines model for SignInOptions.
+type SignInOptions struct {
+	// Keyless What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
+	Keyless SignInOptionsKeyless `json:"keyless"`
+
+	// Provider The identity provider's name. Absent if there is none.
+	Provider string `json:"provider,omitzero"`
+
+	// Sessions False if an application that embeds Usher authenticates the callers itself.
+	Sessions bool `json:"sessions"`
+}
+
+// SignInOptionsKeyless What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
+type SignInOptionsKeyless string
+
+// SignInRequest Has `link`, or `key`, or `code` and `state`.
+type SignInRequest struct {
+	// Code From the identity provider.
+	Code string `json:"code,omitzero"`
+
+	// Key A key's secret. The session gets the key's name, role and venues.
+	Key string `json:"key,omitzero"`
+
+	// Link The token in the fragment of a one-time link.
+	Link string `json:"link,omitzero"`
+
+	// State From the identity provider.
+	State string `json:"state,omitzero"`
 }
 
 // SignedTicket A ticket with the text of its QR code.
@@ -3766,10 +5119,147 @@ type TicketsResult struct {
 	Items []SignedTicket `json:"items"`
 }
 
+// TillBalance A count, with the sums that the ledgers had at the closing.
+type TillBalance struct {
+	Counted  int64  `json:"counted"`
+	Currency string `json:"currency"`
+
+	// Difference `counted` minus `expected`.
+	Difference int64 `json:"difference"`
+
+	// Expected `float` plus `paid` minus `paid_out`.
+	Expected int64             `json:"expected"`
+	Float    int64             `json:"float"`
+	Method   TillBalanceMethod `json:"method"`
+	Paid     int64             `json:"paid"`
+	PaidOut  int64             `json:"paid_out"`
+}
+
+// TillBalanceMethod defines model for TillBalance.Method.
+type TillBalanceMethod string
+
+// TillClosing defines model for TillClosing.
+type TillClosing struct {
+	ClosedAt time.Time `json:"closed_at"`
+
+	// ClosedBy The name of the person or key. Absent on a server without keys.
+	ClosedBy string        `json:"closed_by,omitzero"`
+	From     time.Time     `json:"from,omitzero"`
+	Items    []TillBalance `json:"items"`
+	Reason   string        `json:"reason,omitzero"`
+	Seller   string        `json:"seller"`
+	To       time.Time     `json:"to"`
+}
+
+// TillClosingList defines model for TillClosingList.
+type TillClosingList struct {
+	Items []TillClosing `json:"items"`
+}
+
+// TillClosingRequest defines model for TillClosingRequest.
+type TillClosingRequest struct {
+	// Counts Each `cash` and `card` item of the report that has moved money needs one.
+	Counts []TillCount `json:"counts"`
+
+	// From Must be the end of the last closing, which is the default. A first closing may begin at any time.
+	From time.Time `json:"from,omitzero"`
+
+	// Seller The till. Defaults to your name.
+	Seller string `json:"seller,omitzero"`
+
+	// To A time that has passed.
+	To time.Time `json:"to"`
+}
+
+// TillCount Amounts are in minor units of `currency`.
+type TillCount struct {
+	// Counted What is in the drawer, with the float, or the card terminal's total. Only that can be negative.
+	Counted  int64  `json:"counted"`
+	Currency string `json:"currency"`
+
+	// Float What was in the drawer at the beginning of the span.
+	Float  int64           `json:"float,omitzero"`
+	Method TillCountMethod `json:"method"`
+}
+
+// TillCountMethod defines model for TillCount.Method.
+type TillCountMethod string
+
+// TillEntry A multi-event booking has an entry for each event's share.
+type TillEntry struct {
+	// Amount In minor units. Negative for a payout.
+	Amount    int64     `json:"amount"`
+	At        time.Time `json:"at"`
+	BookingID string    `json:"booking_id"`
+	Currency  string    `json:"currency"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`.
+	EventID EventID `json:"event_id"`
+	Method  string  `json:"method"`
+
+	// Tickets 0 unless it is a sale.
+	Tickets int           `json:"tickets"`
+	Type    TillEntryType `json:"type"`
+}
+
+// TillEntryType defines model for TillEntry.Type.
+type TillEntryType string
+
+// TillItem Amounts are in minor units of `currency`.
+type TillItem struct {
+	Currency string `json:"currency"`
+	Method   string `json:"method"`
+
+	// Net `paid` minus `paid_out`. It can be negative.
+	Net int64 `json:"net"`
+
+	// Paid Sales, and surcharges for moves.
+	Paid    int64 `json:"paid"`
+	PaidOut int64 `json:"paid_out"`
+
+	// Tickets Tickets sold, including those that were cancelled later. Events without prices have no ledgers, and are not counted.
+	Tickets int `json:"tickets"`
+}
+
+// TillReport defines model for TillReport.
+type TillReport struct {
+	// Entries Newest first.
+	Entries []TillEntry `json:"entries"`
+
+	// EntryCount How many entries the span has, regardless of `limit`.
+	EntryCount int `json:"entry_count"`
+
+	// From Absent if the span has no beginning.
+	From time.Time `json:"from,omitzero"`
+
+	// Items One for each currency and payment method, cash first.
+	Items []TillItem `json:"items"`
+
+	// LastClosing The last closing up to `to`, if you may see it.
+	LastClosing *TillClosing `json:"last_closing,omitempty"`
+	Seller      string       `json:"seller"`
+	To          time.Time    `json:"to"`
+}
+
 // VenueOrigins defines model for VenueOrigins.
 type VenueOrigins struct {
 	Origins []string `json:"origins"`
 	VenueID string   `json:"venue_id"`
+}
+
+// VenuePage defines model for VenuePage.
+type VenuePage struct {
+	Items []VenuePageItems `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
+// VenuePageItems defines model for VenuePage.Items.
+type VenuePageItems struct {
+	// Events How many events it has, including ended and cancelled ones.
+	Events  int64  `json:"events"`
+	VenueID string `json:"venue_id"`
 }
 
 // VenueUsage defines model for VenueUsage.
@@ -4052,9 +5542,23 @@ type WithdrawVouchersResult struct {
 	Withdrawn int64 `json:"withdrawn"`
 }
 
+// AdminFailedMessagesParams defines parameters for AdminFailedMessages.
+type AdminFailedMessagesParams struct {
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+	Limit int64  `form:"limit" json:"limit,omitzero"`
+}
+
+// AdminOpenPaymentsParams defines parameters for AdminOpenPayments.
+type AdminOpenPaymentsParams struct {
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+	Limit int64  `form:"limit" json:"limit,omitzero"`
+}
+
 // AuditParams defines parameters for Audit.
 type AuditParams struct {
-	// KeyID Only changes made with this key.
+	// KeyID Only changes made with this key and its sessions, or in the session with this id.
 	KeyID string `form:"key_id" json:"key_id,omitzero"`
 
 	// About Only changes whose path contains this text, such as an `event_id`.
@@ -4078,7 +5582,10 @@ type BookingsParams struct {
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 
 	// Code A booking code, as somebody has typed it.
-	Code           string `form:"code" json:"code,omitzero"`
+	Code string `form:"code" json:"code,omitzero"`
+
+	// SeatID The booking that has this seat now, or none. It requires `event_id`, and cannot be combined with `code` or order details.
+	SeatID         string `form:"seat_id" json:"seat_id,omitzero"`
 	OrderReference string `form:"order_reference" json:"order_reference,omitzero"`
 	Email          string `form:"email" json:"email,omitzero"`
 
@@ -4086,8 +5593,14 @@ type BookingsParams struct {
 	Name string `form:"name" json:"name,omitzero"`
 
 	// Metadata A key and a value, separated by a colon.
-	Metadata string               `form:"metadata" json:"metadata,omitzero"`
-	Status   BookingsParamsStatus `form:"status" json:"status,omitzero"`
+	Metadata string `form:"metadata" json:"metadata,omitzero"`
+
+	// Q A search for a name, an e-mail address, a code, a ticket or a seat. At most 2,048 bytes.
+	Q string `form:"q" json:"q,omitzero"`
+
+	// Sort `newest` sorts by the time of sale, over all events. `q` implies it.
+	Sort   BookingsParamsSort   `form:"sort" json:"sort,omitzero"`
+	Status BookingsParamsStatus `form:"status" json:"status,omitzero"`
 
 	// Owed Only bookings with refunds that have yet to be paid out.
 	Owed bool `form:"owed" json:"owed,omitzero"`
@@ -4107,6 +5620,9 @@ type BookingsParams struct {
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
+
+// BookingsParamsSort defines parameters for Bookings.
+type BookingsParamsSort string
 
 // BookingsParamsStatus defines parameters for Bookings.
 type BookingsParamsStatus string
@@ -4168,8 +5684,26 @@ type CancelParams struct {
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
+// PreviewCancelParams defines parameters for PreviewCancel.
+type PreviewCancelParams struct {
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
+	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
+}
+
+// BookingHistoryParams defines parameters for BookingHistory.
+type BookingHistoryParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // MoveBookingParams defines parameters for MoveBooking.
 type MoveBookingParams struct {
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
+	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
+}
+
+// PreviewMoveParams defines parameters for PreviewMove.
+type PreviewMoveParams struct {
 	// HolderID Restricts the request to this holder's bookings. See booking ownership.
 	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
@@ -4222,6 +5756,21 @@ type TicketsParams struct {
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
+// ChartsParams defines parameters for Charts.
+type ChartsParams struct {
+	// Q A case-insensitive substring of the name or id. Accents in the name do not matter.
+	Q string `form:"q" json:"q,omitzero"`
+
+	// Limit The page size.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // DeleteChartParams defines parameters for DeleteChart.
 type DeleteChartParams struct {
 	// OldVersions Keep the chart, and delete only the earlier versions that none of the caller's events is on.
@@ -4251,6 +5800,9 @@ type PutChartParams struct {
 
 	// Sheet The sheet of a workbook to read.
 	Sheet string `form:"sheet" json:"sheet,omitzero"`
+
+	// WithChart Adds the imported chart to the response, so that a page can draw the result of a dry run.
+	WithChart bool `form:"with_chart" json:"with_chart,omitzero"`
 }
 
 // PutChartParamsFormat defines parameters for PutChart.
@@ -4269,6 +5821,18 @@ type UndoCheckinParams struct {
 type CheckinParams struct {
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// QuoteAtCounterParams defines parameters for QuoteAtCounter.
+type QuoteAtCounterParams struct {
+	// Channel The name of a channel whose seats and prices the quote may have.
+	Channel string `form:"channel" json:"channel,omitzero"`
+}
+
+// ReserveAtCounterParams defines parameters for ReserveAtCounter.
+type ReserveAtCounterParams struct {
+	// Channel The name of a channel whose seats the hold may have.
+	Channel string `form:"channel" json:"channel,omitzero"`
 }
 
 // ListDisputesParams defines parameters for ListDisputes.
@@ -4321,6 +5885,15 @@ type EventsParams struct {
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+
+	// Own Only events that the caller has a key for. Without it, a key for some venues gets the public events of all others too.
+	Own bool `form:"own" json:"own,omitzero"`
+
+	// Unpublished Only unpublished events.
+	Unpublished bool `form:"unpublished" json:"unpublished,omitzero"`
+
+	// Descending The latest event first.
+	Descending bool `form:"descending" json:"descending,omitzero"`
 }
 
 // EventsParamsStatus defines parameters for Events.
@@ -4332,11 +5905,71 @@ type EventParams struct {
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
+// AttendanceParams defines parameters for Attendance.
+type AttendanceParams struct {
+	// By What the items are. Without it there are none. With `time`, each is five minutes in which somebody was checked in.
+	By AttendanceParamsBy `form:"by" json:"by,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// AttendanceParamsBy defines parameters for Attendance.
+type AttendanceParamsBy string
+
+// CheckinsParams defines parameters for Checkins.
+type CheckinsParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// DoorListParams defines parameters for DoorList.
+type DoorListParams struct {
+	// After The `next` cursor from the previous response.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Limit The page ends with the booking that reaches this many tickets.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// Name Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is found only in its first event. Not with `after`.
+	Name string `form:"name" json:"name,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // HeatParams defines parameters for Heat.
 type HeatParams struct {
 	// Seats How many of the hottest seats to return.
 	Seats *int `form:"seats,omitempty" json:"seats,omitempty"`
 }
+
+// OnSaleParams defines parameters for OnSale.
+type OnSaleParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// EventReportParams defines parameters for EventReport.
+type EventReportParams struct {
+	// By What the items are. Without it there are none.
+	By EventReportParamsBy `form:"by" json:"by,omitzero"`
+
+	// Top For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others.
+	Top int64 `form:"top" json:"top,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// EventReportParamsBy defines parameters for EventReport.
+type EventReportParamsBy string
 
 // RoomParams defines parameters for Room.
 type RoomParams struct {
@@ -4553,11 +6186,83 @@ type TicketCodeParams struct {
 // TicketCodeParamsFormat defines parameters for TicketCode.
 type TicketCodeParamsFormat string
 
+// TillClosingsParams defines parameters for TillClosings.
+type TillClosingsParams struct {
+	// Seller The till. Defaults to your name.
+	Seller string `form:"seller" json:"seller,omitzero"`
+
+	// Until Only closings whose `to` is at most this. Send the `from` of the last item to get the next page.
+	Until time.Time `form:"until" json:"until,omitzero"`
+
+	// Limit By default 100, and all in CSV.
+	Limit int `form:"limit" json:"limit,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, for Excel.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+}
+
+// TillReportParams defines parameters for TillReport.
+type TillReportParams struct {
+	// Seller The till. Defaults to your name.
+	Seller string `form:"seller" json:"seller,omitzero"`
+
+	// From Defaults to the end of the last closing up to `to`. Without one, the span has no beginning.
+	From time.Time `form:"from" json:"from,omitzero"`
+
+	// To Defaults to now.
+	To time.Time `form:"to" json:"to,omitzero"`
+
+	// Limit The most entries to list: by default 100, and all in CSV. The items always cover the whole span.
+	Limit int `form:"limit" json:"limit,omitzero"`
+
+	// Entries For CSV: lists the entries in place of the items.
+	Entries bool `form:"entries" json:"entries,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, for Excel.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+}
+
+// VenuesParams defines parameters for Venues.
+type VenuesParams struct {
+	// Limit The page size.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // VenueOriginsParams defines parameters for VenueOrigins.
 type VenueOriginsParams struct {
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
+
+// VenueReportParams defines parameters for VenueReport.
+type VenueReportParams struct {
+	// From Only events on this date or later, whenever their tickets were sold.
+	From string `form:"from" json:"from,omitzero"`
+
+	// To Only events on this date or earlier.
+	To string `form:"to" json:"to,omitzero"`
+
+	// By What the items are. Without it there are none.
+	By VenueReportParamsBy `form:"by" json:"by,omitzero"`
+
+	// Top For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others.
+	Top int64 `form:"top" json:"top,omitzero"`
+
+	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
+	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// VenueReportParamsBy defines parameters for VenueReport.
+type VenueReportParamsBy string
 
 // VenueUsageParams defines parameters for VenueUsage.
 type VenueUsageParams struct {
@@ -4763,6 +6468,58 @@ func (t InviteRequest) MarshalJSON() ([]byte, error) { return t.union.MarshalJSO
 
 func (t *InviteRequest) UnmarshalJSON(b []byte) error { return t.union.UnmarshalJSON(b) }
 
+// AdminBackup calls GET /v1/admin/backup: create a backup.
+// The caller closes the body.
+func (c *Client) AdminBackup(ctx context.Context, options ...Option) (*http.Response, error) {
+	return download(ctx, c, call{method: "GET", path: "/v1/admin/backup"}, options)
+}
+
+// AdminBackupStatus calls GET /v1/admin/backup/status: read the status of the continuous backup.
+func (c *Client) AdminBackupStatus(ctx context.Context, options ...Option) (*BackupStatus, error) {
+	return answer[BackupStatus](ctx, c, call{method: "GET", path: "/v1/admin/backup/status"}, options)
+}
+
+// AdminCluster calls GET /v1/admin/cluster: read the cluster status.
+func (c *Client) AdminCluster(ctx context.Context, options ...Option) (*ClusterView, error) {
+	return answer[ClusterView](ctx, c, call{method: "GET", path: "/v1/admin/cluster"}, options)
+}
+
+// AdminDoctor calls GET /v1/admin/doctor: run the go-live checks.
+func (c *Client) AdminDoctor(ctx context.Context, options ...Option) (*Checkup, error) {
+	return answer[Checkup](ctx, c, call{method: "GET", path: "/v1/admin/doctor"}, options)
+}
+
+// AdminDropMessages calls POST /v1/admin/hooks/drop: drop dead-lettered messages.
+func (c *Client) AdminDropMessages(ctx context.Context, body FailedMessageChoice, options ...Option) (*MessageCount, error) {
+	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/drop", body: body}, options)
+}
+
+// AdminFailedMessages calls GET /v1/admin/hooks/failed: list dead-lettered messages.
+// It takes [AdminFailedMessagesParams] as an option.
+func (c *Client) AdminFailedMessages(ctx context.Context, options ...Option) (*FailedMessagePage, error) {
+	return answer[FailedMessagePage](ctx, c, call{method: "GET", path: "/v1/admin/hooks/failed"}, options)
+}
+
+func (p AdminFailedMessagesParams) apply(c *call) error { return c.addQuery(p) }
+
+// AdminRetryMessages calls POST /v1/admin/hooks/retry: resend dead-lettered messages.
+func (c *Client) AdminRetryMessages(ctx context.Context, body FailedMessageChoice, options ...Option) (*MessageCount, error) {
+	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/retry", body: body}, options)
+}
+
+// AdminEndPayment calls POST /v1/admin/payments/end: resolve a payment manually.
+func (c *Client) AdminEndPayment(ctx context.Context, body EndPaymentRequest, options ...Option) (*Payment, error) {
+	return answer[Payment](ctx, c, call{method: "POST", path: "/v1/admin/payments/end", body: body}, options)
+}
+
+// AdminOpenPayments calls GET /v1/admin/payments/open: list open payments.
+// It takes [AdminOpenPaymentsParams] as an option.
+func (c *Client) AdminOpenPayments(ctx context.Context, options ...Option) (*OpenPaymentPage, error) {
+	return answer[OpenPaymentPage](ctx, c, call{method: "GET", path: "/v1/admin/payments/open"}, options)
+}
+
+func (p AdminOpenPaymentsParams) apply(c *call) error { return c.addQuery(p) }
+
 // VerifyAdmission calls POST /v1/admissions: verify an admission.
 func (c *Client) VerifyAdmission(ctx context.Context, body VerifyRequest, options ...Option) (*VerifiedAdmission, error) {
 	return answer[VerifiedAdmission](ctx, c, call{method: "POST", path: "/v1/admissions", keyed: true, body: body}, options)
@@ -4837,10 +6594,26 @@ func (c *Client) Cancel(ctx context.Context, bookingID string, body CancelReques
 
 func (p CancelParams) apply(c *call) error { return c.addQuery(p) }
 
+// PreviewCancel calls POST /v1/bookings/{booking_id}/cancel/preview: preview a cancellation.
+// It takes [PreviewCancelParams] as an option.
+func (c *Client) PreviewCancel(ctx context.Context, bookingID string, body CancelRequest, options ...Option) (*ChangePreview, error) {
+	return answer[ChangePreview](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/cancel/preview", ids: []string{bookingID}, body: body}, options)
+}
+
+func (p PreviewCancelParams) apply(c *call) error { return c.addQuery(p) }
+
 // RecordDispute calls POST /v1/bookings/{booking_id}/disputes: record a chargeback.
 func (c *Client) RecordDispute(ctx context.Context, bookingID string, body DisputeRequest, options ...Option) (*Booking, error) {
 	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/disputes", ids: []string{bookingID}, keyed: true, body: body}, options)
 }
+
+// BookingHistory calls GET /v1/bookings/{booking_id}/history: read a booking's history.
+// It takes [BookingHistoryParams] as an option.
+func (c *Client) BookingHistory(ctx context.Context, bookingID string, options ...Option) (*BookingHistory, error) {
+	return answer[BookingHistory](ctx, c, call{method: "GET", path: "/v1/bookings/{booking_id}/history", ids: []string{bookingID}}, options)
+}
+
+func (p BookingHistoryParams) apply(c *call) error { return c.addQuery(p) }
 
 // MoveBooking calls POST /v1/bookings/{booking_id}/move: move a booking to other seats.
 // It takes [MoveBookingParams] as an option.
@@ -4849,6 +6622,14 @@ func (c *Client) MoveBooking(ctx context.Context, bookingID string, body MoveReq
 }
 
 func (p MoveBookingParams) apply(c *call) error { return c.addQuery(p) }
+
+// PreviewMove calls POST /v1/bookings/{booking_id}/move/preview: preview a move.
+// It takes [PreviewMoveParams] as an option.
+func (c *Client) PreviewMove(ctx context.Context, bookingID string, body MoveRequest, options ...Option) (*ChangePreview, error) {
+	return answer[ChangePreview](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/move/preview", ids: []string{bookingID}, body: body}, options)
+}
+
+func (p PreviewMoveParams) apply(c *call) error { return c.addQuery(p) }
 
 // PayOut calls POST /v1/bookings/{booking_id}/payout: record a payout.
 func (c *Client) PayOut(ctx context.Context, bookingID string, body PayoutRequest, options ...Option) (*Booking, error) {
@@ -4900,6 +6681,14 @@ func (c *Client) Caller(ctx context.Context, options ...Option) (*Caller, error)
 	return answer[Caller](ctx, c, call{method: "GET", path: "/v1/caller"}, options)
 }
 
+// Charts calls GET /v1/charts: list charts.
+// It takes [ChartsParams] as an option.
+func (c *Client) Charts(ctx context.Context, options ...Option) (*ChartPage, error) {
+	return answer[ChartPage](ctx, c, call{method: "GET", path: "/v1/charts"}, options)
+}
+
+func (p ChartsParams) apply(c *call) error { return c.addQuery(p) }
+
 // DeleteChart calls DELETE /v1/charts/{chart_id}: delete a chart.
 // It takes [DeleteChartParams] as an option.
 func (c *Client) DeleteChart(ctx context.Context, chartID string, options ...Option) error {
@@ -4949,6 +6738,27 @@ func (c *Client) Checkin(ctx context.Context, checkinID string, options ...Optio
 }
 
 func (p CheckinParams) apply(c *call) error { return c.addQuery(p) }
+
+// Counter calls GET /v1/counter: read the counter's payment methods.
+func (c *Client) Counter(ctx context.Context, options ...Option) (*Counter, error) {
+	return answer[Counter](ctx, c, call{method: "GET", path: "/v1/counter"}, options)
+}
+
+// QuoteAtCounter calls POST /v1/counter/quotes: price a selection at the counter.
+// It takes [QuoteAtCounterParams] as an option.
+func (c *Client) QuoteAtCounter(ctx context.Context, body QuoteRequest, options ...Option) (*Quote, error) {
+	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/counter/quotes", body: body}, options)
+}
+
+func (p QuoteAtCounterParams) apply(c *call) error { return c.addQuery(p) }
+
+// ReserveAtCounter calls POST /v1/counter/reservations: hold seats at the counter.
+// It takes [ReserveAtCounterParams] as an option.
+func (c *Client) ReserveAtCounter(ctx context.Context, body HoldRequest, options ...Option) (*Hold, error) {
+	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/counter/reservations", keyed: true, body: body}, options)
+}
+
+func (p ReserveAtCounterParams) apply(c *call) error { return c.addQuery(p) }
 
 // ListDisputes calls GET /v1/disputes: list chargebacks.
 // It takes [ListDisputesParams] as an option.
@@ -5002,6 +6812,14 @@ func (c *Client) ChangeEvent(ctx context.Context, eventID string, body EventChan
 	return answer[Event](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}", ids: []string{eventID}, keyed: true, body: body}, options)
 }
 
+// Attendance calls GET /v1/events/{event_id}/attendance: read an event's attendance.
+// It takes [AttendanceParams] as an option.
+func (c *Client) Attendance(ctx context.Context, eventID string, options ...Option) (*Attendance, error) {
+	return answer[Attendance](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/attendance", ids: []string{eventID}}, options)
+}
+
+func (p AttendanceParams) apply(c *call) error { return c.addQuery(p) }
+
 // Blocks calls GET /v1/events/{event_id}/blocks: list blocked seats.
 func (c *Client) Blocks(ctx context.Context, eventID string, options ...Option) (*BlockList, error) {
 	return answer[BlockList](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/blocks", ids: []string{eventID}}, options)
@@ -5018,9 +6836,20 @@ func (c *Client) MoveToChart(ctx context.Context, eventID string, body ChartMove
 }
 
 // Checkins calls GET /v1/events/{event_id}/checkins: count check-ins.
+// It takes [CheckinsParams] as an option.
 func (c *Client) Checkins(ctx context.Context, eventID string, options ...Option) (*CheckinCounts, error) {
 	return answer[CheckinCounts](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/checkins", ids: []string{eventID}}, options)
 }
+
+func (p CheckinsParams) apply(c *call) error { return c.addQuery(p) }
+
+// DoorList calls GET /v1/events/{event_id}/door-list: keep a scanner's list current.
+// It takes [DoorListParams] as an option.
+func (c *Client) DoorList(ctx context.Context, eventID string, options ...Option) (*DoorList, error) {
+	return answer[DoorList](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/door-list", ids: []string{eventID}}, options)
+}
+
+func (p DoorListParams) apply(c *call) error { return c.addQuery(p) }
 
 // Heat calls GET /v1/events/{event_id}/heat: read the heat.
 // It takes [HeatParams] as an option.
@@ -5030,10 +6859,26 @@ func (c *Client) Heat(ctx context.Context, eventID string, options ...Option) (*
 
 func (p HeatParams) apply(c *call) error { return c.addQuery(p) }
 
+// OnSale calls GET /v1/events/{event_id}/onsale: read the live figures of a sale.
+// It takes [OnSaleParams] as an option.
+func (c *Client) OnSale(ctx context.Context, eventID string, options ...Option) (*OnSale, error) {
+	return answer[OnSale](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/onsale", ids: []string{eventID}}, options)
+}
+
+func (p OnSaleParams) apply(c *call) error { return c.addQuery(p) }
+
 // JoinQueue calls POST /v1/events/{event_id}/queue: join the queue.
 func (c *Client) JoinQueue(ctx context.Context, eventID string, body JoinRequest, options ...Option) (*Place, error) {
 	return answer[Place](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/queue", ids: []string{eventID}, keyed: true, body: body}, options)
 }
+
+// EventReport calls GET /v1/events/{event_id}/report: read an event's sales.
+// It takes [EventReportParams] as an option.
+func (c *Client) EventReport(ctx context.Context, eventID string, options ...Option) (*Report, error) {
+	return answer[Report](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/report", ids: []string{eventID}}, options)
+}
+
+func (p EventReportParams) apply(c *call) error { return c.addQuery(p) }
 
 // Room calls GET /v1/events/{event_id}/room: read the statistics.
 // It takes [RoomParams] as an option.
@@ -5259,6 +7104,41 @@ func (c *Client) Fence(ctx context.Context, holdID string, options ...Option) (*
 
 func (p FenceParams) apply(c *call) error { return c.addQuery(p) }
 
+// Sessions calls GET /v1/sessions: list the sessions.
+func (c *Client) Sessions(ctx context.Context, options ...Option) (*SessionsResult, error) {
+	return answer[SessionsResult](ctx, c, call{method: "GET", path: "/v1/sessions"}, options)
+}
+
+// CreateSignInLink calls POST /v1/sessions: create a one-time link.
+func (c *Client) CreateSignInLink(ctx context.Context, body SignInLinkRequest, options ...Option) (*SignInLink, error) {
+	return answer[SignInLink](ctx, c, call{method: "POST", path: "/v1/sessions", body: body}, options)
+}
+
+// RevokeSession calls DELETE /v1/sessions/{session_id}: revoke a session.
+func (c *Client) RevokeSession(ctx context.Context, sessionID string, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/sessions/{session_id}", ids: []string{sessionID}}, options)
+}
+
+// SignOut calls DELETE /v1/sign-in: sign out.
+func (c *Client) SignOut(ctx context.Context, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/sign-in"}, options)
+}
+
+// SignInOptions calls GET /v1/sign-in: list the ways to sign in.
+func (c *Client) SignInOptions(ctx context.Context, options ...Option) (*SignInOptions, error) {
+	return answer[SignInOptions](ctx, c, call{method: "GET", path: "/v1/sign-in"}, options)
+}
+
+// SignIn calls POST /v1/sign-in: sign in.
+func (c *Client) SignIn(ctx context.Context, body SignInRequest, options ...Option) (*Session, error) {
+	return answer[Session](ctx, c, call{method: "POST", path: "/v1/sign-in", body: body}, options)
+}
+
+// BeginSignIn calls POST /v1/sign-in/oidc: go to the identity provider.
+func (c *Client) BeginSignIn(ctx context.Context, options ...Option) (*BeginSignInResult, error) {
+	return answer[BeginSignInResult](ctx, c, call{method: "POST", path: "/v1/sign-in/oidc"}, options)
+}
+
 // TicketCode calls GET /v1/tickets/{ticket}/code: get a ticket's QR code.
 // It takes [TicketCodeParams] as an option.
 // The caller closes the body.
@@ -5267,6 +7147,35 @@ func (c *Client) TicketCode(ctx context.Context, ticket string, options ...Optio
 }
 
 func (p TicketCodeParams) apply(c *call) error { return c.addQuery(p) }
+
+// TillClosings calls GET /v1/till/closings: list a till's closings.
+// It takes [TillClosingsParams] as an option.
+func (c *Client) TillClosings(ctx context.Context, options ...Option) (*TillClosingList, error) {
+	return answer[TillClosingList](ctx, c, call{method: "GET", path: "/v1/till/closings"}, options)
+}
+
+func (p TillClosingsParams) apply(c *call) error { return c.addQuery(p) }
+
+// CloseTill calls POST /v1/till/closings: close a till.
+func (c *Client) CloseTill(ctx context.Context, body TillClosingRequest, options ...Option) (*TillClosing, error) {
+	return answer[TillClosing](ctx, c, call{method: "POST", path: "/v1/till/closings", body: body}, options)
+}
+
+// TillReport calls GET /v1/till/report: read a till's report.
+// It takes [TillReportParams] as an option.
+func (c *Client) TillReport(ctx context.Context, options ...Option) (*TillReport, error) {
+	return answer[TillReport](ctx, c, call{method: "GET", path: "/v1/till/report"}, options)
+}
+
+func (p TillReportParams) apply(c *call) error { return c.addQuery(p) }
+
+// Venues calls GET /v1/venues: list venues.
+// It takes [VenuesParams] as an option.
+func (c *Client) Venues(ctx context.Context, options ...Option) (*VenuePage, error) {
+	return answer[VenuePage](ctx, c, call{method: "GET", path: "/v1/venues"}, options)
+}
+
+func (p VenuesParams) apply(c *call) error { return c.addQuery(p) }
 
 // VenueOrigins calls GET /v1/venues/{venue_id}/origins: list the allowed origins.
 // It takes [VenueOriginsParams] as an option.
@@ -5285,6 +7194,14 @@ func (c *Client) SetVenueOrigins(ctx context.Context, venueID string, body SetVe
 func (c *Client) SetVenueQuota(ctx context.Context, venueID string, body QuotaChange, options ...Option) (*VenueUsage, error) {
 	return answer[VenueUsage](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/quota", ids: []string{venueID}, body: body}, options)
 }
+
+// VenueReport calls GET /v1/venues/{venue_id}/report: read a venue's sales.
+// It takes [VenueReportParams] as an option.
+func (c *Client) VenueReport(ctx context.Context, venueID string, options ...Option) (*Report, error) {
+	return answer[Report](ctx, c, call{method: "GET", path: "/v1/venues/{venue_id}/report", ids: []string{venueID}}, options)
+}
+
+func (p VenueReportParams) apply(c *call) error { return c.addQuery(p) }
 
 // VenueUsage calls GET /v1/venues/{venue_id}/usage: read a venue's usage.
 // It takes [VenueUsageParams] as an option.

@@ -3,6 +3,7 @@
 import { Connection, segment } from './connection.js';
 
 export class Backend extends Connection {
+  async charts(o) { return this.call('GET', '/v1/charts', o); }
   async putChart(chart_id, body, o) { return this.call('PUT', `/v1/charts/${segment('chart_id', chart_id)}`, o, { body, keyed: true, fileType: 'application/octet-stream' }); }
   async chart(chart_id, o) { return this.call('GET', `/v1/charts/${segment('chart_id', chart_id)}`, o); }
   async deleteChart(chart_id, o) { return this.call('DELETE', `/v1/charts/${segment('chart_id', chart_id)}`, o, { keyed: true }); }
@@ -36,20 +37,33 @@ export class Backend extends Connection {
   async booking(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}`, o); }
   async correctOrder(booking_id, body, o) { return this.call('PATCH', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { body, keyed: true }); }
   async cancelAll(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { keyed: true }); }
+  async bookingHistory(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/history`, o); }
   async reissueTickets(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/reissue`, o, { body, keyed: true }); }
   async cancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel`, o, { body, keyed: true }); }
+  async previewCancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel/preview`, o, { body }); }
   async payOut(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/payout`, o, { body, keyed: true }); }
   async recordDispute(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/disputes`, o, { body, keyed: true }); }
   async listDisputes(o) { return this.call('GET', '/v1/disputes', o); }
   async moveBooking(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move`, o, { body, keyed: true }); }
+  async previewMove(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move/preview`, o, { body }); }
+  async counter(o) { return this.call('GET', '/v1/counter', o); }
+  async reserveAtCounter(body, o) { return this.call('POST', '/v1/counter/reservations', o, { body, keyed: true }); }
+  async quoteAtCounter(body, o) { return this.call('POST', '/v1/counter/quotes', o, { body }); }
+  async tillReport(o) { return this.call('GET', '/v1/till/report', o); }
+  async closeTill(body, o) { return this.call('POST', '/v1/till/closings', o, { body }); }
+  async tillClosings(o) { return this.call('GET', '/v1/till/closings', o); }
   async tickets(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/tickets`, o); }
   async ticketCode(ticket, o) { return this.download(`/v1/tickets/${segment('ticket', ticket)}/code`, o); }
   async ticketKeys(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/ticket-keys`, o); }
   async guests(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/tickets`, o); }
+  async doorList(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/door-list`, o); }
   async checkins(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/checkins`, o); }
   async checkIn(body, o) { return this.call('POST', '/v1/checkins', o, { body, keyed: true }); }
   async checkin(checkin_id, o) { return this.call('GET', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
   async undoCheckin(checkin_id, o) { return this.call('DELETE', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
+  async eventReport(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/report`, o); }
+  async venueReport(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/report`, o); }
+  async attendance(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/attendance`, o); }
   async joinWaitlist(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/waitlist`, o, { body, keyed: true }); }
   async waitlist(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/waitlist`, o); }
   async waitlistEntries(o) { return this.call('GET', '/v1/waitlist', o); }
@@ -65,6 +79,7 @@ export class Backend extends Connection {
   async verifyAdmission(body, o) { return this.call('POST', '/v1/admissions', o, { body, keyed: true }); }
   async room(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room`, o); }
   async setRoom(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/room`, o, { body, keyed: true }); }
+  async onSale(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale`, o); }
   async invite(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async invitations(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o); }
   async withdrawInvitation(event_id, code, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/room/invitations/${segment('code', code)}`, o, { keyed: true }); }
@@ -89,8 +104,25 @@ export class Backend extends Connection {
   async revokeKey(key_id, o) { return this.call('DELETE', `/v1/keys/${segment('key_id', key_id)}`, o); }
   async audit(o) { return this.call('GET', '/v1/audit', o); }
   async caller(o) { return this.call('GET', '/v1/caller', o); }
+  async signInOptions(o) { return this.call('GET', '/v1/sign-in', o); }
+  async signIn(body, o) { return this.call('POST', '/v1/sign-in', o, { body }); }
+  async signOut(o) { return this.call('DELETE', '/v1/sign-in', o); }
+  async beginSignIn(o) { return this.call('POST', '/v1/sign-in/oidc', o); }
+  async sessions(o) { return this.call('GET', '/v1/sessions', o); }
+  async createSignInLink(body, o) { return this.call('POST', '/v1/sessions', o, { body }); }
+  async revokeSession(session_id, o) { return this.call('DELETE', `/v1/sessions/${segment('session_id', session_id)}`, o); }
+  async venues(o) { return this.call('GET', '/v1/venues', o); }
   async venueUsage(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/usage`, o); }
   async setVenueQuota(venue_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/quota`, o, { body }); }
   async erase(body, o) { return this.call('POST', '/v1/erasures', o, { body, keyed: true }); }
   async erasure(erasure_id, o) { return this.call('GET', `/v1/erasures/${segment('erasure_id', erasure_id)}`, o); }
+  async adminDoctor(o) { return this.call('GET', '/v1/admin/doctor', o); }
+  async adminCluster(o) { return this.call('GET', '/v1/admin/cluster', o); }
+  async adminBackupStatus(o) { return this.call('GET', '/v1/admin/backup/status', o); }
+  async adminBackup(o) { return this.download('/v1/admin/backup', o); }
+  async adminOpenPayments(o) { return this.call('GET', '/v1/admin/payments/open', o); }
+  async adminEndPayment(body, o) { return this.call('POST', '/v1/admin/payments/end', o, { body }); }
+  async adminFailedMessages(o) { return this.call('GET', '/v1/admin/hooks/failed', o); }
+  async adminRetryMessages(body, o) { return this.call('POST', '/v1/admin/hooks/retry', o, { body }); }
+  async adminDropMessages(body, o) { return this.call('POST', '/v1/admin/hooks/drop', o, { body }); }
 }

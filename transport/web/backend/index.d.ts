@@ -93,6 +93,8 @@ type Query<Call extends keyof Operations> = NonNullable<Operations[Call]["parame
  * A call that fails rejects with an `UsherError`. Before that it was tried again, if that could help and was safe.
  */
 export class Backend extends Connection {
+    /** List charts: `GET /v1/charts` */
+    charts(o?: CallOptions & Query<"charts">): Promise<ChartPage>;
     /** Store a chart: `PUT /v1/charts/{chart_id}` */
     putChart(chart_id: string, body: Chart | Record<string, unknown> | Record<string, unknown> | string | Uint8Array, o?: WriteOptions & Query<"putChart">): Promise<ChartReport>;
     /** Read a chart: `GET /v1/charts/{chart_id}` */
@@ -112,7 +114,7 @@ export class Backend extends Connection {
     /** Delete an event: `DELETE /v1/events/{event_id}` */
     deleteEvent(event_id: string, o?: WriteOptions): Promise<void>;
     /** Cancel an event: `POST /v1/events/{event_id}/cancel` */
-    cancelEvent(event_id: string, body: { reason: string; refund?: boolean; }, o?: CallOptions): Promise<Event>;
+    cancelEvent(event_id: string, body: { reason: string; refund?: boolean; dry_run?: boolean; }, o?: CallOptions): Promise<Event>;
     /** Read the seats: `GET /v1/events/{event_id}/seats` */
     seatList(event_id: string, o?: CallOptions & Omit<Query<"seatList">, "format">): Promise<SeatList>;
     /** Block seats: `POST /v1/events/{event_id}/seats` */
@@ -159,10 +161,14 @@ export class Backend extends Connection {
     correctOrder(booking_id: string, body: OrderChange, o?: WriteOptions): Promise<Booking>;
     /** Cancel a booking: `DELETE /v1/bookings/{booking_id}` */
     cancelAll(booking_id: string, o?: WriteOptions & Query<"cancelAll">): Promise<Booking>;
+    /** Read a booking's history: `GET /v1/bookings/{booking_id}/history` */
+    bookingHistory(booking_id: string, o?: CallOptions & Query<"bookingHistory">): Promise<BookingHistory>;
     /** Reissue tickets: `POST /v1/bookings/{booking_id}/reissue` */
     reissueTickets(booking_id: string, body: ReissueRequest, o?: WriteOptions & Query<"reissueTickets">): Promise<Booking>;
     /** Cancel some seats: `POST /v1/bookings/{booking_id}/cancel` */
     cancel(booking_id: string, body: CancelRequest, o?: WriteOptions & Query<"cancel">): Promise<Booking>;
+    /** Preview a cancellation: `POST /v1/bookings/{booking_id}/cancel/preview` */
+    previewCancel(booking_id: string, body: CancelRequest, o?: CallOptions & Query<"previewCancel">): Promise<ChangePreview>;
     /** Record a payout: `POST /v1/bookings/{booking_id}/payout` */
     payOut(booking_id: string, body: PayoutRequest, o?: WriteOptions): Promise<Booking>;
     /** Record a chargeback: `POST /v1/bookings/{booking_id}/disputes` */
@@ -171,6 +177,20 @@ export class Backend extends Connection {
     listDisputes(o?: CallOptions & Query<"listDisputes">): Promise<DisputePage>;
     /** Move a booking to other seats: `POST /v1/bookings/{booking_id}/move` */
     moveBooking(booking_id: string, body: MoveRequest, o?: WriteOptions & Query<"moveBooking">): Promise<Booking>;
+    /** Preview a move: `POST /v1/bookings/{booking_id}/move/preview` */
+    previewMove(booking_id: string, body: MoveRequest, o?: CallOptions & Query<"previewMove">): Promise<ChangePreview>;
+    /** Read the counter's payment methods: `GET /v1/counter` */
+    counter(o?: CallOptions): Promise<Counter>;
+    /** Hold seats at the counter: `POST /v1/counter/reservations` */
+    reserveAtCounter(body: HoldRequest, o?: WriteOptions & Query<"reserveAtCounter">): Promise<Hold>;
+    /** Price a selection at the counter: `POST /v1/counter/quotes` */
+    quoteAtCounter(body: QuoteRequest, o?: CallOptions & Query<"quoteAtCounter">): Promise<Quote>;
+    /** Read a till's report: `GET /v1/till/report` */
+    tillReport(o?: CallOptions & Omit<Query<"tillReport">, "format">): Promise<TillReport>;
+    /** Close a till: `POST /v1/till/closings` */
+    closeTill(body: TillClosingRequest, o?: CallOptions): Promise<TillClosing>;
+    /** List a till's closings: `GET /v1/till/closings` */
+    tillClosings(o?: CallOptions & Omit<Query<"tillClosings">, "format">): Promise<TillClosingList>;
     /** Get the tickets of a booking: `GET /v1/bookings/{booking_id}/tickets` */
     tickets(booking_id: string, o?: CallOptions & Query<"tickets">): Promise<{ items: SignedTicket[]; }>;
     /** Get a ticket's QR code: `GET /v1/tickets/{ticket}/code` */
@@ -179,14 +199,22 @@ export class Backend extends Connection {
     ticketKeys(event_id: string, o?: CallOptions): Promise<{ keys: TicketKey[]; }>;
     /** List the tickets of an event: `GET /v1/events/{event_id}/tickets` */
     guests(event_id: string, o?: CallOptions & Omit<Query<"guests">, "format">): Promise<{ items: Guest[]; next?: string; }>;
+    /** Keep a scanner's list current: `GET /v1/events/{event_id}/door-list` */
+    doorList(event_id: string, o?: CallOptions & Query<"doorList">): Promise<DoorList>;
     /** Count check-ins: `GET /v1/events/{event_id}/checkins` */
-    checkins(event_id: string, o?: CallOptions): Promise<CheckinCounts>;
+    checkins(event_id: string, o?: CallOptions & Query<"checkins">): Promise<CheckinCounts>;
     /** Check a ticket in: `POST /v1/checkins` */
     checkIn(body: CheckinRequest, o?: WriteOptions): Promise<Checkin>;
     /** Read a check-in: `GET /v1/checkins/{checkin_id}` */
     checkin(checkin_id: string, o?: CallOptions & Query<"checkin">): Promise<Checkin>;
     /** Undo a check-in: `DELETE /v1/checkins/{checkin_id}` */
     undoCheckin(checkin_id: string, o?: CallOptions & Query<"undoCheckin">): Promise<Checkin>;
+    /** Read an event's sales: `GET /v1/events/{event_id}/report` */
+    eventReport(event_id: string, o?: CallOptions & Omit<Query<"eventReport">, "format">): Promise<Report>;
+    /** Read a venue's sales: `GET /v1/venues/{venue_id}/report` */
+    venueReport(venue_id: string, o?: CallOptions & Omit<Query<"venueReport">, "format">): Promise<Report>;
+    /** Read an event's attendance: `GET /v1/events/{event_id}/attendance` */
+    attendance(event_id: string, o?: CallOptions & Omit<Query<"attendance">, "format">): Promise<Attendance>;
     /** Join the waiting list: `POST /v1/events/{event_id}/waitlist` */
     joinWaitlist(event_id: string, body: WaitRequest, o?: WriteOptions): Promise<WaitlistEntry>;
     /** List waiting list entries: `GET /v1/events/{event_id}/waitlist` */
@@ -217,6 +245,8 @@ export class Backend extends Connection {
     room(event_id: string, o?: CallOptions & Query<"room">): Promise<Room>;
     /** Change the settings: `PATCH /v1/events/{event_id}/room` */
     setRoom(event_id: string, body: RoomChange, o?: WriteOptions): Promise<Room>;
+    /** Read the live figures of a sale: `GET /v1/events/{event_id}/onsale` */
+    onSale(event_id: string, o?: CallOptions & Query<"onSale">): Promise<OnSale>;
     /** Add invitations: `POST /v1/events/{event_id}/room/invitations` */
     invite(event_id: string, body: NewInvitation[] | NewCodes | string | Uint8Array, o?: WriteOptions & Query<"invite">): Promise<Invited>;
     /** List the invitations: `GET /v1/events/{event_id}/room/invitations` */
@@ -265,6 +295,22 @@ export class Backend extends Connection {
     audit(o?: CallOptions & Query<"audit">): Promise<AuditPage>;
     /** Identify the caller: `GET /v1/caller` */
     caller(o?: CallOptions): Promise<Caller>;
+    /** List the ways to sign in: `GET /v1/sign-in` */
+    signInOptions(o?: CallOptions): Promise<SignInOptions>;
+    /** Sign in: `POST /v1/sign-in` */
+    signIn(body: SignInRequest, o?: CallOptions): Promise<Session>;
+    /** Sign out: `DELETE /v1/sign-in` */
+    signOut(o?: CallOptions): Promise<void>;
+    /** Go to the identity provider: `POST /v1/sign-in/oidc` */
+    beginSignIn(o?: CallOptions): Promise<{ url: string; }>;
+    /** List the sessions: `GET /v1/sessions` */
+    sessions(o?: CallOptions): Promise<{ items: Session[]; }>;
+    /** Create a one-time link: `POST /v1/sessions` */
+    createSignInLink(body: SignInLinkRequest, o?: CallOptions): Promise<SignInLink>;
+    /** Revoke a session: `DELETE /v1/sessions/{session_id}` */
+    revokeSession(session_id: string, o?: CallOptions): Promise<void>;
+    /** List venues: `GET /v1/venues` */
+    venues(o?: CallOptions & Query<"venues">): Promise<VenuePage>;
     /** Read a venue's usage: `GET /v1/venues/{venue_id}/usage` */
     venueUsage(venue_id: string, o?: CallOptions & Query<"venueUsage">): Promise<VenueUsage>;
     /** Set a venue's quotas: `PATCH /v1/venues/{venue_id}/quota` */
@@ -273,13 +319,35 @@ export class Backend extends Connection {
     erase(body: EraseRequest, o?: WriteOptions): Promise<Erasure>;
     /** Read an erasure: `GET /v1/erasures/{erasure_id}` */
     erasure(erasure_id: string, o?: CallOptions & Query<"erasure">): Promise<Erasure>;
+    /** Run the go-live checks: `GET /v1/admin/doctor` */
+    adminDoctor(o?: CallOptions): Promise<Checkup>;
+    /** Read the cluster status: `GET /v1/admin/cluster` */
+    adminCluster(o?: CallOptions): Promise<ClusterView>;
+    /** Read the status of the continuous backup: `GET /v1/admin/backup/status` */
+    adminBackupStatus(o?: CallOptions): Promise<BackupStatus>;
+    /** Create a backup: `GET /v1/admin/backup` */
+    adminBackup(o?: CallOptions): Promise<Response>;
+    /** List open payments: `GET /v1/admin/payments/open` */
+    adminOpenPayments(o?: CallOptions & Query<"adminOpenPayments">): Promise<OpenPaymentPage>;
+    /** Resolve a payment manually: `POST /v1/admin/payments/end` */
+    adminEndPayment(body: EndPaymentRequest, o?: CallOptions): Promise<Payment>;
+    /** List dead-lettered messages: `GET /v1/admin/hooks/failed` */
+    adminFailedMessages(o?: CallOptions & Query<"adminFailedMessages">): Promise<FailedMessagePage>;
+    /** Resend dead-lettered messages: `POST /v1/admin/hooks/retry` */
+    adminRetryMessages(body: FailedMessageChoice, o?: CallOptions): Promise<MessageCount>;
+    /** Drop dead-lettered messages: `POST /v1/admin/hooks/drop` */
+    adminDropMessages(body: FailedMessageChoice, o?: CallOptions): Promise<MessageCount>;
 }
 
 export type Answer = Api["Answer"];
 export type Area = Api["Area"];
 export type AreaMove = Api["AreaMove"];
 export type AreaRequest = Api["AreaRequest"];
+export type Attendance = Api["Attendance"];
+export type AttendanceItem = Api["AttendanceItem"];
+export type AttendanceTotal = Api["AttendanceTotal"];
 export type AuditPage = Api["AuditPage"];
+export type BackupStatus = Api["BackupStatus"];
 export type Batch = Api["Batch"];
 export type BatchAnswer = Api["BatchAnswer"];
 export type BestRequest = Api["BestRequest"];
@@ -288,10 +356,14 @@ export type BlockRequest = Api["BlockRequest"];
 export type BlockResult = Api["BlockResult"];
 export type BookRequest = Api["BookRequest"];
 export type Booking = Api["Booking"];
+export type BookingHistory = Api["BookingHistory"];
 export type BookingPage = Api["BookingPage"];
 export type Call = Api["Call"];
 export type Caller = Api["Caller"];
 export type CancelRequest = Api["CancelRequest"];
+export type CancellationPreview = Api["CancellationPreview"];
+export type Certificate = Api["Certificate"];
+export type ChangePreview = Api["ChangePreview"];
 export type Channel = Api["Channel"];
 export type ChannelPrices = Api["ChannelPrices"];
 export type Chart = Api["Chart"];
@@ -300,6 +372,8 @@ export type ChartCategory = Api["ChartCategory"];
 export type ChartContents = Api["ChartContents"];
 export type ChartDrawing = Api["ChartDrawing"];
 export type ChartMove = Api["ChartMove"];
+export type ChartMovePreview = Api["ChartMovePreview"];
+export type ChartPage = Api["ChartPage"];
 export type ChartReport = Api["ChartReport"];
 export type ChartSeat = Api["ChartSeat"];
 export type ChartSection = Api["ChartSection"];
@@ -308,9 +382,12 @@ export type Checkin = Api["Checkin"];
 export type CheckinCounts = Api["CheckinCounts"];
 export type CheckinRequest = Api["CheckinRequest"];
 export type CheckoutSettings = Api["CheckoutSettings"];
+export type Checkup = Api["Checkup"];
+export type ClusterView = Api["ClusterView"];
 export type CodedVoucher = Api["CodedVoucher"];
 export type CompactChart = Api["CompactChart"];
 export type CompactRow = Api["CompactRow"];
+export type Counter = Api["Counter"];
 export type DeadLetter = Api["DeadLetter"];
 export type DeadLetterChoice = Api["DeadLetterChoice"];
 export type DeadLetterPage = Api["DeadLetterPage"];
@@ -319,7 +396,11 @@ export type DeletionItem = Api["DeletionItem"];
 export type Dispute = Api["Dispute"];
 export type DisputePage = Api["DisputePage"];
 export type DisputeRequest = Api["DisputeRequest"];
+export type DoorBooking = Api["DoorBooking"];
+export type DoorList = Api["DoorList"];
+export type DoorTicket = Api["DoorTicket"];
 export type Draw = Api["Draw"];
+export type EndPaymentRequest = Api["EndPaymentRequest"];
 export type EraseRequest = Api["EraseRequest"];
 export type ErasedCounts = Api["ErasedCounts"];
 export type Erasure = Api["Erasure"];
@@ -329,14 +410,23 @@ export type EventID = Api["EventID"];
 export type EventPage = Api["EventPage"];
 export type EventSpec = Api["EventSpec"];
 export type ExtendRequest = Api["ExtendRequest"];
+export type FailedMessage = Api["FailedMessage"];
+export type FailedMessageChoice = Api["FailedMessageChoice"];
+export type FailedMessagePage = Api["FailedMessagePage"];
+export type FailedRefund = Api["FailedRefund"];
 export type Fee = Api["Fee"];
 export type FeedItem = Api["FeedItem"];
 export type FeedPage = Api["FeedPage"];
 export type Fence = Api["Fence"];
 export type FencingTokens = Api["FencingTokens"];
 export type FileColumn = Api["FileColumn"];
+export type Finding = Api["Finding"];
+export type GroupPanic = Api["GroupPanic"];
+export type GroupView = Api["GroupView"];
 export type Guest = Api["Guest"];
 export type HeatReport = Api["HeatReport"];
+export type HistoryItem = Api["HistoryItem"];
+export type HistoryPlace = Api["HistoryPlace"];
 export type Hold = Api["Hold"];
 export type HoldChange = Api["HoldChange"];
 export type HoldItem = Api["HoldItem"];
@@ -360,6 +450,8 @@ export type KeyRequest = Api["KeyRequest"];
 export type Ledger = Api["Ledger"];
 export type LedgerEntry = Api["LedgerEntry"];
 export type Limits = Api["Limits"];
+export type ListedChart = Api["ListedChart"];
+export type MessageCount = Api["MessageCount"];
 export type Metadata = Api["Metadata"];
 export type Money = Api["Money"];
 export type MoveRequest = Api["MoveRequest"];
@@ -369,9 +461,17 @@ export type NewKey = Api["NewKey"];
 export type NewVouchers = Api["NewVouchers"];
 export type NewsItem = Api["NewsItem"];
 export type NextStep = Api["NextStep"];
+export type NodeView = Api["NodeView"];
 export type OfferItem = Api["OfferItem"];
 export type OfferTickets = Api["OfferTickets"];
+export type OnSale = Api["OnSale"];
+export type OnSaleCategory = Api["OnSaleCategory"];
+export type OnSaleCheckouts = Api["OnSaleCheckouts"];
+export type OnSalePlaces = Api["OnSalePlaces"];
+export type OpenPayment = Api["OpenPayment"];
+export type OpenPaymentPage = Api["OpenPaymentPage"];
 export type OrderChange = Api["OrderChange"];
+export type Payment = Api["Payment"];
 export type PaymentRequest = Api["PaymentRequest"];
 export type PayoutRequest = Api["PayoutRequest"];
 export type Place = Api["Place"];
@@ -388,6 +488,10 @@ export type QuotaUse = Api["QuotaUse"];
 export type Quote = Api["Quote"];
 export type QuoteRequest = Api["QuoteRequest"];
 export type ReissueRequest = Api["ReissueRequest"];
+export type Report = Api["Report"];
+export type ReportInCurrency = Api["ReportInCurrency"];
+export type ReportItem = Api["ReportItem"];
+export type ReportTotal = Api["ReportTotal"];
 export type Resale = Api["Resale"];
 export type ResaleItem = Api["ResaleItem"];
 export type ReservedType = Api["ReservedType"];
@@ -400,6 +504,11 @@ export type SeatNames = Api["SeatNames"];
 export type SeatPrice = Api["SeatPrice"];
 export type SeatRequest = Api["SeatRequest"];
 export type SeatVersion = Api["SeatVersion"];
+export type Session = Api["Session"];
+export type SignInLink = Api["SignInLink"];
+export type SignInLinkRequest = Api["SignInLinkRequest"];
+export type SignInOptions = Api["SignInOptions"];
+export type SignInRequest = Api["SignInRequest"];
 export type SignedTicket = Api["SignedTicket"];
 export type Substitution = Api["Substitution"];
 export type Ticket = Api["Ticket"];
@@ -407,7 +516,16 @@ export type TicketCounts = Api["TicketCounts"];
 export type TicketKey = Api["TicketKey"];
 export type TicketRule = Api["TicketRule"];
 export type TicketTypeInfo = Api["TicketTypeInfo"];
+export type TillBalance = Api["TillBalance"];
+export type TillClosing = Api["TillClosing"];
+export type TillClosingList = Api["TillClosingList"];
+export type TillClosingRequest = Api["TillClosingRequest"];
+export type TillCount = Api["TillCount"];
+export type TillEntry = Api["TillEntry"];
+export type TillItem = Api["TillItem"];
+export type TillReport = Api["TillReport"];
 export type VenueOrigins = Api["VenueOrigins"];
+export type VenuePage = Api["VenuePage"];
 export type VenueUsage = Api["VenueUsage"];
 export type VenueWebhook = Api["VenueWebhook"];
 export type VerifiedAdmission = Api["VerifiedAdmission"];

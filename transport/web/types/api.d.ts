@@ -33,6 +33,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/charts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["charts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/charts/{chart_id}": {
         parameters: {
             query?: never;
@@ -353,6 +369,22 @@ export interface paths {
         patch: operations["correctOrder"];
         trace?: never;
     };
+    "/v1/bookings/{booking_id}/history": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["bookingHistory"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/bookings/{booking_id}/reissue": {
         parameters: {
             query?: never;
@@ -379,6 +411,22 @@ export interface paths {
         get?: never;
         put?: never;
         post: operations["cancel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/bookings/{booking_id}/cancel/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["previewCancel"];
         delete?: never;
         options?: never;
         head?: never;
@@ -449,6 +497,102 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/bookings/{booking_id}/move/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["previewMove"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/counter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["counter"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/counter/reservations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["reserveAtCounter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/counter/quotes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["quoteAtCounter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/till/report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["tillReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/till/closings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["tillClosings"];
+        put?: never;
+        post: operations["closeTill"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/bookings/{booking_id}/tickets": {
         parameters: {
             query?: never;
@@ -513,6 +657,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/events/{event_id}/door-list": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["doorList"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/events/{event_id}/checkins": {
         parameters: {
             query?: never;
@@ -556,6 +716,54 @@ export interface paths {
         put?: never;
         post?: never;
         delete: operations["undoCheckin"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["eventReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/venues/{venue_id}/report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["venueReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/attendance": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["attendance"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -703,6 +911,22 @@ export interface paths {
         options?: never;
         head?: never;
         patch: operations["setRoom"];
+        trace?: never;
+    };
+    "/v1/events/{event_id}/onsale": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["onSale"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/v1/events/{event_id}/room/invitations": {
@@ -1009,6 +1233,86 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/sign-in": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["signInOptions"];
+        put?: never;
+        post: operations["signIn"];
+        delete: operations["signOut"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sign-in/oidc": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["beginSignIn"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sessions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["sessions"];
+        put?: never;
+        post: operations["createSignInLink"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sessions/{session_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        delete: operations["revokeSession"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/venues": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["venues"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/venues/{venue_id}/usage": {
         parameters: {
             query?: never;
@@ -1067,6 +1371,150 @@ export interface paths {
         get: operations["erasure"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/doctor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["adminDoctor"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/cluster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["adminCluster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/backup/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["adminBackupStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/backup": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["adminBackup"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/payments/open": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["adminOpenPayments"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/payments/end": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["adminEndPayment"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/hooks/failed": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["adminFailedMessages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/hooks/retry": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["adminRetryMessages"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/hooks/drop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["adminDropMessages"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1550,6 +1998,10 @@ export interface components {
             }[];
             /** With `questions` about a file of bookings: how its columns were read. */
             columns?: components["schemas"]["FileColumn"][];
+            /** With `columns`, for a workbook: the sheet that was read. */
+            sheet?: string;
+            /** With `sheet`: all sheets of the workbook. */
+            sheets?: string[];
             /** The total number of errors, if `problems` is truncated. */
             problems_total?: number;
             /** With status 500: the request id, under which the server's log has the details. */
@@ -1574,6 +2026,35 @@ export interface components {
             /** The action to give the widget, if the server requires one. */
             action?: string;
         };
+        ChartPage: {
+            items: components["schemas"]["ListedChart"][];
+            /** Pass this as `after` to get the next page. Absent on the last page. */
+            next?: string;
+        };
+        ListedChart: {
+            chart_id: string;
+            /** Absent if the chart has none. */
+            name?: string;
+            seats: number;
+            /** Places in areas. */
+            standing: number;
+            sections: number;
+            categories: number;
+            areas: number;
+            /** Of the current version. An event whose `chart_sha256` differs is on an earlier one. */
+            sha256: string;
+            /** How many of the caller's events are on any version. They prevent its deletion. */
+            events: number;
+        };
+        /** What a move to another chart would do. A renamed seat is neither added nor removed. */
+        ChartMovePreview: {
+            /** Of the new chart. */
+            seats: number;
+            /** Places in its areas. */
+            standing: number;
+            added_seats: number;
+            removed_seats: number;
+        };
         ChartMove: {
             /** The new chart. The currently stored version is used. */
             chart_id: string;
@@ -1587,6 +2068,11 @@ export interface components {
             };
             /** The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`. */
             if_version?: number;
+            /**
+             * Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.
+             * @default false
+             */
+            dry_run?: boolean;
         };
         /**
          * Usher's native chart format. A chart has at least one seat or area, and at most 1,000,000 seats. The order of its sections,
@@ -1799,6 +2285,8 @@ export interface components {
             contents: components["schemas"]["ChartContents"];
             /** True if nothing was stored, absent otherwise. */
             dry_run?: boolean;
+            /** With `with_chart`: the chart in Usher's format, with its layout. */
+            chart?: components["schemas"]["Chart"];
         };
         /** Its lists are in chart order, with at most 5,000 entries each. */
         ChartContents: {
@@ -2264,6 +2752,8 @@ export interface components {
                 free: number;
                 held: number;
                 booked: number;
+                /** Places that are blocked, or free for a channel only. Absent if there are none. */
+                blocked?: number;
             }[];
             /** True while the node has no leader, absent otherwise. */
             stale?: boolean;
@@ -2292,6 +2782,33 @@ export interface components {
             };
             /** Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart. */
             warnings?: components["schemas"]["Warning"][];
+            /** True in the response to a dry run, absent otherwise. */
+            dry_run?: boolean;
+            /** Only after a dry run of cancelling the event. */
+            cancellation?: components["schemas"]["CancellationPreview"];
+            /** Only after a dry run of a move to another chart. */
+            chart_move?: components["schemas"]["ChartMovePreview"];
+        };
+        /** What cancelling an event would do now. Sales and refunds that follow the preview change it. */
+        CancellationPreview: {
+            /** How many would be cancelled, including free ones. */
+            bookings: number;
+            /** Their tickets for this event. */
+            tickets: number;
+            /** How many of them would lose their tickets for other events too. The refunds include those tickets. */
+            multi_event_bookings: number;
+            /** One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one. */
+            refunds: {
+                currency: string;
+                /** How many would get a refund. */
+                bookings: number;
+                /** The sum of the next two. */
+                amount: number;
+                /** What payment providers would refund, or release if they have not captured it yet. */
+                by_provider: number;
+                /** What the shop, the box office or an earlier system has collected, and would have to pay out. */
+                by_staff: number;
+            }[];
         };
         EventPage: {
             items: components["schemas"]["Event"][];
@@ -2329,6 +2846,8 @@ export interface components {
             free: number;
             held: number;
             booked: number;
+            /** Places that are blocked, or free for a channel only. Absent if there are none. */
+            blocked?: number;
             /** The same as for a seat. */
             version?: number;
         };
@@ -2337,12 +2856,20 @@ export interface components {
              * `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
              */
             action: "block" | "unblock" | "allot";
-            seat_ids: string[];
+            /** Required unless there are `areas`. */
+            seat_ids?: string[];
+            /** `block` and `allot` take these places from general sale. `unblock` returns up to so many: those of `channel`, or without it blocked ones, and first those with this `reason` and `until`. */
+            areas?: {
+                area_id: string;
+                quantity: number;
+            }[];
             /** A note for operators, at most 255 bytes. */
             reason?: string;
+            /** When the block or allotment ends: a future time with an offset, or without one in the event's time zone. By default it does not end. */
+            until?: string;
             /** With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels. */
             channel?: string;
-            /** With `allot`: the key that buyers must send, in printable ASCII. A new key for an existing channel replaces the old one. The log stores only its hash. */
+            /** With `allot`: the key that buyers must send, in printable ASCII. It is required for a new channel, and replaces the key of an existing one. The log stores only its hash. */
             channel_key?: string;
         };
         BlockResult: {
@@ -2356,8 +2883,16 @@ export interface components {
             version: number;
             items: {
                 seat_ids: string[];
+                areas?: {
+                    area_id: string;
+                    quantity: number;
+                    /** How many of these places the channel's buyers hold or have booked. */
+                    taken: number;
+                }[];
                 reason?: string;
                 channel?: string;
+                /** When they go on general sale, with the offset of the event's time zone. */
+                until?: string;
             }[];
         };
         HeatReport: {
@@ -2711,6 +3246,8 @@ export interface components {
             metadata?: {
                 [key: string]: unknown;
             } | null;
+            /** The `revision` that the booking must have. */
+            if_revision?: string;
         };
         ImportRequest: {
             items: components["schemas"]["ImportItem"][];
@@ -2761,8 +3298,14 @@ export interface components {
             header: string;
             /** One of the fields, `metadata` or `ignore`. */
             field: string;
+            /** Up to three different values from its first lines. */
+            samples?: string[];
         };
         ImportedFile: {
+            /** For a workbook: the sheet that was read. */
+            sheet?: string;
+            /** For a workbook: all its sheets. */
+            sheets?: string[];
             columns: components["schemas"]["FileColumn"][];
             /** What was left out, such as cancelled lines and totals. */
             warnings: components["schemas"]["Warning"][];
@@ -2896,6 +3439,8 @@ export interface components {
             cancelled_at?: string;
             /** The event's version after this change. Absent in reads. */
             version?: number;
+            /** For conditional changes. Only when a single booking is read. */
+            revision?: string;
             /** The booking was imported from another system. */
             imported?: boolean;
             /** What is owed to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0. */
@@ -2980,6 +3525,56 @@ export interface components {
             /** When a payout was recorded, or an operator resolved the refund manually. */
             paid_out_at?: string;
             paid_out_by?: string;
+            /**
+             * How the refund was paid out, if the payout says so. Otherwise it was by `method`.
+             */
+            paid_out_with?: "cash" | "card";
+        };
+        /** What a change would add to a booking's ledger. Amounts are in minor units of `currency`. */
+        ChangePreview: {
+            /** Absent if nothing has a price. */
+            currency?: string;
+            /** What the buyer would have to pay. */
+            due: number;
+            refund: number;
+            kept: number;
+            /** For a cancellation: the part of `refund` and `kept` that was paid as fees. Fees per booking count if the booking would end. */
+            fees: number;
+        };
+        BookingHistory: {
+            booking_id: string;
+            event_id: components["schemas"]["EventID"];
+            /** Oldest first. */
+            items: components["schemas"]["HistoryItem"][];
+            /** The places of the tickets that were cancelled or resold, or are for resale. */
+            ended: components["schemas"]["HistoryPlace"][];
+        };
+        HistoryItem: {
+            /**
+             * `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
+             */
+            type: "booked" | "imported" | "changed" | "moved" | "reissued" | "tickets_cancelled" | "cancelled" | "returned" | "paid_out" | "listed" | "withdrawn" | "resold" | "checked_in" | "checked_out" | "scanned_twice" | "disputed" | "dispute_won" | "dispute_lost" | "event_cancelled";
+            at: string;
+            /** A seller, or the name of a key or a person. */
+            by?: string;
+            /** The `Usher-Reason` of the call, or the reason for a dispute or for the event's cancellation. */
+            reason?: string;
+            /** Of a scan. */
+            door?: string;
+            /** For a reissue, a resale or a scan: the places that its tickets have now. */
+            places?: components["schemas"]["HistoryPlace"][];
+            /** The payment method that the amounts are about, if it is only one. */
+            method?: string;
+            paid?: components["schemas"]["Money"];
+            /** For `paid_out`: what was handed over. */
+            refunded?: components["schemas"]["Money"];
+            kept?: components["schemas"]["Money"];
+            disputed?: components["schemas"]["Money"];
+        };
+        HistoryPlace: {
+            event_id: components["schemas"]["EventID"];
+            seat_id?: string;
+            area_id?: string;
         };
         PayoutRequest: {
             /** The amount that you pay. If given, it must be all that is owed. */
@@ -2988,6 +3583,10 @@ export interface components {
             method?: string;
             /** Who pays. Defaults to the name of your key. */
             by?: string;
+            /**
+             * How you pay, for the till's report. By default, each refund counts as paid out by the method of its payment.
+             */
+            with?: "cash" | "card";
         };
         BookingPage: {
             items: components["schemas"]["Booking"][];
@@ -3010,6 +3609,8 @@ export interface components {
              * @default false
              */
             override?: boolean;
+            /** The `revision` that the booking must have. */
+            if_revision?: string;
             /** Moves any number of places from one area to another. */
             areas?: components["schemas"]["AreaMove"][];
             /** Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`. */
@@ -3078,6 +3679,8 @@ export interface components {
              * @default false
              */
             override?: boolean;
+            /** For a cancellation: the `revision` that the booking must have. */
+            if_revision?: string;
             /** For a cancellation: how much of the refund to keep, such as a cancellation fee. */
             keep?: components["schemas"]["Money"];
             /**
@@ -3087,6 +3690,96 @@ export interface components {
             refund?: boolean;
             /** An alternative to the query parameter. */
             holder_id?: string;
+        };
+        Counter: {
+            payment_methods: ("cash" | "card")[];
+        };
+        TillReport: {
+            seller: string;
+            /** Absent if the span has no beginning. */
+            from?: string;
+            to: string;
+            /** One for each currency and payment method, cash first. */
+            items: components["schemas"]["TillItem"][];
+            /** Newest first. */
+            entries: components["schemas"]["TillEntry"][];
+            /** How many entries the span has, regardless of `limit`. */
+            entry_count: number;
+            /** The last closing up to `to`, if you may see it. */
+            last_closing?: components["schemas"]["TillClosing"];
+        };
+        /** Amounts are in minor units of `currency`. */
+        TillItem: {
+            method: string;
+            currency: string;
+            /** Tickets sold, including those that were cancelled later. Events without prices have no ledgers, and are not counted. */
+            tickets: number;
+            /** Sales, and surcharges for moves. */
+            paid: number;
+            paid_out: number;
+            /** `paid` minus `paid_out`. It can be negative. */
+            net: number;
+        };
+        /** A multi-event booking has an entry for each event's share. */
+        TillEntry: {
+            at: string;
+            type: "sale" | "move" | "payout";
+            booking_id: string;
+            event_id: components["schemas"]["EventID"];
+            /** 0 unless it is a sale. */
+            tickets: number;
+            method: string;
+            currency: string;
+            /** In minor units. Negative for a payout. */
+            amount: number;
+        };
+        TillClosingRequest: {
+            /** The till. Defaults to your name. */
+            seller?: string;
+            /** Must be the end of the last closing, which is the default. A first closing may begin at any time. */
+            from?: string;
+            /** A time that has passed. */
+            to: string;
+            /** Each `cash` and `card` item of the report that has moved money needs one. */
+            counts: components["schemas"]["TillCount"][];
+        };
+        /** Amounts are in minor units of `currency`. */
+        TillCount: {
+            method: "cash" | "card";
+            currency: string;
+            /**
+             * What was in the drawer at the beginning of the span.
+             * @default 0
+             */
+            float?: number;
+            /** What is in the drawer, with the float, or the card terminal's total. Only that can be negative. */
+            counted: number;
+        };
+        TillClosing: {
+            seller: string;
+            from?: string;
+            to: string;
+            items: components["schemas"]["TillBalance"][];
+            closed_at: string;
+            /** The name of the person or key. Absent on a server without keys. */
+            closed_by?: string;
+            reason?: string;
+        };
+        /** A count, with the sums that the ledgers had at the closing. */
+        TillBalance: {
+            method: "cash" | "card";
+            currency: string;
+            float: number;
+            counted: number;
+            paid: number;
+            paid_out: number;
+            /** `float` plus `paid` minus `paid_out`. */
+            expected: number;
+            /** `counted` minus `expected`. */
+            difference: number;
+        };
+        TillClosingList: {
+            items: components["schemas"]["TillClosing"][];
         };
         /** A ticket with the text of its QR code. */
         SignedTicket: {
@@ -3152,16 +3845,76 @@ export interface components {
             checked_in_at?: string;
             /** Where the ticket was checked in. */
             door?: string;
+            /** When the ticket left, if it has not come in since. */
+            left_at?: string;
+        };
+        DoorList: {
+            items: components["schemas"]["DoorBooking"][];
+            /** Pass this as `after` to get the next page or, after the last one, later changes. Absent with `name`. */
+            next?: string;
+            /** The next page is there already. */
+            more?: boolean;
+            /** The list begins again, so empty the copy first. Set on the first page, and after a change of the chart or a restore. */
+            reset?: boolean;
+            /** On the last page. The ids of tickets that are sold later sort after it, and all others before it. */
+            sold_after?: string;
+            /** The event is cancelled, so no ticket admits. */
+            cancelled?: boolean;
+            /** With `reset`: the display names of sections, by `section`. An unnamed section has an empty one. */
+            section_names?: {
+                [key: string]: string;
+            };
+            /** With `reset`: the names of standing areas, by `area_id`. */
+            area_names?: {
+                [key: string]: string;
+            };
+        };
+        /** What door staff may know of a booking. */
+        DoorBooking: {
+            booking_id: string;
+            /** The booking's short code. */
+            booking_code?: string;
+            buyer_name?: string;
+            /** The valid tickets. */
+            tickets: components["schemas"]["DoorTicket"][];
+        };
+        /** A valid ticket with its newest scan. */
+        DoorTicket: {
+            ticket_id: string;
+            event_id: components["schemas"]["EventID"];
+            /** Set for a seat. */
+            seat_id?: string;
+            /** Set for a place in a standing area. */
+            area_id?: string;
+            section?: string;
+            row?: string;
+            number?: string;
+            category?: string;
+            /** For example, `child`. Absent if the ticket has no type. */
+            ticket_type?: string;
+            /** The attendee's name, from the booking's `names`. */
+            name?: string;
+            /** The time of the first entry. */
+            checked_in_at?: string;
+            /** The newest entry or exit. */
+            last_scan?: {
+                at: string;
+                door?: string;
+                exit?: boolean;
+            };
         };
         CheckinCounts: {
             event_id: components["schemas"]["EventID"];
             /** The number of currently valid tickets. */
             tickets: number;
-            /** The number of check-ins, including tickets that were later cancelled. */
+            /** The number of tickets that have come in, including those that have left or were later cancelled. */
             checked_in: number;
+            /** How many of these have not left. Earlier releases omit it. */
+            inside?: number;
             doors: {
                 /** Empty for check-ins that did not name a door. */
                 door: string;
+                /** The number of tickets that first came in at this door. */
                 checked_in: number;
             }[];
         };
@@ -3172,10 +3925,15 @@ export interface components {
             door?: string;
             /** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted. */
             event_id?: string;
+            /**
+             * The holder leaves.
+             * @default false
+             */
+            exit?: boolean;
             /** The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door's list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made. */
             scanned_at?: string;
         };
-        /** The check-in of a ticket. */
+        /** An entry or an exit of a ticket. */
         Checkin: {
             ticket_id: string;
             event_id: components["schemas"]["EventID"];
@@ -3194,11 +3952,124 @@ export interface components {
             checkin_id: string;
             booking_id: string;
             door?: string;
+            /** The time of this scan. */
             checked_in_at: string;
+            /** The holder has left. */
+            exit?: boolean;
+            /** The ticket had come in before. */
+            reentry?: boolean;
+            /** With `exit`: as far as the server knows, the ticket was not inside. */
+            not_inside?: boolean;
             /** Absent unless the check-in was undone. */
             undone_at?: string;
             /** What staff should correct, if the ticket was typed with the wrong keyboard layout or Caps Lock. Only in the response to the check-in. */
             scanner_fault?: string;
+        };
+        Report: {
+            /** As in the request. */
+            by?: string;
+            /** How many events the report covers. */
+            events: number;
+            total: components["schemas"]["ReportTotal"];
+            /** Categories and sections are in the order of the chart, and events by date; these are listed even without sales. Other items are ordered by `key`. An empty `key` is last. */
+            items: components["schemas"]["ReportItem"][];
+            /** How many items `top` has left out. */
+            omitted?: number;
+            /** The sums of these items. Together with `items`, they add up to `total`. */
+            rest?: components["schemas"]["ReportTotal"];
+            /** Amounts in different currencies are never added up. `total` and `items` are in the currency of most bookings, and any other bookings are here, with their tickets. */
+            other_currencies?: components["schemas"]["ReportInCurrency"][];
+        };
+        ReportInCurrency: {
+            total: components["schemas"]["ReportTotal"];
+            items: components["schemas"]["ReportItem"][];
+            /** How many items `top` has left out. */
+            omitted?: number;
+            /** The sums of these items. Together with `items`, they add up to `total`. */
+            rest?: components["schemas"]["ReportTotal"];
+        };
+        /** All amounts are in one currency. If nothing has a price, it is `XXX`. */
+        ReportTotal: {
+            /** Tickets that are valid now. A cancelled event has none. */
+            tickets: number;
+            /** How many of them are checked in. */
+            checked_in: number;
+            /** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+            capacity?: number;
+            /** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. */
+            bookings: number;
+            /** Payments, including those that were refunded later. */
+            paid: components["schemas"]["Money"];
+            /** Refunds, including those that are pending or owed. */
+            refunded: components["schemas"]["Money"];
+            /** Chargebacks that are open or lost. */
+            charged_back: components["schemas"]["Money"];
+            /** `paid` − `refunded` − `charged_back`. */
+            net: components["schemas"]["Money"];
+            /** The part of `refunded` that has yet to be paid out without a provider. */
+            owed: components["schemas"]["Money"];
+            /** The part of `net` that was paid for cancelled tickets. */
+            kept: components["schemas"]["Money"];
+            /** The fees in the prices of the valid tickets, and those of their bookings. */
+            fees: components["schemas"]["Money"];
+            /** How much more the valid tickets would have cost without vouchers. */
+            discounts: components["schemas"]["Money"];
+        };
+        ReportItem: {
+            /** The category, seller, date and so on. A standing area is a section whose key is its `area_id`. Empty for what has none, such as the sales without a voucher. */
+            key: string;
+            /** For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`. */
+            name: string;
+            /** Tickets that are valid now. A cancelled event has none. */
+            tickets: number;
+            /** How many of them are checked in. */
+            checked_in: number;
+            /** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+            capacity?: number;
+            /** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. */
+            bookings: number;
+            /** Payments, including those that were refunded later. */
+            paid: components["schemas"]["Money"];
+            /** Refunds, including those that are pending or owed. */
+            refunded: components["schemas"]["Money"];
+            /** Chargebacks that are open or lost. */
+            charged_back: components["schemas"]["Money"];
+            /** `paid` − `refunded` − `charged_back`. */
+            net: components["schemas"]["Money"];
+            /** The part of `refunded` that has yet to be paid out without a provider. */
+            owed: components["schemas"]["Money"];
+            /** The part of `net` that was paid for cancelled tickets. */
+            kept: components["schemas"]["Money"];
+            /** The fees in the prices of the valid tickets, and those of their bookings. */
+            fees: components["schemas"]["Money"];
+            /** How much more the valid tickets would have cost without vouchers. */
+            discounts: components["schemas"]["Money"];
+        };
+        Attendance: {
+            /** As in the request. */
+            by?: string;
+            total: components["schemas"]["AttendanceTotal"];
+            items: components["schemas"]["AttendanceItem"][];
+        };
+        AttendanceTotal: {
+            /** Tickets that are valid now. A cancelled event has none. */
+            tickets: number;
+            /** How many of them are checked in. */
+            checked_in: number;
+            /** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+            capacity?: number;
+        };
+        AttendanceItem: {
+            /** As in a report. With `by=time`, the start of the five minutes in the event's time zone, such as `2030-05-01T18:40:00+02:00`. */
+            key: string;
+            /** As in a report. */
+            name: string;
+            /** Tickets that are valid now. A cancelled event has none. */
+            tickets: number;
+            /** How many of them are checked in. */
+            checked_in: number;
+            /** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+            capacity?: number;
         };
         WaitStatus: "waiting" | "offered" | "booked" | "lapsed" | "left";
         WaitRequest: {
@@ -3346,6 +4217,8 @@ export interface components {
             paused?: boolean;
             /** The operator's message to buyers. */
             paused_reason?: string;
+            /** The message to everybody who waits, as plain text. Only in the states `lobby` and `waiting`. */
+            message?: string;
             /** The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed. */
             nothing_left?: boolean;
             /** The sale has ended for all requested events, so nobody else is admitted for them. */
@@ -3403,6 +4276,8 @@ export interface components {
             state: "open" | "paused" | "closed" | "draining";
             /** The message shown to buyers while the room is `paused` or `closed`. */
             reason?: string;
+            /** The message to everybody who waits, in any state. */
+            message?: string;
             /**
              * Before the opening, during the draw, or after it.
              */
@@ -3460,11 +4335,69 @@ export interface components {
             state?: "open" | "paused" | "closed" | "draining";
             /** The message to show to buyers. Only with `paused` and `closed`. */
             reason?: string;
+            /** A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 14. */
+            message?: string;
             /**
              * Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.
              * @default false
              */
             rotate_key?: boolean;
+        };
+        OnSale: {
+            event_id: components["schemas"]["EventID"];
+            server_time: string;
+            /** For how long this node has had no contact with the leader. Absent unless the figures may be old. */
+            stale_seconds?: number;
+            places: components["schemas"]["OnSalePlaces"];
+            /** The categories that have places, in chart order. */
+            categories: components["schemas"]["OnSaleCategory"][];
+            /** All bookings ever made, including imported ones and those that were cancelled since. */
+            bookings: number;
+            /** Those of the last 60 seconds. */
+            bookings_last_minute: number;
+            recent: components["schemas"]["OnSaleCheckouts"];
+            last_day: components["schemas"]["OnSaleCheckouts"];
+            /** The time from a claim's arrival at the leader to its result, without the network and the HTTP server. The leader measures it on a sample of the claims for all events in this event's Raft group, since those wait for each other. Absent if this event has granted no hold within the window, or if the leader does not respond within 500 ms. */
+            latency?: {
+                /** The 99th percentile, in milliseconds. */
+                p99_ms: number;
+                /** How far back the sample goes. */
+                window_seconds: number;
+            };
+            room?: components["schemas"]["Room"];
+        };
+        OnSalePlaces: {
+            /** Seats and standing places. The next four add up to it. */
+            total: number;
+            free: number;
+            held: number;
+            booked: number;
+            /** Including the unsold seats of channels. */
+            blocked: number;
+        };
+        OnSaleCategory: {
+            /** Empty for places without a category. */
+            name: string;
+            /** Seats and standing places. The next four add up to it. */
+            total: number;
+            free: number;
+            held: number;
+            booked: number;
+            /** Including the unsold seats of channels. */
+            blocked: number;
+            /** How many of `total` are standing places. */
+            standing: number;
+        };
+        /** How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count. */
+        OnSaleCheckouts: {
+            /** When the window begins: a whole minute. */
+            since: string;
+            /** Bookings, as in `bookings`. */
+            booked: number;
+            /** Payments that the provider has declined. */
+            declined: number;
+            /** Payments that the provider has rejected as invalid, has cancelled, or could not capture. */
+            failed: number;
         };
         NewInvitation: {
             /** Letters A to Z, digits, spaces and `- . _ /`, including at least four letters or digits. Defaults to an unguessable generated code such as `ACDE-FGHJ-KMNP`. */
@@ -3517,6 +4450,8 @@ export interface components {
             paused?: boolean;
             /** The message from the operator. */
             paused_reason?: string;
+            /** The message to everybody who waits, as plain text. */
+            message?: string;
             /** The number of people who wait for the draw. */
             in_lobby: number;
             /** The number of people in line. */
@@ -3792,9 +4727,11 @@ export interface components {
             items: {
                 number: number;
                 at: string;
-                /** Absent for a request without a key. */
+                /** The key, or the one from which the session was made. Absent if there is none. */
                 key_id?: string;
-                /** The key's name. */
+                /** The session in which the request was made. */
+                session_id?: string;
+                /** The name of the key, or of the session's person. */
                 name?: string;
                 /** The address that the request came from. */
                 address?: string;
@@ -3807,7 +4744,7 @@ export interface components {
                 made?: string;
                 /** The holder that the request named. */
                 holder_id?: string;
-                /** Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override` or `check_in`. */
+                /** Why a routine action needed an operator: `external_payment`, `long_hold`, `staff_ticket`, `override`, `check_in` or `sign_in`. */
                 privilege?: string;
             }[];
             /** The cursor for the next page. Absent on the last page. */
@@ -3821,15 +4758,108 @@ export interface components {
              */
             role?: "buyer" | "door" | "viewer" | "box-office" | "shop" | "admin" | "gateway";
             key_id?: string;
-            /** The key's name. */
+            /** The caller's session. */
+            session_id?: string;
+            /** The name of the key, or of the session's person. */
             name?: string;
+            /** What the caller may do, at least for some venues. Each operation names the one that it needs in `x-right`. */
+            permissions: ("ask" | "buy" | "check-in" | "govern" | "make" | "read" | "read-door" | "read-own" | "relay" | "run" | "see")[];
             /** The only holder that the caller may act for. */
             holder_id?: string;
             venues?: string[];
             events?: string[];
             tier?: string;
-            /** When the key or token expires. */
+            /** When the key, token or session expires. */
             expires_at?: string;
+        };
+        SignInOptions: {
+            /** False if an application that embeds Usher authenticates the callers itself. */
+            sessions: boolean;
+            /**
+             * What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
+             */
+            keyless: "everything" | "public" | "nothing";
+            /** The identity provider's name. Absent if there is none. */
+            provider?: string;
+        };
+        /** Has `link`, or `key`, or `code` and `state`. */
+        SignInRequest: {
+            /** The token in the fragment of a one-time link. */
+            link?: string;
+            /** A key's secret. The session gets the key's name, role and venues. */
+            key?: string;
+            /** From the identity provider. */
+            code?: string;
+            /** From the identity provider. */
+            state?: string;
+        };
+        SignInLinkRequest: {
+            /** The person or device, as the audit log will name it. */
+            name: string;
+            /** `door`, `viewer`, `box-office`, `shop` or `admin`. */
+            role: string;
+            /** The `venue_id`s that the session is scoped to. Defaults to all venues. */
+            venues?: string[];
+            /**
+             * How long the link can be opened.
+             * @default 600
+             */
+            valid_seconds?: number;
+            /** How long the session lasts from then on. Defaults to the server's `--session-length`. */
+            session_seconds?: number;
+            /** Where the person reaches the console, such as `https://tickets.example.com`. Defaults to the server's `--console-url`, or else to the address of this request's node. */
+            origin?: string;
+        };
+        Session: {
+            session_id: string;
+            name: string;
+            role: "door" | "viewer" | "box-office" | "shop" | "admin";
+            /** Empty for all venues. */
+            venues: string[];
+            method: "link" | "key" | "oidc";
+            /** The key from which the session was made. Revoking it ends the session. */
+            key_id?: string;
+            /** The person's id at the identity provider. */
+            subject?: string;
+            /**
+             * `unused` until the link is opened.
+             */
+            status: "unused" | "active";
+            created_at: string;
+            /** When the session ends, or the link while it is unused. */
+            expires_at: string;
+        };
+        SignInLink: {
+            session_id: string;
+            name: string;
+            role: "door" | "viewer" | "box-office" | "shop" | "admin";
+            /** Empty for all venues. */
+            venues: string[];
+            method: "link" | "key" | "oidc";
+            /** The key from which the session was made. Revoking it ends the session. */
+            key_id?: string;
+            /**
+             * `unused` until the link is opened.
+             */
+            status: "unused" | "active";
+            created_at: string;
+            /** When the session ends, or the link while it is unused. */
+            expires_at: string;
+            /** The `link` for signing in. */
+            token: string;
+            /** Opens the console and signs in. */
+            url: string;
+            /** The URL as a QR code, in SVG. */
+            qr_svg: string;
+        };
+        VenuePage: {
+            items: {
+                venue_id: string;
+                /** How many events it has, including ended and cancelled ones. */
+                events: number;
+            }[];
+            /** Pass this as `after` to get the next page. Absent on the last page. */
+            next?: string;
         };
         QuotaChange: {
             /** Events that are not archived. */
@@ -3898,6 +4928,28 @@ export interface components {
             waitlist_entries: number;
             invitations: number;
             audit_entries: number;
+        };
+        MessageCount: {
+            messages: number;
+        };
+        BackupStatus: {
+            /** The responding node has `--backup-to`. */
+            enabled: boolean;
+            /** The node that writes to the store. Absent while there is none. */
+            shipper?: string;
+            /** The store is known to have a complete backup. */
+            restorable: boolean;
+            /** The first moment that can be restored. */
+            oldest?: string;
+            /** The last moment that can be restored. */
+            newest?: string;
+            last_snapshot?: string;
+            /** The age of the oldest change that a restore would lack, or 0. */
+            lag_seconds: number;
+            /** The store belongs to another cluster. */
+            conflict: boolean;
+            /** What is failing now. */
+            error?: string;
         };
         Readiness: {
             /** `ready`, or the reason why the node is not ready. */
@@ -4029,6 +5081,14 @@ export interface components {
             certificate?: components["schemas"]["Certificate"];
             /** Problems that need attention even though the node is working. */
             warnings?: string[];
+            /** The gateways that are connected to this node directly, at most 256. */
+            gateways?: {
+                /** Where the connection comes from. */
+                address: string;
+                /** The name of the gateway's API key. */
+                key_name?: string;
+                since: string;
+            }[];
             /** The file system that holds its data directory. */
             disk?: {
                 folder: string;
@@ -4317,12 +5377,18 @@ export interface components {
         /** Restricts the request to this holder's bookings. See booking ownership. */
         OfHolder: string;
         CheckinID: string;
+        /** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
+        ReportTop: number;
+        /** An alternative to the `Accept` header. */
+        ReportFormat: "json" | "csv" | "xlsx";
         EntryID: string;
         /** The event, or any event in a series that shares the waiting room. */
         RoomEventID: components["schemas"]["EventID"];
         QueueTicket: string;
         /** Any value. Required only on the operations listener. */
         OperatorThere: string;
+        /** The id of the browser's session. */
+        Session: string;
         /** Any value. */
         Operator: string;
         /** Also move votes in groups with an active sale. */
@@ -4344,6 +5410,8 @@ export interface components {
         Stale: number;
         /** Returned after a third-party service has verified a challenge. Send this value in `Usher-Check` from now on, because the service accepts each of its own tokens only once. */
         Check: string;
+        /** Sets or removes a cookie that scripts cannot read. */
+        SessionCookie: string;
     };
     pathItems: never;
 }
@@ -4365,6 +5433,25 @@ export interface operations {
     relay: {
         parameters: {
             query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    charts: {
+        parameters: {
+            query?: {
+                /** A case-insensitive substring of the name or id. Accents in the name do not matter. */
+                q?: string;
+                /** The page size. */
+                limit?: number;
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -4408,6 +5495,8 @@ export interface operations {
                 column?: components["parameters"]["Column"];
                 /** The sheet of a workbook to read. */
                 sheet?: components["parameters"]["Sheet"];
+                /** Adds the imported chart to the response, so that a page can draw the result of a dry run. */
+                with_chart?: boolean;
             };
             header?: {
                 /** Makes the request safe to retry. */
@@ -4472,6 +5561,12 @@ export interface operations {
                 after?: string;
                 /** The consistency level of the read. */
                 consistency?: components["parameters"]["Consistency"];
+                /** Only events that the caller has a key for. Without it, a key for some venues gets the public events of all others too. */
+                own?: boolean;
+                /** Only unpublished events. */
+                unpublished?: boolean;
+                /** The latest event first. */
+                descending?: boolean;
             };
             header?: {
                 /** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
@@ -4867,12 +5962,18 @@ export interface operations {
                 holder_id?: components["parameters"]["OfHolder"];
                 /** A booking code, as somebody has typed it. */
                 code?: string;
+                /** The booking that has this seat now, or none. It requires `event_id`, and cannot be combined with `code` or order details. */
+                seat_id?: string;
                 order_reference?: string;
                 email?: string;
                 /** One or more words from the `buyer_name` or from one of the `names`, in any order and any spelling. */
                 name?: string;
                 /** A key and a value, separated by a colon. */
                 metadata?: string;
+                /** A search for a name, an e-mail address, a code, a ticket or a seat. At most 2,048 bytes. */
+                q?: string;
+                /** `newest` sorts by the time of sale, over all events. `q` implies it. */
+                sort?: "newest";
                 status?: "booked" | "cancelled";
                 /** Only bookings with refunds that have yet to be paid out. */
                 owed?: boolean;
@@ -5016,6 +6117,21 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    bookingHistory: {
+        parameters: {
+            query?: {
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                booking_id: components["parameters"]["BookingID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     reissueTickets: {
         parameters: {
             query?: {
@@ -5047,6 +6163,24 @@ export interface operations {
                 "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                booking_id: components["parameters"]["BookingID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    previewCancel: {
+        parameters: {
+            query?: {
+                /** Restricts the request to this holder's bookings. See booking ownership. */
+                holder_id?: components["parameters"]["OfHolder"];
+            };
+            header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
             };
             path: {
                 booking_id: components["parameters"]["BookingID"];
@@ -5127,6 +6261,119 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    previewMove: {
+        parameters: {
+            query?: {
+                /** Restricts the request to this holder's bookings. See booking ownership. */
+                holder_id?: components["parameters"]["OfHolder"];
+            };
+            header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
+            };
+            path: {
+                booking_id: components["parameters"]["BookingID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    counter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    reserveAtCounter: {
+        parameters: {
+            query?: {
+                /** The name of a channel whose seats the hold may have. */
+                channel?: string;
+            };
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    quoteAtCounter: {
+        parameters: {
+            query?: {
+                /** The name of a channel whose seats and prices the quote may have. */
+                channel?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    tillReport: {
+        parameters: {
+            query?: {
+                /** The till. Defaults to your name. */
+                seller?: string;
+                /** Defaults to the end of the last closing up to `to`. Without one, the span has no beginning. */
+                from?: string;
+                /** Defaults to now. */
+                to?: string;
+                /** The most entries to list: by default 100, and all in CSV. The items always cover the whole span. */
+                limit?: number;
+                /** An alternative to the `Accept` header. */
+                format?: "json" | "csv";
+                /** For CSV: lists the entries in place of the items. */
+                entries?: boolean;
+                /** Starts CSV with a byte order mark, for Excel. */
+                bom?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    tillClosings: {
+        parameters: {
+            query?: {
+                /** The till. Defaults to your name. */
+                seller?: string;
+                /** Only closings whose `to` is at most this. Send the `from` of the last item to get the next page. */
+                until?: string;
+                /** By default 100, and all in CSV. */
+                limit?: number;
+                /** An alternative to the `Accept` header. */
+                format?: "json" | "csv";
+                /** Starts CSV with a byte order mark, for Excel. */
+                bom?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    closeTill: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     tickets: {
         parameters: {
             query?: {
@@ -5202,9 +6449,33 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    doorList: {
+        parameters: {
+            query?: {
+                /** The `next` cursor from the previous response. */
+                after?: string;
+                /** The page ends with the booking that reaches this many tickets. */
+                limit?: number;
+                /** Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is found only in its first event. Not with `after`. */
+                name?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     checkins: {
         parameters: {
-            query?: never;
+            query?: {
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
             header?: never;
             path: {
                 event_id: components["parameters"]["EventID"];
@@ -5251,6 +6522,77 @@ export interface operations {
             header?: never;
             path: {
                 checkin_id: components["parameters"]["CheckinID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    eventReport: {
+        parameters: {
+            query?: {
+                /** What the items are. Without it there are none. */
+                by?: "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day";
+                /** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
+                top?: components["parameters"]["ReportTop"];
+                /** An alternative to the `Accept` header. */
+                format?: components["parameters"]["ReportFormat"];
+                /** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+                bom?: components["parameters"]["BOM"];
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                event_id: components["parameters"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    venueReport: {
+        parameters: {
+            query?: {
+                /** Only events on this date or later, whenever their tickets were sold. */
+                from?: string;
+                /** Only events on this date or earlier. */
+                to?: string;
+                /** What the items are. Without it there are none. */
+                by?: "event" | "category" | "section" | "ticket_type" | "channel" | "voucher" | "payment_method" | "seller" | "day";
+                /** For JSON: list only so many items, those with the highest `net`, in their usual order. `rest` has the sums of the others. */
+                top?: components["parameters"]["ReportTop"];
+                /** An alternative to the `Accept` header. */
+                format?: components["parameters"]["ReportFormat"];
+                /** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+                bom?: components["parameters"]["BOM"];
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                venue_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    attendance: {
+        parameters: {
+            query?: {
+                /** What the items are. Without it there are none. With `time`, each is five minutes in which somebody was checked in. */
+                by?: "door" | "time" | "category" | "section" | "ticket_type";
+                /** An alternative to the `Accept` header. */
+                format?: components["parameters"]["ReportFormat"];
+                /** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
+                bom?: components["parameters"]["BOM"];
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                event_id: components["parameters"]["EventID"];
             };
             cookie?: never;
         };
@@ -5530,6 +6872,21 @@ export interface operations {
             path: {
                 /** The event, or any event in a series that shares the waiting room. */
                 event_id: components["parameters"]["RoomEventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    onSale: {
+        parameters: {
+            query?: {
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                event_id: components["parameters"]["EventID"];
             };
             cookie?: never;
         };
@@ -5893,7 +7250,7 @@ export interface operations {
     audit: {
         parameters: {
             query?: {
-                /** Only changes made with this key. */
+                /** Only changes made with this key and its sessions, or in the session with this id. */
                 key_id?: string;
                 /** Only changes whose path contains this text, such as an `event_id`. */
                 about?: string;
@@ -5914,6 +7271,107 @@ export interface operations {
     caller: {
         parameters: {
             query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    signInOptions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    signIn: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** The id of the browser's session. */
+                "Usher-Session"?: components["parameters"]["Session"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    signOut: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** The id of the browser's session. */
+                "Usher-Session"?: components["parameters"]["Session"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    beginSignIn: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    sessions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    createSignInLink: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Any value. Required only on the operations listener. */
+                "Usher-Operator"?: components["parameters"]["OperatorThere"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    revokeSession: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Any value. Required only on the operations listener. */
+                "Usher-Operator"?: components["parameters"]["OperatorThere"];
+            };
+            path: {
+                session_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    venues: {
+        parameters: {
+            query?: {
+                /** The page size. */
+                limit?: number;
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -5971,6 +7429,104 @@ export interface operations {
             path: {
                 erasure_id: string;
             };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminDoctor: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminCluster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminBackupStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminBackup: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminOpenPayments: {
+        parameters: {
+            query?: {
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminEndPayment: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminFailedMessages: {
+        parameters: {
+            query?: {
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminRetryMessages: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adminDropMessages: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
             cookie?: never;
         };
         requestBody?: never;
