@@ -25,6 +25,12 @@ function lists({ page }, ...bookings) {
   return until(`the orders ${bookings.map((b) => b.code)}`, async () => String(await page.locator('.orders-code').allTextContents()) === String(bookings.map((b) => b.code)));
 }
 
+/** @param {Person} person @param {string} seatId */
+async function clickSeat({ page }, seatId) {
+  const position = await page.locator('.map-canvas').evaluate((/** @type {any} */ { seatMap: { chart, view } }, id) => view.toScreen(chart.x[chart.indexOf(id)], chart.y[chart.indexOf(id)]), seatId);
+  await page.locator('.map-canvas').click({ position });
+}
+
 test('one box finds orders, in an event and over all events', async (t) => {
   const { server, event_id } = await start(t);
   const clerk = await Person.arrive(t, server, { role: 'box-office', venues: ['playhouse'] });
