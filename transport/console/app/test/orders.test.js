@@ -7,6 +7,8 @@ import { createEvent, euros, FORMULA, MARKUP, sell } from './support/venue.js';
 
 const CASH = { payment: { method: 'cash' }, seller: 'till 1' };
 
+const notNow = (route) => route.fulfill({ status: 429, contentType: 'application/problem+json', json: { status: 429, code: 'test', detail: 'not now', outcome: 'not_applied' } });
+
 /** An event whose tickets have a fee of 2 EUR, and whose orders one of 1.50. */
 async function start(t) {
   const server = await Server.start(t, { flags: ['--payments', 'sandbox,cash,card'] });
@@ -180,7 +182,7 @@ test('tickets are exchanged for another event, also if a step fails', async (t) 
   await clerk.sees('Cancels 2 tickets');
   await clerk.inspect('orders-exchange');
 
-  await clerk.page.route(/\/cancel$/, (route) => route.fulfill({ status: 429, contentType: 'application/problem+json', json: { status: 429, code: 'test', detail: 'not now', outcome: 'not_applied' } }));
+  await clerk.page.route(/\/cancel$/, notNow);
   await clerk.press('Exchange tickets');
   await clerk.sees('Not now.');
   await clerk.sees('the old ones are not refunded yet');
@@ -193,6 +195,28 @@ test('tickets are exchanged for another event, also if a step fails', async (t) 
   assert.deepEqual(items[0].tickets.map((ticket) => [ticket.seat_id ?? ticket.area_id, ticket.name, ticket.ticket_type]), [['A-1', 'Ada', undefined], ['pit', 'Byron', 'child']]);
   const { status, ledger } = await read(sold);
   assert.deepEqual([status, ledger.net, ledger.owed], ['cancelled', 0, 0]);
+});
+
+test('a rejection after a lost response does not make the next attempt a new request', async (t) => {
+  const { server, event_id, read } = await start(t);
+  const sold = await sell(server, { event_id, seat_ids: ['F-1'] });
+  const clerk = await Person.arrive(t, server, { role: 'box-office' });
+  clerk.expected.push(/ERR_FAILED/);
+  await clerk.open(`/orders/${sold.booking_id}`);
+  await clerk.openDialog('Refund');
+  await clerk.fill({ Reason: 'ill' });
+  await clerk.sees('refunds 28.50 EUR');
+  const keys = new Set();
+  clerk.page.on('request', (request) => request.url().endsWith('/cancel') && keys.add(request.headers()['idempotency-key']));
+  for (const [failure, text] of /** @type {const} */ ([[(route) => route.fetch().then(() => route.abort()), 'The server did not confirm this.'], [notNow, 'Not now.']])) {
+    await clerk.page.route(/\/cancel$/, failure);
+    await clerk.press('Refund');
+    await clerk.sees(text);
+    await clerk.page.unrouteAll();
+  }
+  await clerk.press('Refund');
+  await clerk.sees(/The order is cancelled|Somebody else/);
+  assert.deepEqual([keys.size, (await read(sold)).ledger.refunded], [1, 2850]);
 });
 
 test('each kind of order offers only what can be done with it', async (t) => {

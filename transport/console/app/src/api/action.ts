@@ -14,26 +14,29 @@ export interface Action {
   error: unknown;
 }
 
+/** Reports whether a rejection also settles the earlier attempts of a write. Others, such as 429 and 503, come before its key is looked up. */
+export const isFinal = (error: unknown): error is UsherError => error instanceof UsherError && error.outcome === 'not_applied' && !error.retryable && [402, 409, 410, 422].includes(error.status);
+
 /**
  * The state of one button or form that writes. While the outcome of a write is unknown, the next attempt gets the same idempotency
  * key, so that a person who tries again after a timeout does not sell or refund twice.
  */
 export function useAction(): Action {
   const [state, setState] = useState<{ busy: boolean; error?: unknown }>({ busy: false });
-  const memory = useRef({ running: false, key: '' }).current;
+  const memory = useRef({ running: false, key: '', unsure: false }).current;
 
   async function run(write: (attempt: Attempt) => Promise<unknown>) {
     if (memory.running) return false;
     memory.running = true;
-    memory.key ||= newKey();
+    if (!memory.unsure) memory.key = newKey();
     setState({ busy: true });
     try {
       await write({ idempotencyKey: memory.key });
-      memory.key = '';
+      memory.unsure = false;
       setState({ busy: false });
       return true;
     } catch (error) {
-      if (error instanceof UsherError && error.outcome !== 'unknown') memory.key = '';
+      memory.unsure = memory.unsure ? !isFinal(error) : !(error instanceof UsherError && error.outcome === 'not_applied');
       setState({ busy: false, error });
       return false;
     } finally {
