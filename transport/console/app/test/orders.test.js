@@ -197,6 +197,37 @@ test('tickets are exchanged for another event, also if a step fails', async (t) 
   assert.deepEqual([status, ledger.net, ledger.owed], ['cancelled', 0, 0]);
 });
 
+test('an exchange whose sale was not confirmed is finished, and not made again', async (t) => {
+  const { server, event_id, settings, read } = await start(t);
+  const lear = await createEvent(server, { ...settings, name: 'King Lear', event_date: '2030-05-02' });
+  const sold = await sell(server, { event_id, seat_ids: ['F-1'] }, CASH);
+  const clerk = await Person.arrive(t, server, { role: 'box-office' });
+  clerk.expected.push(/ERR_FAILED/);
+  await clerk.open(`/orders/${sold.booking_id}`);
+  await clerk.openDialog('Another event');
+  await clerk.fill({ 'New event': 'lear' });
+  await clerk.page.getByRole('option', { name: /King Lear/ }).click();
+  await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'pit', Reason: 'a wedding' });
+  await clerk.sees('The buyer gets 10.00 EUR back.');
+
+  await clerk.page.route(/\/v1\/bookings$/, (route) => route.fetch().then(() => route.abort()));
+  await clerk.press('Exchange tickets');
+  await clerk.sees('The server did not confirm this.');
+  const choices = await clerk.page.getByLabel('New seat for').count();
+  await clerk.page.unrouteAll();
+  await clerk.page.route(/\/v1\/bookings(\/.*\/preview)?$/, notNow);
+  await clerk.press('Exchange tickets');
+  await clerk.sees('Not now.');
+  await clerk.page.unrouteAll();
+  await clerk.press('Exchange tickets');
+  await clerk.sees('Exchanged from');
+
+  assert.equal((await server.call('GET', `/v1/bookings?event_id=${lear.event_id}`)).items.length, 1);
+  assert.equal(choices, 0, 'the seats cannot be changed while they may be sold');
+  const { status, ledger } = await read(sold);
+  assert.deepEqual([status, ledger.net, ledger.owed], ['cancelled', 0, 0]);
+});
+
 test('a rejection after a lost response does not make the next attempt a new request', async (t) => {
   const { server, event_id, read } = await start(t);
   const sold = await sell(server, { event_id, seat_ids: ['F-1'] });

@@ -43,7 +43,7 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
 
   async function confirm(attempt: Attempt & { reason: string }) {
     const done = { ...progress };
-    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, price: sums.value!.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
+    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, price: sums.value?.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
       setProgress(done);
       return explainTaken(chart.value!)(error);
     });
@@ -51,17 +51,18 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
     if (cancelled.ledger?.owed) onDone(cancelled);
     else navigate(orderPath(sold.booking_id));
   }
-  const { sold } = progress;
+  const { held, sold } = progress;
   return (
-    <Confirm wide title={t('Exchange for another event')} confirm={t('Exchange tickets')} disabled={!sums.value || !tender} onConfirm={confirm} onClose={onClose}>
+    <Confirm wide title={t('Exchange for another event')} confirm={t('Exchange tickets')} disabled={!held && (!sums.value || !tender)} onConfirm={confirm} onClose={onClose}>
       {sold && (
         <Notice tone="warn">
           {progress.cancelled ? t('The new tickets are sold, and the old ones are cancelled. Their payout is not recorded yet.') : t('The new tickets are sold, but the old ones are not refunded yet. If that fails, refund one of the two orders.')}
           {' '}<Link href={orderPath(sold.booking_id)}>{t('Order {code}', { code: sold.code ?? '' })}</Link>
         </Notice>
       )}
-      {!sold && <div class={event ? undefined : 'orders-picking'}><EventPicker label={t('New event')} upcoming required value={event} onChange={chooseEvent} /></div>}
-      {!sold && event && (
+      {held && !sold && <Notice tone="warn">{t('The new tickets may be sold already. Try again to finish the exchange. If you close this, look for the new order before you start another.')}</Notice>}
+      {!held && <div class={event ? undefined : 'orders-picking'}><EventPicker label={t('New event')} upcoming required value={event} onChange={chooseEvent} /></div>}
+      {!held && event && (
         <Loaded load={chart}>
           {(named) => (
             <Targets order={order} to={{ event, chart: named }} value={targets} onChange={setTargets}>

@@ -1,4 +1,5 @@
 // A booking belongs to its event, so tickets go to another one in several calls: a new sale, and then a refund of the old tickets.
+import { isFinal, type Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { paymentOf, tillName, type Tender } from '../counter/payment';
@@ -45,12 +46,6 @@ export function setsOff({ booking }: Order, price: Api['Money'] | undefined): bo
 
 export const cancellationOf = ({ booking }: Order, lines: Line[]) => ({ ticket_ids: lines.map((line) => line.ticket.ticket_id), if_revision: booking.revision });
 
-/** The steps that have succeeded. Another attempt goes on after them. */
-export interface Progress {
-  sold?: Api['Booking'];
-  cancelled?: Api['Booking'];
-}
-
 interface Exchange {
   order: Order;
   eventId: string;
@@ -59,34 +54,53 @@ interface Exchange {
   price: Api['Money'] | undefined;
   tender: Tender;
   reason: string;
-  idempotencyKey: string;
 }
 
-/** Sells before it refunds: if a step fails, the buyer has two tickets for a moment, and never none. It notes its steps in `done`. */
-export async function exchange(x: Exchange, done: Progress): Promise<Required<Progress>> {
+/** The steps that have succeeded. Another attempt goes on after them. */
+export interface Progress {
+  /** Its payment was sent, and may have gone through. From then on, this exchange is the only one that can be made. */
+  held?: Exchange & { hold: Api['Hold'] };
+  sold?: Api['Booking'];
+  cancelled?: Api['Booking'];
+}
+
+/**
+ * Sells before it refunds: if a step fails, the buyer has two tickets for a moment, and never none. It notes its steps in `done`.
+ * The idempotency keys of the steps that move money come from the hold, so they are the same in all attempts.
+ */
+export async function exchange(wanted: Exchange & Attempt, done: Progress): Promise<{ sold: Api['Booking']; cancelled: Api['Booking'] }> {
+  const isRetry = Boolean(done.held);
+  const x = (done.held ??= { ...wanted, hold: await holdFor(wanted).catch(explainConflict) });
+  const { hold_id } = x.hold;
+  const sold = (done.sold ??= await book(x, x.hold).catch(async (error: unknown) => {
+    if (isRetry ? isFinal(error) && error.code !== 'idempotency_mismatch' : error instanceof UsherError && error.outcome === 'not_applied') {
+      done.held = undefined;
+      await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id } }).catch(() => {}); // it expires anyway
+    }
+    throw error;
+  }));
   const path = { booking_id: x.order.booking.booking_id };
-  const body = cancellationOf(x.order, x.lines);
-  const sold = (done.sold ??= await sell(x).catch(explainConflict));
   const reason = t('Exchanged for order {code}: {reason}', { code: sold.code ?? '', reason: x.reason });
-  let cancelled = (done.cancelled ??= await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, reason, idempotencyKey: `${x.idempotencyKey}-cancel` }));
+  let cancelled = (done.cancelled ??= await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body: cancellationOf(x.order, x.lines), reason, idempotencyKey: `${hold_id}-cancel` }));
   const { owed = 0, currency = '' } = cancelled.ledger ?? {};
   if (owed > 0 && setsOff(x.order, x.price)) {
     const payout = { amount: { amount: owed, currency }, by: tillName(), with: x.tender };
-    cancelled = await call('POST', '/v1/bookings/{booking_id}/payout', { path, body: payout, reason, idempotencyKey: `${x.idempotencyKey}-payout` });
+    cancelled = await call('POST', '/v1/bookings/{booking_id}/payout', { path, body: payout, reason, idempotencyKey: `${hold_id}-payout` });
   }
   return { sold, cancelled };
 }
 
-async function sell({ order, eventId, lines, price, tender, reason, idempotencyKey }: Exchange): Promise<Api['Booking']> {
-  const { booking_id, code, holder_id, buyer_name, email, order_reference, metadata } = order.booking;
+async function holdFor({ order, eventId, lines, idempotencyKey }: Exchange & Attempt): Promise<Api['Hold']> {
+  const { booking_id, holder_id } = order.booking;
   await call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id }, body: cancellationOf(order, lines) }); // nothing is sold for an order that has changed
-  const hold = await call('POST', '/v1/counter/reservations', { body: { ...claimOf(eventId, lines), holder_id, mode: 'direct' }, idempotencyKey: `${idempotencyKey}-hold` });
+  return call('POST', '/v1/counter/reservations', { body: { ...claimOf(eventId, lines), holder_id, mode: 'direct' }, idempotencyKey });
+}
+
+async function book({ order, lines, price, tender, reason }: Exchange, hold: Api['Hold']): Promise<Api['Booking']> {
+  const { code, buyer_name, email, order_reference, metadata } = order.booking;
   const details = { buyer_name, email, order_reference, names: namesFor(hold, lines), metadata: { ...metadata, exchanged_from: code } };
   const body = { hold_id: hold.hold_id, payment: paymentOf(tender, price), seller: tillName(), ...details };
-  const sold = await call('POST', '/v1/bookings', { body, reason, idempotencyKey: `${idempotencyKey}-book` }).catch(async (error: unknown) => {
-    if (error instanceof UsherError && error.outcome === 'not_applied') await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id: hold.hold_id } }).catch(() => {}); // it expires anyway
-    throw error;
-  });
+  const sold = await call('POST', '/v1/bookings', { body, reason, idempotencyKey: `${hold.hold_id}-book` });
   if ('booked_at' in sold) return sold;
   throw new UsherError({ code: 'payment_pending', outcome: 'unknown' });
 }
