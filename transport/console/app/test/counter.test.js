@@ -190,6 +190,38 @@ test('house seats are sold only deliberately, and taken seats are named', async 
   await person.sees('520.00 EUR');
 });
 
+test('the server, and not the clock of the browser, says whether the block of a house seat is over', async (t) => {
+  const { server, person, page, event_id, path, type, ready } = await open(t);
+  const blocks = async () => (await server.call('GET', `/v1/events/${event_id}/blocks`)).items;
+  const block = (seat, ms) => server.call('POST', `/v1/events/${event_id}/seats`, { action: 'block', seat_ids: [seat], reason: 'press', until: new Date(Date.now() + ms).toISOString() });
+  async function abandon(seat, meanwhile = async () => {}) {
+    await ready();
+    await type('s', seat, 'Enter');
+    await person.sees('Blocked: press');
+    await type('Alt+h', 'Enter');
+    await person.sees('To pay: 40.00 EUR');
+    await meanwhile();
+    await type('Escape');
+    await ready();
+  }
+  await block('A-1', 3_600_000);
+  const before = await blocks();
+  await page.clock.setSystemTime(Date.now() + 7_200_000);
+  await person.open(path);
+  await abandon('a1');
+  assert.deepEqual(await blocks(), before);
+
+  await block('A-2', 3_600_000);
+  await page.clock.setSystemTime(Date.now());
+  await person.open(path);
+  // The server gets an end that has passed, so the test need not wait for one.
+  await abandon('a2', async () => void await page.route(/\/seats$/, (route) => {
+    const body = route.request().postDataJSON();
+    return route.continue(body?.until ? { postData: { ...body, until: '2020-01-01T00:00:00Z' } } : {});
+  }));
+  assert.deepEqual(await blocks(), before);
+});
+
 test('on a phone, the counter asks what the checkout asks', async (t) => {
   const checkout = { name: 'required', ticket_names: 'required', terms_url: 'https://example.org/terms' };
   const { person, ready, bookings } = await open(t, { ...TYPES, checkout }, { device: PHONE });

@@ -78,8 +78,11 @@ export async function giveBack({ event_id, holder_id, hold_id, borrowed }: Taken
   const holds = hold_id ? [{ hold_id }] : (await call('GET', '/v1/reservations', { query: { event_id, holder_id, consistency: 'linearizable' } })).items;
   for (const { hold_id } of holds) await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id } });
   for (const { seat_ids, reason, until } of borrowed) {
-    const over = until !== undefined && Date.parse(until) <= Date.now();
-    await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: over ? { action: 'unblock', seat_ids } : { action: 'block', seat_ids, reason, until } }).catch((error: unknown) => {
+    const path = { event_id };
+    await call('POST', '/v1/events/{event_id}/seats', { path, body: { action: 'block', seat_ids, reason, until } }).catch((error: unknown) => {
+      if (!hasCode(error, 'bad_request') || error.field !== 'until') throw error;
+      return call('POST', '/v1/events/{event_id}/seats', { path, body: { action: 'unblock', seat_ids } }); // the block is over, by the server's clock
+    }).catch((error: unknown) => {
       if (!hasCode(error, 'seats_unavailable')) throw error; // another counter has them by now
     });
   }
