@@ -150,6 +150,7 @@ func TestPreviewsAgreeWithTheLedger(t *testing.T) {
 		h.post(path+action, body).is(200).decode(&after)
 		made := ledger.Preview{
 			Currency: "EUR", Due: after.Ledger.Paid - before.Ledger.Paid, Refund: after.Ledger.Refunded - before.Ledger.Refunded, Kept: after.Ledger.Kept - before.Ledger.Kept, Fees: want.Fees,
+			Covered: want.Covered,
 		}
 		if want.Currency = "EUR"; got != want || made != want {
 			t.Errorf("%s %s: the preview is %+v and the ledger %+v, want %+v", action, body, got, made, want)
@@ -180,6 +181,12 @@ func TestPreviewsAgreeWithTheLedger(t *testing.T) {
 	h.post(b+"/move/preview", `{"seats":{"s8":"s10"}}`).fails(409, "seats_unavailable")
 	try(b, "/cancel", `{"seat_ids":["s8"]}`, ledger.Preview{Refund: 500})
 	try(b, "/cancel", `{}`, ledger.Preview{Refund: 400, Fees: 100})
+
+	b = h.sellTo(reservation("s0", "s2", "s4"), "")
+	h.post(b+"/disputes", `{"dispute_id":"d","status":"open","amount":{"amount":9000,"currency":"EUR"}}`).present("booking_id")
+	try(b, "/move", `{"seats":{"s4":"s1"}}`, ledger.Preview{Covered: 2000})
+	try(b, "/cancel", `{"seat_ids":["s0"]}`, ledger.Preview{Covered: 5200, Fees: 200})
+	try(b, "/cancel", fmt.Sprintf(`{`+keep+`}`, 550), ledger.Preview{Refund: 6200, Covered: 1800, Kept: 550, Fees: 550})
 
 	h.post(h.sellTo(reservation("s13"), "")+"/cancel/preview", `{"override":true}`).is(200)
 	if log := must(h.engine.Access().Audit(t.Context(), access.AuditQuery{About: "/preview"})); len(log.Items) > 0 {

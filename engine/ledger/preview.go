@@ -6,6 +6,8 @@ type Preview struct {
 	Due      int64  `json:"due"`                // what the buyer would have to pay
 	Refund   int64  `json:"refund"`
 	Kept     int64  `json:"kept"`
-	// Fees is the part of Refund and Kept that was paid as fees. Only a cancellation has it.
+	// Covered would be refunded too, but the buyer already has it back through a dispute. It is not part of Refund.
+	Covered int64 `json:"covered,omitempty"`
+	// Fees is the part of Refund, Covered and Kept that was paid as fees. Only a cancellation has it.
 	Fees int64 `json:"fees"`
 }

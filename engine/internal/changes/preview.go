@@ -19,6 +19,7 @@ import (
 func Preview(v txn.View, plan *Planned) (ledger.Preview, error) {
 	p := ledger.Preview{Currency: currencyOf(v, plan.Booking), Due: plan.Payment.Amount, Refund: plan.Refund, Kept: plan.Keep}
 	if plan.Action != boxoffice.ActionCancel {
+		setOffChargebacks(v, plan.Booking, &p)
 		return p, nil
 	}
 	all, err := billing.Tickets(v, plan.Booking)
@@ -34,7 +35,18 @@ func Preview(v txn.View, plan *Planned) (ledger.Preview, error) {
 	}
 	bare, err := billing.BarePrice(v, plan.Booking, ended)
 	p.Fees = max(p.Refund+p.Kept-bare, 0)
+	setOffChargebacks(v, plan.Booking, &p)
 	return p, err
+}
+
+// setOffChargebacks moves from Refund to Covered what the buyer already has back. Like shard.State.Refund, it takes disputed money first.
+func setOffChargebacks(v txn.View, booking uint32, p *ledger.Preview) {
+	if len(billing.AccountOf(v, booking).Disputes) == 0 {
+		return
+	}
+	left := billing.RemainingOf(v, booking)
+	p.Covered = max(min(v.Seats().Refundable(v.No, booking)-left.ByProvider-left.ByHand, p.Refund), 0)
+	p.Refund -= p.Covered
 }
 
 // PreviewWhole is Preview for the cancellation of a whole booking, which has no plan. Of r it uses what is kept.
@@ -46,12 +58,13 @@ func PreviewWhole(ctx context.Context, ref *catalog.Event, r *Request) (p ledger
 		if p = (ledger.Preview{Currency: currencyOf(v, r.Booking)}); v.Inventory().Booking(r.Booking).State == inventory.BookingBooked {
 			p.Kept, err = billing.ToKeep(v, r.Booking, billing.WholeBooking, r.Keep, r.KeepAll)
 			p.Refund = v.Seats().Refundable(v.No, r.Booking) - p.Kept
+			setOffChargebacks(v, r.Booking, &p)
 		}
 		return err
 	}); err != nil {
 		return ledger.Preview{}, err
 	}
-	fees := p.Refund + p.Kept
+	fees := p.Refund + p.Covered + p.Kept
 	err = records.EachPart(ctx, records.Ref{Event: ref, Number: r.Booking}, func(v txn.View, booking uint32) error {
 		all, err := billing.Tickets(v, booking)
 		if err != nil {

@@ -1214,7 +1214,8 @@ components:
         due: {type: integer, format: int64, description: What the buyer would have to pay.}
         refund: {type: integer, format: int64}
         kept: {type: integer, format: int64}
-        fees: {type: integer, format: int64, description: 'For a cancellation: the part of `refund` and `kept` that was paid as fees. Fees per booking count if the booking would end.'}
+        covered: {type: integer, format: int64, description: 'What would be refunded too, if the buyer did not have it back through a dispute. It is not part of `refund`. Absent if 0.'}
+        fees: {type: integer, format: int64, description: 'For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end.'}
     BookingHistory:
       type: object
       required: [booking_id, event_id, items, ended]

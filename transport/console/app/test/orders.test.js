@@ -274,7 +274,7 @@ test('each kind of order offers only what can be done with it', async (t) => {
   assert.deepEqual(await offers(clerk, season), ['Print tickets', 'Reissue', 'Refund', 'Edit']);
   await clerk.inspect('orders-phone-season');
   await clerk.openDialog('Refund');
-  await clerk.sees('Cancels 2 tickets and refunds 87.00 EUR.');
+  await clerk.sees('Cancels 2 tickets and refunds 0.00 EUR.');
   await clerk.sees('The payment is disputed.');
 
   await offers(clerk, listed);

@@ -57,7 +57,7 @@ func printPreview(t *term.Term, p *ledger.Preview) {
 	for _, sum := range []struct {
 		name   string
 		amount int64
-	}{{"due", p.Due}, {"refund", p.Refund}, {"kept", p.Kept}, {"of it fees", p.Fees}} {
+	}{{"due", p.Due}, {"refund", p.Refund}, {"charged back instead", p.Covered}, {"kept", p.Kept}, {"of it fees", p.Fees}} {
 		if sum.amount > 0 {
 			t.Field(sum.name, engine.Money{Amount: sum.amount, Currency: p.Currency}.String())
 		}

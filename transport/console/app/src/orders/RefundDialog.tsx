@@ -25,7 +25,8 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   const whole = all && (listed === 0 || withListed);
   const selection = { ticket_ids: whole ? undefined : chosen, override, if_revision: booking.revision };
   const preview = useLoad(async (signal) => (whole || chosen.length > 0 ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body: selection, signal }).catch(explainConflict) : null), [selection]);
-  const { refund: most = 0, fees = 0 } = preview.value ?? {};
+  const { refund: toBuyer = 0, covered = 0, fees = 0 } = preview.value ?? {};
+  const most = toBuyer + covered;
   const currency = booking.ledger?.currency ?? '';
   const kept = { nothing: 0, fees, amount: amount ?? 0, all: most }[keep];
 
@@ -55,15 +56,15 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
         <Loaded load={preview}>
           {(loaded) => (!loaded ? <p class="muted">{t('Choose the tickets to refund.')}</p>
             : kept > most ? <Notice tone="bad">{t('At most {amount} can be kept.', { amount: money(most, currency) })}</Notice>
-            : <Consequences order={order} count={chosen.length + (whole ? listed : 0)} refund={most - kept} kept={kept} />)}
+            : <Consequences order={order} count={chosen.length + (whole ? listed : 0)} refund={Math.max(toBuyer - kept, 0)} covered={covered} kept={kept} />)}
         </Loaded>
       </div>
     </Confirm>
   );
 }
 
-function Consequences({ order, count, refund, kept }: { order: Order; count: number; refund: number; kept: number }) {
-  const { ledger, disputes = [] } = order.booking;
+function Consequences({ order, count, refund, covered, kept }: { order: Order; count: number; refund: number; covered: number; kept: number }) {
+  const { ledger } = order.booking;
   return (
     <Notice>
       <p>
@@ -73,7 +74,7 @@ function Consequences({ order, count, refund, kept }: { order: Order; count: num
         {kept > 0 && ` ${t('You keep {amount}.', { amount: money(kept, ledger!.currency) })}`}
       </p>
       <p>{order.event.status === 'open' && t('The seats go back on sale.')} {refund > 0 && refundRoute(order.booking)}</p>
-      {refund > 0 && disputes.some((d) => d.status !== 'won') && <p>{t('The payment is disputed. What the bank takes back replaces the refund.')}</p>}
+      {covered > 0 && <p>{t('The payment is disputed. What the bank takes back replaces the refund.')}</p>}
     </Notice>
   );
 }
