@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/preview"
@@ -93,6 +94,22 @@ func TestPreviewOfCancellationIncludesOtherNights(t *testing.T) {
 			Bookings: 2, Tickets: 3, MultiEventBookings: 2, Refunds: []preview.Refunds{{Currency: "EUR", Bookings: 2, Amount: 8000, ByProvider: 8000}},
 		})
 	})
+}
+
+func TestPreviewOfCancellationHasOnlyTheCallersMoney(t *testing.T) {
+	t.Parallel()
+	e, ids := enginetest.Open(t), []string{}
+	for _, venue := range []string{"arena", "club", "hall"} {
+		ids = append(ids, enginetest.Hall(t, e, func(s *engine.EventSpec) { s.VenueID = venue }))
+	}
+	book(t, e, claim(t, e, engine.HoldRequest{Items: slices.Concat(items(ids[:1], "A-1"), items(ids[1:2], "A-1", "A-2"), items(ids[2:], "A-1", "A-2", "A-3", "B-1"))}))
+	for seats, venues := range map[int64][]string{2: {"club"}, 3: {"arena", "club"}, 6: {"club", "hall"}, 7: nil} {
+		ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: venues}})
+		want := []preview.Refunds{{Currency: "EUR", Bookings: 1, Amount: seats * 6000, ByProvider: seats * 6000}}
+		if got := must(e.PreviewCancellation(ctx, ids[1]))(t); !slices.Equal(got.Refunds, want) || got.MultiEventBookings != 1 {
+			t.Errorf("for %v: %+v, want %+v", venues, got, want)
+		}
+	}
 }
 
 // TestPreviewOfManyBookings: no booking is lost or counted twice where one lock ends and the next begins.

@@ -1,8 +1,12 @@
 package billing
 
 import (
+	"slices"
+	"strconv"
+
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -19,6 +23,22 @@ func RemainingOf(v txn.View, booking uint32) (r Remaining) {
 	for _, n := range v.Office.PaymentsOf(v.No, booking) {
 		r.add(v, n, ledger.Move)
 	}
+	return r
+}
+
+// RemainingOfParts is RemainingOf for the shares of some parts of a bundle, as SplitByEvent makes them. v is of the first part.
+func RemainingOfParts(v txn.View, bundle *shard.BundleInfo, wanted []bool) Remaining {
+	booking := bundle.Parts[0].Booking
+	r := RemainingOf(v, booking)
+	if !slices.Contains(wanted, false) || r.ByProvider+r.ByHand == 0 {
+		return r
+	}
+	a := AccountOf(v, booking)
+	a.split(bundle, func(part int) string { return strconv.FormatBool(wanted[part]) })
+	l := a.Ledger.OfEvent("true")
+	left := max(l.Net-l.Kept, 0)
+	r.ByHand = min(r.ByHand, left)
+	r.ByProvider = min(r.ByProvider, left-r.ByHand)
 	return r
 }
 

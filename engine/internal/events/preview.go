@@ -34,7 +34,8 @@ type cancellation struct {
 }
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
-// does. Sales continue meanwhile, so the result is of no single moment.
+// does. Sales continue meanwhile, so the result is of no single moment. Its refunds leave out the shares of events beyond the caller's
+// scope.
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int)}
 	err := ref.Replicas.AwaitFreshness(ctx, ref.Group)
@@ -101,8 +102,12 @@ func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error
 		if err != nil {
 			return err
 		}
+		own, err := partsInScope(ctx, first, &bundle)
+		if err != nil {
+			return err
+		}
 		if err := txn.Local(ctx, first, func(v txn.View) error {
-			c.add(tickets, billing.RemainingOf(v, bundle.Parts[0].Booking))
+			c.add(tickets, billing.RemainingOfParts(v, &bundle, own))
 			return nil
 		}); err != nil {
 			return err
@@ -110,6 +115,21 @@ func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error
 		c.MultiEventBookings++
 	}
 	return nil
+}
+
+// partsInScope says for each part of a bundle whether the caller may know its money.
+func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.BundleInfo) ([]bool, error) {
+	own, caller := make([]bool, len(bundle.Parts)), first.Catalog.Identity(ctx)
+	for i, p := range bundle.Parts {
+		if own[i] = !caller.Limited(); !own[i] {
+			ref, err := first.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), first.Group), p.Event)
+			if err != nil {
+				return nil, err
+			}
+			own[i] = caller.Reaches(ref.ID)
+		}
+	}
+	return own, nil
 }
 
 func (c *cancellation) add(tickets int, left billing.Remaining) {

@@ -1076,7 +1076,7 @@ components:
       properties:
         bookings: {type: integer, format: int64, description: 'How many would be cancelled, including free ones.'}
         tickets: {type: integer, format: int64, description: Their tickets for this event.}
-        multi_event_bookings: {type: integer, format: int64, description: 'How many of them would lose their tickets for other events too. The refunds include those tickets.'}
+        multi_event_bookings: {type: integer, format: int64, description: 'How many of them would lose their tickets for other events too. The refunds include those tickets, if their events are in your scope.'}
         refunds:
           type: array
           description: 'One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one.'
