@@ -54,7 +54,10 @@ func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 		return relayedCallers{c}.ofRequest(r)
 	}
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
-		caller, err := c.inSession(r, id)
+		caller, err := c.inSession(r.Context(), r.Header, id)
+		if addr, known := sender.Of(r, c.proxies); known {
+			caller.Address = addr
+		}
 		return engine.WithCaller(r.Context(), caller), err
 	}
 	caller, err := c.of(r)

@@ -193,6 +193,13 @@ func (f *fastConn) BaseContext() context.Context {
 
 func (f *fastConn) Authenticate() (context.Context, error) {
 	ctx, s, origin := f.BaseContext(), f.server, f.first("Origin")
+	if id := f.first(SessionHeader); id != "" && s.callers.hasSessions() { // a proxy may send the console's reads here
+		caller, err := s.callers.inSession(ctx, &f.header, id)
+		if addr, known := f.sender(); known {
+			caller.Address = addr
+		}
+		return engine.WithCaller(ctx, caller), err
+	}
 	caller, err := f.caller(ctx, origin)
 	if err == nil && origin != "" {
 		if host := f.Host(); s.origins.confines(&f.header, host, s.places.mainFor(host)) {

@@ -2,9 +2,9 @@ package transport
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net"
-	"net/http"
 	"net/url"
 	"strconv"
 	"time"
@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/sender"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // SessionHeader names the session whose cookie authenticates a request. Without it, the cookie is ignored.
@@ -64,21 +64,17 @@ func newSessions(cfg *Config, c *callers) *sessions.Service {
 func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
 
 // inSession returns the caller of a request that names a session. A session counts on a server that trusts everybody too, so that
-// the audit names the person, and on one that is closed. With an error, the caller has only its address.
-func (c *callers) inSession(r *http.Request, id string) (caller engine.Caller, _ error) {
-	if addr, known := sender.Of(r, c.proxies); known {
-		caller.Address = addr
-	}
-	secret, err := sessions.Secret(r.Header, id)
+// the audit names the person, and on one that is closed. The caller has no address yet.
+func (c *callers) inSession(ctx context.Context, h request.Header, id string) (engine.Caller, error) {
+	secret, err := sessions.Secret(h, id)
 	if err != nil {
-		return caller, err
+		return engine.Caller{}, err
 	}
-	i, err := c.access.RecogniseSession(r.Context(), secret)
+	i, err := c.access.RecogniseSession(ctx, secret)
 	if err != nil {
-		return caller, err
+		return engine.Caller{}, err
 	}
-	caller.Name, caller.Identity = i.Scope(), i
-	return caller, nil
+	return engine.Caller{Name: i.Scope(), Identity: i}, nil
 }
 
 // keylessMay is [sessions.Service.Keyless].

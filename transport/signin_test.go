@@ -155,6 +155,22 @@ func TestSessionReadsAnUnpublishedEvent(t *testing.T) {
 	port.get(testSeats, ada.headers()...).is(200)
 }
 
+// A proxy may send the reads of events and charts to the API-only listener, also those of the console.
+func TestSessionCountsOnTheAPIListener(t *testing.T) {
+	h := newServer(t, onlyNode, eventSpec(func(s *engine.EventSpec) { s.Unpublished = true }))
+	h.newKey(access.NewKey{Name: "ops", Role: access.Admin})
+	ada, port := h.sessionFor("box-office"), h.apiPort()
+	port.get(testEvent, ada.headers("Sec-Fetch-Site: same-origin")...).is(200)
+	port.get(testEvent, ada.cookie).fails(404, "unknown_event")
+	for _, foreign := range []string{"Sec-Fetch-Site: same-site", "Origin: https://shop.example"} {
+		port.get("/v1/caller", ada.headers(foreign)...).fails(401, "unauthenticated")
+	}
+	port.post(testEvent+"/seats", `{"action":"block","seat_ids":["s0"],"reason":"camera"}`, ada.headers()...).is(200)
+	h.ops().get("/v1/audit?about=/seats").is(200).fields(fields{"items.0.session_id": ada.id, "items.0.address": "127.0.0.1"})
+	h.ops().delete("/v1/sessions/"+ada.id, asOperator).is(204)
+	port.get("/v1/caller", ada.headers()...).fails(401, "unauthenticated")
+}
+
 func TestHowSessionsEnd(t *testing.T) {
 	h := newServer(t, onlyNode)
 	own := "Origin: " + h.url

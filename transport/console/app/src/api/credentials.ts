@@ -9,7 +9,7 @@ export const credentials = {
   onRejected: () => {},
 };
 
-/** A `fetch` that stays on this origin: the buyers' client may prefer the API-only listener, which knows no sessions. */
+/** A `fetch` that stays on this origin: the buyers' client may prefer the API-only listener, whose origin may not use the session. */
 export async function fetchInSession(address: RequestInfo | URL, init?: RequestInit): Promise<Response> {
   const { pathname, search } = new URL(String(address), location.href);
   const headers = new Headers(init?.headers);
