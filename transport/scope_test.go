@@ -149,3 +149,14 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 		})
 	}
 }
+
+// On a server without keys, a proxy says which buyer it has authenticated. Buyers are not told the names of staff.
+func TestHistoryIsNotForBuyersBehindAProxy(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	booking := h.pay(h.claim(testEventID, "ann", `"seat_ids":["s0"]`).is(201).str("hold_id")).is(201).location()
+	h.get(booking + "/history").is(200)
+	for _, holder := range []string{"ann", "bob"} {
+		h.get(booking+"/history", "Usher-Holder: "+holder).fails(403, "forbidden")
+	}
+}

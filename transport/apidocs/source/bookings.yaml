@@ -622,6 +622,8 @@ paths:
         booking's own records. Who did it and why comes from the [audit log](/docs/operations/security#audit-log), and so do changes of the
         order details, earlier reissues, and moves and cancellations of tickets that moved no money. These are missing once the log has
         dropped their entries, and a retried one can appear twice. Check-ins that were undone are left out.
+
+        A history names staff, so a request with `Usher-Holder` gets 403.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/Consistency'}

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -34,8 +35,16 @@ func Routes(e *backend.Backend) []dispatch.Route {
 		return h, err
 	}
 	return []dispatch.Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, parts.ReadID("booking_id"), read, parts.OK).Costly().If(facts != nil),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readBookingID, read, parts.OK).Costly().If(facts != nil),
 	}
+}
+
+// readBookingID rejects a buyer whom a proxy has authenticated. A server that trusts its callers would take them for staff.
+func readBookingID(c *dispatch.Request) string {
+	if c.ActFor("") && c.Caller.Holder != "" {
+		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "a history is for staff, but " + dispatch.HolderHeader + " names a buyer"})
+	}
+	return parts.ReadID("booking_id")(c)
 }
 
 // call says what a route does to a booking.
