@@ -97,7 +97,7 @@ func TestTillIsReadAndClosed(t *testing.T) {
 	h.post("/v1/till/closings", closing(5900), olga).is(201).field("closed_at", closed.str("closed_at"))
 	h.post("/v1/till/closings", closing(6000), olga).fails(409, "till_closed")
 
-	h.get("/v1/till/report?seller=%3DOlga", olga).is(200).count("items", 1).fields(fields{"from": open.str("to"), "items.0.method": "card", "last_closing.items.0.float": 1000})
+	h.get("/v1/till/report?seller=%3DOlga", olga).is(200).count("items", 1).fields(fields{"from": open.str("to"), "closed_until": open.str("to"), "items.0.method": "card", "last_closing.items.0.float": 1000})
 	h.get("/v1/till/report?from=2020-01-01T00:00:00Z", olga).is(200).count("items", 2)
 	h.get("/v1/till/closings?seller=%3DOlga&limit=5", olga).is(200).count("items", 1)
 	h.get("/v1/till/closings?until=2020-01-01T00:00:00Z", olga).is(200).count("items", 0)

@@ -1,6 +1,7 @@
 package till
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -70,6 +71,8 @@ type Balance struct {
 type record struct {
 	Closing
 	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
+	// After is the number of the till's newest closing when the sums were read; 0: none.
+	After uint32 `json:"after,omitempty"`
 
 	number uint32
 }
@@ -91,6 +94,49 @@ func (r *record) isWithin(venues []string) bool {
 	return len(venues) == 0 || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(v string) bool { return !slices.Contains(venues, v) })
 }
 
+// overlaps reports whether a closing that is earlier in the log may have some of the same money.
+func (r *record) overlaps(earlier record) bool {
+	return earlier.concerns(r.Venues) && (earlier.To.After(r.From) || r.After != 0 && earlier.number > r.After)
+}
+
+// beginnings says when a span begins in each venue.
+type beginnings struct {
+	byVenue map[string]time.Time
+	others  time.Time
+}
+
+// beginningsOf returns from for all venues, unless a closing has ended then. In that case each venue goes on from the last closing
+// that has covered it. Otherwise one organizer's closing would hide what a namesake has taken in other venues.
+func beginningsOf(from time.Time, closings []record) beginnings {
+	if last := lastUntil(closings, from); last == nil || !last.To.Equal(from) {
+		return beginnings{others: from}
+	}
+	b := beginnings{byVenue: map[string]time.Time{}}
+	for _, r := range closings { // those that cover one venue are in the order of their ends
+		if r.To.After(from) {
+			continue
+		}
+		if len(r.Venues) == 0 {
+			clear(b.byVenue)
+			b.others = r.To
+		}
+		for _, venue := range r.Venues {
+			b.byVenue[venue] = r.To
+		}
+	}
+	return b
+}
+
+func (b beginnings) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
+
+// earliest returns the first beginning in these venues, or in all.
+func (b beginnings) earliest(venues []string) time.Time {
+	if len(venues) == 0 {
+		return b.others
+	}
+	return b.in(slices.MinFunc(venues, func(x, y string) int { return b.in(x).Compare(b.in(y)) }))
+}
+
 // closingsOf returns the closings of the caller's till with this name, the oldest first. Of two that were written at once for the
 // same money, the first in the log counts.
 func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, error) {
@@ -103,7 +149,7 @@ func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, erro
 		}
 		r.ClosedAt, r.ClosedBy = e.At, e.Name
 		_, r.Reason, _ = strings.Cut(e.Reason, "\n")
-		if !slices.ContainsFunc(all, func(earlier record) bool { return earlier.To.After(r.From) && earlier.concerns(r.Venues) }) {
+		if !slices.ContainsFunc(all, r.overlaps) {
 			all = append(all, r)
 		}
 	}
@@ -160,7 +206,7 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 			return Closing{}, fmt.Errorf("%w: its next span begins at %s", ErrClosed, last.To.Format(time.RFC3339Nano))
 		}
 	}
-	number, err := s.write(ctx, &q)
+	number, err := s.write(ctx, &q, all)
 	if err != nil {
 		return Closing{}, err
 	}
@@ -231,12 +277,15 @@ func entryOf(ctx context.Context) access.AuditEntry {
 }
 
 // write adds the closing to the audit log, and returns its number there.
-func (s *Service) write(ctx context.Context, q *CloseRequest) (uint32, error) {
-	sums, err := s.sum(ctx, q.Span)
+func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) (uint32, error) {
+	sums, err := s.sum(ctx, q.Span, earlier)
 	if err != nil {
 		return 0, err
 	}
 	r := record{Closing: Closing{Span: q.Span, Items: make([]Balance, len(q.Counts))}, Venues: venuesOf(ctx)}
+	if len(earlier) > 0 {
+		r.After = earlier[len(earlier)-1].number
+	}
 	for i, c := range q.Counts {
 		r.Items[i] = Balance{Count: c, Expected: c.Float, Difference: c.Counted - c.Float}
 	}

@@ -2,7 +2,8 @@
 // records when that till is closed.
 //
 // A till is a name: the Seller of payments and the By of payouts. Its money is read from the ledgers, through package report.
-// Its closings are entries of the audit log. Each span begins where the last one ended, so that a payment is in exactly one.
+// Its closings are entries of the audit log. Each span begins where the last one ended, so that a payment is in exactly one. A
+// closing covers only the venues of whoever makes it, so the next span also has what that left open in other venues.
 package till
 
 import (
@@ -42,6 +43,8 @@ type Report struct {
 	Items       []Item   `json:"items"`   // by currency and method; never nil
 	Entries     []Entry  `json:"entries"` // the newest first; never nil
 	LastClosing *Closing `json:"last_closing,omitempty"`
+	// ClosedUntil is the end of the last closing before To, even of one that the caller may not see; zero: there is none.
+	ClosedUntil time.Time `json:"closed_until,omitzero"`
 }
 
 // Item sums up one payment method in one currency. Amounts are in minor units.
@@ -84,9 +87,11 @@ func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
 	if last != nil && q.From.IsZero() {
 		q.From = last.To
 	}
-	r, err := s.sum(ctx, q)
-	if last != nil && last.isWithin(venuesOf(ctx)) {
-		r.LastClosing = &last.Closing
+	r, err := s.sum(ctx, q, all)
+	if last != nil {
+		if r.ClosedUntil = last.To; last.isWithin(venuesOf(ctx)) {
+			r.LastClosing = &last.Closing
+		}
 	}
 	return r, err
 }
@@ -115,9 +120,12 @@ func (q *Span) has(seller string, at time.Time) bool {
 	return seller == q.Seller && !at.Before(q.From) && at.Before(q.To)
 }
 
-func (s *Service) sum(ctx context.Context, q Span) (Report, error) {
-	r := Report{Span: q, Items: []Item{}, Entries: []Entry{}}
-	if err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: q.From}, r.addShare); err != nil {
+// sum reads the money of a span. closings are those of its till.
+func (s *Service) sum(ctx context.Context, q Span, closings []record) (Report, error) {
+	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, beginningsOf(q.From, closings)
+	if err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
+		r.addShare(share, Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To})
+	}); err != nil {
 		return Report{}, err
 	}
 	slices.Reverse(r.Entries) // for those of one millisecond
@@ -131,18 +139,18 @@ func compareKinds(currencyA, methodA, currencyB, methodB string) int {
 	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
 }
 
-func (r *Report) addShare(s report.Share) {
+func (r *Report) addShare(s report.Share, span Span) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		one := Entry{BookingID: s.BookingID, EventID: s.EventID, Currency: s.Currency}
 		switch {
 		case e.State == ledger.Cancelled:
 			continue
-		case e.Type == ledger.Payment && r.has(e.Seller, e.At):
+		case e.Type == ledger.Payment && span.has(e.Seller, e.At):
 			if one.At, one.Type, one.Method, one.Amount = e.At, string(e.Reason), e.Method, e.Amount; e.Reason == ledger.Sale {
 				one.Tickets = s.Sold
 			}
-		case e.Type == ledger.Refund && !e.PaidOutAt.IsZero() && r.has(e.PaidOutBy, e.PaidOutAt):
+		case e.Type == ledger.Refund && !e.PaidOutAt.IsZero() && span.has(e.PaidOutBy, e.PaidOutAt):
 			one.At, one.Type, one.Method, one.Amount = e.PaidOutAt, payout, cmp.Or(e.PaidOutWith, e.Method), -e.Amount
 		default:
 			continue

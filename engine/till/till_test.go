@@ -180,3 +180,32 @@ func TestOrganizersHaveTheirOwnTills(t *testing.T) {
 		t.Errorf("the arena sees a closing over all venues: %+v", list)
 	}
 }
+
+// TestClosingLeavesOtherVenuesOpen: an organizer may have a namesake of somebody who sells for all venues, and can close any name.
+func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
+	for name, venues := range map[string][]string{"all venues": nil, "two venues": {"arena", "club"}} {
+		t.Run(name, func(t *testing.T) {
+			o := open(t)
+			at := func(venue string) func(...string) engine.HoldRequest {
+				event := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = venue })
+				return func(ids ...string) engine.HoldRequest { return engine.HoldRequest{EventID: event, SeatIDs: ids} }
+			}
+			inArena, inClub, wide, arena := at("arena"), at("club"), o.as("ann", venues...), o.as("ann", "arena")
+			for _, seats := range [][]string{{"A-1", "A-2", "A-3"}, {"B-1", "B-2", "B-3"}} { // at first the club was never closed
+				o.sell(wide, "cash", inClub(seats[:2]...))
+				o.sell(arena, "cash", inArena(seats[0]))
+				o.ok(o.tills.Close(arena, counted(o.want(arena, "", "cash EUR 1 6000 0 6000"), 6000)))
+				o.sell(wide, "cash", inClub(seats[2]))
+				c, err := o.tills.Close(wide, counted(o.want(wide, "", "cash EUR 3 18000 0 18000"), 18000))
+				if o.ok(c, err); c.Items[0].Difference != 0 {
+					t.Errorf("the closing is %+v", c)
+				}
+				if r, err := o.tills.Report(wide, c.Span); err != nil || len(r.Entries) != 2 {
+					t.Errorf("the span of the closing has %+v: %v", r.Entries, err)
+				}
+				o.want(wide, "")
+				o.want(o.as("ann", "club"), "")
+			}
+		})
+	}
+}

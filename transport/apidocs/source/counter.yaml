@@ -22,7 +22,9 @@ tags:
     - A refund counts when it is paid out, against the till that pays it, under the payout's `with` or else the payment's method.
       Refunds that are still owed, and those that a provider makes, are in no till.
     - Each span begins where the till's last closing ended. Callers who have no venue in common have separate tills, even under one
-      name. Those who share a till should have the same venues, because a closing covers only the venues of whoever makes it.
+      name.
+    - A closing covers only the venues of whoever makes it. For a caller with more venues, a span that begins at its end also has
+      the earlier money of the others, back to the last closing that covered them.
     - Closings are entries of the [audit log](/docs/operations/security#audit-log), and are retained as long as its other changes.
 paths:
   /v1/counter:
@@ -196,6 +198,7 @@ components:
         entries: {type: array, items: {$ref: '#/components/schemas/TillEntry'}, description: Newest first.}
         entry_count: {type: integer, description: 'How many entries the span has, regardless of `limit`.'}
         last_closing: {$ref: '#/components/schemas/TillClosing', description: 'The last closing up to `to`, if you may see it.'}
+        closed_until: {type: string, format: date-time, description: 'The end of the last closing up to `to`, even of one that you may not see.'}
     TillItem:
       type: object
       description: 'Amounts are in minor units of `currency`.'

@@ -64,6 +64,24 @@ test('a till is counted and closed, and its next span begins there', async (t) =
   await person.sees('Somebody else has closed this till meanwhile');
 });
 
+test('a till that somebody of all venues has closed goes on from there', async (t) => {
+  const server = await Server.start(t, { flags: ['--payments', 'cash'] });
+  const { event_id } = await createEvent(server);
+  const sale = (seat_ids) => sell(server, { event_id, seat_ids }, { payment: { method: 'cash' }, seller: 'Ann' });
+  await sale(['F-1']);
+  const { to } = await server.call('GET', '/v1/till/report?seller=Ann');
+  await server.call('POST', '/v1/till/closings', { seller: 'Ann', to, counts: [{ method: 'cash', currency: 'EUR', counted: 2500 }] });
+  await sale(['A-1']);
+  const person = await Person.arrive(t, server, { role: 'box-office', name: 'Ann', venues: ['playhouse'] });
+  await person.open('/till');
+  await person.sees('40.00 EUR taken');
+  await person.sees('since its closing on');
+  await person.press('Close the till');
+  await person.fill({ 'Counted cash': '40' });
+  await person.press('Close the till');
+  await person.sees('Closing report');
+});
+
 test('a shared till takes the sales of this browser', async (t) => {
   const server = await Server.start(t);
   const { event_id } = await createEvent(server);

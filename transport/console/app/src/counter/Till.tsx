@@ -23,8 +23,10 @@ async function readTill(seller: string, since: string, signal?: AbortSignal) {
   const query = { seller, limit: 100 };
   const { items: closings } = await call('GET', '/v1/till/closings', { query, signal });
   const from = closings.length === 0 && since ? new Date(since).toISOString() : undefined;
-  const report = await call('GET', '/v1/till/report', { query: { ...query, from }, signal });
-  return { report, closings };
+  const read = (from?: string) => call('GET', '/v1/till/report', { query: { ...query, from }, signal });
+  const report = await read(from);
+  // The list lacks the closings of people with more venues, but the next span begins at their end too.
+  return { report: from && report.closed_until ? await read() : report, closings };
 }
 
 function ChangeTill({ onClose }: { onClose: () => void }) {
@@ -62,7 +64,8 @@ export function Till() {
   const [shown, setShown] = useState<Api['TillClosing']>();
   const load = useLoad((signal) => readTill(seller, since, signal), [seller, since], { every: EVERY });
   const [closedBefore, setClosedBefore] = useState<boolean>();
-  if (load.value && closedBefore !== load.value.closings.length > 0) setClosedBefore(load.value.closings.length > 0);
+  const wasClosed = load.value && Boolean(load.value.report.closed_until ?? load.value.closings.length);
+  if (load.value && closedBefore !== wasClosed) setClosedBefore(wasClosed);
 
   async function download({ from, to }: Api['TillReport']) {
     await saveAs(await send('GET', '/v1/till/report', { query: { seller, from, to, format: 'csv', entries: true, bom: true } }), 'till.csv');
