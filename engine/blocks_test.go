@@ -3,6 +3,7 @@ package engine_test
 import (
 	"bytes"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -54,4 +55,31 @@ func TestChannelsOfATokenOpenPlaces(t *testing.T) {
 	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], Areas: inPit(20), Channel: "fans", ChannelKey: "open sesame"}))(t)
 	_ = refused(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(1), Channels: []string{"press"}}, engine.ErrSeatsUnavailable)
 	claim(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(2), Channels: []string{"press", "fans"}})
+}
+
+func TestBlockedPlacesAreNotResold(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{})
+	buy := func(places int) engine.Booking {
+		return book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(places)}))
+	}
+	seller := buy(20)
+	wantResold := func(want int) {
+		t.Helper()
+		enginetest.Drain(t, e)
+		items := must(e.Resale(ctx, seller.BookingID))(t).Items
+		if sold := slices.DeleteFunc(items, func(i engine.ResaleItem) bool { return i.Status != engine.ResaleSold }); len(sold) != want {
+			t.Errorf("%d places are resold, want %d", len(sold), want)
+		}
+		noError(t, enginetest.Check(e))
+	}
+	enginetest.Drain(t, e)
+	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: seller.BookingID, Areas: inPit(5)}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3)}))(t)
+	buy(2)
+	wantResold(2)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), Unblock: true}))(t)
+	buy(3)
+	wantResold(5)
 }

@@ -36,8 +36,11 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 			}
 		}
 		left := 0
-		if no, _, inArea := inventory.SplitCode(seat); inArea {
+		if no, sold, inArea := inventory.SplitCode(seat); inArea {
 			left = int(e.UnsoldPlaces(no))
+			if len(e.Lots()) > 0 { // places that were given back may be blocked now, and those are not sold
+				left = max(left, len(unsold)-int(sold))
+			}
 		}
 		for _, n := range unsold[:max(len(unsold)-left, 0)] {
 			o.resell(now, f, n)
