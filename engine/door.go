@@ -397,7 +397,11 @@ func (e *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 		} else if cancelled {
 			list.Items[i].Tickets = []DoorTicket{}
 		}
-		if list.Items[i].BookingCode, err = records.Code(ctx, b); err != nil {
+		item := &list.Items[i]
+		if item.BookingCode, err = records.Code(ctx, b); err == nil && len(item.Tickets) > 0 {
+			item.BuyerName, err = records.BuyerName(ctx, b)
+		}
+		if err != nil {
 			return DoorList{}, err
 		}
 	}
@@ -409,8 +413,7 @@ func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	if v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
 		return b, nil
 	}
-	lead := tickets.Lead(v, booking)
-	b.BuyerName = v.Office.Order(lead.Event, lead.Booking).BuyerName
+	b.BuyerName = v.Office.Order(v.No, booking).BuyerName
 	all, err := billing.Tickets(v, booking)
 	for _, t := range all.List.Valid() {
 		listed := DoorTicket{Ticket: ticketAtDoor(v, booking, &t)}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 )
@@ -141,7 +142,14 @@ func TestTheDoorListStaysCurrent(t *testing.T) {
 
 // TestTheDoorListFollowsMultiEventBookings: the feed and the order of such a booking are with its first event.
 func TestTheDoorListFollowsMultiEventBookings(t *testing.T) {
-	h := newServer(t)
+	for groups := 1; groups <= 2; groups++ {
+		t.Run(fmt.Sprint(groups, " groups"), func(t *testing.T) {
+			followMultiEventBooking(newServer(t, engineConfig(func(c *engine.Config) { c.Groups = groups })))
+		})
+	}
+}
+
+func followMultiEventBooking(h *testServer) {
 	second := h.event("2030-05-03", `,"prices":{"gold":`+eur(5000)+`,"grey":`+eur(5000)+`}`)
 	held := h.post("/v1/reservations", fmt.Sprintf(`{"holder_id":"ann","items":[{"event_id":%q,"seat_ids":["s0"]},{"event_id":%q,"seat_ids":["s0"]}]}`, testEventID, second)).is(201)
 	booking := h.order(held.str("hold_id"), `,"buyer_name":"Ann Lée"`).is(201).location()

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -60,4 +61,19 @@ func Code(ctx context.Context, b Ref) (string, error) {
 		return "", err
 	}
 	return whole.Event.BookingCode(whole.Number), nil
+}
+
+// BuyerName returns the buyer's name of the booking that contains b, or "". It is a later step of a read.
+func BuyerName(ctx context.Context, b Ref) (name string, err error) {
+	whole, err := WholeBooking(ctx, b)
+	if errors.Is(err, inventory.ErrUnknownBooking) {
+		return "", nil
+	} else if err != nil {
+		return "", err
+	}
+	err = txn.Local(ctx, whole.Event, func(v txn.View) error {
+		name = v.Office.Order(v.No, whole.Number).BuyerName
+		return nil
+	})
+	return name, err
 }

@@ -85,7 +85,7 @@ func lastChange(v txn.View, n uint32) uint64 {
 	if b.Bundle == 0 {
 		return b.Seq
 	}
-	lead := Lead(v, n)
+	lead := leadOf(v, n)
 	return max(b.Seq, v.Seats().Event(lead.Event).Booking(lead.Booking).Seq)
 }
 
@@ -121,8 +121,8 @@ func (p *Pass) Cursor(v txn.View) string {
 	return publicid.SealPosition(b, "door list", v.ID)
 }
 
-// Lead returns the record that has a booking's order: for a multi-event booking that of its first event, if that is in this group.
-func Lead(v txn.View, booking uint32) boxoffice.OrderAt {
+// leadOf returns the record that has a booking's order: for a multi-event booking that of its first event, if that is in this group.
+func leadOf(v txn.View, booking uint32) boxoffice.OrderAt {
 	if b, ok := v.Seats().Bundle(v.Inventory().Booking(booking).Bundle); ok && b.Home == 0 && b.Parts[0].Booking != 0 {
 		return boxoffice.OrderAt{Event: b.Parts[0].Event, Booking: b.Parts[0].Booking}
 	}
