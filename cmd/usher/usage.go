@@ -44,7 +44,8 @@ var plainer = []struct {
 	{regexp.MustCompile(`expected duration but got ("[^"]*").*`), "want a time with its unit, e.g. 30s or 10m, not $1"},
 }
 
-var unexpected = regexp.MustCompile(`^unexpected argument (.+)$`)
+// unexpected matches kong's error, which may end with a command that is spelled similarly.
+var unexpected = regexp.MustCompile(`^(unexpected argument (.+?))(, did you mean .+\?)?$`)
 
 // usageError rewrites kong's error for people, and adds the command that shows the help.
 func usageError(k *kong.Kong, err error) error {
@@ -62,8 +63,8 @@ func usageError(k *kong.Kong, err error) error {
 		text = p.kong.ReplaceAllString(text, p.ours)
 	}
 	if m := unexpected.FindStringSubmatch(text); m != nil && bad != nil {
-		if meant := guessMeant(k, bad.Context.Selected(), m[1]); meant != "" {
-			text += ", did you mean " + meant + "?"
+		if meant := guessMeant(k, bad.Context.Selected(), m[2]); meant != "" {
+			text = m[1] + ", did you mean " + meant + "?"
 		}
 	}
 	return fmt.Errorf("%s (see %s --help)", text, command)

@@ -47,9 +47,9 @@ func TestPaymentFlags(t *testing.T) {
 		{"external", PaymentFlags{Payments: []string{"external"}, ExternalWebhookSecretFile: two}, "external", 0},
 		{"stripe alone", PaymentFlags{Payments: []string{"stripe"}, StripeKeyFile: key, StripeWebhookSecretFile: two, StripeURL: "http://127.0.0.1:1"}, "stripe", 0},
 		{"all", PaymentFlags{Payments: []string{"stripe", "sandbox", "external"}, StripeKeyFile: key, SandboxWebhookSecretFile: one}, "external sandbox stripe", 0},
-		{"hooks that share a secret", PaymentFlags{Hook: []string{"https://a.example", "http://127.0.0.1:1/x,y"}, HookSecretFile: []string{two}}, "sandbox", 2},
-		{"hooks of an environment variable", PaymentFlags{Hook: []string{"https://a.example\r\nhttps://b.example/x y\n\n"}, HookSecretFile: []string{one + "\n" + two}}, "sandbox", 2},
-		{"hooks with one each", PaymentFlags{Hook: []string{"https://a.example", "https://b.example"}, HookSecretFile: []string{one, two}, HookPrivate: true}, "sandbox", 2},
+		{"hooks that share a secret", PaymentFlags{Hook: []string{"https://a.example", "http://127.0.0.1:1/x,y"}, HookSecretFile: []string{two}}, "card cash sandbox", 2},
+		{"hooks of an environment variable", PaymentFlags{Hook: []string{"https://a.example\r\nhttps://b.example/x y\n\n"}, HookSecretFile: []string{one + "\n" + two}}, "card cash sandbox", 2},
+		{"hooks with one each", PaymentFlags{Hook: []string{"https://a.example", "https://b.example"}, HookSecretFile: []string{one, two}, HookPrivate: true}, "card cash sandbox", 2},
 	} {
 		var cfg engine.Config
 		if err := c.flags.Fill(&cfg, NewSecrets(log)); err != nil {
