@@ -342,7 +342,7 @@ type DoorBooking struct {
 // DoorTicket is a valid ticket with its newest scan.
 type DoorTicket struct {
 	Ticket
-	LastScan *DoorScan `json:"last_scan,omitempty"`
+	LastScan *DoorScan `json:"last_scan,omitempty"` // nil: the ticket has not been scanned
 }
 
 // DoorScan is an entry or an exit.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/api/sessions"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -27,21 +28,8 @@ type SignIn struct {
 	// "", that is guessed from the request for the link.
 	URL string
 	// Provider lets people sign in with their organization's accounts. Package oidc has one. If it is nil, they need a link or a key.
-	Provider IdentityProvider
+	Provider identity.Provider
 }
-
-// IdentityProvider authenticates people by the authorization code flow, with these methods:
-//
-//	Name() string
-//	URL(ctx context.Context, a SignInAttempt) (string, error)
-//	Identify(ctx context.Context, a SignInAttempt, code string) (access.Person, error)
-//
-// An error that wraps [access.ErrUnauthenticated] or [engine.ErrForbidden] rejects the person. Any other means that the provider is
-// unavailable. The person sees the error's text.
-type IdentityProvider = sessions.Provider
-
-// SignInAttempt has the RedirectURL, State, Nonce and PKCE Verifier of one attempt to sign in. Every node derives the same values.
-type SignInAttempt = sessions.Attempt
 
 func (c SignIn) validate() error {
 	if n := c.SessionLength; n != 0 && (n < time.Second || n > access.MaxSessionLength) {

@@ -26,11 +26,11 @@ type Item struct {
 	Door   string    `json:"door,omitempty"`   // of a scan
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
 
-	Method   string         `json:"method,omitempty"` // of the payment that the amounts are about, if it is only one
-	Paid     *payment.Money `json:"paid,omitempty"`
+	Method   string         `json:"method,omitempty"`   // of the payment that the amounts are about, if it is only one
+	Paid     *payment.Money `json:"paid,omitempty"`     // this and the next three are nil if there is no such money
 	Refunded *payment.Money `json:"refunded,omitempty"` // for PaidOut, what was handed over
-	Kept     *payment.Money `json:"kept,omitempty"`
-	Disputed *payment.Money `json:"disputed,omitempty"`
+	Kept     *payment.Money `json:"kept,omitempty"`     // of a cancellation, and not refunded
+	Disputed *payment.Money `json:"disputed,omitempty"` // by a chargeback
 }
 
 // Place is a ticket's seat, or its place in an area.

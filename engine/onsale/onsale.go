@@ -28,8 +28,8 @@ type Figures struct {
 // Places counts seats and standing places. The others add up to Total.
 type Places struct {
 	Total   int `json:"total"`
-	Free    int `json:"free"`
-	Held    int `json:"held"`
+	Free    int `json:"free"` // on general sale
+	Held    int `json:"held"` // and not paid for yet
 	Booked  int `json:"booked"`
 	Blocked int `json:"blocked"` // including the unsold seats of channels
 }
@@ -53,6 +53,6 @@ type Checkouts struct {
 // Latency is the time from a claim's arrival at the leader to its result. The leader measures it on a sample of the claims for all
 // events in the event's Raft group, since those wait for each other. It does not include the network or the HTTP server.
 type Latency struct {
-	P99MS         float64 `json:"p99_ms"`
+	P99MS         float64 `json:"p99_ms"` // the 99th percentile, in milliseconds
 	WindowSeconds int     `json:"window_seconds"`
 }

@@ -19,8 +19,11 @@ type Service struct {
 	cache   cache
 }
 
+// engineCatalog is hidden from other programs, which get their Service from the engine.
+type engineCatalog = *catalog.Catalog
+
 // New is for package engine. ready returns why the engine cannot serve a call.
-func New(c *catalog.Catalog, ready func(context.Context, ...error) error) *Service {
+func New(c engineCatalog, ready func(context.Context, ...error) error) *Service {
 	return &Service{catalog: c, ready: ready}
 }
 

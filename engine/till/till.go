@@ -40,9 +40,9 @@ type Span struct {
 // Report is the money of a span.
 type Report struct {
 	Span
-	Items       []Item   `json:"items"`   // by currency and method; never nil
-	Entries     []Entry  `json:"entries"` // the newest first; never nil
-	LastClosing *Closing `json:"last_closing,omitempty"`
+	Items       []Item   `json:"items"`                  // by currency and method; never nil
+	Entries     []Entry  `json:"entries"`                // the newest first; never nil
+	LastClosing *Closing `json:"last_closing,omitempty"` // nil if there is none that the caller may see
 	// ClosedUntil is the end of the last closing before To, even of one that the caller may not see; zero: there is none.
 	ClosedUntil time.Time `json:"closed_until,omitzero"`
 }
@@ -54,7 +54,7 @@ type Item struct {
 	Tickets  int    `json:"tickets"` // that were sold, also if they have been cancelled since
 	Paid     int64  `json:"paid"`
 	PaidOut  int64  `json:"paid_out"`
-	Net      int64  `json:"net"`
+	Net      int64  `json:"net"` // Paid less PaidOut
 }
 
 // Entry is money that has entered or left a till. A booking over several events has one for each event.

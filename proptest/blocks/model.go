@@ -21,7 +21,7 @@ type spot struct {
 	code  uint32 // the seat's number, or the area's code for one place
 	off   bool   // not on general sale, or will not be when it comes back
 	label standing.Label
-	age   int // places that were set aside under one label have the same; higher is newer
+	age   int // places that were blocked under one label have the same; higher is newer
 	owner *order
 }
 

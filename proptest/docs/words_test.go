@@ -45,10 +45,10 @@ var bannedWords = []struct{ pattern, use string }{
 
 var (
 	// checkedFile matches the files that contain prose.
-	checkedFile = regexp.MustCompile(`\.(go|md|ya?ml|m?js|ts|html|css|sh|txtar|service|tmpl)$|^[^.]+$`)
+	checkedFile = regexp.MustCompile(`\.(go|md|ya?ml|m?js|tsx?|html|css|sh|txtar|service|tmpl)$|^[^.]+$`)
 
 	// uncheckedPath matches dependencies, bundles, data written by released versions, and this file.
-	uncheckedPath = regexp.MustCompile(`(^|/)(\.git|node_modules|dist|altcha|testdata/(released|fuzz)|LICENSE|docs/words_test\.go)$`)
+	uncheckedPath = regexp.MustCompile(`(^|/)(\.git|node_modules|dist|app/generated|altcha|testdata/(released|fuzz)|LICENSE|docs/words_test\.go)$`)
 
 	// notProse matches text that may quote a released name, such as the error code "damaged" or the status "lapsed".
 	notProse = regexp.MustCompile(strings.Join([]string{

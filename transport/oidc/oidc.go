@@ -19,7 +19,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/identity"
 )
 
 // Config describes the provider, and Usher as its client. Register the console's origin followed by /console/sign-in as the
@@ -44,13 +44,13 @@ type Config struct {
 	Client *http.Client
 }
 
-// Provider is a [transport.IdentityProvider].
+// Provider is a [identity.Provider].
 type Provider struct {
 	cfg        Config
 	discovered atomic.Pointer[gooidc.Provider]
 }
 
-var _ transport.IdentityProvider = (*Provider)(nil)
+var _ identity.Provider = (*Provider)(nil)
 
 // New checks the configuration. It does not call the provider, so a server starts and sells while that is down.
 func New(c Config) (*Provider, error) {
@@ -82,7 +82,7 @@ func isLoopback(host string) bool {
 func (p *Provider) Name() string { return p.cfg.Name }
 
 // URL returns the provider's page on which a person signs in.
-func (p *Provider) URL(ctx context.Context, a transport.SignInAttempt) (string, error) {
+func (p *Provider) URL(ctx context.Context, a identity.Attempt) (string, error) {
 	_, client, err := p.discover(gooidc.ClientContext(ctx, p.cfg.Client), a)
 	if err != nil {
 		return "", err
@@ -91,7 +91,7 @@ func (p *Provider) URL(ctx context.Context, a transport.SignInAttempt) (string, 
 }
 
 // Identify redeems a code, verifies the ID token, and maps the person's groups to a role.
-func (p *Provider) Identify(ctx context.Context, a transport.SignInAttempt, code string) (access.Person, error) {
+func (p *Provider) Identify(ctx context.Context, a identity.Attempt, code string) (access.Person, error) {
 	ctx = gooidc.ClientContext(ctx, p.cfg.Client)
 	provider, client, err := p.discover(ctx, a)
 	if err != nil {
@@ -123,7 +123,7 @@ func (p *Provider) Identify(ctx context.Context, a transport.SignInAttempt, code
 	return p.personOf(token.Subject, said)
 }
 
-func (p *Provider) discover(ctx context.Context, a transport.SignInAttempt) (*gooidc.Provider, *oauth2.Config, error) {
+func (p *Provider) discover(ctx context.Context, a identity.Attempt) (*gooidc.Provider, *oauth2.Config, error) {
 	provider := p.discovered.Load()
 	if provider == nil {
 		var err error

@@ -20,7 +20,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/identity"
 )
 
 type said = map[string]any
@@ -93,8 +93,8 @@ func (m *mock) config(t *testing.T) Config {
 }
 
 // signIn begins at one node and ends at another.
-func (m *mock) signIn(t *testing.T, c Config, meanwhile func(*transport.SignInAttempt)) (access.Person, error) {
-	a := transport.SignInAttempt{RedirectURL: "https://office.example/console/sign-in", State: "state", Nonce: "nonce", Verifier: strings.Repeat("v", 64)}
+func (m *mock) signIn(t *testing.T, c Config, meanwhile func(*identity.Attempt)) (access.Person, error) {
+	a := identity.Attempt{RedirectURL: "https://office.example/console/sign-in", State: "state", Nonce: "nonce", Verifier: strings.Repeat("v", 64)}
 	first, err := New(c)
 	if err != nil {
 		t.Fatal(err)
@@ -147,22 +147,22 @@ func TestGroupsBecomeRoles(t *testing.T) {
 
 func TestWhoIsRejected(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(m *mock, a *transport.SignInAttempt)
+		change func(m *mock, a *identity.Attempt)
 		want   error
 	}{
-		"in no mapped group": {func(m *mock, _ *transport.SignInAttempt) { m.token["groups"] = []string{"IT"} }, access.ErrForbidden},
-		"another verifier":   {func(_ *mock, a *transport.SignInAttempt) { a.Verifier += "x" }, access.ErrUnauthenticated},
-		"another nonce":      {func(m *mock, _ *transport.SignInAttempt) { m.token["nonce"] = "old" }, access.ErrUnauthenticated},
-		"another audience":   {func(m *mock, _ *transport.SignInAttempt) { m.token["aud"] = "wiki" }, access.ErrUnauthenticated},
-		"another party":      {func(m *mock, _ *transport.SignInAttempt) { m.token["azp"] = "wiki" }, access.ErrUnauthenticated},
-		"another issuer":     {func(m *mock, _ *transport.SignInAttempt) { m.token["iss"] = m.URL + "/other" }, access.ErrUnauthenticated},
-		"another signer":     {func(m *mock, _ *transport.SignInAttempt) { m.signer = newKey() }, access.ErrUnauthenticated},
-		"expired":            {func(m *mock, _ *transport.SignInAttempt) { m.token["exp"] = 1 }, access.ErrUnauthenticated},
-		"another user":       {func(m *mock, _ *transport.SignInAttempt) { m.details["sub"] = "8" }, access.ErrUnauthenticated},
+		"in no mapped group": {func(m *mock, _ *identity.Attempt) { m.token["groups"] = []string{"IT"} }, access.ErrForbidden},
+		"another verifier":   {func(_ *mock, a *identity.Attempt) { a.Verifier += "x" }, access.ErrUnauthenticated},
+		"another nonce":      {func(m *mock, _ *identity.Attempt) { m.token["nonce"] = "old" }, access.ErrUnauthenticated},
+		"another audience":   {func(m *mock, _ *identity.Attempt) { m.token["aud"] = "wiki" }, access.ErrUnauthenticated},
+		"another party":      {func(m *mock, _ *identity.Attempt) { m.token["azp"] = "wiki" }, access.ErrUnauthenticated},
+		"another issuer":     {func(m *mock, _ *identity.Attempt) { m.token["iss"] = m.URL + "/other" }, access.ErrUnauthenticated},
+		"another signer":     {func(m *mock, _ *identity.Attempt) { m.signer = newKey() }, access.ErrUnauthenticated},
+		"expired":            {func(m *mock, _ *identity.Attempt) { m.token["exp"] = 1 }, access.ErrUnauthenticated},
+		"another user":       {func(m *mock, _ *identity.Attempt) { m.details["sub"] = "8" }, access.ErrUnauthenticated},
 	} {
 		m := newMock(t)
 		m.token = said{"groups": "it"}
-		if _, err := m.signIn(t, m.config(t), func(a *transport.SignInAttempt) { c.change(m, a) }); !errors.Is(err, c.want) {
+		if _, err := m.signIn(t, m.config(t), func(a *identity.Attempt) { c.change(m, a) }); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/oidc"
 )
 
@@ -50,7 +51,7 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	return s, err
 }
 
-func (f *SignInFlags) provider(secrets *Secrets) (transport.IdentityProvider, error) {
+func (f *SignInFlags) provider(secrets *Secrets) (identity.Provider, error) {
 	c := oidc.Config{Issuer: f.OIDCIssuer, ClientID: f.OIDCClientID, Name: f.OIDCName, Scopes: f.OIDCScope, GroupsClaim: f.OIDCGroupsClaim, NameClaim: f.OIDCNameClaim}
 	for _, given := range f.OIDCGroup {
 		group, err := oidc.ParseGroup(given)

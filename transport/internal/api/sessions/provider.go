@@ -11,27 +11,9 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
-
-// Provider authenticates people by the authorization code flow. Its methods must be safe for concurrent use. An error that wraps
-// [access.ErrUnauthenticated] or [engine.ErrForbidden] rejects the person; any other means that the provider is unavailable. The
-// person sees its text.
-type Provider interface {
-	// Name is shown on the button: "Sign in with …".
-	Name() string
-	// URL returns where the browser must go.
-	URL(ctx context.Context, a Attempt) (string, error)
-	// Identify redeems the code with which the browser has come back, possibly to another node.
-	Identify(ctx context.Context, a Attempt, code string) (access.Person, error)
-}
-
-// Attempt has the values of one attempt to sign in.
-type Attempt struct {
-	RedirectURL  string
-	State, Nonce string
-	Verifier     string // of PKCE
-}
 
 const (
 	attemptPrefix = "usher_sign_in_"
@@ -39,12 +21,12 @@ const (
 )
 
 // attemptOf derives an attempt from a secret in the browser's cookie, so no node needs to remember it.
-func attemptOf(secret, origin string) Attempt {
+func attemptOf(secret, origin string) identity.Attempt {
 	derive := func(purpose string) string {
 		sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
 		return hex.EncodeToString(sum[:])
 	}
-	return Attempt{RedirectURL: origin + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
+	return identity.Attempt{RedirectURL: origin + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
 }
 
 var errNoProvider = &problem.Problem{Kind: problem.NotFound, Detail: "this server has no identity provider"}

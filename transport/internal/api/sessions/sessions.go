@@ -17,6 +17,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -30,11 +31,11 @@ const pagePath = "/console/sign-in"
 
 // Service has what the routes need.
 type Service struct {
-	Access   *access.Access // nil if an application authenticates the callers
-	Length   time.Duration  // of a session; 0: the default
-	Provider Provider       // nil: none
-	URL      string         // the origin at which people reach the console; "" if that is not configured
-	TLS      bool           // the main listener speaks HTTPS
+	Access   *access.Access    // nil if an application authenticates the callers
+	Length   time.Duration     // of a session; 0: the default
+	Provider identity.Provider // nil: none
+	URL      string            // the origin at which people reach the console; "" if that is not configured
+	TLS      bool              // the main listener speaks HTTPS
 	// Keyless says what callers without a key may do: one of the constants below.
 	Keyless func() (string, error)
 }

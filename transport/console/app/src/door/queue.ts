@@ -58,7 +58,7 @@ export async function undoScan(key: string): Promise<void> {
   void sendScans();
 }
 
-/** Reports whether the caller may scan for an event. The server would reject another venue's scans for good, so they must wait. */
+/** Reports whether the caller may scan for an event. The server would reject another venue's scans permanently, so they must wait. */
 export function mayScanFor(eventId: string): boolean {
   const { venues = [], events = [] } = caller.value ?? {};
   return may('check-in') && (venues.length + events.length === 0 || venues.includes(eventId.split(':')[0]) || events.includes(eventId));

@@ -22,7 +22,7 @@ const PREFIX = 'usher-console-';
 const CACHE = PREFIX + RELEASE.hash;
 
 /** How long to wait for the server if there is a copy, milliseconds. */
-const PATIENCE = 2000;
+const NETWORK_TIMEOUT = 2000;
 
 async function install() {
   const page = await fetch(PAGE, { cache: 'no-cache' });
@@ -45,7 +45,7 @@ async function respond(request: Request, isScreen: boolean): Promise<Response> {
   const usable = fresh.then((response) => (response.status < 500 ? response : undefined), () => undefined);
   const copy = await caches.match(isScreen ? PAGE : request, { cacheName: CACHE, ignoreVary: true });
   if (!copy) return fresh;
-  return (await Promise.race([usable, new Promise<undefined>((resolve) => setTimeout(resolve, PATIENCE))])) ?? copy;
+  return (await Promise.race([usable, new Promise<undefined>((resolve) => setTimeout(resolve, NETWORK_TIMEOUT))])) ?? copy;
 }
 
 worker.addEventListener('install', (event) => {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TIMEOUT } from './server.js';
 
 /**
- * @typedef {object} Wishes
+ * @typedef {object} Crowd
  * @property {number} [buyers]        how many come; default 20
  * @property {(buyer: number) => object} [claim]  what each asks for, as in POST /v1/reservations; default: the best one or two seats
  * @property {number} [declineEvery]  each nth buyer's card is declined; default 5, 0 for none
@@ -27,7 +27,7 @@ const POLL_EVERY = 200;
  * Lets buyers join the event's waiting room, if it has one, and buy when they are admitted. It resolves once all have joined. Await
  * `done` for what they have bought, or `stop()` to send home those who still wait.
  *
- * @param {import('./server.js').Server} server @param {string} eventId @param {Wishes} [wishes]
+ * @param {import('./server.js').Server} server @param {string} eventId @param {Crowd} [crowd]
  * @returns {Promise<{done: Promise<Outcome>, stop: () => Promise<Outcome>}>}
  */
 export async function startCrowd(server, eventId, { buyers = 20, claim = bestSeats, declineEvery = 5, within = TIMEOUT, name = 'buyer' } = {}) {
