@@ -153,15 +153,17 @@ func TestUnreadResponsesAreCounted(t *testing.T) {
 		}
 		w.nextHolder()
 		path := row.ask(w).path
-		size := len(w.h.get(path, admin, "Accept-Encoding: identity").body)
+		sizeNow := func() int { return len(w.h.get(path, admin, "Accept-Encoding: identity").body) }
+		size := sizeNow()
 		for _, way := range fourWays {
 			if row.only != "" && !strings.Contains(row.only, way) {
 				continue
 			}
 			c := p.leaveUnread(way, path, admin)
 			if b := w.h.budget(); size > budget.Small {
-				if long++; used(b.Responses) < size-1 && used(b.Exports) == 0 {
-					t.Errorf("%s %s: %d of %d bytes are counted", way, row.call, used(b.Responses), size)
+				counted := used(b.Responses)
+				if long++; counted < size-1 && used(b.Exports) == 0 && sizeNow() >= size { // heat fades, and its report shrinks
+					t.Errorf("%s %s: %d of %d bytes are counted", way, row.call, counted, size)
 				}
 			}
 			c.Close()

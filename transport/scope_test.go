@@ -119,6 +119,9 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 		if access.Nobody.May(route.Needs) || route.FromServers || route.Needs == access.Govern {
 			continue // these belong to no venue
 		}
+		if route.Pattern == "/v1/counter" || strings.HasPrefix(route.Pattern, "/v1/till/") {
+			continue // these name nothing of a venue; package till tests that each organizer has tills of its own
+		}
 		t.Run(route.Method+" "+route.Pattern, func(t *testing.T) {
 			e := enginetest.Open(t)
 			s, ids := serve(e), scopedObjects(t, e, "hall")
@@ -142,7 +145,7 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 			_, ownCode, ownText := call("hall")
 			rejected := (status == http.StatusForbidden || status == http.StatusNotFound || code == "ticket_foreign") && code != ownCode
 			filtered := route.Method == http.MethodGet && status == http.StatusOK &&
-				!strings.Contains(text, ids["event_id"]) && strings.Contains(ownText, ids["event_id"])
+				!strings.Contains(text, `"hall`) && strings.Contains(ownText, `"hall`) // begins the ids of its venue, chart and events
 			if !rejected && !filtered {
 				t.Errorf("%s %s\nanother venue gets %d %.300s\nits own venue gets %.300s", target, body, status, text, ownText)
 			}

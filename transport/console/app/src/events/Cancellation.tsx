@@ -24,7 +24,7 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
         toast(first ? t('The event is cancelled.') : t('The refunds have begun.'));
       }}
     >
-      {first && <p>{t('This ends the sale of {name} on {when} permanently. Buyers can read your reason.', { name: eventName(event), when: eventStart(event) })}</p>}
+      {first && <p>{t('This permanently ends the sale of {name} on {when}. Buyers can read your reason.', { name: eventName(event), when: eventStart(event) })}</p>}
       <Loaded load={preview}>
         {({ cancellation }) => cancellation!.bookings === 0 ? <Notice>{t('There are no bookings to refund.')}</Notice> : (
           <>
