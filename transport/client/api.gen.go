@@ -1383,7 +1383,7 @@ type CancellationPreview struct {
 	// Bookings How many would be cancelled, including free ones.
 	Bookings int64 `json:"bookings"`
 
-	// MultiEventBookings How many of them would lose their tickets for other events too. The refunds include those tickets.
+	// MultiEventBookings How many of them would lose their tickets for other events too. The refunds include those tickets, if their events are in your scope.
 	MultiEventBookings int64 `json:"multi_event_bookings"`
 
 	// Refunds One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one.
@@ -1426,13 +1426,16 @@ type CertificateState string
 
 // ChangePreview What a change would add to a booking's ledger. Amounts are in minor units of `currency`.
 type ChangePreview struct {
+	// Covered What would be refunded too, if the buyer did not have it back through a dispute. It is not part of `refund`. Absent if 0.
+	Covered *int64 `json:"covered,omitempty"`
+
 	// Currency Absent if nothing has a price.
 	Currency string `json:"currency,omitzero"`
 
 	// Due What the buyer would have to pay.
 	Due int64 `json:"due"`
 
-	// Fees For a cancellation: the part of `refund` and `kept` that was paid as fees. Fees per booking count if the booking would end.
+	// Fees For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end.
 	Fees   int64 `json:"fees"`
 	Kept   int64 `json:"kept"`
 	Refund int64 `json:"refund"`
@@ -5223,6 +5226,9 @@ type TillItem struct {
 
 // TillReport defines model for TillReport.
 type TillReport struct {
+	// ClosedUntil The end of the last closing up to `to`, even of one that you may not see.
+	ClosedUntil time.Time `json:"closed_until,omitzero"`
+
 	// Entries Newest first.
 	Entries []TillEntry `json:"entries"`
 

@@ -1031,7 +1031,7 @@ export interface components {
 			bookings: number;
 			/** Their tickets for this event. */
 			tickets: number;
-			/** How many of them would lose their tickets for other events too. The refunds include those tickets. */
+			/** How many of them would lose their tickets for other events too. The refunds include those tickets, if their events are in your scope. */
 			multi_event_bookings: number;
 			/** One item for each currency, with amounts in minor units. They leave out what was refunded or kept earlier, and what a chargeback has taken, even an open one. */
 			refunds: {
@@ -1774,7 +1774,9 @@ export interface components {
 			due: number;
 			refund: number;
 			kept: number;
-			/** For a cancellation: the part of `refund` and `kept` that was paid as fees. Fees per booking count if the booking would end. */
+			/** What would be refunded too, if the buyer did not have it back through a dispute. It is not part of `refund`. Absent if 0. */
+			covered?: number;
+			/** For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end. */
 			fees: number;
 		};
 		BookingHistory: {
@@ -1943,6 +1945,8 @@ export interface components {
 			entry_count: number;
 			/** The last closing up to `to`, if you may see it. */
 			last_closing?: components["schemas"]["TillClosing"];
+			/** The end of the last closing up to `to`, even of one that you may not see. */
+			closed_until?: string;
 		};
 		/** Amounts are in minor units of `currency`. */
 		TillItem: {
