@@ -114,9 +114,13 @@ shop() {
 	.ci/shop/run "$WORK/usher" "$WORK/shop"
 }
 
-# console uses every screen of the console in Chromium, and runs its benchmark once. Screenshots go into the directory that
-# CONSOLE_SCREENSHOTS names.
-console() { CONSOLE_RUNS=1 console_tests 'test/*.test.js' test/screens.bench.js; }
+# console uses every screen of the console in Chromium, and runs its benchmark CONSOLE_RUNS times (default 1). Screenshots go
+# into the directory that CONSOLE_SCREENSHOTS names.
+console() {
+	console_tests 'test/*.test.js'
+	CONSOLE_RUNS=${CONSOLE_RUNS:-1} console_tests test/screens.bench.js
+	sed -n 's/^# \(.* median .*\)/  \1/p' "$WORK/node.log"
+}
 
 # console_tests runs browser tests of the console. Its arguments are patterns of files in transport/console/app.
 console_tests() (
