@@ -22,6 +22,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/alloctest"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/live"
+	"github.com/usherhq/usher/transport/internal/live/socket"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -153,17 +154,19 @@ func TestUnreadResponsesAreCounted(t *testing.T) {
 		}
 		w.nextHolder()
 		path := row.ask(w).path
-		sizeNow := func() int { return len(w.h.get(path, admin, "Accept-Encoding: identity").body) }
-		size := sizeNow()
+		size := len(w.h.get(path, admin, "Accept-Encoding: identity").body)
 		for _, way := range fourWays {
 			if row.only != "" && !strings.Contains(row.only, way) {
 				continue
 			}
 			c := p.leaveUnread(way, path, admin)
-			if b := w.h.budget(); size > budget.Small {
-				counted := used(b.Responses)
-				if long++; counted < size-1 && used(b.Exports) == 0 && sizeNow() >= size { // heat fades, and its report shrinks
-					t.Errorf("%s %s: %d of %d bytes are counted", way, row.call, counted, size)
+			uncounted := budget.Small
+			if way == "socket" {
+				uncounted = socket.BufferSize // a response that fits is copied into the connection's own buffer
+			}
+			if b := w.h.budget(); size > uncounted {
+				if long++; used(b.Responses) < size-1 && used(b.Exports) == 0 {
+					t.Errorf("%s %s: %d of %d bytes are counted", way, row.call, used(b.Responses), size)
 				}
 			}
 			c.Close()
