@@ -198,7 +198,7 @@ func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revi
 // no moves or cancellations of tickets that moved no money: only the audit log has those. Errors: ErrUnknownBooking, ErrForbidden for
 // a buyer, read errors.
 func (e *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
-	if buyerOf(identityFrom(ctx)) != "" {
+	if buyerOf(identityFrom(orBackground(ctx))) != "" {
 		return history.History{}, fmt.Errorf("%w: a history names staff", ErrForbidden)
 	}
 	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
