@@ -54,7 +54,7 @@ func checkouts(v txn.View, from time.Time) onsale.Checkouts {
 	return onsale.Checkouts{Since: since, Booked: bookedSince(v.Inventory(), since), Declined: failures.Declined, Failed: failures.Failed}
 }
 
-// bookedSince relies on the log's time, which never goes back: bookings are numbered in its order.
+// bookedSince relies on the log's time, which is monotonic: bookings are numbered in its order.
 func bookedSince(ev *inventory.Event, since time.Time) int {
 	all := int(ev.Bookings())
 	return all - sort.Search(all, func(i int) bool { return ev.Booking(uint32(i+1)).BookedAt >= since.UnixMilli() })
