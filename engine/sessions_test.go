@@ -31,7 +31,9 @@ func TestEndedSessionDoesNotWriteThroughALaggingNode(t *testing.T) {
 		sessions, callers = append(sessions, s), append(callers, must(lagging.Access().RecogniseSession(t.Context(), s.Secret))(t))
 	}
 
-	must(lagging.Hold(t.Context(), engine.HoldRequest{EventID: id, HolderID: "bob", SeatIDs: []string{"A-2"}}))(t) // now it has the event cached
+	// A caller's first claim caches the event and the cluster version. Reading either from a stalled replica would block.
+	first := engine.WithCaller(t.Context(), engine.Caller{Identity: callers[3]})
+	must(lagging.Hold(first, engine.HoldRequest{EventID: id, HolderID: "bob", SeatIDs: []string{"A-2"}}))(t)
 	defer lagging.StallReplica(0)()
 	wantIs(t, "revoking", other.RevokeSession(t.Context(), sessions[0].SessionID), nil)
 	wantIs(t, "signing out", other.SignOut(t.Context(), sessions[1].Secret), nil)

@@ -4,12 +4,17 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/payment/signed"
 )
 
 // endedPayment asks to end a payment that has nothing left to do.
@@ -26,18 +31,63 @@ func allMessages(change string) func(*rightsWorld) asked {
 func TestAdminsEndPaymentsThroughTheAPI(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t, provider("sandbox", rejectsRefunds{payment.NewSandbox(0)}))
-		path := h.book("s0")
-		holdID := h.settled(path).str("hold_id")
-		cancelled := later(func() reply { return h.delete(path) })
-		h.eventually("the refund has a problem", func() bool { return h.get("/v1/admin/payments/open?limit=5").str("items.0.problem") != "" })
+		var cancelled []<-chan reply
+		for i, seat := range []string{"s0", "s2"} {
+			path := h.book(seat)
+			h.settled(path)
+			cancelled = append(cancelled, later(func() reply { return h.delete(path) }))
+			h.eventually("the refund has a problem", func() bool { return h.get("/v1/admin/payments/open").str(fmt.Sprintf("items.%d.problem", i)) != "" })
+		}
+		first := h.get("/v1/admin/payments/open?limit=1").count("items", 1)
+		second := h.get("/v1/admin/payments/open?after="+first.str("next")).count("items", 1)
 		h.get("/v1/admin/payments/open?after=x").invalid("after")
 
 		h.post("/v1/admin/payments/end", `{"checkout_id":"hold_x","by":"ann"}`).invalid("reason")
-		h.post("/v1/admin/payments/end", fmt.Sprintf(`{"checkout_id":%q,"by":"ann","reason":"in cash"}`, holdID)).is(200).field("state", "refunded")
-		(<-cancelled).is(200)
+		for _, page := range []reply{first, second} {
+			end := fmt.Sprintf(`{"checkout_id":%q,"by":"ann","reason":"in cash"}`, page.str("items.0.checkout_id"))
+			h.post("/v1/admin/payments/end", end).is(200).field("state", "refunded")
+		}
+		for _, response := range cancelled {
+			(<-response).is(200)
+		}
 		h.get("/v1/admin/payments/open").count("items", 0)
 		h.get("/v1/audit?about=/v1/admin/payments/end").field("items.0.reason", "in cash")
 	})
+}
+
+func TestAdminsRetryAndDropDeadLettersThroughTheAPI(t *testing.T) {
+	var status, delivered atomic.Int32
+	status.Store(http.StatusUnprocessableEntity)
+	shop := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		code := int(status.Load())
+		if code == http.StatusOK {
+			delivered.Add(1)
+		}
+		w.WriteHeader(code)
+	}))
+	t.Cleanup(shop.Close)
+	secrets := []signed.Secret{must(signed.ParseSecret("whsec_" + strings.Repeat("a", 32)))}
+	h := newServer(t, engineConfig(func(c *engine.Config) {
+		c.Hooks = []engine.Hook{{URL: shop.URL, Secrets: secrets, SetAsideAfter: time.Millisecond}}
+	}))
+	h.book("s0")
+	h.book("s2")
+	h.eventually("two dead letters", func() bool {
+		body := h.get("/v1/admin/hooks/failed").is(200).body
+		return bytes.Count(body, []byte(`"type":"booking.captured"`)) == 2 && bytes.Count(body, []byte(`"status":422`)) == 2
+	})
+	first := h.get("/v1/admin/hooks/failed?limit=1").count("items", 1)
+	h.get("/v1/admin/hooks/failed?after="+first.str("next")).is(200).count("items", 1).lacks(first.str("items.0.message_id"))
+	h.get("/v1/admin/hooks/failed?after=x").invalid("after")
+
+	h.post("/v1/admin/hooks/drop", `{}`).invalid("message_ids")
+	h.post("/v1/admin/hooks/drop", fmt.Sprintf(`{"message_ids":[%q]}`, first.str("items.0.message_id"))).is(200).field("messages", 1)
+	status.Store(http.StatusOK)
+	h.post("/v1/admin/hooks/retry", `{"all":true}`).is(200).field("messages", 1)
+	h.eventually("no dead letter is left", func() bool { return len(h.get("/v1/admin/hooks/failed").list("items")) == 0 })
+	if n := delivered.Load(); n != 1 {
+		t.Errorf("the shop got %d messages, want the one that was not dropped", n)
+	}
 }
 
 // shipsBadly is an engine whose continuous backup fails.
@@ -55,9 +105,6 @@ func TestAdminsSeeTheServersState(t *testing.T) {
 	}))
 	h.get("/v1/admin/doctor").is(200).field("findings.0.check", "clock")
 	h.get("/v1/admin/backup/status").is(200).fields(fields{"lag_seconds": 90, "error": "the store is away"})
-	h.get("/v1/admin/hooks/failed?limit=5").is(200).count("items", 0)
-	h.get("/v1/admin/hooks/failed?after=x").invalid("after")
-	h.post("/v1/admin/hooks/drop", `{}`).invalid("message_ids")
 	h.get("/v1/admin/doctor", "Usher-Holder: ada").fails(403, "forbidden")
 }
 
