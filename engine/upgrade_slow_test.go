@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/raftfsm"
@@ -323,4 +324,44 @@ func TestCheckoutWaitsForNewNodes(t *testing.T) {
 		all.Go(func() { wantRefusal(t, name, call(), engine.ErrStarting) })
 	}
 	all.Wait()
+}
+
+// TestConsoleWaitsForNewNodes: an older node could not apply these commands. Their older forms work at once.
+func TestConsoleWaitsForNewNodes(t *testing.T) {
+	t.Parallel()
+	ctx, m := t.Context(), newMembers(t, "a")
+	e, ids := openHouse(t, m.old(raftfsm.ConsoleVersion-1), engine.EventSpec{},
+		engine.EventSpec{WaitingRoom: &engine.WaitingRoom{MaxActive: 5, NewPerMinute: 5, SessionSeconds: 600}})
+	event, queued := ids[0], ids[1]
+	entry := engine.CheckinRequest{Ticket: book(t, e, hold(t, e, event, "A-1")).Tickets[0].TicketID}
+	must(e.CheckIn(ctx, entry))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: []string{"A-2"}}))(t)
+	must(e.SetRoom(ctx, queued, engine.RoomChange{MaxActive: new(6)}))(t)
+
+	calls := map[string]func() error{
+		"a session": func() error { return errOf(e.Access().SignIn(ctx, adaAtTheCounter, 0)) },
+		"a link":    func() error { return errOf(e.Access().CreateLink(ctx, access.NewLink{Person: adaAtTheCounter})) },
+		"a block with an end": func() error {
+			return errOf(e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: []string{"A-3"}, Until: "2099-01-01T10:00:00Z"}))
+		},
+		"a block of places": func() error { return errOf(e.Block(ctx, engine.BlockRequest{EventID: event, Areas: inPit(2)})) },
+		"a message":         func() error { return errOf(e.SetRoom(ctx, queued, engine.RoomChange{Message: new("Soon")})) },
+		"an exit":           func() error { return errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: entry.Ticket, Exit: true})) },
+	}
+	var all sync.WaitGroup
+	for name, call := range calls {
+		all.Go(func() { wantRefusal(t, name+" beside old nodes", call(), engine.ErrStarting) })
+	}
+	all.Wait()
+
+	e = reopen(t, e, m.old(0))
+	for name, call := range calls {
+		wantIs(t, name+" once all nodes are new", call(), nil)
+	}
+	if again := must(e.CheckIn(ctx, entry))(t); !again.Reentry {
+		t.Errorf("the ticket that came in before the upgrade: %+v", again)
+	}
+	if room := must(e.Room(ctx, queued))(t); room.Message != "Soon" || room.MaxActive != 6 {
+		t.Errorf("the room is %+v", room)
+	}
 }
