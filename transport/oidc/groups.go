@@ -101,29 +101,42 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 }
 
 func (p *Provider) lacksClaims(c claims) bool {
-	return c.at(p.cfg.GroupsClaim) == nil || p.nameIn(c) == ""
+	name, _ := p.nameIn(c)
+	return c.at(p.cfg.GroupsClaim) == nil || name == ""
 }
 
-// nameIn prefers the e-mail address to the display name, which is neither unique nor verified.
-func (p *Provider) nameIn(c claims) string {
+// nameIn prefers the e-mail address to the username, which is neither unique nor verified.
+func (p *Provider) nameIn(c claims) (name string, trusted bool) {
 	if p.cfg.NameClaim != "" {
-		return c.text(p.cfg.NameClaim)
+		return c.text(p.cfg.NameClaim), true
 	}
 	if verified := c["email_verified"]; verified != false && verified != "false" && c.text("email") != "" {
-		return c.text("email")
+		return c.text("email"), true
 	}
-	return c.text("preferred_username")
+	return c.text("preferred_username"), false
 }
 
-// maxName is the most characters of a person's name. It also has at most twice as many bytes.
-const maxName = 64
+const (
+	maxName    = 64 // characters of a person's name. It also has at most twice as many bytes
+	subjectEnd = 8  // characters of the subject that follow a username. Subjects often begin alike
+)
 
-func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
-	name := []rune(cmp.Or(p.nameIn(c), subject))
-	for name = name[:min(len(name), maxName)]; len(string(name)) > 2*maxName; {
+// nameOf returns the name for the audit log. A username gets the end of the subject, so that it cannot pass for somebody else's name.
+func (p *Provider) nameOf(subject string, c claims) string {
+	text, trusted := p.nameIn(c)
+	var suffix []rune
+	if all := []rune(subject); text != "" && !trusted {
+		suffix = []rune(" (" + string(all[max(len(all)-subjectEnd, 0):]) + ")")
+	}
+	name := []rune(cmp.Or(text, subject))
+	for name = name[:min(len(name), maxName-len(suffix))]; len(string(name)+string(suffix)) > 2*maxName; {
 		name = name[:len(name)-1]
 	}
-	person := access.Person{Name: string(name), Subject: subject}
+	return string(name) + string(suffix)
+}
+
+func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
+	person := access.Person{Name: p.nameOf(subject, c), Subject: subject}
 	own := slices.DeleteFunc(slices.Clone(p.cfg.Groups), func(g Group) bool { return !c.has(p.cfg.GroupsClaim, g.Name) })
 	if len(own) == 0 {
 		return person, fmt.Errorf("%w: %s is in no group that may use the console: ask an admin to add you to one", access.ErrForbidden, person.Name)

@@ -36,7 +36,8 @@ type Config struct {
 	Scopes []string
 	// GroupsClaim has the person's groups; "groups" by default. Dots lead into objects, as in "realm_access.roles".
 	GroupsClaim string
-	// NameClaim names the person in the audit log. By default that is email, else preferred_username, else sub.
+	// NameClaim names the person in the audit log. By default that is email, else preferred_username with the end of sub,
+	// else sub.
 	NameClaim string
 	// Groups says who may sign in. A person in none of them is rejected.
 	Groups []Group

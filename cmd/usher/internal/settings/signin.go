@@ -23,7 +23,7 @@ type SignInFlags struct {
 	OIDCSecretFile  string        `name:"oidc-secret-file" placeholder:"FILE" help:"File with the client secret. Default: none, for a public client."`
 	OIDCGroup       []string      `name:"oidc-group" sep:";" placeholder:"GROUP=ROLE[:VENUE,…]" help:"Give the members of a group a role, optionally only at some venues. Repeatable. People in no such group are rejected."`
 	OIDCGroupsClaim string        `name:"oidc-groups-claim" placeholder:"CLAIM" help:"The claim that lists a person's groups, e.g. realm_access.roles (groups)."`
-	OIDCNameClaim   string        `name:"oidc-name-claim" placeholder:"CLAIM" help:"The claim by which the audit log names a person. Default: email, else preferred_username, else sub."`
+	OIDCNameClaim   string        `name:"oidc-name-claim" placeholder:"CLAIM" help:"The claim by which the audit log names a person. Default: email, else preferred_username with the end of sub, else sub."`
 	OIDCScope       []string      `name:"oidc-scope" placeholder:"SCOPE" help:"A scope to request besides openid, email and profile, e.g. groups. Repeatable."`
 	OIDCName        string        `name:"oidc-name" placeholder:"NAME" help:"The provider's name on the sign-in button. Default: the issuer's host."`
 }
