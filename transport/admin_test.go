@@ -109,10 +109,10 @@ func TestAdminsSeeTheServersState(t *testing.T) {
 }
 
 func TestBackupThroughTheAPINeedsAnAdmin(t *testing.T) {
-	h := newServer(t, config(func(c *Config) { c.TrustCallers = true }))
+	h := newServer(t)
 	h.get("/v1/admin/backup").fails(403, "forbidden")
 	_, admin, _ := h.key(`{"name":"ann","role":"admin"}`)
-	h.get("/v1/admin/backup").fails(403, "forbidden")
+	h.get("/v1/admin/backup").fails(401, "unauthenticated")
 
 	backup := h.get("/v1/admin/backup", admin, "Usher-Reason: before the upgrade").is(200)
 	if _, err := engine.Restore(t.Context(), bytes.NewReader(backup.body), t.TempDir(), engine.RestoreOptions{}); err != nil {
@@ -121,6 +121,14 @@ func TestBackupThroughTheAPINeedsAnAdmin(t *testing.T) {
 	h.eventually("the audit log has the backup", func() bool {
 		return h.get("/v1/audit?about=/v1/admin/backup", admin).str("items.0.reason") == "before the upgrade"
 	})
+}
+
+// TestNoBackupThroughAnAPIThatTrustsCallers: anybody could make themselves an admin's key there.
+func TestNoBackupThroughAnAPIThatTrustsCallers(t *testing.T) {
+	h := newServer(t, config(func(c *Config) { c.TrustCallers = true }))
+	_, admin, _ := h.key(`{"name":"eve","role":"admin"}`)
+	h.get("/v1/admin/backup").fails(403, "forbidden")
+	h.get("/v1/admin/backup", admin).fails(403, "forbidden").has("operations listener")
 }
 
 func TestGatewaysAreInTheClusterStatus(t *testing.T) {

@@ -142,7 +142,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	})
 	s.answers = api.New(api.Config{
 		Engine: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
-		Checkup: untyped(cfg.Checkup),
+		Checkup: untyped(cfg.Checkup), TrustsCallers: cfg.TrustCallers,
 
 		CacheBytes:  s.limits.CacheBytes,
 		VersionWait: s.limits.VersionWait,

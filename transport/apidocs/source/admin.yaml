@@ -65,7 +65,8 @@ paths:
       summary: Create a backup
       description: |
         Like [`GET /backup`](/docs/api/operations#create-a-backup), and recorded in the audit log too. A backup includes signing keys,
-        so the request needs an admin's key or session, even on a server that trusts callers without one.
+        so the request needs an admin's key or session. A server with `--trust-callers` responds with 403, since anybody can
+        create such a key there.
       responses:
         '200': {description: The backup, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       x-errors: [{internal: 503}, {damaged: 503}]

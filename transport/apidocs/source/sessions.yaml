@@ -18,7 +18,7 @@ tags:
 
     A [websocket](/docs/api/live) offers `usher.session.ses_k5w2d7qj3xna` as a further subprotocol instead of the header. Once the
     session has ended, such requests get 401, and the websocket is closed with the code 4501. Pages of other origins can neither
-    sign in nor use a session, even if they may call the API. The API-only listener ignores sessions.
+    sign in nor use a session, even if they may call the API.
 paths:
   /v1/sign-in:
     get:

@@ -51,6 +51,8 @@ type Config struct {
 	Reauthenticate func(context.Context) error
 	// Checkup returns the result of the go-live checks. It is nil if there are none.
 	Checkup func(context.Context) any
+	// TrustsCallers says that callers without a key have full access even when keys exist.
+	TrustsCallers bool
 
 	CacheBytes  int           // of rendered seat maps, charts and heat reports
 	VersionWait time.Duration // how long a request waits for its min_version

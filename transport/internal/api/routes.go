@@ -30,7 +30,7 @@ func New(c Config) *API {
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
 		counter.Routes(a.Engine, a.download),
 		a.doorRoutes(), a.webhookRoutes(), a.integrationRoutes(), a.quotaRoutes(), a.KeyRoutes(), callerRoutes(),
-		ops.Routes(c.Engine, c.Log, c.Checkup),
+		ops.Routes(c.Engine, c.Log, c.Checkup, c.TrustsCallers),
 	), func(t Route) bool { return !t.Served() })
 	for i, t := range a.routes {
 		a.routes[i] = a.guardUnpublished(t)

@@ -15,8 +15,9 @@ import (
 )
 
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
-// left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil.
-func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) any) []dispatch.Route {
+// left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil. trustsCallers says that
+// callers without a key have full access.
+func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) any, trustsCallers bool) []dispatch.Route {
 	o := &Ops{engine: e, log: log}
 	backupStatus := backend.Method(e, "BackupStatus", e.Core.BackupStatus)
 	return []dispatch.Route{
@@ -34,7 +35,7 @@ func Routes(e *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 		forAdmins("GET", "/backup/status", parts.ReadNothing, func(context.Context, parts.None) (engine.BackupStatus, error) {
 			return backupStatus(), nil
 		}).If(backupStatus != nil),
-		dispatch.Define("GET", "/v1/admin/backup", access.Govern, needsCredential, parts.ReadNothing, o.streamBackup, parts.AsIs).Long(),
+		dispatch.Define("GET", "/v1/admin/backup", access.Govern, guardBackup(trustsCallers), parts.ReadNothing, o.streamBackup, parts.AsIs).Long(),
 		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], e.OpenPayments).Costly(),
 		forAdmins("POST", "/payments/end", readEndPayment, e.EndPayment),
 		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], backend.Method(e, "FailedMessages", e.Core.FailedMessages)).Costly(),
@@ -58,12 +59,18 @@ func notForBuyers[In any](r *dispatch.Request, _ In) error {
 	return nil
 }
 
-// needsCredential rejects even trusted callers, because a backup has the keys that sign tickets and tokens.
-func needsCredential(r *dispatch.Request, _ parts.None) error {
-	if r.Caller.Identity == nil {
-		return &problem.Problem{Kind: problem.Forbidden, Detail: "a backup needs an admin's key or session, or the operations listener"}
+// guardBackup demands a credential, because a backup has the keys that sign tickets and tokens. Where callers are trusted, anybody can
+// create one, so none is enough.
+func guardBackup(trustsCallers bool) func(*dispatch.Request, parts.None) error {
+	return func(r *dispatch.Request, _ parts.None) error {
+		switch {
+		case trustsCallers:
+			return &problem.Problem{Kind: problem.Forbidden, Detail: "this server trusts callers without a key, so it serves backups only on the operations listener"}
+		case r.Caller.Identity == nil:
+			return &problem.Problem{Kind: problem.Forbidden, Detail: "a backup needs an admin's key or session, or the operations listener"}
+		}
+		return nil
 	}
-	return nil
 }
 
 func (o *Ops) streamBackup(context.Context, parts.None) (dispatch.Response, error) {
