@@ -98,6 +98,7 @@ func TestWhatIsOpen(t *testing.T) {
 		"a key is not used":        {func(f *Facts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
 		"a node that just began":   {func(f *Facts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
 		"the sandbox":              {func(f *Facts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
+		"the default payments":     {func(f *Facts) { f.Payments = []string{"card", "cash", "sandbox"} }, "sandbox", mustNot, "stripe,cash,card"},
 		"a test key":               {func(f *Facts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
 		"no secret for notices":    {func(f *Facts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
 		"HTTP in public":           {func(f *Facts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},

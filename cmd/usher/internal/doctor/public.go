@@ -97,7 +97,11 @@ func operationsListener(f *Facts) transport.Finding {
 func payments(f *Facts) transport.Finding {
 	const id = "sandbox"
 	if slices.Contains(f.Payments, "sandbox") {
-		return must(id, "The payment method sandbox is on: buyers who choose it get seats for free.", "Start the node with --payments stripe, or --payments external, without sandbox.")
+		advice := "Start the node with --payments stripe, or --payments external, without sandbox."
+		if slices.Contains(f.Payments, "cash") || slices.Contains(f.Payments, "card") {
+			advice += " To keep selling at a counter, list cash and card too: --payments stripe,cash,card."
+		}
+		return must(id, "The payment method sandbox is on: buyers who choose it get seats for free.", advice)
 	}
 	return done(id, fmt.Sprintf("Payments are taken by %s.", strings.Join(f.Payments, " and ")))
 }
