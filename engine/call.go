@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -135,6 +136,14 @@ func callerVenues(ctx context.Context) []string {
 	default:
 		return i.Venues
 	}
+}
+
+// needWholeVenues rejects a caller that is limited to some events. what completes "cannot".
+func needWholeVenues(ctx context.Context, what string) error {
+	if i := CallerFrom(ctx).Identity; i != nil && len(i.Events) > 0 {
+		return fmt.Errorf("%w: a caller that is limited to some events cannot %s", ErrForbidden, what)
+	}
+	return nil
 }
 
 // callerValue is a context with a Caller. It takes one allocation, where context.WithValue would take two.

@@ -189,9 +189,11 @@ type ChartPage struct {
 	Next  string        `json:"next,omitempty"`
 }
 
-// Charts lists the charts that the caller's venues own, by id. Errors: *InvalidError, read errors.
+// Charts lists the charts that the caller's venues own, by id. Errors: ErrForbidden for a caller that is limited to some events,
+// *InvalidError, read errors.
 func (e *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error) {
-	if err := e.checkReady(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
+	if err := e.checkReady(ctx, needWholeVenues(ctx, "list charts"),
+		input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
 		return ChartPage{}, err
 	}
 	list, err := e.catalog.OwnCharts(ctx, callerVenues(ctx), f.Query, f.After, f.Limit+1)

@@ -70,13 +70,11 @@ type ErasedCounts struct {
 // consensus errors.
 func (e *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	request, invalid := r.convert()
-	if err := e.checkReady(ctx, invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
+	if err := e.checkReady(ctx, invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey), needWholeVenues(ctx, "erase")); err != nil {
 		return Erasure{}, err
 	}
 	caller := CallerFrom(ctx)
-	if i := caller.Identity; i != nil && len(i.Events) > 0 {
-		return Erasure{}, fmt.Errorf("%w: a caller that is limited to some events cannot erase", ErrForbidden)
-	} else if i != nil {
+	if i := caller.Identity; i != nil {
 		request.Venues = slices.Sorted(slices.Values(i.Venues))
 	}
 	if r.EventID != "" {

@@ -348,9 +348,9 @@ type VenuePage struct {
 	Next  string  `json:"next,omitempty"`
 }
 
-// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event. Errors: *InvalidError, read errors.
+// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event. Errors: as for Charts.
 func (e *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
-	if err := e.checkReady(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
+	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
 		return VenuePage{}, err
 	}
 	list, err := e.catalog.OwnVenues(ctx, callerVenues(ctx), f.After, f.Limit+1)

@@ -229,4 +229,7 @@ func TestOrganizersListTheirOwn(t *testing.T) {
 	if got := must(e.Venues(arena, engine.VenueFilter{}))(t).Items; !slices.Equal(got, []engine.Venue{{VenueID: "arena", Events: 3}, {VenueID: "club"}}) {
 		t.Errorf("venues: %+v", got)
 	}
+	ofOneEvent := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Shop, Events: []string{"arena:2099-01-01"}}})
+	wantIs(t, "the charts for a caller of one event", errOf(e.Charts(ofOneEvent, engine.ChartFilter{})), engine.ErrForbidden)
+	wantIs(t, "the venues for a caller of one event", errOf(e.Venues(ofOneEvent, engine.VenueFilter{})), engine.ErrForbidden)
 }

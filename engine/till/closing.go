@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
@@ -189,6 +190,11 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	ctx = engine.WithConsistency(ctx, engine.Linearizable)
 	if err := s.check(ctx, &q); err != nil {
 		return Closing{}, err
+	}
+	for s.audit.Now().Before(q.To) { // for at most clockSkew. A sale in that time would be in no closing
+		if !clock.Sleep(ctx, 10*time.Millisecond) {
+			return Closing{}, &outcome.Error{Outcome: outcome.NotApplied, Err: ctx.Err()}
+		}
 	}
 	all, err := s.closingsOf(ctx, q.Seller)
 	if err != nil {

@@ -9,6 +9,7 @@ package till
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -106,8 +107,11 @@ func (q *Span) complete(ctx context.Context) (err error) {
 }
 
 func sellerOf(ctx context.Context, stated string) (string, error) {
-	name := input.NFC(strings.TrimSpace(stated))
-	if i := engine.CallerFrom(ctx).Identity; name == "" && i != nil && i.Name != "" {
+	name, i := input.NFC(strings.TrimSpace(stated)), engine.CallerFrom(ctx).Identity
+	if i != nil && len(i.Events) > 0 {
+		return "", fmt.Errorf("%w: a till covers whole venues, and the caller is limited to some events", access.ErrForbidden)
+	}
+	if name == "" && i != nil && i.Name != "" {
 		return strings.ToValidUTF8(i.Name[:min(len(i.Name), journal.MaxName)], ""), nil
 	}
 	if name == "" || !input.Printable(name, journal.MaxName) {

@@ -161,6 +161,40 @@ func TestSharedTillIsClosedOnce(t *testing.T) {
 	}
 }
 
+// TestClosingWaitsForTheEndOfItsSpan: the span may come from a node whose clock is ahead.
+func TestClosingWaitsForTheEndOfItsSpan(t *testing.T) {
+	o := open(t)
+	ann := o.as("ann")
+	r := counted(o.want(ann, ""), 6000)
+	r.To = o.clock.Now().Add(3 * time.Second)
+	short, cancel := context.WithTimeout(ann, 50*time.Millisecond)
+	defer cancel()
+	if c, err := o.tills.Close(short, r); !errors.Is(err, context.DeadlineExceeded) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+		t.Fatalf("a span that has not ended is closed as %+v: %v", c, err)
+	}
+	o.sell(ann, "cash", o.seats("A-1"))
+	o.clock.Advance(time.Second)
+	c, err := o.tills.Close(ann, r)
+	if o.ok(c, err); c.Items[0].Difference != 0 {
+		t.Errorf("the closing lacks the sale: %+v", c)
+	}
+}
+
+// TestCallerOfSomeEventsHasNoTill: a till covers whole venues.
+func TestCallerOfSomeEventsHasNoTill(t *testing.T) {
+	o := open(t)
+	r := counted(o.want(o.as("ann"), ""), 0)
+	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.BoxOffice, Name: "ann", Events: []string{o.event}}})
+	_, reading := o.tills.Report(ctx, till.Span{})
+	_, listing := o.tills.Closings(ctx, "ann")
+	_, closing := o.tills.Close(ctx, r)
+	for call, err := range map[string]error{"Report": reading, "Closings": listing, "Close": closing} {
+		if !errors.Is(err, access.ErrForbidden) {
+			t.Errorf("%s: %v", call, err)
+		}
+	}
+}
+
 func TestOrganizersHaveTheirOwnTills(t *testing.T) {
 	o := open(t)
 	other := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })
