@@ -80,6 +80,36 @@ func TestAReportIsOfOneMoment(t *testing.T) {
 	}
 }
 
+// TestCheckinDuringAReportIsInTheNext: the feed has the check-ins of a multi-event booking under its first event.
+func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
+	t.Parallel()
+	const seats = 60
+	s, ctx := newShop(t), t.Context()
+	_, _, err := s.PutChart(ctx, "house", enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: seats}))
+	must(0, err)
+	inSeries := func(spec *engine.EventSpec) { spec.ChartID, spec.Series, spec.Prices = "house", "season", nil }
+	first, second := s.newEvent("2030-06-01", inSeries), s.newEvent("2030-06-02", inSeries)
+	var tickets []engine.SignedTicket
+	for i := range seats {
+		seat := []string{fmt.Sprint("A-", i+1)}
+		booking := s.sellAs(engine.HoldRequest{Items: []engine.ItemRequest{{EventID: first, SeatIDs: seat}, {EventID: second, SeatIDs: seat}}})
+		tickets = append(tickets, must(s.SignedTickets(ctx, booking))[1])
+	}
+	checkedIn := func() int {
+		return must(s.Reports().Attendance(ctx, report.EventQuery{EventID: second})).Total.CheckedIn
+	}
+	for i, ticket := range tickets {
+		stop := during(func() {
+			s.Reports().Forget()
+			checkedIn()
+		})
+		must(s.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed}))
+		if stop(); checkedIn() != i+1 {
+			t.Fatalf("%d tickets are checked in, and the report has %d", i+1, checkedIn())
+		}
+	}
+}
+
 // BenchmarkReports measures a venue with 3,000 events of two bookings, and one of 50,000.
 func BenchmarkReports(b *testing.B) {
 	s := newShop(b)

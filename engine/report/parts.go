@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,12 +25,18 @@ type part struct {
 	record    uint32      // the booking in the first event
 	index     int         // of this event's part
 	bookingID string
+
+	// digest is that of the first event when this event's tickets were read, if both are in one group; else 0. Check-ins change
+	// only the first event's digest, so a later one could hide some.
+	digest uint64
 }
 
 func partOf(v txn.View, record *inventory.Booking) *part {
 	p := &part{group: v.Group, bundle: record.Bundle, hold: record.Hold}
 	if b, _ := v.Seats().Bundle(record.Bundle); b.Home != 0 {
 		p.group, p.bundle = int(b.Home), b.At
+	} else if len(b.Parts) > 0 && b.Parts[0].Booking != 0 {
+		p.digest = v.Seats().DigestOf(b.Parts[0].Event)
 	}
 	return p
 }
@@ -117,7 +124,7 @@ func (r *reading) readParts(ctx context.Context, ref *catalog.Event, list []book
 // readShares reads an event's share of some bookings from their first event.
 func readShares(first txn.View, eventID string, bookings []*booking, from sources) {
 	if _, known := from[catalog.Key{Group: first.Group, No: first.No}]; !known { // the oldest reading counts
-		from[catalog.Key{Group: first.Group, No: first.No}] = first.Seats().DigestOf(first.No)
+		from[catalog.Key{Group: first.Group, No: first.No}] = cmp.Or(bookings[0].part.digest, first.Seats().DigestOf(first.No))
 	}
 	for _, b := range bookings {
 		p := b.part
