@@ -3,6 +3,7 @@ package erasures
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // redactAtOnce is how many redactions are in flight, so that they share log entries.
@@ -44,7 +46,10 @@ func (r *run) redactAudit(ctx context.Context) error {
 			continue
 		}
 		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
-		searched, erased := r.refersTo(was.Action + "/" + result.Made)
+		searched, erased, err := r.refersTo(was.Action + "/" + result.Made)
+		if err != nil {
+			return errors.Join(err, commits.Wait())
+		}
 		isOwn := own[was.KeyID] || was.Venues != "" && onlyOwn(strings.Split(was.Venues, ","))
 		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
@@ -62,8 +67,9 @@ func (r *run) redactAudit(ctx context.Context) error {
 	return nil
 }
 
-// refersTo reports whether a path names something of an event that the erasure searches, and a hold or booking that it has erased.
-func (r *run) refersTo(path string) (searched, erased bool) {
+// refersTo reports whether a path names something of an event that the erasure searches, and a hold or booking that it has erased,
+// or a check-in of such a booking.
+func (r *run) refersTo(path string) (searched, erased bool, err error) {
 	parts := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
 	for i, part := range parts {
 		if i > 0 && parts[i-1] == "events" {
@@ -77,8 +83,16 @@ func (r *run) refersTo(path string) (searched, erased bool) {
 				erased = erased || kind != publicid.Party && r.erased[record{at, kind == publicid.Booking, id.Number}]
 			}
 		}
+		if id, ok := publicid.ParseCheckin(part); ok && r.searches(place{id.Group, id.Event}) {
+			var scan boxoffice.Checkin // stays zero if it was undone and has been forgotten
+			if err := r.viewOffice(id.Group, func(o *boxoffice.Office) { scan, _ = o.Checkin(id.Event, id.Number) }); err != nil {
+				return false, false, err
+			}
+			searched = true
+			erased = erased || r.Kind == directory.OfEvent || r.erased[record{place{id.Group, id.Event}, true, scan.Ticket.Booking}]
+		}
 	}
-	return searched, erased
+	return searched, erased, nil
 }
 
 // redacted returns a record without the subject. No text gets longer. A reason is free text, so it goes as a whole.

@@ -210,6 +210,24 @@ func TestEraseEmail(t *testing.T) {
 	h.wantState(h.machines(), []string{"zoë@", "zo%c3", "quux"}, []string{"keepme@example.org", "old-17", "/invitations/-"})
 }
 
+func TestEraseReasonsOfCheckins(t *testing.T) {
+	h := open(t)
+	one, two := h.event("hall", "18:00"), h.event("hall", "20:00")
+	undo := func(b engine.Booking, reason string) {
+		id := must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID})).CheckinID
+		must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "DELETE /v1/checkins/" + id, Reason: reason}))
+		must(h.UndoCheckin(h.ctx, id))
+	}
+	undo(h.buy(one, "quux", "quux@example.org", "A-1"), "Zebulon has no ID")
+	undo(h.buy(one, "keepme", "keepme@example.org", "A-2"), "wrong door")
+	undo(h.buy(two, "holder-yan", "yan@example.org", "A-1"), "Yannick is early")
+
+	h.erase(engine.EraseRequest{HolderID: "quux"})
+	h.wantState(h.machines(), []string{"zebulon"}, []string{"wrong door", "yannick"})
+	h.erase(engine.EraseRequest{EventID: two})
+	h.wantState(h.machines(), []string{"yannick"}, []string{"wrong door"})
+}
+
 func TestEraseEventAndVenues(t *testing.T) {
 	h := open(t)
 	ours, next, theirs := h.event("hall", "18:00"), h.event("hall", "20:00"), h.event("opera", "20:00")
