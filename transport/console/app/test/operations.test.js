@@ -93,7 +93,12 @@ test('an admin creates and revokes a key, and finds both in the audit log', asyn
   await admin.inspectLoadingAndFailed('operations-audit', '/operations/audit', /v1\/audit/);
   await admin.page.getByRole('row').filter({ hasText: 'DELETE /v1/keys/' }).filter({ hasText: 'Ann' }).filter({ hasText: FORMULA }).waitFor();
   await admin.inspect('operations-audit');
-  await admin.fill({ 'Search actions, such as by an event id': 'nothing has this' });
+  const [creation] = (await server.call('GET', '/v1/audit?about=/v1/keys')).items.filter((entry) => entry.session_id && entry.made);
+  await admin.fill({ 'Search by action, event id or session id': 'nothing has this' });
+  await admin.sees('No entries');
+  await admin.fill({ 'Search by action, event id or session id': creation.session_id });
+  await admin.page.getByRole('row').filter({ hasText: creation.session_id }).filter({ hasText: `Created ${creation.made}` }).waitFor();
+  await admin.fill({ 'Search by action, event id or session id': 'nothing has this' });
   await admin.sees('No entries');
   await admin.inspect('operations-audit-empty');
 });

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -16,7 +17,7 @@ import (
 // AuditCmd lists what operators did.
 type AuditCmd struct {
 	About string `placeholder:"TEXT" help:"Only changes whose path contains this text, e.g. an event id."`
-	Key   string `placeholder:"KEY_ID" help:"Only changes made with this key."`
+	Key   string `placeholder:"KEY_ID" help:"Only changes made with this key, or in the session with this id."`
 	Since string `placeholder:"TIME" help:"Only changes since this time: a duration such as 24h, or a date or time in UTC, e.g. 2030-05-01."`
 	client.AdminList
 }
@@ -45,7 +46,7 @@ func printAudit(t *term.Term, page *access.AuditPage) {
 		if e.Privilege != "" {
 			action += " (" + e.Privilege + ")"
 		}
-		table.Add(e.At, e.KeyID, e.Name, e.Address, action, status, e.Reason)
+		table.Add(e.At, cmp.Or(e.SessionID, e.KeyID), e.Name, e.Address, action, status, e.Reason)
 	}
 	table.Print(t)
 }

@@ -11,15 +11,16 @@ export function Audit() {
   const [search, setSearch] = useState('');
   const [keyId, setKeyId] = useState('');
   const [day, setDay] = useState('');
-  const about = useSettled(search.trim());
+  const text = useSettled(search.trim());
+  const [about, by] = /^ses_\w+$/.test(text) ? ['', text] : [text, keyId];
   const since = /^[2-9]\d{3}-/.test(day) ? new Date(`${day}T00:00`).toISOString() : undefined; // not while the year is being typed
   const keys = useLoad((signal) => call('GET', '/v1/keys', { signal }), []);
-  const pages = usePages((after, signal) => call('GET', '/v1/audit', { query: { about, key_id: keyId, since, after }, signal }), [about, keyId, since]);
+  const pages = usePages((after, signal) => call('GET', '/v1/audit', { query: { about, key_id: by, since, after }, signal }), [about, by, since]);
   const keyOptions = (keys.value?.items ?? []).map((key): [string, string] => [key.key_id, `${key.name} (${key.key_id})`]);
   return (
     <>
       <div class="toolbar">
-        <SearchField label={t('Search actions, such as by an event id')} value={search} onChange={setSearch} />
+        <SearchField label={t('Search by action, event id or session id')} value={search} onChange={setSearch} />
         <SelectField label={t('Key')} options={[['', t('All keys')], ...keyOptions]} value={keyId} onChange={setKeyId} />
         <TextField label={t('Since')} type="date" value={day} onChange={setDay} />
       </div>
@@ -30,8 +31,8 @@ export function Audit() {
         empty={<Empty icon={ScrollText} title={t('No entries')} />}
         columns={[
           { title: t('Time'), cell: (entry) => formatDateTime(entry.at) },
-          { title: t('Who'), cell: (entry) => <>{entry.name ?? t('Without a key')} <small class="muted">{entry.address}</small></> },
-          { title: t('Action'), cell: (entry) => <code>{entry.action}</code> },
+          { title: t('Who'), cell: (entry) => <>{entry.name ?? t('Without a key')} <small class="muted">{entry.address} {entry.session_id}</small></> },
+          { title: t('Action'), cell: (entry) => <><code>{entry.action}</code> {entry.made && <small class="muted">{t('Created {path}', { path: entry.made })}</small>}</> },
           { title: t('Reason'), minor: true, cell: (entry) => entry.reason },
           { title: t('Result'), minor: true, cell: (entry) => <Result entry={entry} /> },
         ]}
