@@ -30,6 +30,17 @@ async function open(t, settings = {}, { flags = ['--payments', 'cash,card'], ...
   };
 }
 
+test('the exact amount replaces one that cannot be read', async (t) => {
+  const { person, type, ready } = await open(t);
+  await ready();
+  await type('1');
+  await person.sees('40.00 EUR');
+  await type('Enter');
+  await person.sees(/Held for \d+:\d\d/);
+  await type('50,-', 'e', 'Enter');
+  await person.sees('Sold 1 ticket');
+});
+
 test('customers are served by keyboard alone, past a waiting room and a limit per holder', async (t) => {
   const { server, person, page, event_id, type, ready, bookings } = await open(t, {
     ...TYPES, name: MARKUP, waiting_room: { max_active: 1, new_per_minute: 1 }, limits: { per_holder: 5 }, vouchers: { TEN: { percent: 10 } },

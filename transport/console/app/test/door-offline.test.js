@@ -126,6 +126,21 @@ test('a slow server does not hold up the line, and a scan whose response is lost
   assert.equal((await server.call('GET', `/v1/events/${event_id}/tickets`)).items.filter((one) => one.checked_in_at).length, 1);
 });
 
+test('a scan that is undone and repeated without a network counts once', async (t) => {
+  const { counts, ticket, door } = await evening(t);
+  const ada = await ticket('A-1');
+  const staff = await door('North');
+  const { page } = staff;
+  await page.route('**/v1/checkins', (route) => route.abort());
+  assert.match(await scanByHand(staff, ada.ticket), /^go: Welcome .* Checked on this phone only$/);
+  await page.getByRole('listitem').filter({ hasText: 'seat 1' }).getByRole('button', { name: 'Undo' }).click();
+  assert.match(await scanByHand(staff, ada.ticket), /^go: Welcome/);
+  await staff.sees('2 scans to send');
+  await page.unroute('**/v1/checkins');
+  await page.getByText('to send').waitFor({ state: 'detached' });
+  assert.deepEqual([(await counts()).checked_in, await page.getByText('conflict').count()], [1, 0]);
+});
+
 test('scans outlast a restart of the browser without a server, and the end of the session; names do not', async (t) => {
   const { server, event_id, counts, ticket, door } = await evening(t);
   const [ada, bob] = [await ticket('A-1'), await ticket('A-2')];

@@ -19,7 +19,8 @@ async function save(person, button) {
 
 test('ticket types, fees and the prices of a channel', async (t) => {
   const server = await Server.start(t);
-  await createEvent(server, { ticket_types: { adult: {} }, seat_prices: { 'A-1': euros(99) }, channels: { fans: { key: 'open sesame', seat_ids: ['B-1'] } } });
+  const ownPrice = { ...euros(99), ticket_types: { adult: euros(98) } };
+  await createEvent(server, { ticket_types: { adult: {} }, seat_prices: { 'A-1': ownPrice }, channels: { fans: { key: 'open sesame', seat_ids: ['B-1'] } } });
   const shop = await Person.arrive(t, server, { role: 'shop' });
   await shop.inspectLoadingAndFailed('events-prices', `/events/${HAMLET}/prices`, /\/vouchers/);
   await shop.fill({ 'Balcony, Standard': '27' }); // it stays unsaved while the dialogs save
@@ -33,6 +34,9 @@ test('ticket types, fees and the prices of a channel', async (t) => {
   await shop.inspect('events-fee');
   await shop.press('Save fee');
   await shop.sees('2.5% per ticket');
+  await shop.fill({ 'Stalls, Standard': '45 €', 'Prices for': 'Seats of the channel fans' });
+  assert.equal(await shop.page.getByLabel('Prices for').inputValue(), '', 'a price that cannot be read was left behind, as free');
+  await shop.fill({ 'Stalls, Standard': '40' });
   await shop.fill({ [`Stalls, ${MARKUP}`]: '12.50', 'Prices for': 'Seats of the channel fans', 'Stalls, Standard': '30' });
   let event = await save(shop, 'Save prices');
   assert.deepEqual(event, {
@@ -43,7 +47,7 @@ test('ticket types, fees and the prices of a channel', async (t) => {
     reserved_types: { [MARKUP]: { channels: ['fans'] } },
     ticket_rules: { [MARKUP]: { needs: ['adult'], per_needed: 3 } },
     fees: { Service: { per: 'ticket', percent: 2.5 } },
-    seat_prices: { 'A-1': euros(99) },
+    seat_prices: { 'A-1': ownPrice },
   });
   await shop.fill({ 'Prices for': 'Everybody' });
   await shop.inspect('events-prices');

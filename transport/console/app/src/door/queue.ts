@@ -99,7 +99,10 @@ export function sendScans(): Promise<void> {
 async function sendAll() {
   await loadScans();
   try {
-    const next = () => scans.value.find((scan) => isPending(scan) && mayScanFor(scan.eventId));
+    const next = () => {
+      const pending = scans.value.filter((scan) => isPending(scan) && mayScanFor(scan.eventId));
+      return pending.find((scan) => scan.sentAt) ?? pending[0]; // an undo first: its check-in would conflict with a later scan
+    };
     for (let scan = next(); scan; scan = next()) await (scan.sentAt ? sendUndo(scan) : sendScan(scan));
   } catch {
     connected.value = false;

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
@@ -53,6 +53,8 @@ interface Props extends Editing {
 /** The prices of everybody, or of one channel: a row for each category, and a column for each ticket type. */
 function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
   const [channel, setChannel] = useState('');
+  const [, redraw] = useState(0);
+  const matrix = useRef<HTMLDivElement>(null);
   const currency = currencyIn(value) ?? fallback;
   const list: Api['ChannelPrices'] = channel ? (entry(value.channel_prices, channel) ?? {}) : value;
   const priceIn = (prices: Api['ChannelPrices'], type: string, category: string) => entry(type ? entry(prices.ticket_types, type) : prices.prices, category);
@@ -77,14 +79,21 @@ function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
     onCurrency(next);
     set(inCurrency(value, next));
   }
+  /** A price that cannot be read counts as none, so its field must stay in the form until it is corrected. */
+  function changeChannel(next: string) {
+    const unreadable = matrix.current?.querySelector<HTMLInputElement>('input:invalid');
+    if (!unreadable) return setChannel(next);
+    unreadable.reportValidity();
+    redraw((n) => n + 1); // resets the select
+  }
   const ownPrices = Object.keys(value.seat_prices).length;
   return (
     <>
       <div class="toolbar">
-        {channels.length > 0 && <SelectField label={t('Prices for')} value={channel} onChange={setChannel} options={[['', t('Everybody')], ...channels.map((name): [string, string] => [name, t('Seats of the channel {name}', { name })])]} />}
+        {channels.length > 0 && <SelectField label={t('Prices for')} value={channel} onChange={changeChannel} options={[['', t('Everybody')], ...channels.map((name): [string, string] => [name, t('Seats of the channel {name}', { name })])]} />}
         <CurrencyField value={currency} onChange={changeCurrency} />
       </div>
-      <div class="events-matrix" key={channel}>
+      <div class="events-matrix" key={channel} ref={matrix}>
         <Table
           label={t('Prices by category')}
           rows={chart.categories}

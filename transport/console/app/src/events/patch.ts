@@ -6,7 +6,7 @@ const isObject = (value: unknown): value is Patch => typeof value === 'object' &
 
 export const isMoney = (value: unknown): value is { amount: number; currency: string } => isObject(value) && typeof value.amount === 'number' && typeof value.currency === 'string';
 
-/** Money changes as a whole, as lists do. */
+/** Two changes of one price always clash, as those of a list do. */
 const hasParts = (value: unknown): value is Patch => isObject(value) && !isMoney(value);
 
 /** Reads an entry whose key is a user's text, which may be "constructor". */
@@ -25,14 +25,14 @@ export const isEmpty = (map: object | undefined) => Object.keys(map ?? {}).lengt
 
 const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
-/** Returns the patch that makes `after` of `before`. */
+/** Returns the patch that makes `after` of `before`. An amount always goes with its currency. */
 export function diff(before: object, after: object): Patch {
   const changes: [string, unknown][] = [];
   for (const key of new Set([...Object.keys(before), ...Object.keys(after)])) {
     const [was, is] = [entry(before as Patch, key), entry(after as Patch, key)];
-    if (hasParts(is)) {
-      const inner = diff(hasParts(was) ? was : {}, is);
-      if (!hasParts(was) || !isEmpty(inner)) changes.push([key, inner]);
+    if (isObject(is)) {
+      const inner = diff(isObject(was) ? was : {}, is);
+      if (!isObject(was) || !isEmpty(inner)) changes.push([key, isMoney(is) ? { amount: is.amount, currency: is.currency, ...inner } : inner]);
     } else if (!same(was, is)) {
       changes.push([key, is ?? null]);
     }
@@ -44,7 +44,7 @@ export function apply<T extends object>(target: T, patch: Patch): T {
   let result = target as Patch;
   for (const [key, change] of Object.entries(patch)) {
     const was = entry(result, key);
-    result = withEntry<unknown>(result, key, hasParts(change) ? apply(hasParts(was) ? was : {}, change) : (change ?? undefined));
+    result = withEntry<unknown>(result, key, isObject(change) ? apply(isObject(was) ? was : {}, change) : (change ?? undefined));
   }
   return result as T;
 }

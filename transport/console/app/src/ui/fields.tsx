@@ -1,6 +1,6 @@
 // Form fields. `name` is the field's path in the API's request, so that the form can mark the one that an error is about.
 import type { ComponentChildren, InputHTMLAttributes, Ref } from 'preact';
-import { useContext, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { amountText, parseAmount } from '../text/format';
 import { t } from '../text/t';
 import { FaultyField } from './Form';
@@ -82,17 +82,17 @@ export function NumberField({ label, hideLabel, name, hint, value, onChange, inp
 export function AmountField({ label, hideLabel, name, hint, value, onChange, currency, inputRef, ...input }: Controlled<number | undefined> & InputProps & { currency: string }) {
   const [typed, setTyped] = useState('');
   const shown = parseAmount(typed, currency) === value ? typed : value === undefined ? '' : amountText(value, currency);
+  const problem = value === undefined && shown.trim() !== '' ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '';
+  const box = useRef<HTMLSpanElement>(null);
+  useLayoutEffect(() => box.current?.querySelector('input')?.setCustomValidity(problem), [problem]); // the value can also change from outside
   function edited(field: HTMLInputElement) {
-    const amount = parseAmount(field.value, currency);
-    const unreadable = amount === undefined && field.value.trim() !== '';
-    field.setCustomValidity(unreadable ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '');
     setTyped(field.value);
-    onChange(amount);
+    onChange(parseAmount(field.value, currency));
   }
   return (
     <Field {...{ label, hideLabel, name, hint }}>
       {(control) => (
-        <span class="with-unit">
+        <span class="with-unit" ref={box}>
           <input autocomplete="off" inputMode="decimal" {...control} {...input} ref={inputRef} value={shown} onInput={(e) => edited(e.currentTarget)} />
           <span>{currency}</span>
         </span>

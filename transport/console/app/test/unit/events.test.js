@@ -14,6 +14,13 @@ test('a patch has only what has changed, and makes that change', () => {
   assert.deepEqual(diff(is, { ...is, absent: undefined }), {});
 });
 
+test('a price is sent with its currency, and loses the ticket types that were removed', () => {
+  const was = { 'A-1': { ...euros(9), ticket_types: { child: euros(4), crew: euros(0) } } };
+  const is = { 'A-1': { ...euros(9), ticket_types: { crew: euros(0) } } };
+  assert.deepEqual(diff(was, is), { 'A-1': { ...euros(9), ticket_types: { child: null } } });
+  assert.deepEqual(apply(was, diff(was, is)), is);
+});
+
 test('patches clash only where they set one thing differently', () => {
   assert.equal(clash({ prices: { Front: euros(1) } }, { prices: { Rear: null }, name: 'B' }), false);
   assert.equal(clash({ prices: { Front: euros(1) } }, { prices: { Front: euros(1) } }), false);

@@ -9,6 +9,7 @@ test('amounts are read as people type them', () => {
   for (const text of ['', '1,200', '1.200', '-5', '1e3', '12,3,4', 'ten', '9'.repeat(20)]) assert.equal(parseAmount(text, 'EUR'), undefined, text);
   assert.equal(parseAmount('1,200', 'JPY'), 1200);
   assert.equal(parseAmount('1.200', 'KWD'), 1200);
+  assert.deepEqual(['25,000', '0,500', '25,000.000'].map((text) => parseAmount(text, 'KWD')), [undefined, 500, 25_000_000]);
   for (const currency of ['EUR', 'JPY', 'KWD']) assert.equal(parseAmount(amountText(123456, currency), currency), 123456);
 });
 
