@@ -61,6 +61,7 @@ test('door staff choose today’s event, and scan with the camera', async (t) =>
   await staff.sees('Undone');
   await until('the undo', async () => (await counts()).checked_in === 1);
   await staff.inspect('door-scanner');
+  await camera.films(25); // so that Ada's code counts again
   await camera.show(ada.ticket);
   await staff.sees(/^Came in at \d\d:\d\d, North$/);
   await staff.press('Next');
