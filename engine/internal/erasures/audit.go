@@ -84,15 +84,31 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 			}
 		}
 		if id, ok := publicid.ParseCheckin(part); ok && r.searches(place{id.Group, id.Event}) {
-			var scan boxoffice.Checkin // stays zero if it was undone and has been forgotten
-			if err := r.viewOffice(id.Group, func(o *boxoffice.Office) { scan, _ = o.Checkin(id.Event, id.Number) }); err != nil {
+			of, err := r.isErasedCheckin(id)
+			if err != nil {
 				return false, false, err
 			}
-			searched = true
-			erased = erased || r.Kind == directory.OfEvent || r.erased[record{place{id.Group, id.Event}, true, scan.Ticket.Booking}]
+			searched, erased = true, erased || of
 		}
 	}
 	return searched, erased, nil
+}
+
+// isErasedCheckin reports whether a check-in is of a booking that this run has erased. One that was undone may be forgotten after
+// inventory.Retention. It can then be of any booking of its event.
+func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
+	var scan boxoffice.Checkin
+	var known bool
+	at := place{id.Group, id.Event}
+	if err := r.viewOffice(id.Group, func(o *boxoffice.Office) { scan, known = o.Checkin(id.Event, id.Number) }); err != nil || known {
+		return r.erased[record{at, true, scan.Ticket.Booking}], err
+	}
+	for one := range r.erased {
+		if one.place == at && one.booking {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // redacted returns a record without the subject. No text gets longer. A reason is free text, so it goes as a whole.

@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/objectstore/storetest"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // theatre is an engine with two groups.
@@ -220,12 +221,20 @@ func TestEraseReasonsOfCheckins(t *testing.T) {
 	}
 	undo(h.buy(one, "quux", "quux@example.org", "A-1"), "Zebulon has no ID")
 	undo(h.buy(one, "keepme", "keepme@example.org", "A-2"), "wrong door")
-	undo(h.buy(two, "holder-yan", "yan@example.org", "A-1"), "Yannick is early")
+	yan := h.buy(two, "holder-yan", "yan@example.org", "A-1")
+	for range table.RecordsInPage { // only whole pages are forgotten
+		undo(yan, "Yannick is early")
+	}
 
 	h.erase(engine.EraseRequest{HolderID: "quux"})
 	h.wantState(h.machines(), []string{"zebulon"}, []string{"wrong door", "yannick"})
-	h.erase(engine.EraseRequest{EventID: two})
+
+	h.clock.Advance(25 * time.Hour) // check-ins that were undone are forgotten
+	enginetest.Drain(t, h.Engine)
+	h.erase(engine.EraseRequest{HolderID: "holder-yan"})
 	h.wantState(h.machines(), []string{"yannick"}, []string{"wrong door"})
+	h.erase(engine.EraseRequest{EventID: one})
+	h.wantState(h.machines(), []string{"wrong door"}, nil)
 }
 
 func TestEraseEventAndVenues(t *testing.T) {

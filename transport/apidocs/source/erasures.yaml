@@ -26,7 +26,7 @@ tags:
     | Payment without a booking | Its order details. The provider's own fields go when the payment ends, at the latest after half the deadline | Amount, status and payment ID |
     | Waiting list entry | `holder_id`. A party that still waits leaves the list | An offer that was already made |
     | Invitation | `holder_id`. It is withdrawn if its code is the erased ID or address or, for `event_id`, any address | It remains used. With `event_id`, invitations to a series stay until the sales of its other events have ended |
-    | Audit log entry | `holder_id`, the query and the `reason` of entries about the person; reasons and paths that contain the address | Time, key, address of the caller, action and status |
+    | Audit log entry | `holder_id`, the query and the `reason` of entries about the person, and of undone check-ins at their events whose tickets are no longer known; reasons and paths that contain the address | Time, key, address of the caller, action and status |
     | Feed, webhooks and dead letters | They store no personal data, and show the booking as it is now | |
     | Queue ticket | It stores no personal data | A keyed hash of the holder, which the proof of the draw needs |
     | Idempotency record | It stores no personal data | Hashes of the request, for 24 hours, so that a late retry is not applied twice |
