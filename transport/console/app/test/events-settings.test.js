@@ -36,7 +36,9 @@ test('ticket types, fees and the prices of a channel', async (t) => {
   await shop.sees('2.5% per ticket');
   await shop.fill({ 'Stalls, Standard': '45 €', 'Prices for': 'Seats of the channel fans' });
   assert.equal(await shop.page.getByLabel('Prices for').inputValue(), '', 'a price that cannot be read was left behind, as free');
-  await shop.fill({ 'Stalls, Standard': '40' });
+  await shop.fill({ 'Stalls, Standard': '3,000', Currency: 'JPY' });
+  assert.equal(await shop.page.locator('.events-matrix input:invalid').inputValue(), '3,000');
+  await shop.fill({ Currency: 'EUR', 'Stalls, Standard': '40' });
   await shop.fill({ [`Stalls, ${MARKUP}`]: '12.50', 'Prices for': 'Seats of the channel fans', 'Stalls, Standard': '30' });
   let event = await save(shop, 'Save prices');
   assert.deepEqual(event, {

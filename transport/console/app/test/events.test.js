@@ -99,6 +99,20 @@ test('a cancellation states its refunds first', async (t) => {
   await admin.inspect('events-cancelled');
 });
 
+test('staff who are limited to some events are offered nothing that covers whole venues', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server);
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  // Only an application that embeds the server has such callers.
+  await shop.page.route('**/v1/caller', async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), events: [HAMLET] } }));
+  await shop.page.route('**/v1/charts?*', (route) => route.abort());
+  await shop.open('/events');
+  await shop.page.reload();
+  await shop.fill({ 'Search events': 'nothing has this' });
+  await shop.sees('No events match');
+  assert.equal(await shop.page.getByRole('link', { name: /^(Till|Reports|Charts)$/ }).count(), 0);
+});
+
 test('the list has only the events of one’s venues, and a viewer can only look', async (t) => {
   const server = await Server.start(t);
   await createEvent(server);

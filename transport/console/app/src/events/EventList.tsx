@@ -5,7 +5,7 @@ import { call } from '../api/client';
 import { useLoad, usePages, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { UPLOAD_PATH } from '../charts/lists';
-import { may } from '../session/caller';
+import { hasWholeVenues, may } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import { eventName, eventStart, formatPercent } from '../text/format';
 import { t } from '../text/t';
@@ -65,8 +65,8 @@ function Sold({ event }: { event: Api['Event'] }) {
 /** Says why the list is empty, and what to do first on a new server. */
 function NoEvents() {
   const load = useLoad(async (abort) => {
-    const [events, charts] = await Promise.all([listEvents('all', { limit: 1 }, abort), call('GET', '/v1/charts', { query: { limit: 1 }, signal: abort })]);
-    return { events: events.items.length > 0, charts: charts.items.length > 0 };
+    const events = (await listEvents('all', { limit: 1 }, abort)).items.length > 0;
+    return { events, charts: !events && hasWholeVenues() && (await call('GET', '/v1/charts', { query: { limit: 1 }, signal: abort })).items.length > 0 };
   }, []);
   return (
     <Loaded load={load}>

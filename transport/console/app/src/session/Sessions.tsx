@@ -50,6 +50,7 @@ function SessionList() {
             empty={<Empty icon={UsersRound} title={wanted ? t('No session matches') : t('Nobody is signed in')} />}
             columns={[
               { title: t('Name'), cell: (session) => <Name session={session} /> },
+              { title: t('Session id'), minor: true, cell: (session) => <code>{session.session_id}</code> },
               { title: t('Role'), cell: (session) => roleName(session.role) },
               { title: t('Venues'), minor: true, cell: (session) => session.venues.join(', ') || t('All') },
               { title: t('Signed in with'), minor: true, cell: (session) => methods[session.method] },

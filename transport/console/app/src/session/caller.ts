@@ -17,3 +17,6 @@ export function worksFor(venueId: string): boolean {
   const venues = caller.value?.venues ?? [];
   return venues.length === 0 || venues.includes(venueId);
 }
+
+/** Reports whether the caller has whole venues. An application that embeds the server can limit its staff to some events. */
+export const hasWholeVenues = () => !caller.value?.events?.length;

@@ -17,7 +17,7 @@ import { EventOrders } from '../orders/EventOrders';
 import { Orders } from '../orders/Orders';
 import { EventReport } from '../reports/EventReport';
 import { Reports } from '../reports/Reports';
-import { may, type Permission } from '../session/caller';
+import { hasWholeVenues, may, type Permission } from '../session/caller';
 import { t } from '../text/t';
 
 /** An entry of the main navigation. Its screen gets every address that begins with `path`, and routes those below it itself. */
@@ -26,6 +26,8 @@ interface Section {
   label: string;
   icon: LucideIcon;
   needs: Permission;
+  /** It covers whole venues. */
+  ofVenues?: true;
   Screen: ComponentType;
 }
 
@@ -33,13 +35,13 @@ export function sections(): Section[] {
   const all: Section[] = [
     { path: '/events', label: t('Events'), icon: CalendarDays, needs: 'read', Screen: Events },
     { path: '/orders', label: t('Orders'), icon: ReceiptText, needs: 'read', Screen: Orders },
-    { path: '/till', label: t('Till'), icon: Wallet, needs: 'run', Screen: Till },
-    { path: '/reports', label: t('Reports'), icon: ChartColumn, needs: 'read', Screen: Reports },
+    { path: '/till', label: t('Till'), icon: Wallet, needs: 'run', ofVenues: true, Screen: Till },
+    { path: '/reports', label: t('Reports'), icon: ChartColumn, needs: 'read', ofVenues: true, Screen: Reports },
     { path: '/door', label: t('Door'), icon: ScanLine, needs: 'check-in', Screen: Door },
-    { path: '/charts', label: t('Charts'), icon: LayoutGrid, needs: 'make', Screen: Charts },
+    { path: '/charts', label: t('Charts'), icon: LayoutGrid, needs: 'make', ofVenues: true, Screen: Charts },
     { path: '/operations', label: t('Operations'), icon: Wrench, needs: 'govern', Screen: Operations },
   ];
-  return all.filter((section) => may(section.needs));
+  return all.filter((section) => may(section.needs) && (!section.ofVenues || hasWholeVenues()));
 }
 
 export interface EventTabProps {

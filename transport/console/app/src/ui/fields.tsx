@@ -80,13 +80,14 @@ export function NumberField({ label, hideLabel, name, hint, value, onChange, inp
 
 /** A field for money, in minor units. Its value is undefined while it is empty. A text that is no amount keeps the form from being sent. */
 export function AmountField({ label, hideLabel, name, hint, value, onChange, currency, inputRef, ...input }: Controlled<number | undefined> & InputProps & { currency: string }) {
-  const [typed, setTyped] = useState('');
-  const shown = parseAmount(typed, currency) === value ? typed : value === undefined ? '' : amountText(value, currency);
+  const [typed, setTyped] = useState({ text: '', currency });
+  // An unreadable text stays after a change of currency. If it vanished, the amount would be missing without a sign.
+  const shown = parseAmount(typed.text, value === undefined ? typed.currency : currency) === value ? typed.text : value === undefined ? '' : amountText(value, currency);
   const problem = value === undefined && shown.trim() !== '' ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '';
   const box = useRef<HTMLSpanElement>(null);
   useLayoutEffect(() => box.current?.querySelector('input')?.setCustomValidity(problem), [problem]); // the value can also change from outside
   function edited(field: HTMLInputElement) {
-    setTyped(field.value);
+    setTyped({ text: field.value, currency });
     onChange(parseAmount(field.value, currency));
   }
   return (
