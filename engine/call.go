@@ -140,7 +140,7 @@ func callerVenues(ctx context.Context) []string {
 
 // needWholeVenues rejects a caller that is limited to some events. what completes "cannot".
 func needWholeVenues(ctx context.Context, what string) error {
-	if i := CallerFrom(ctx).Identity; i != nil && len(i.Events) > 0 {
+	if i := identityFrom(orBackground(ctx)); i != nil && len(i.Events) > 0 { // checkReady reports a nil context
 		return fmt.Errorf("%w: a caller that is limited to some events cannot %s", ErrForbidden, what)
 	}
 	return nil
