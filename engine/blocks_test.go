@@ -55,6 +55,7 @@ func TestChannelsOfATokenOpenPlaces(t *testing.T) {
 	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], Areas: inPit(20), Channel: "fans", ChannelKey: "open sesame"}))(t)
 	_ = refused(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(1), Channels: []string{"press"}}, engine.ErrSeatsUnavailable)
 	claim(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(2), Channels: []string{"press", "fans"}})
+	claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}, Channels: []string{""}}) // no channel has this name
 }
 
 func TestBlockedPlacesAreNotResold(t *testing.T) {

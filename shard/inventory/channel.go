@@ -47,7 +47,7 @@ func (e *Event) channelNamed(name string) uint8 {
 // which the search finds seats. Read-only.
 func (e *Event) KeyFor(it *Item, names []string) [16]byte {
 	for _, seat := range seatsOnly(it.Seats) {
-		if seat < e.seats && slices.Contains(names, e.KeptFor(seat)) {
+		if seat < e.seats && e.KeptFor(seat) != "" && slices.Contains(names, e.KeptFor(seat)) {
 			return e.channels[e.seatChannel(seat)-1].hash
 		}
 	}
