@@ -102,7 +102,8 @@ func (x *extremes) sendAll(call string) {
 				}
 				continue
 			}
-			if a.status < 300 && strings.HasPrefix(a.location(), "/v1/") && !strings.HasPrefix(a.location(), "/v1/keys/") {
+			onlyListed := strings.HasPrefix(a.location(), "/v1/keys/") || strings.HasPrefix(a.location(), "/v1/sessions/")
+			if a.status < 300 && strings.HasPrefix(a.location(), "/v1/") && !onlyListed {
 				x.read(name, asked{path: a.location()})
 			}
 			if method == "PATCH" && a.status < 300 && slices.Contains(described().Calls(), "GET "+pattern) { // the next change may overwrite the value

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/shard/journal"
@@ -99,6 +100,12 @@ func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
 
 // complete checks a span, and gives it the form in which ledgers have names and times.
 func (q *Span) complete(ctx context.Context) (err error) {
+	if !localtime.InRange(q.From) {
+		return input.Invalid("from", "must be in the years 1 to 9999")
+	}
+	if !localtime.InRange(q.To) {
+		return input.Invalid("to", "must be in the years 1 to 9999")
+	}
 	q.From, q.To = q.From.UTC().Truncate(time.Millisecond), q.To.UTC().Truncate(time.Millisecond)
 	if q.Seller, err = sellerOf(ctx, q.Seller); err == nil && q.To.Before(q.From) {
 		err = input.Invalid("from", "is after the end of the span")
