@@ -32,7 +32,7 @@ func TestOfficeFromSeeds(t *testing.T) {
 		"booking erased", "party erased",
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),
 	)
-	chance.Seeds(t, 20, 100, reach, func(d chance.Dice) (chance.Tally, error) {
+	chance.Seeds(t, 20, 200, reach, func(d chance.Dice) (chance.Tally, error) {
 		h, err := Play(d, 200)
 		if err != nil {
 			return nil, err
