@@ -21,8 +21,8 @@ import (
 const (
 	// badDoor is the door at which a check-in panics. It stands for personal data: no report may have it.
 	badDoor = "ada@example.org"
-	// afterCheckin is in CheckIn.apply, after the check-in is stored. A panic there leaves the state half changed.
-	afterCheckin = "o.seats.NoteChange(now, c.Ticket.Event, c.Ticket.Booking, inventory.ChangeCheckedIn, nil)"
+	// storesCheckin is in CheckIn.apply. A panic after it leaves the state half changed.
+	storesCheckin = "default:\n\t\tout.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)"
 )
 
 // panicRun is a cluster with a bug, and the bookings that it has acknowledged.
@@ -145,7 +145,7 @@ func (r *panicRun) follow(heading string, p *engine.GroupPanic) (got, want strin
 }
 
 func TestClusterPanic(t *testing.T) {
-	buggy := process.Patched(t, "../../shard/boxoffice/checkins.go", afterCheckin, fmt.Sprintf("if c.Door == %q { panic(c.Door) }\n%s", badDoor, afterCheckin))
+	buggy := process.Patched(t, "../../shard/boxoffice/checkins.go", storesCheckin, fmt.Sprintf("%s\nif c.Door == %q { panic(c.Door) }", storesCheckin, badDoor))
 	store := "file://" + t.TempDir()
 	flags := []string{"--backup-to", store, "--trust-callers"}
 	r := &panicRun{cluster: newCluster(t, process.Config{Binary: buggy, Flags: flags}), t: t}
