@@ -101,10 +101,10 @@ func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
 // complete checks a span, and gives it the form in which ledgers have names and times.
 func (q *Span) complete(ctx context.Context) (err error) {
 	if !localtime.InRange(q.From) {
-		return input.Invalid("from", "must be in the years 1 to 9999")
+		return input.Invalid("from", "%v", localtime.ErrRange)
 	}
 	if !localtime.InRange(q.To) {
-		return input.Invalid("to", "must be in the years 1 to 9999")
+		return input.Invalid("to", "%v", localtime.ErrRange)
 	}
 	q.From, q.To = q.From.UTC().Truncate(time.Millisecond), q.To.UTC().Truncate(time.Millisecond)
 	if q.Seller, err = sellerOf(ctx, q.Seller); err == nil && q.To.Before(q.From) {
