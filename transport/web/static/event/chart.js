@@ -9,6 +9,7 @@ import { rescale, ROW_PITCH, SEAT_PITCH, unitOf } from './units.js';
  * @typedef {object} Chart
  * @property {string} name
  * @property {number} n
+ * @property {number} unit  the factor by which the chart's coordinates have been multiplied
  * @property {Float32Array} x
  * @property {Float32Array} y
  * @property {Int32Array} section   seat → index in sections
@@ -94,7 +95,7 @@ export function readChart(json) {
       }
     }
   }
-  const unit = placed ? unitOf(chart) : 1;
+  const unit = (chart.unit = placed ? unitOf(chart) : 1);
   rescale(chart, unit);
   if (!placed) placeInBlocks(chart);
   measure(chart, json, seen, placed, unit);
@@ -117,6 +118,7 @@ function allocate(json, views) {
   const chart = {
     name: text(json.name),
     n,
+    unit: 1,
     x: new Float32Array(n),
     y: new Float32Array(n),
     section: new Int32Array(n),

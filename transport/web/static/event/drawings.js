@@ -60,7 +60,8 @@ export function readDrawings(list, chart, unit) {
   }).filter(({ points }) => points.length > 1);
 }
 
-function geometry(json, unit) {
+/** Returns the sizes and the outline of a drawing in Usher's format. @param {any} json @param {number} unit */
+export function geometry(json, unit) {
   const length = (value) => (value ?? 0) * unit;
   const text = json.text ?? '';
   const textSize = length(json.text_size) || (json.kind === 'text' ? DEFAULT_SIZE : 0);

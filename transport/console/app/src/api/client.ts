@@ -30,20 +30,33 @@ interface Untyped {
   timeout?: number;
 }
 
-/** Calls a route, and returns the JSON of its response. It rejects with an `UsherError`. */
-export function call<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...[options]: Arguments<M, P>): Promise<Result<M, P>> {
-  const { http, target, sent } = prepare(pattern, (options ?? {}) as Untyped);
-  return http.json(method, target, sent);
+export interface Client {
+  /** Calls a route, and returns the JSON of its response. It rejects with an `UsherError`. */
+  call<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...options: Arguments<M, P>): Promise<Result<M, P>>;
+  /** Like `call`, for responses that are not JSON, or whose headers matter. */
+  send<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...options: Arguments<M, P>): Promise<Response>;
 }
 
-/** Like `call`, for responses that are not JSON, or whose headers matter. */
-export function send<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...[options]: Arguments<M, P>): Promise<Response> {
-  const { http, target, sent } = prepare(pattern, (options ?? {}) as Untyped);
-  return http.send(method, target, sent);
+/** Returns a client that sends its requests with `fetcher`, which gets paths and adds the credentials. */
+export function connect(fetcher: typeof fetch): Client {
+  return {
+    call(method, pattern, ...[options]) {
+      const { http, target, sent } = prepare(fetcher, pattern, (options ?? {}) as Untyped);
+      return http.json(method, target, sent);
+    },
+    send(method, pattern, ...[options]) {
+      const { http, target, sent } = prepare(fetcher, pattern, (options ?? {}) as Untyped);
+      return http.send(method, target, sent);
+    },
+  };
 }
 
-function prepare(pattern: string, { path, query, reason, headers, timeout = TIMEOUT, ...rest }: Untyped) {
-  const http = new Http({ base: '', fetch: fetchInSession, attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
+/** The client of the person who is signed in. */
+export const client = connect(fetchInSession);
+export const { call, send } = client;
+
+function prepare(fetcher: typeof fetch, pattern: string, { path, query, reason, headers, timeout = TIMEOUT, ...rest }: Untyped) {
+  const http = new Http({ base: '', fetch: fetcher, attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
   const target = pattern.replace(/\{(\w+)\}/g, (_, name: string) => segment(path![name])) + queryString(query);
   const because = reason ? { 'Usher-Reason': `UTF-8''${encodeURIComponent(reason)}` } : undefined;
   return { http, target, sent: { ...rest, headers: { ...headers, ...because }, again: (error: UsherError) => !NOT_RETRIED.has(error.code) } };

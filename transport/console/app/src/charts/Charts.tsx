@@ -10,6 +10,7 @@ import { t } from '../text/t';
 import { Empty, LinkButton, Page, PagedTable, SearchField } from '../ui';
 import { ChartPage } from './ChartPage';
 import { ChartUpload } from './ChartUpload';
+import { DesignPage } from './DesignPage';
 import { chartName, UPLOAD_PATH } from './lists';
 
 export function Charts() {
@@ -17,6 +18,7 @@ export function Charts() {
     <Switch>
       <Route path="/charts" component={ChartList} />
       <Route path={UPLOAD_PATH} component={ChartUpload} />
+      <Route path="/charts/:id/design">{({ id }) => <DesignPage key={id} chartId={id} />}</Route>
       <Route path="/charts/:id">{({ id }) => <ChartPage key={id} chartId={id} />}</Route>
       <Route component={NotFound} />
     </Switch>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after } from 'node:test';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
@@ -11,6 +11,9 @@ export const PHONE = { viewport: { width: 375, height: 667 }, deviceScaleFactor:
 
 /** All levels of WCAG up to 2.2 AA, and what axe advises beyond them. */
 const AXE_TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
+
+/** A folder that build.js has written. Its script and style replace the binary's, which then need not be built again. */
+const FRESH_BUILD = process.env.CONSOLE_DIST;
 
 const SCREENSHOTS = process.env.CONSOLE_SCREENSHOTS ?? 'screenshots';
 
@@ -47,6 +50,7 @@ export class Person {
   static async arrive(t, server, { role = 'admin', name = role, venues, device = DESKTOP, browser } = {}) {
     const context = await (browser ?? (await (shared ??= startBrowser()))).newContext({ locale: 'en-GB', timezoneId: 'Europe/Berlin', reducedMotion: 'reduce', ...device });
     context.setDefaultTimeout(TIMEOUT);
+    if (FRESH_BUILD) await context.route(/\/console\/\w+\.(js|css)(\?|$)/, (route) => route.fulfill({ path: join(FRESH_BUILD, basename(new URL(route.request().url()).pathname)), headers: { 'Access-Control-Allow-Origin': '*' } }));
     const person = new Person(await context.newPage(), server);
     t.after(async () => {
       await context.close();

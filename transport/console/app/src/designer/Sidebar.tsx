@@ -1,0 +1,46 @@
+import type { ComponentType } from 'preact';
+import { formatNumber } from '../text/format';
+import { t } from '../text/t';
+import { useId } from '../ui/id';
+import { useEditor, type Panel } from './editor';
+import { Labels } from './labels/Labels';
+import { Paint } from './paint/Paint';
+import { Parts } from './parts/Parts';
+import { useProblems } from './problems/problem';
+import { Problems } from './problems/Problems';
+import { Properties } from './properties/Properties';
+import { ToolOptions } from './tools/ToolOptions';
+
+function Edit() {
+  return useEditor().tool.value ? <ToolOptions /> : <Properties />;
+}
+
+export function Sidebar() {
+  const editor = useEditor();
+  const problems = useProblems(editor);
+  const id = useId();
+  const tabs: [Panel, string, ComponentType][] = [['edit', t('Edit'), Edit], ['label', t('Label'), Labels], ['paint', t('Paint'), Paint], ['parts', t('Parts'), Parts], ['problems', t('Problems'), Problems]];
+  const current = tabs.findIndex(([panel]) => panel === editor.panel.value);
+  const [, , Shown] = tabs[current];
+
+  function stepped(event: KeyboardEvent) {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (!step) return;
+    const next = (current + (document.dir === 'rtl' ? -step : step) + tabs.length) % tabs.length;
+    editor.panel.value = tabs[next][0];
+    ((event.currentTarget as HTMLElement).children[next] as HTMLElement).focus();
+  }
+  return (
+    <div class="designer-sidebar">
+      <div role="tablist" aria-label={t('Panels')} onKeyDown={stepped}>
+        {tabs.map(([panel, label], i) => (
+          <button key={panel} type="button" role="tab" id={`${id}-${panel}`} aria-selected={i === current} tabIndex={i === current ? 0 : -1} onClick={() => (editor.panel.value = panel)}>
+            {label}
+            {panel === 'problems' && problems.length > 0 && <span data-errors={problems.some(({ severity }) => severity === 'error')}>{formatNumber(problems.length)}</span>}
+          </button>
+        ))}
+      </div>
+      <div class="designer-panel" role="tabpanel" tabIndex={0} aria-labelledby={`${id}-${tabs[current][0]}`}><Shown /></div>
+    </div>
+  );
+}

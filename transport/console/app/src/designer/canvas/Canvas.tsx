@@ -1,0 +1,4 @@
+// STUB: its owner replaces this file.
+export function Canvas() {
+  return null;
+}

@@ -1,0 +1,98 @@
+// Edits that add to a design. Each selects what it has added.
+import { middleOf } from '../../../../../web/static/event/box.js';
+import { contains } from '../../../../../web/static/map/layout/polygon.js';
+import { place, possibleBend, spread } from '../geometry/block';
+import { boxOfDrawing, outlineOf } from '../geometry/bounds';
+import { radians } from '../geometry/plane';
+import { layTable, type TablePlan } from '../geometry/table';
+import { mapSections, type Design, type Drawing, type Point, type Row, type Seat, type Section } from '../model/design';
+import { newId, newKey } from '../model/ids';
+import { namesOf, successor } from '../model/names';
+import { keysOfRow } from '../model/selection';
+import type { Edited } from './edit';
+
+/** Where new seats belong. */
+export interface Home {
+  floor: string;
+  category: string;
+  /** The name of their section, unless they lie within an outline. It is made if the floor has none of that name. */
+  section: string;
+}
+
+export type Shape = Omit<Drawing, 'key' | 'owner' | 'floor'>;
+
+export interface BlockPlan {
+  rows: number;
+  /** In the front row. */
+  seats: number;
+  /** How many more seats each row has than the one before it, at each end. At 0.5, every second row is longer. */
+  widen: number;
+  spacing: number;
+  rowSpacing: number;
+  /** The angle that the front row spans, in degrees. If it is positive, the ends bend towards the front. */
+  curve: number;
+  /** The seats of the front row that an aisle follows, from 1. */
+  aisles: readonly number[];
+  aisleWidth: number;
+}
+
+/** Returns the seats of a block whose front row has its middle at a point. At the angle 0, in degrees, the front is at the top. */
+export function layBlock(plan: BlockPlan, at: Point, angle = 0): Point[][] {
+  const rows = Array.from({ length: plan.rows }, (_, i) => {
+    const more = Math.max(Math.trunc(plan.widen * i), Math.ceil((1 - plan.seats) / 2));
+    return spread(plan.seats + 2 * more, plan.spacing, plan.aisles.map((after) => after + more), plan.aisleWidth).map((u) => ({ u, v: i * plan.rowSpacing }));
+  });
+  const length = 2 * rows[0].at(-1)!.u;
+  const frame = { x: at.x, y: at.y, angle: radians(angle), bend: length > 0 ? possibleBend(rows, radians(plan.curve) / length) : 0 };
+  return rows.map((row) => row.map((flat) => place(frame, flat)));
+}
+
+/** Adds rows, each with its seats at these points. A single seat is a row of its own, so that nobody is seated "beside" it. */
+export function addRows(design: Design, home: Home, rows: readonly (readonly Point[])[], kind?: Row['kind']): Edited {
+  const section = sectionAt(design, home, rows[0][rows[0].length >> 1]);
+  const names = namesOf(section.rows);
+  const previous = section.rows.findLast((row) => row.kind === kind)?.name;
+  let wanted = previous === undefined ? (kind ? '1' : 'A') : successor(previous);
+  const added = rows.map((points): Row => {
+    wanted = names.take(wanted);
+    return { key: newKey(), name: wanted, ...(kind && { kind }), seats: points.map((point, i) => newSeat(point, String(i + 1), home.category)) };
+  });
+  const grown = { ...section, rows: [...section.rows, ...added] };
+  return {
+    design: design.sections.includes(section) ? mapSections(design, (other) => (other === section ? grown : other)) : { ...design, sections: [...design.sections, grown] },
+    selection: new Set(added.flatMap(keysOfRow)),
+  };
+}
+
+export const newSeat = ({ x, y }: Point, number: string, category: string): Seat => ({ seat_id: newId(), number, category, x, y });
+
+function sectionAt(design: Design, { floor, section: name }: Home, { x, y }: Point): Section {
+  const outline = design.drawings.findLast((drawing) => drawing.role === 'section' && drawing.floor === floor && contains(outlineOf(drawing), x, y));
+  const known = design.sections.find((section) => (outline ? section.key === outline.owner : section.name === name && section.floor === floor));
+  return known ?? { key: newKey(), name: namesOf(design.sections).take(name), floor, rows: [] };
+}
+
+export function addTable(design: Design, home: Home, plan: TablePlan, at: Point): Edited {
+  const { width, height, chairs } = layTable(plan);
+  const added = addRows(design, home, [chairs.map(({ x, y }) => ({ x: at.x + x, y: at.y + y }))], 'table');
+  const owner = added.design.sections.map(({ rows }) => rows.at(-1)).find((row) => row?.seats.some(({ seat_id }) => added.selection.has(seat_id)))!.key;
+  const top: Drawing = { key: newKey(), kind: plan.shape === 'round' ? 'ellipse' : 'rect', role: 'table', owner, floor: home.floor, x: at.x, y: at.y, width, height };
+  return { ...added, design: { ...added.design, drawings: [...design.drawings, top] } };
+}
+
+export function addArea(design: Design, { floor, category }: Omit<Home, 'section'>, name: string, capacity: number, shape: Shape): Edited {
+  const area_id = newId();
+  const drawing: Drawing = { ...shape, key: newKey(), role: 'area', owner: area_id, floor };
+  const area = { area_id, name: namesOf(design.areas).take(name), capacity, category, floor, ...middleOf(boxOfDrawing(drawing)) };
+  return { design: { ...design, areas: [...design.areas, area], drawings: [...design.drawings, drawing] }, selection: new Set([area_id]) };
+}
+
+/** Adds a drawing on top of the others. The first stage or pitch also becomes the focal point, if there is none. */
+export function addDrawing(design: Design, floor: string, shape: Shape): Edited {
+  const drawing = { ...shape, key: newKey(), floor };
+  const faced = design.focalPoints.length === 0 && (shape.role === 'stage' || shape.role === 'pitch');
+  return {
+    design: { ...design, drawings: [...design.drawings, drawing], focalPoints: faced ? [middleOf(boxOfDrawing(drawing))] : design.focalPoints },
+    selection: new Set([drawing.key]),
+  };
+}

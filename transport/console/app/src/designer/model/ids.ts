@@ -1,0 +1,14 @@
+// Ids say nothing of labels or places, so they need never change. Their source is not part of a design: after an undo, a new seat
+// would otherwise get the id of one that has been published, and perhaps sold.
+import type { Key } from './design';
+
+/** 40 random bits keep apart the ids of different visits to the designer. No letter looks like a digit. */
+const PREFIX = Array.from(crypto.getRandomValues(new Uint8Array(8)), (byte) => '0123456789abcdefghjkmnpqrstvwxyz'[byte % 32]).join('');
+
+let issued = 0;
+
+/** Returns an id for a seat or an area that no chart has had. It begins with a letter, so that no spreadsheet takes it for a number. */
+export const newId = (): string => `s${PREFIX}-${++issued}`;
+
+/** Returns a key for a section, a row or a drawing. */
+export const newKey = (): Key => `#${newId()}`;

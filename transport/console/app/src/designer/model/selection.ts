@@ -1,0 +1,81 @@
+// A selection has the keys of seats, areas, drawings and focal points. A row or a section counts as selected when all its seats are.
+import { focalKey, seatsOf, type Area, type Design, type Drawing, type Key, type Row, type Seat, type Section } from './design';
+
+export type Selection = ReadonlySet<Key>;
+
+export const NOTHING: Selection = new Set();
+
+export interface PickedRow {
+  section: Section;
+  row: Row;
+  /** Those of its seats that are selected. */
+  seats: readonly Seat[];
+  /** All its seats are. */
+  complete: boolean;
+}
+
+/** What a selection stands for, in the order of the design. */
+export interface Picked {
+  seats: Seat[];
+  /** Those with a selected seat. */
+  rows: PickedRow[];
+  /** Those whose seats are all selected. One without seats is selected with its outline. */
+  sections: Section[];
+  areas: Area[];
+  /** Those that are selected themselves. */
+  drawings: Drawing[];
+  /** The other shapes of the complete sections, rows and areas, which go wherever these go. */
+  followers: Drawing[];
+  /** Indexes. */
+  focalPoints: number[];
+}
+
+export function pick(design: Design, selection: Selection): Picked {
+  const drawings = design.drawings.filter(({ key }) => selection.has(key));
+  const areas = design.areas.filter(({ area_id }) => selection.has(area_id));
+  const rows: PickedRow[] = [];
+  const sections = selection.size === 0 ? [] : design.sections.filter((section) => {
+    const seated = section.rows.filter((row) => row.seats.length > 0);
+    const here = seated.map((row) => pickRow(section, row, selection)).filter(({ seats }) => seats.length > 0);
+    for (const row of here) rows.push(row);
+    return seated.length === 0 ? drawings.some(({ owner }) => owner === section.key) : here.length === seated.length && here.every(({ complete }) => complete);
+  });
+  const owners = new Set<Key | undefined>([...sections.map(({ key }) => key), ...rows.filter(({ complete }) => complete).map(({ row }) => row.key), ...areas.map(({ area_id }) => area_id)]);
+  return {
+    seats: rows.flatMap(({ seats }) => seats),
+    rows,
+    sections,
+    areas,
+    drawings,
+    followers: design.drawings.filter(({ key, owner }) => owners.has(owner) && !selection.has(key)),
+    focalPoints: [...design.focalPoints.keys()].filter((i) => selection.has(focalKey(i))),
+  };
+}
+
+function pickRow(section: Section, row: Row, selection: Selection): PickedRow {
+  const seats = row.seats.filter(({ seat_id }) => selection.has(seat_id));
+  return { section, row, seats, complete: seats.length === row.seats.length };
+}
+
+export const keysOfRow = (row: Row): Key[] => row.seats.map(({ seat_id }) => seat_id);
+
+/** Returns the keys that select a section: those of its seats or, if it has none, of its outlines. */
+export function keysOfSection(design: Design, section: Section): Key[] {
+  const seats = seatsOf(section).map(({ seat_id }) => seat_id);
+  return seats.length > 0 ? seats : design.drawings.filter(({ owner }) => owner === section.key).map(({ key }) => key);
+}
+
+/** Returns the keys of everything on a floor. A focal point is on all floors. */
+export function keysOnFloor(design: Design, floor: string): Key[] {
+  return [
+    ...design.sections.filter((section) => section.floor === floor).flatMap((section) => keysOfSection(design, section)),
+    ...design.areas.filter((area) => area.floor === floor).map(({ area_id }) => area_id),
+    ...design.drawings.filter((drawing) => !drawing.owner && [floor, ''].includes(drawing.floor)).map(({ key }) => key),
+    ...design.focalPoints.map((_, i) => focalKey(i)),
+  ];
+}
+
+/** Returns the floor of the first selected part that is on a single one. */
+export function floorOf({ rows, areas, drawings }: Picked): string | undefined {
+  return rows[0]?.section.floor ?? areas[0]?.floor ?? drawings.find(({ floor }) => floor)?.floor;
+}

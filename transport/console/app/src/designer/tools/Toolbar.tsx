@@ -1,0 +1,4 @@
+// STUB: its owner replaces this file.
+export function Toolbar() {
+  return null;
+}
