@@ -86,6 +86,10 @@ export class Editor {
         if (series === undefined || series !== this.#series) this.#done.value = [...this.#done.value, { ...before, label }];
         this.#undone.value = [];
         this.#series = series;
+        if (after.design === this.#done.value.at(-1)!.design) { // a series that is back where it began leaves nothing to undo
+          this.#done.value = this.#done.value.slice(0, -1);
+          this.#series = undefined;
+        }
       }
       this.#enter(after);
     });
