@@ -1,13 +1,12 @@
 // Every call of the console goes through this module. It uses the buyers' client for retries and idempotency keys.
+// Loading it has no effects, so that a bundle that only calls `connect` carries nothing of the console's session.
+import { UsherError } from '../../../../web/static/client/errors.js';
 import { Http, segment } from '../../../../web/static/client/http.js';
-import { Usher, UsherError } from '../../../../web/static/usher.js';
-import { fetchInSession, socketInSession } from './credentials';
+import type { Token } from '../../../../web/static/client/token.js';
+import { fetchInSession } from './credentials';
 import type { Method, Options, Pattern, Result } from './types';
 
 export { UsherError };
-
-/** The buyers' client, for websocket subscriptions (`usher.live`), charts and seats. */
-export const usher = new Usher({ fetch: fetchInSession, WebSocket: globalThis.WebSocket && socketInSession() });
 
 /** Few attempts, since a person is waiting and can try again. */
 const ATTEMPTS = 3;
@@ -37,26 +36,34 @@ export interface Client {
   send<M extends Method, P extends Pattern<M>>(method: M, pattern: P, ...options: Arguments<M, P>): Promise<Response>;
 }
 
-/** Returns a client that sends its requests with `fetcher`, which gets paths and adds the credentials. */
-export function connect(fetcher: typeof fetch): Client {
+interface Connection {
+  fetch: typeof fetch;
+  /** What precedes each path, without a slash at its end. */
+  base?: string;
+  /** Without one, `fetch` adds the credentials. */
+  token?: Token;
+}
+
+export function connect(connection: Connection): Client {
   return {
     call(method, pattern, ...[options]) {
-      const { http, target, sent } = prepare(fetcher, pattern, (options ?? {}) as Untyped);
+      const { http, target, sent } = prepare(connection, pattern, (options ?? {}) as Untyped);
       return http.json(method, target, sent);
     },
     send(method, pattern, ...[options]) {
-      const { http, target, sent } = prepare(fetcher, pattern, (options ?? {}) as Untyped);
+      const { http, target, sent } = prepare(connection, pattern, (options ?? {}) as Untyped);
       return http.send(method, target, sent);
     },
   };
 }
 
 /** The client of the person who is signed in. */
-export const client = connect(fetchInSession);
-export const { call, send } = client;
+export const client = /* @__PURE__ */ connect({ fetch: fetchInSession });
+export const call: Client['call'] = (...request) => client.call(...request);
+export const send: Client['send'] = (...request) => client.send(...request);
 
-function prepare(fetcher: typeof fetch, pattern: string, { path, query, reason, headers, timeout = TIMEOUT, ...rest }: Untyped) {
-  const http = new Http({ base: '', fetch: fetcher, attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
+function prepare(connection: Connection, pattern: string, { path, query, reason, headers, timeout = TIMEOUT, ...rest }: Untyped) {
+  const http = new Http({ base: '', ...connection, attempts: ATTEMPTS, timeout, headers: () => ({}), backoff: {} });
   const target = pattern.replace(/\{(\w+)\}/g, (_, name: string) => segment(path![name])) + queryString(query);
   const because = reason ? { 'Usher-Reason': `UTF-8''${encodeURIComponent(reason)}` } : undefined;
   return { http, target, sent: { ...rest, headers: { ...headers, ...because }, again: (error: UsherError) => !NOT_RETRIED.has(error.code) } };

@@ -1,9 +1,10 @@
 // The maps that other screens show.
 import { useMemo } from 'preact/hooks';
 import { readChart } from '../../../../web/static/event/chart.js';
-import { call, usher } from '../api/client';
+import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { usher } from '../api/usher';
 import { Loaded } from '../ui';
 import { Canvas } from './Canvas';
 import { House } from './house';

@@ -1,9 +1,10 @@
 // Keeps a House current.
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { feed } from '../../../../web/static/event/feed.js';
-import { call, usher } from '../api/client';
+import { call } from '../api/client';
 import { useLoad, type Load } from '../api/load';
 import type { Api } from '../api/types';
+import { usher } from '../api/usher';
 import { House } from './house';
 import { useChart } from './seats';
 

@@ -20,7 +20,7 @@ const ROUND_FROM = 2.6;
 const NUMBER_FROM = 8;
 
 /** Returns what the renderer needs to know of a sale. Staff have no price filter, and the console has texts of its own. */
-function saleOf({ chart, seats, heat }: House): Sale {
+export function saleOf({ chart, seats, heat }: House): Sale {
   const range = { outside: new Uint8Array(chart.n), left: (section: number) => seats.left(section), excludes: () => false, hasArea: () => true };
   const texts: Record<string, (values: { what: string }) => string> = {
     'map.stage': () => t('Stage'),

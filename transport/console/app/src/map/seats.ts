@@ -1,8 +1,8 @@
 // An event's chart, and the names of its seats for people.
 import { readChart, type Chart } from '../../../../web/static/event/chart.js';
-import { usher } from '../api/client';
 import { useLoad, type Load } from '../api/load';
 import type { Api } from '../api/types';
+import { usher } from '../api/usher';
 import { t } from '../text/t';
 
 export type { Chart };

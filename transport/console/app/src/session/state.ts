@@ -1,8 +1,9 @@
 // Who is signed in, and how that changes. Gate shows the result.
 import { batch, signal } from '@preact/signals';
-import { call, usher, UsherError } from '../api/client';
+import { call, UsherError } from '../api/client';
 import { credentials } from '../api/credentials';
 import type { Api } from '../api/types';
+import { usher } from '../api/usher';
 import { caller } from './caller';
 import { storageKey, store, stored } from './stored';
 

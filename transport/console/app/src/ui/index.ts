@@ -1,10 +1,12 @@
 // The controls that all screens share. theme.css has their colours, and classes for layout.
-export { ActionButton, Button, LinkButton } from './Button';
+export { ActionButton } from './ActionButton';
+export { Button } from './Button';
 export { Confirm, Dialog } from './Dialog';
 export { Badge, Card, Empty, Facts, Meter, Notice, Stat } from './display';
 export { AmountField, CheckField, Field, FileField, NumberField, SearchField, SelectField, TextField } from './fields';
 export { Form } from './Form';
 export { useId } from './id';
+export { LinkButton } from './LinkButton';
 export { Loaded, Loading } from './Loaded';
 export { Page, Tabs, useTitle } from './Page';
 export { Plot } from './Plot';
