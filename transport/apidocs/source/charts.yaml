@@ -56,7 +56,7 @@ paths:
         schema: {type: string, enum: [usher, csv, tsv, xlsx, ods, pretix, seatsio]}
       - name: dry_run
         in: query
-        description: Validates the chart without storing it. This works on any node, even without a quorum.
+        description: Validates the chart without storing it. Without `event_id`, this works on any node, even without a quorum.
         schema: {type: boolean, default: false}
       - name: drawings
         in: query
@@ -68,6 +68,16 @@ paths:
       - {$ref: '#/components/parameters/Sheet'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {name: with_chart, in: query, description: 'Adds the imported chart to the response, so that a page can draw the result of a dry run.', schema: {type: boolean, default: false}}
+      - name: if_sha256
+        in: query
+        description: |
+          Stores the chart only if this is the `sha256` of the current version or, with `none`, if the id has no chart. Otherwise the
+          response is 409 `chart_replaced`, unless the same chart is already the current version. A dry run does not compare it.
+        schema: {type: string, pattern: '^([0-9a-f]{64}|none)$'}
+      - name: event_id
+        in: query
+        description: 'With `dry_run`: adds to `moves` what [moving](#move-an-event-to-another-chart) this event to the uploaded chart would do now. Repeat it for up to 20 events.'
+        schema: {type: array, maxItems: 20, items: {type: string}}
       requestBody:
         required: true
         description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected.'
@@ -132,7 +142,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ChartReport'}
-      x-errors: [bad_chart, quota_exceeded]
+      x-errors: [bad_chart, chart_replaced, quota_exceeded]
     get:
       operationId: chart
       tags: [Charts]
@@ -191,15 +201,40 @@ paths:
       x-right: make
       summary: Delete a chart
       description: |
-        Deletes all versions of a chart, which frees its id and its share of the [quota](/docs/operations/organizers#quotas). This fails
-        while one of the caller's events is on the chart. Events of other venues keep their version, which then counts for them.
+        Deletes all versions of a chart and its [draft](/docs/api/drafts), which frees its id and its share of the
+        [quota](/docs/operations/organizers#quotas). This fails while one of the caller's events is on the chart. Events of other venues
+        keep their version, which then counts for them.
       parameters:
       - {name: chart_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: hall}
-      - {name: old_versions, in: query, description: 'Keep the chart, and delete only the earlier versions that none of the caller''s events is on.', schema: {type: boolean, default: false}}
+      - {name: old_versions, in: query, description: 'Keep the chart and its draft, and delete only the earlier versions that none of the caller''s events is on.', schema: {type: boolean, default: false}}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: 'The chart, or its unused versions, are deleted'}
       x-errors: [unknown_chart, chart_in_use]
+  /v1/charts/{chart_id}/versions:
+    get:
+      operationId: chartVersions
+      tags: [Charts]
+      x-right: read
+      summary: List a chart's versions
+      description: |
+        Returns the versions of a chart that the caller's venues own, newest first. A version that was stored again is listed once, at
+        its latest position. [Read a version](#read-a-chart) by its `sha256`.
+      parameters:
+      - {name: chart_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
+      - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: A page of versions.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChartVersionPage'}
+              example:
+                items:
+                - {sha256: cf6efdc5be19ac1932c0059ec954197386ecf8da9467b0c10a5b53fae34e9587, name: '', seats: 39616, standing: 0, current: true, stored_at: '2026-12-24T09:21:29.004Z', events: 1}
+      x-errors: [unknown_chart]
   /v1/events/{event_id}/chart:
     post:
       operationId: moveToChart
@@ -272,6 +307,59 @@ components:
         areas: {type: integer, format: int64}
         sha256: {type: string, description: 'Of the current version. An event whose `chart_sha256` differs is on an earlier one.'}
         events: {type: integer, format: int64, description: 'How many of the caller''s events are on any version. They prevent its [deletion](#delete-a-chart).'}
+    ChartVersionPage:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ChartVersion'}}
+        next: {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
+    ChartVersion:
+      type: object
+      required: [sha256, name, seats, standing, current, events]
+      properties:
+        sha256: {type: string}
+        name: {type: string, description: Empty if the chart has none.}
+        seats: {type: integer, format: int64}
+        standing: {type: integer, format: int64, description: Places in areas.}
+        current: {type: boolean, description: New events get this version.}
+        stored_at: {type: string, format: date-time, description: 'Absent if it was stored before [cluster version](/docs/operations/upgrade) 15.'}
+        events: {type: integer, format: int64, description: 'How many of the caller''s events are on this version.'}
+    EventMovePreview:
+      type: object
+      description: 'What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked.'
+      required: [event_id, possible, added_seats, removed_seats, conflicts, areas, relabeled, warnings]
+      properties:
+        event_id: {type: string}
+        possible: {type: boolean, description: 'If false, `problem` says why.'}
+        added_seats: {type: integer, format: int64}
+        removed_seats: {type: integer, format: int64}
+        conflicts:
+          type: array
+          description: 'Seats that the chart lacks, and that are held, booked or listed for resale.'
+          items:
+            type: object
+            required: [seat_id, status]
+            properties:
+              seat_id: {type: string}
+              status: {type: string, enum: [available, held, booked, blocked]}
+        areas:
+          type: array
+          description: 'Areas that the chart lacks, or that are too small for the places that are held and booked.'
+          items:
+            type: object
+            required: [area_id, left]
+            properties:
+              area_id: {type: string}
+              left: {type: integer, format: int64, description: 'How many places are free now.'}
+        relabeled: {type: array, items: {type: string}, description: 'The ids of held and booked seats whose section, row or number would change. Tickets that are already printed show the old ones.'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Those of the move, such as a category without a price.'}
+        problem:
+          type: object
+          description: 'The [error](/docs/api/errors) that the move would get. With `conflicts` or `areas`, its code is `seats_unavailable`.'
+          required: [code, detail]
+          properties:
+            code: {type: string}
+            detail: {type: string}
     ChartMovePreview:
       type: object
       description: 'What a move to another chart would do. A renamed seat is neither added nor removed.'
@@ -281,12 +369,14 @@ components:
         standing: {type: integer, format: int64, description: Places in its areas.}
         added_seats: {type: integer, format: int64}
         removed_seats: {type: integer, format: int64}
+        relabeled: {type: array, items: {type: string}, description: 'The present ids of held and booked seats whose section, row or number would change. Absent if there are none.'}
     ChartMove:
       type: object
       required: [chart_id]
       additionalProperties: false
       properties:
-        chart_id: {type: string, description: 'The new chart. The currently stored version is used.'}
+        chart_id: {type: string, description: 'The new chart.'}
+        chart_sha256: {type: string, pattern: '^[0-9a-f]{64}$', description: 'One of its [versions](#list-a-charts-versions). Defaults to the current one.'}
         renamed:
           type: object
           description: 'Maps old seat and area ids to new ones.'
@@ -521,6 +611,7 @@ components:
         contents: {$ref: '#/components/schemas/ChartContents'}
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}
         chart: {$ref: '#/components/schemas/Chart', description: 'With `with_chart`: the chart in Usher''s format, with its layout.'}
+        moves: {type: array, items: {$ref: '#/components/schemas/EventMovePreview'}, description: 'One for each `event_id`, in their order.'}
     ChartContents:
       type: object
       description: Its lists are in chart order, with at most 5,000 entries each.

@@ -216,6 +216,24 @@ chart_in_use:
   group: Events and charts
   cause: 'One of your events is on a version of this chart.'
   do: 'Delete the event, or move it to another chart. To delete only the unused versions, add `old_versions=true`.'
+chart_replaced:
+  status: 409
+  title: The chart has another version
+  group: Events and charts
+  cause: 'The current version is not the one in `if_sha256`: the chart was stored or deleted after you read it. Nothing was stored.'
+  do: '[Read the chart](/docs/api/charts#read-a-chart) again, and check that your change still applies.'
+unknown_draft:
+  status: 404
+  title: No such draft
+  group: Events and charts
+  cause: 'This chart id has no draft.'
+  do: 'Begin from [the stored chart](/docs/api/charts#read-a-chart), if there is one.'
+draft_changed:
+  status: 409
+  title: The draft has changed
+  group: Events and charts
+  cause: 'The draft is not at `if_revision`: another editor has saved or deleted it. Nothing was changed.'
+  do: '[Read the draft](/docs/api/drafts#read-a-draft), and let the user choose which one to keep.'
 quota_exceeded:
   status: 409
   title: A quota of the venue would be exceeded

@@ -125,6 +125,8 @@ paths:
       - {name: own, in: query, description: 'Only events that the caller has a key for. Without it, a key for some venues gets the public events of all others too.', schema: {type: boolean, default: false}}
       - {name: unpublished, in: query, description: Only unpublished events., schema: {type: boolean, default: false}}
       - {name: descending, in: query, description: The latest event first., schema: {type: boolean, default: false}}
+      - {name: chart_id, in: query, description: Only events on any version of this chart., schema: {type: string}}
+      - {name: chart_sha256, in: query, description: Only events on this version of a chart., schema: {type: string, pattern: '^[0-9a-f]{64}$'}}
       responses:
         '200':
           description: A page of events.

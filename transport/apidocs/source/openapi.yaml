@@ -69,7 +69,7 @@ info:
     |---|---|
     | hold, extend, release, book, cancel, block | is remembered for 24 hours |
     | create an event | returns the same event indefinitely, or 409 [`event_deleted`](/docs/api/errors#event_deleted) for 24 hours after its deletion. A different key, or none, gets 409 [`event_exists`](/docs/api/errors#event_exists) |
-    | delete an event or a chart | is remembered for 24 hours, so a retry does not delete a new one with the same id |
+    | delete an event, a chart or a draft | is remembered for 24 hours, so a retry does not delete a new one with the same id |
     | store a chart, waiting room requests | is accepted but not needed |
 
     A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
@@ -166,7 +166,7 @@ tags:
 servers:
 - {url: 'http://127.0.0.1:8080', description: A node on this machine}
 
-x-pages: [charts, events, reservations, bookings, counter, door, reports, waiting-list, waiting-room, feed, integrations, batch, keys, sessions, venues, erasures, admin, operations]
+x-pages: [charts, drafts, events, reservations, bookings, counter, door, reports, waiting-list, waiting-room, feed, integrations, batch, keys, sessions, venues, erasures, admin, operations]
 
 paths:
   /v1/live:
