@@ -1,0 +1,48 @@
+/** Disjoint sets. Every item begins in a group of its own. */
+export class Groups<T> {
+  readonly #parents = new Map<T, T>();
+
+  /** Returns the item that stands for an item's group. */
+  of(item: T): T {
+    let root = item;
+    while (this.#parents.has(root)) root = this.#parents.get(root)!;
+    if (root !== item) this.#parents.set(item, root);
+    return root;
+  }
+
+  /** Reports whether the two were in different groups. */
+  unite(a: T, b: T): boolean {
+    const [first, second] = [this.of(a), this.of(b)];
+    if (first !== second) this.#parents.set(second, first);
+    return first !== second;
+  }
+}
+
+/** `Map.groupBy`, which Node 20 lacks. */
+export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (groups.has(key)) groups.get(key)!.push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
+}
+
+/** Sorts items by a measure, and begins a new group wherever it rises by more than `gap`. */
+export function cluster<T>(items: readonly T[], measure: (item: T) => number, gap: number): T[][] {
+  const sorted = items.map((item) => ({ item, at: measure(item) })).sort((a, b) => a.at - b.at);
+  const groups: T[][] = [];
+  sorted.forEach(({ item, at }, i) => (i > 0 && at - sorted[i - 1].at <= gap ? groups.at(-1)!.push(item) : groups.push([item])));
+  return groups;
+}
+
+/** Returns the first item with the lowest measure. There must be one. */
+export function least<T>(items: readonly T[], measure: (item: T) => number): T {
+  let [best, lowest] = [items[0], Infinity];
+  for (const item of items) {
+    const value = measure(item);
+    if (value < lowest) [best, lowest] = [item, value];
+  }
+  return best;
+}
