@@ -1,8 +1,10 @@
 // Converts between designs and charts in Usher's format. For a stored chart, toChart(fromChart(chart)) is that chart.
-import { readChart } from '../../../../../web/static/event/chart.js';
+import { unitOf } from '../../../../../web/static/event/units.js';
 import type { Api } from '../../api/types';
-import type { Design, Drawing, Key, Point, Row, Section } from './design';
+import { seatsOf, type Area, type Design, type Drawing, type Key, type Point, type Row, type Section } from './design';
 import { newKey } from './ids';
+import { memo } from './memo';
+import { doublesOf, partsOf } from './names';
 
 export type Chart = Required<Pick<Api['Chart'], 'name' | 'categories' | 'sections' | 'areas'>> & Api['Chart'];
 type ChartRow = Api['ChartSection']['rows'][number];
@@ -12,11 +14,15 @@ const LENGTHS = ['x', 'y', 'width', 'height', 'corner_radius', 'stroke_width', '
 
 /** The smallest length that a chart can have. */
 const STEP = 0.01;
+/** How far rounding may move anything, in the map's units. That much happens in a chart in metres, with seats 40 cm apart. */
+const ROUNDING = 0.125;
 
 /** Rounds as the server does: to two decimals, and without −0. */
 const round = (value: number) => (Math.sign(value) * Math.round(Math.abs(value) * 100)) / 100 + 0;
 
-const scaled = <T extends Partial<Point>>(part: T, scale: Scale) => ({ ...part, x: scale(part.x ?? 0), y: scale(part.y ?? 0) });
+const dividedBy = (unit: number): Scale => (length) => round(length / unit);
+
+const scaled = ({ x = 0, y = 0 }: Partial<Point>, scale: Scale): Point => ({ x: scale(x), y: scale(y) });
 
 /** Leaves out the fields that the canonical form omits. */
 const present = <T extends object>(fields: T) => Object.fromEntries(Object.entries(fields).filter(([, value]) => value)) as Partial<T>;
@@ -26,25 +32,42 @@ function scaledDrawing<T extends Omit<Drawing, 'key' | 'floor'>>(drawing: T, sca
   return { ...drawing, ...Object.fromEntries(lengths), ...(drawing.points && { points: drawing.points.map((point) => scaled(point, scale)) }) };
 }
 
+/** Returns the factor by which the buyers' map multiplies a chart's coordinates. */
+export function mapUnit({ sections = [] }: Api['Chart']): number {
+  const rows = sections.flatMap((section) => section.rows);
+  const n = rows.reduce((sum, { seats }) => sum + seats.length, 0);
+  const [x, y, row] = [new Float32Array(n), new Float32Array(n), new Int32Array(n)];
+  let i = 0;
+  rows.forEach(({ seats }, r) => {
+    for (const seat of seats) {
+      x[i] = seat.x ?? 0;
+      y[i] = seat.y ?? 0;
+      row[i++] = r;
+    }
+  });
+  return unitOf({ n, x, y, row });
+}
+
 /** Opens a chart whose seats and areas have coordinates, as all do that the server returns. */
 export function fromChart(chart: Api['Chart']): Design {
-  const { unit } = readChart(chart);
+  const unit = mapUnit(chart);
   const scale: Scale = (length) => length * unit;
   const sections = (chart.sections ?? []).map(({ x, y, rows, floor = '', ...section }): Section => ({
     ...section,
     key: newKey(),
     floor,
     ...(x !== undefined && { anchor: scaled({ x, y }, scale) }),
-    rows: rows.map((row) => ({ ...row, key: newKey(), seats: row.seats.map((seat) => scaled(seat, scale)) })),
+    rows: rows.map((row) => ({ ...row, key: newKey(), seats: row.seats.map((seat) => ({ ...seat, ...scaled(seat, scale) })) })),
   }));
-  const areas = (chart.areas ?? []).map((area) => ({ floor: '', ...scaled(area, scale) }));
-  const byName = new Map(sections.map((section) => [section.name, section]));
-  const drawings = (chart.drawings ?? []).map(({ section = '', row = '', area_id, floor = '', ...drawing }): Drawing => {
+  const areas = (chart.areas ?? []).map((area): Area => ({ floor: '', ...area, ...scaled(area, scale) }));
+  const [byName, byId] = [new Map(sections.map((section) => [section.name, section])), new Map(areas.map((area) => [area.area_id, area]))];
+  const drawings = (chart.drawings ?? []).map(({ section = '', row = '', area_id = '', floor = '', ...drawing }): Drawing => {
     const within = byName.get(section);
-    const owner = drawing.role === 'table' ? within?.rows.find(({ name }) => name === row)?.key : (area_id ?? within?.key);
-    return { ...scaledDrawing(drawing, scale), key: newKey(), floor: within?.floor ?? areas.find((area) => area.area_id === area_id)?.floor ?? floor, ...present({ owner }) };
+    const owner = drawing.role === 'table' ? within && partsOf(within).get(row)?.[0].key : area_id || within?.key;
+    return { ...scaledDrawing(drawing, scale), key: newKey(), floor: (within ?? byId.get(area_id))?.floor ?? floor, ...present({ owner }) };
   });
   const floors = [...new Set([...sections, ...areas].map(({ floor }) => floor))];
+  const storedDoubles = sections.flatMap(doublesOf).flatMap(({ seats }) => seats.map(({ seat_id }) => seat_id));
   return {
     name: chart.name ?? '',
     unit,
@@ -55,74 +78,109 @@ export function fromChart(chart: Api['Chart']): Design {
     drawings,
     focalPoints: (chart.focal_points ?? []).map((point) => scaled(point, scale)),
     tracings: [],
+    ...(storedDoubles.length > 0 && { storedDoubles }),
   };
 }
 
+/**
+ * Returns the map's units in one unit of the published coordinates. It is the design's own unit for as long as two decimals of that can
+ * express every position, and otherwise 1.
+ */
+export function publishedUnit({ unit, sections, areas, drawings }: Design): number {
+  if ((unit * STEP) / 2 <= ROUNDING) return unit;
+  const others = [...areas, ...drawings.flatMap<Partial<Point>>((drawing) => drawing.points ?? [drawing])];
+  return sections.every((section) => seatsFit(section, unit)) && others.every((point) => fits(point, unit)) ? unit : 1;
+}
+
+const fits = ({ x = 0, y = 0 }: Partial<Point>, unit: number) => [x, y].every((length) => Math.abs(round(length / unit) * unit - length) <= ROUNDING);
+
+const seatsFit = memo((section: Section, unit: number) => seatsOf(section).every((seat) => fits(seat, unit)));
+
 /** Returns the chart to publish. It shares objects with earlier results, so it must not be changed. */
 export function toChart(design: Design): Chart {
-  const scale: Scale = (length) => round(length / design.unit);
-  const owners = ownersOf(design);
-  const floors = new Set(['', ...[...design.sections, ...design.areas].map(({ floor }) => floor)]);
-  const drawings = design.drawings.filter(({ floor }) => floors.has(floor)).map((drawing) => chartDrawing(drawing, owners, scale));
+  const unit = publishedUnit(design);
+  const scale = dividedBy(unit);
+  const drawings = [...publishedDrawings(design, unit).values()];
+  const seated = new Set(design.sections.map(({ floor }) => floor));
+  const areas = inOrderOfFloors(design.areas, design.floors.filter((floor) => !seated.has(floor)));
   return {
     name: design.name,
     categories: design.categories.map(({ name, display_name, color = '' }) => ({ name, ...present({ display_name }), color })),
-    sections: inOrderOfFloors(design.sections, design.floors).map((section) => cachedSection(section, design.unit, scale)),
-    areas: inOrderOfFloors(design.areas, design.sections.length > 0 ? [] : design.floors).map(({ floor, ...area }) => ({ ...scaled(area, scale), ...present({ floor }) })),
+    sections: inOrderOfFloors(design.sections, design.floors).map((section) => publishedSection(section, unit)),
+    areas: areas.map(({ area_id, name, capacity, category, floor, x, y }) => ({ area_id, name, capacity, category, ...present({ floor }), ...scaled({ x, y }, scale) })),
     ...(design.focalPoints.length > 0 && { focal_points: design.focalPoints.map((point) => scaled(point, scale)) }),
     ...(drawings.length > 0 && { drawings }),
   };
 }
 
-/** A chart's floors are in the order in which they first appear. Its parts are sorted only if that differs from the wanted order. */
+/**
+ * A chart's floors are in the order in which its sections, and then its areas, first name them. Parts are sorted only if that differs from
+ * the wanted order of `floors`.
+ */
 function inOrderOfFloors<T extends { floor: string }>(parts: readonly T[], floors: readonly string[]): readonly T[] {
-  const appearing = [...new Set(parts.map(({ floor }) => floors.indexOf(floor)))];
+  const appearing = [...new Set(parts.map(({ floor }) => floors.indexOf(floor)))].filter((at) => at >= 0);
   return appearing.every((at, i) => i === 0 || appearing[i - 1] < at) ? parts : parts.toSorted((a, b) => floors.indexOf(a.floor) - floors.indexOf(b.floor));
 }
 
-const converted = new WeakMap<Section, { unit: number; section: Api['ChartSection'] }>();
+const byUnit = memo((_: Section) => new Map<number, Api['ChartSection']>());
 
-function cachedSection(section: Section, unit: number, scale: Scale): Api['ChartSection'] {
-  if (converted.get(section)?.unit !== unit) converted.set(section, { unit, section: chartSection(section, scale) });
-  return converted.get(section)!.section;
+/** Returns a section as `toChart` has it. */
+export function publishedSection(section: Section, unit: number): Api['ChartSection'] {
+  const known = byUnit(section);
+  if (!known.has(unit)) known.set(unit, chartSection(section, dividedBy(unit)));
+  return known.get(unit)!;
 }
 
-function chartSection({ name, display_name, unnamed, floor, view, anchor, rows }: Section, scale: Scale): Api['ChartSection'] {
-  const byName = new Map<string, ChartRow>();
-  for (const row of rows) {
-    const [part, known] = [chartRow(row, scale), byName.get(row.name)];
-    byName.set(row.name, known ? { ...part, ...known, seats: [...known.seats, ...part.seats] } : part);
-  }
-  return { name, ...present({ display_name, unnamed, floor, view }), ...(anchor && scaled(anchor, scale)), rows: [...byName.values()] };
+function chartSection(section: Section, scale: Scale): Api['ChartSection'] {
+  const { name, display_name, unnamed, floor, view, anchor } = section;
+  return { name, ...present({ display_name, unnamed, floor, view }), ...(anchor && scaled(anchor, scale)), rows: [...partsOf(section).values()].map((parts) => chartRow(parts, scale)) };
 }
 
-function chartRow({ name, kind, whole, view, seats }: Row, scale: Scale): ChartRow {
-  const chartSeats = seats.map(({ seat_id, number, category, x, y, accessible, companion, restricted_view, view: own }) => {
-    const seat = { seat_id, number, category, x: scale(x), y: scale(y) };
-    return accessible || companion || restricted_view || own ? { ...seat, ...present({ accessible, companion, restricted_view, view: own }) } : seat;
-  });
-  return { name, ...present({ kind, whole, view }), seats: chartSeats };
+/** If the parts of a row have different views, each passes its view on to its seats. */
+function chartRow(parts: readonly Row[], scale: Scale): ChartRow {
+  const [{ name, kind, whole, view }] = parts;
+  const shared = parts.every((part) => part.view === view);
+  const seats = parts.flatMap((part) =>
+    part.seats.map(({ seat_id, number, category, x, y, accessible, companion, restricted_view, view: own }) => {
+      const [seat, seen] = [{ seat_id, number, category, x: scale(x), y: scale(y) }, shared ? own : own || part.view];
+      return accessible || companion || restricted_view || seen ? { ...seat, ...present({ accessible, companion, restricted_view, view: seen }) } : seat;
+    }),
+  );
+  return { name, ...present({ kind, whole, view: shared ? view : '' }), seats };
 }
 
-type Reference = Pick<Api['ChartDrawing'], 'section' | 'row' | 'area_id'>;
+type Reference = Pick<Api['ChartDrawing'], 'section' | 'row' | 'area_id' | 'floor'>;
 
 function ownersOf({ sections, areas }: Design): Map<Key | undefined, Reference> {
-  const owners = new Map<Key | undefined, Reference>(areas.map(({ area_id }) => [area_id, { area_id }]));
-  for (const section of sections) {
-    owners.set(section.key, { section: section.name });
-    for (const row of section.rows) owners.set(row.key, { section: section.name, ...present({ row: row.name }) });
+  const owners = new Map<Key | undefined, Reference>(areas.map(({ area_id, floor }) => [area_id, { area_id, floor }]));
+  for (const { key, name: section, floor, rows } of sections) {
+    owners.set(key, { section, floor });
+    for (const row of rows) owners.set(row.key, { section, row: row.name, floor });
   }
   return owners;
 }
 
-function chartDrawing({ key: _, owner, ...drawing }: Drawing, owners: Map<Key | undefined, Reference>, scale: Scale): Api['ChartDrawing'] {
-  const { kind, x, y, width, height, rotation = 0, opacity, points, ...rest } = scaledDrawing(drawing, scale);
+/** Returns the drawings as `toChart` has them. A chart has no floor without sections and areas, so those on such a floor are left out. */
+export function publishedDrawings(design: Design, unit: number): Map<Drawing, Api['ChartDrawing']> {
+  const published = new Map<Drawing, Api['ChartDrawing']>();
+  if (design.drawings.length === 0) return published;
+  const owners = ownersOf(design);
+  const floors = new Set<string | undefined>(['', ...[...design.sections, ...design.areas].map(({ floor }) => floor)]);
+  for (const drawing of design.drawings) {
+    const { section, row, area_id, floor } = owners.get(drawing.owner) ?? { floor: drawing.floor };
+    if (floors.has(floor)) published.set(drawing, chartDrawing(drawing, unit, floor, section, row, area_id));
+  }
+  return published;
+}
+
+const chartDrawing = memo(({ key: _, owner: __, ...drawing }: Drawing, unit: number, floor?: string, section?: string, row?: string, area_id?: string): Api['ChartDrawing'] => {
+  const { kind, x, y, width, height, rotation = 0, opacity, points, ...rest } = scaledDrawing(drawing, dividedBy(unit));
   return {
     kind,
-    ...present({ ...rest, rotation: round(rotation), opacity: opacity && round(opacity) }),
-    ...owners.get(owner),
+    ...present({ ...rest, floor, section, row, area_id, rotation: round(rotation) }),
+    ...(opacity !== undefined && { opacity: Math.max(STEP, round(opacity)) }),
     ...(x !== undefined && { x, y }),
     ...(width !== undefined && { width: Math.max(STEP, width), height: Math.max(STEP, height!) }),
     ...(points && { points: [...points] }),
   };
-}
+});

@@ -78,6 +78,8 @@ export interface Design {
   readonly focalPoints: readonly Point[];
   /** At most one for each floor. */
   readonly tracings: readonly Tracing[];
+  /** The seats that shared their label with another in the stored chart. The server accepts that, so it must not prevent publishing. */
+  readonly storedDoubles?: readonly Key[];
 }
 
 export function emptyDesign(name = ''): Design {
