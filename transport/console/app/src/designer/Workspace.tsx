@@ -4,6 +4,7 @@ import { t } from '../text/t';
 import { Button } from '../ui/Button';
 import { Canvas } from './canvas/Canvas';
 import { EditorContext, useEditor, type Editor } from './editor';
+import { ProblemMarks } from './problems/ProblemMarks';
 import { Sidebar } from './Sidebar';
 import { Toolbar } from './tools/Toolbar';
 import './workspace.css';
@@ -28,6 +29,7 @@ export function Workspace({ editor, heading, actions }: Props) {
         <Toolbar />
         <Canvas />
         <Sidebar />
+        <ProblemMarks />
       </div>
     </EditorContext.Provider>
   );

@@ -1,4 +1,66 @@
-// STUB: its owner replaces this file.
+import { ArrowRight, CircleCheck, OctagonX, TriangleAlert } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { plural, t } from '../../text/t';
+import { Button } from '../../ui/Button';
+import { Empty } from '../../ui/display';
+import { useId } from '../../ui/id';
+import { useEditor } from '../editor';
+import { whatIs, whereIs } from './describe';
+import { problemsOf, type DesignProblem } from './problem';
+import { panelFor, showProblem } from './remedy';
+import './problems.css';
+
+/** How many problems are listed at first, and how many more on request. */
+const PAGE = 50;
+
 export function Problems() {
-  return null;
+  const problems = problemsOf(useEditor()).value;
+  if (!problems) return <p class="muted">{t('Checking the chart…')}</p>;
+  if (problems.length === 0) return <Empty icon={CircleCheck} title={t('No problems')}>{t('The chart is ready to be published.')}</Empty>;
+  const [errors, warnings] = ['error', 'warning'].map((severity) => problems.filter((problem) => problem.severity === severity));
+  return (
+    <>
+      {errors.length > 0 && <Group title={plural('{n} error', '{n} errors', errors.length)} hint={t('Errors prevent publishing.')} problems={errors} />}
+      {warnings.length > 0 && <Group title={plural('{n} warning', '{n} warnings', warnings.length)} hint={t('You can publish the chart with warnings.')} problems={warnings} />}
+    </>
+  );
+}
+
+function Group({ title, hint, problems }: { title: string; hint: string; problems: readonly DesignProblem[] }) {
+  const [listed, setListed] = useState(PAGE);
+  const id = useId();
+  return (
+    <section class="designer-group" aria-labelledby={id}>
+      <h2 id={id}>{title}</h2>
+      <small class="muted">{hint}</small>
+      <ul class="designer-problems">
+        {problems.slice(0, listed).map((problem, i) => <Entry key={i} problem={problem} />)}
+      </ul>
+      {problems.length > listed && <Button onClick={() => setListed(listed + PAGE)}>{t('Show more')}</Button>}
+    </section>
+  );
+}
+
+/** Its text shows the problem and keeps the list open, so that one can go through them. What has no place on the map leads to its panel at once. */
+function Entry({ problem }: { problem: DesignProblem }) {
+  const editor = useEditor();
+  const id = useId();
+  const panel = panelFor(problem);
+  const Icon = problem.severity === 'error' ? OctagonX : TriangleAlert;
+
+  function fix({ currentTarget }: Event) {
+    (currentTarget as HTMLElement).closest<HTMLElement>('[role=tabpanel]')?.focus(); // the button is about to go
+    showProblem(editor, problem);
+    editor.panel.value = panel;
+  }
+  const label = { edit: t('Fix in Edit'), label: t('Fix in Label'), paint: t('Fix in Paint'), parts: t('Fix in Parts') }[panel];
+  return (
+    <li data-severity={problem.severity}>
+      <button type="button" id={id} class="designer-problem" onClick={problem.keys.length > 0 ? () => showProblem(editor, problem) : fix}>
+        <Icon size={18} aria-hidden />
+        <span><strong>{whereIs(problem)}</strong> {whatIs(problem)}</span>
+      </button>
+      <Button kind="quiet" icon={ArrowRight} aria-describedby={id} onClick={fix}>{label}</Button>
+    </li>
+  );
 }

@@ -1,15 +1,32 @@
-// STUB: its owner replaces this file, and keeps these exports.
+// The problems of an open design. They are looked for once for all who show them, and never while an edit is being drawn.
+import { effect, signal, type ReadonlySignal } from '@preact/signals';
 import type { Editor } from '../editor';
-import type { Key } from '../model/design';
+import { memo } from '../model/memo';
+import { findProblems } from './find';
+import type { DesignProblem } from './finding';
 
-export interface DesignProblem {
-  /** An error prevents publishing. */
-  severity: 'error' | 'warning';
-  /** What to select to show it. */
-  keys: readonly Key[];
-}
+export { describeProblem } from './describe';
+export type { DesignProblem };
 
-/** Returns the problems of an editor's design as of a moment ago, and renders the component again when they change. */
-export function useProblems(_editor: Editor): readonly DesignProblem[] {
-  return [];
-}
+/** How long a design must stay unchanged before it is checked, milliseconds. It is longer than the interval at which a held key repeats. */
+const QUIET = 120;
+
+const NONE: readonly DesignProblem[] = [];
+
+/** Follows an editor's design for as long as anything follows the result. It is undefined until the first check. */
+export const problemsOf = memo((editor: Editor): ReadonlySignal<readonly DesignProblem[] | undefined> => {
+  let stop: () => void;
+  const check = () => {
+    const design = editor.design.value;
+    const timer = setTimeout(() => (problems.value = findProblems(design)), QUIET);
+    return () => clearTimeout(timer);
+  };
+  const problems = signal<readonly DesignProblem[] | undefined>(undefined, { watched: () => void (stop = effect(check)), unwatched: () => stop() });
+  return problems;
+});
+
+/**
+ * Returns the problems of an editor's design as of a moment ago, and renders the component again when they change. To decide whether a
+ * design can be published, call `findProblems`.
+ */
+export const useProblems = (editor: Editor): readonly DesignProblem[] => problemsOf(editor).value ?? NONE;

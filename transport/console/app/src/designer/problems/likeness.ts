@@ -1,0 +1,28 @@
+/** Texts with the same result look alike: they differ at most in case, white space, or punctuation at the end. The server has the same rule. */
+function look(text: string): string {
+  if (/^[\da-z]*$/.test(text)) return text;
+  return text.normalize('NFKC').replace(/[ .,;:]+$/, '').trim().replace(/\s+/g, ' ').toLowerCase();
+}
+
+interface Lookalike<T> {
+  item: T;
+  /** The earlier name. */
+  other: string;
+  /** An earlier item has exactly this name. */
+  same: boolean;
+}
+
+/** Returns each item whose name looks like that of an earlier one. Empty names look like none. */
+export function lookalikes<T>(items: Iterable<T>, nameOf: (item: T) => string): Lookalike<T>[] {
+  const [names, looks] = [new Set<string>(), new Map<string, string>()];
+  const found: Lookalike<T>[] = [];
+  for (const item of items) {
+    const name = nameOf(item);
+    if (name === '') continue;
+    const [same, seen] = [names.has(name), look(name)];
+    if (looks.has(seen)) found.push({ item, other: same ? name : looks.get(seen)!, same });
+    else looks.set(seen, name);
+    names.add(name);
+  }
+  return found;
+}

@@ -1,0 +1,109 @@
+// Checks of where seats stand, with the sizes that buyers see.
+import { boxAt, grown, overlaps } from '../../../../../web/static/event/box.js';
+import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
+import { Grid } from '../../../../../web/static/map/layout/grid.js';
+import { contains } from '../../../../../web/static/map/layout/polygon.js';
+import { blockOfArea, boxOfDrawing, outlineOf } from '../geometry/bounds';
+import { boxAround, distance, type Box } from '../geometry/plane';
+import type { Design, Drawing, Point, Seat, Section } from '../model/design';
+import { groupBy } from '../model/group';
+import { memo } from '../model/memo';
+import { ofSeats, warning, type DesignProblem } from './finding';
+import { allSeats } from './seats';
+
+/** Seats that are closer than this overlap visibly, in the buyers' units. The map itself lets neighbours come as close as 0.77 × SEAT_PITCH. */
+const OVERLAP = 0.75 * SEAT_PITCH;
+/** How far a companion may sit from a wheelchair place, in the buyers' units: one other seat may be between them. */
+const BESIDE = 2.1 * SEAT_PITCH;
+
+/** Finds seats by their position. */
+class Places {
+  readonly box: Box;
+  readonly seats: readonly Seat[];
+  readonly #grid: Grid;
+
+  constructor(seats: readonly Seat[]) {
+    this.seats = seats.filter(({ x, y }) => Number.isFinite(x - y));
+    this.box = boxAround(this.seats);
+    const [x, y] = [Float32Array.from(this.seats, (seat) => seat.x), Float32Array.from(this.seats, (seat) => seat.y)];
+    const cell = Math.max(2 * SEAT_PITCH, (this.box.right - this.box.left) / 100, (this.box.bottom - this.box.top) / 100);
+    this.#grid = new Grid(x, y, this.seats.length > 0 ? this.box : boxAt(0, 0), [...this.seats.keys()], cell);
+  }
+
+  /** Reports whether one of the first `count` seats is within reach of a point. */
+  hasNear(point: Point, reach: number, count = Infinity): boolean {
+    const around = boxAt(point.x, point.y, reach);
+    let found = false;
+    if (!overlaps(around, this.box)) return false;
+    this.#grid.runs(around, (items: Int32Array, from: number, to: number) => {
+      for (let k = from; k < to && !found; k++) found = items[k] < count && distance(point, this.seats[items[k]]) < reach;
+    });
+    return found;
+  }
+}
+
+const placesOf = memo((section: Section) => new Places(allSeats(section)));
+
+/** Of two seats that overlap it reports the later one, so that moving or deleting the reported seats solves the problem. */
+const overlapProblems = memo((section: Section, reach: number, ...earlier: Section[]): DesignProblem[] => {
+  const { seats } = placesOf(section);
+  return [section, ...earlier].flatMap((other) => {
+    const below = placesOf(other);
+    const above = seats.filter((seat, i) => below.hasNear(seat, reach, other === section ? i : Infinity));
+    return ofSeats(section, above, (subject) => warning('overlap', subject, other === section ? {} : { other: other.name }));
+  });
+});
+
+/** Beside a wheelchair place is also the next seat of its row, however wide the place is. */
+const companionProblems = memo((section: Section, reach: number): DesignProblem[] => {
+  const alone = section.rows.flatMap(({ seats }) => seats.filter(({ companion }, i) => companion && !seats[i - 1]?.accessible && !seats[i + 1]?.accessible));
+  if (alone.length === 0) return [];
+  const wheelchairs = new Places(allSeats(section).filter(({ accessible }) => accessible));
+  return ofSeats(section, alone.filter((seat) => !wheelchairs.hasNear(seat, reach)), (seats) => warning('lone-companion', seats));
+});
+
+/** Where no seat belongs. */
+interface Ground {
+  kind: 'on-stage' | 'in-area';
+  name: string;
+  floor: string;
+  box: Box;
+  covers(point: Point): boolean;
+}
+
+const shapeOf = memo((drawing: Drawing) => {
+  const outline = outlineOf(drawing);
+  return { floor: drawing.floor, box: boxOfDrawing(drawing), covers: ({ x, y }: Point) => contains(outline, x, y) };
+});
+
+function groundsOf(design: Design): Ground[] {
+  const names = new Map(design.areas.map(({ area_id, name }) => [area_id, name]));
+  const shapes = design.drawings.filter(({ role, points }) => (role === 'stage' || role === 'area') && points?.length !== 0);
+  return [
+    ...shapes.map((drawing): Ground => ({ kind: drawing.role === 'stage' ? 'on-stage' : 'in-area', name: names.get(drawing.owner ?? '') ?? '', ...shapeOf(drawing) })),
+    ...design.areas.flatMap((area): Ground[] => {
+      const box = blockOfArea(design, area);
+      return box ? [{ kind: 'in-area', name: area.name, floor: area.floor, box, covers: ({ x, y }) => overlaps(box, boxAt(x, y)) }] : [];
+    }),
+  ];
+}
+
+function groundProblems(section: Section, grounds: readonly Ground[]): DesignProblem[] {
+  const { seats, box } = placesOf(section);
+  return grounds
+    .filter((ground) => [section.floor, ''].includes(ground.floor) && overlaps(ground.box, box))
+    .flatMap(({ kind, name, covers }) => ofSeats(section, seats.filter(covers), (subject) => warning(kind, subject, { other: name })));
+}
+
+/** @param scale  the design's units in one of the buyers' units. Their map enlarges or shrinks a chart until its seats have the usual distance. */
+export function placeProblems(design: Design, scale: number): DesignProblem[] {
+  const grounds = groundsOf(design);
+  return [...groupBy(design.sections, ({ floor }) => floor).values()].flatMap((sections) => {
+    const boxes = sections.map((section) => placesOf(section).box);
+    return sections.flatMap((section, i) => {
+      const around = grown(boxes[i], OVERLAP * scale);
+      const earlier = sections.filter((_, j) => j < i && overlaps(around, boxes[j]));
+      return [...overlapProblems(section, OVERLAP * scale, ...earlier), ...groundProblems(section, grounds), ...companionProblems(section, BESIDE * scale)];
+    });
+  });
+}
