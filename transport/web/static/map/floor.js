@@ -23,7 +23,12 @@ const BADGE_REACH = 24;
  * @property {boolean} cancelled  the event is, so that nothing has a price or a colour
  *
  * @typedef {import('../event/chart.js').Box} Box
- * @typedef {{theme: import('./theme.js').Theme, categories: number[]}} Look  the colours
+ *
+ * @typedef {object} Look
+ * @property {import('./theme.js').Theme} theme
+ * @property {number[]} categories  their colours
+ * @property {(g: OffscreenCanvasRenderingContext2D, view: import('./viewport.js').Viewport) => void} [backdrop]  paints under all else, such as a designer's grid
+ * @property {boolean} [seeThrough]  the backdrop stays visible between the seats of a section that has an outline
  */
 
 /** The picture of one floor: the ground, the seats on it, and the labels on top. A chart without floors has one. */
@@ -52,6 +57,7 @@ export class Floor {
     g.resetTransform();
     g.fillStyle = css(look.theme.ground);
     g.fillRect(0, 0, g.canvas.width, g.canvas.height);
+    look.backdrop?.(g, view);
     this.ground.draw(g, view, dpr, overview, look);
     if (!overview) this.seats.draw(g, view, dpr, look);
     else if (!this.sale.heat.on) this.seats.drawTaken(g, view, dpr, look);

@@ -31,7 +31,7 @@ export function gestures(element, on) {
 }
 
 /** Returns where an event is on the element, in the element's own pixels: a page may have scaled it. */
-function local(element, event) {
+export function local(element, event) {
   const box = element.getBoundingClientRect();
   const scale = box.width / element.offsetWidth;
   return { x: (event.clientX - box.left) / scale, y: (event.clientY - box.top) / scale };
@@ -99,12 +99,13 @@ function pointers(element, on) {
   element.addEventListener('pointerleave', (event) => event.pointerType === 'touch' || on.leave()); // a finger leaves after every tap
 }
 
-function spread(down) {
+/** Returns the middle of two pointers, and their distance. */
+export function spread(down) {
   const [a, b] = [...down.values()];
   return { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2, d: Math.hypot(a.x - b.x, a.y - b.y) };
 }
 
-function wheel(element, on) {
+export function wheel(element, on) {
   element.addEventListener(
     'wheel',
     (event) => {

@@ -58,8 +58,9 @@ export class Ground {
     }
   }
 
-  #plate(s, { theme, categories }) {
+  #plate(s, { theme, categories, seeThrough = false }) {
     const colour = categories[this.sale.chart.sections[s].category];
+    if (seeThrough) return { stroke: colour };
     return { fill: mix(theme.ground, 0xffffff, isDark(theme) ? 0.05 : 0.8), stroke: mix(theme.ground, colour, 0.35) };
   }
 

@@ -20,7 +20,7 @@ interface Props {
 export function Workspace({ editor, heading, actions }: Props) {
   return (
     <EditorContext.Provider value={editor}>
-      <div class="designer">
+      <div class="designer" tabIndex={-1}>
         <div class="designer-bar">
           {heading}
           <History />

@@ -15,6 +15,8 @@ export interface Pointer extends Point {
 export interface Tool {
   /** Tells tools apart, for the buttons that show which is in use. */
   readonly name: string;
+  /** It has no use for snapping, as a brush has not, and gets no guide lines. */
+  readonly unsnapped?: boolean;
   /** What to do next, for the status line. */
   hint(): string;
   down?(at: Pointer): void;
@@ -25,6 +27,6 @@ export interface Tool {
   cancel?(): boolean;
   /** Returns whether it has used the key. */
   key?(event: KeyboardEvent): boolean;
-  /** The canvas calls it again after each of the calls above. */
+  /** The canvas calls it again after each of the calls above, and when a signal changes that it has read. */
   paint?: Overlay;
 }

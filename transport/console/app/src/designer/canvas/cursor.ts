@@ -1,0 +1,57 @@
+import type { Point } from '../model/design';
+import type { Board, Input } from './board';
+import { heldKeys } from './gestures';
+import { inside } from './parts';
+import { gridStep } from './snap';
+
+/** So many lines of the grid make a far step. */
+const FAR = 5;
+
+/** The keyboard's pointer, for tools. It starts where the mouse is, or else in the middle. */
+export class Cursor {
+  /** Space has pressed its button. */
+  #dragging = false;
+
+  constructor(readonly board: Board) {}
+
+  #here(event: KeyboardEvent): Input {
+    const { pointing: { last }, view, surface } = this.board;
+    const held = { ...heldKeys(event), by: 'keyboard' as const };
+    if (last?.by === 'keyboard' && inside(view.visible(), last)) return { ...last, ...held, free: last.free };
+    const step = gridStep(view.scale);
+    const { x, y } = last && inside(view.visible(), last) ? last : surface.camera.middle;
+    return { x: Math.round(x / step) * step, y: Math.round(y / step) * step, ...held };
+  }
+
+  /** Moves by one line of the grid, far with Shift, and by one unit with Ctrl. While Space is held, it drags. */
+  move(direction: Point, event: KeyboardEvent): void {
+    const { board } = this;
+    const from = { ...this.#here(event), shift: false };
+    if ('space' in board.host.dataset && !this.#dragging) {
+      this.#dragging = true;
+      board.pointing.down(from);
+    }
+    const { free } = heldKeys(event);
+    const length = (free ? 1 : gridStep(board.view.scale)) * (event.shiftKey ? FAR : 1);
+    const to = { ...from, x: from.x + direction.x * length, y: from.y + direction.y * length, free };
+    board.surface.camera.follow(to);
+    board.pointing.move(to);
+  }
+
+  click(event: KeyboardEvent): void {
+    const { pointing } = this.board;
+    const at = this.#here(event);
+    if (this.#dragging) return this.release(event);
+    pointing.move(at);
+    pointing.down(at);
+    pointing.up(at);
+  }
+
+  /** Ends a drag. Without an event, it is cancelled. */
+  release(event?: KeyboardEvent): void {
+    if (!this.#dragging) return;
+    this.#dragging = false;
+    if (event) this.board.pointing.up(this.#here(event));
+    else this.board.pointing.cancel();
+  }
+}

@@ -1,0 +1,58 @@
+// Moves the selection by keyboard, from one section, row, seat or drawing to another.
+import { middleOf } from '../../../../../web/static/event/box.js';
+import { distance } from '../geometry/plane';
+import { focalKey, type Key, type Point, type Row } from '../model/design';
+import { keysOfRow, type Selection } from '../model/selection';
+import { boxOfSection, drawingsOn, keyOf, sectionsOn, shapeOf, type Plan } from './parts';
+import { ROW, SEAT, SECTION, type Level } from './units';
+
+export interface Stop {
+  at: Point;
+  keys: Key[];
+}
+
+/** A step sideways counts this much more than one in the wanted direction. */
+const SIDEWAYS = 2.5;
+
+function stopOfRow(row: Row): Stop {
+  const { seats } = row;
+  const [a, b] = row.kind ? [seats[0], seats[seats.length >> 1]] : [seats[(seats.length - 1) >> 1], seats[seats.length >> 1]];
+  return { at: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }, keys: keysOfRow(row) };
+}
+
+/** Returns the units of a level, in the order of the design. Tables and all that has no seats are on the level of sections. */
+export function stopsOn(plan: Plan, level: Level): Stop[] {
+  const sections = sectionsOn(plan);
+  const rows = sections.flatMap((section) => section.rows).filter(({ seats }) => seats.length > 0);
+  if (level === SEAT) return rows.flatMap(({ seats }) => seats.map((seat) => ({ at: seat, keys: [seat.seat_id] })));
+  if (level === ROW) return rows.map(stopOfRow);
+  return [
+    ...sections.filter((section) => section.rows.some(({ kind, seats }) => !kind && seats.length > 0)).map((section) => ({ at: middleOf(boxOfSection(section)), keys: section.rows.flatMap(keysOfRow) })),
+    ...rows.filter(({ kind }) => kind).map(stopOfRow),
+    ...drawingsOn(plan).map((drawing) => ({ at: middleOf(shapeOf(drawing).box), keys: [keyOf(drawing)] })),
+    ...[...plan.blocks].map(([key, box]) => ({ at: middleOf(box), keys: [key] })),
+    ...plan.design.focalPoints.map((at, i) => ({ at, keys: [focalKey(i)] })),
+  ];
+}
+
+const least = (stops: readonly Stop[], cost: (stop: Stop) => number) => stops.reduce<[Stop | undefined, number]>((best, stop) => (cost(stop) < best[1] ? [stop, cost(stop)] : best), [undefined, Infinity])[0];
+
+export const nearestStop = (plan: Plan, at: Point): Stop | undefined => least(stopsOn(plan, SECTION), (stop) => distance(stop.at, at));
+
+const isIn = (selection: Selection) => (stop: Stop) => stop.keys.every((key) => selection.has(key));
+
+/** Returns the stop next to the selected ones, in a direction of length 1. */
+export function neighbour(stops: readonly Stop[], selection: Selection, { x, y }: Point): Stop | undefined {
+  const from = least(stops.filter(isIn(selection)), ({ at }) => -(at.x * x + at.y * y))?.at;
+  return from && least(stops, ({ at }) => {
+    const [dx, dy] = [at.x - from.x, at.y - from.y];
+    const [ahead, aside] = [dx * x + dy * y, Math.abs(dx * y - dy * x)];
+    return ahead > 0.5 && ahead > aside / 4 ? ahead + SIDEWAYS * aside : Infinity;
+  });
+}
+
+/** Returns the stop after the selected ones, or before them. It also reaches what lies in the middle of something else. */
+export function following(stops: readonly Stop[], selection: Selection, step: 1 | -1): Stop | undefined {
+  const index = step > 0 ? stops.findLastIndex(isIn(selection)) : Math.max(0, stops.findIndex(isIn(selection)));
+  return stops.at((index + step) % stops.length);
+}
