@@ -106,6 +106,8 @@ test('a focal point stands in for the stage, unless it lies among the seats', ()
   const design = block(emptyDesign(), { rows: 4 });
   assert.equal(names(labelled({ ...design, focalPoints: [{ x: 0, y: 200 }] }, { rows: {} })), 'D C B A');
   assert.equal(names(labelled({ ...design, focalPoints: [{ x: 0, y: 35 }] }, { rows: {} })), 'A B C D');
+  const withCircle = block(design, {}, { y: 120, section: 'Circle' });
+  assert.equal(names(labelled({ ...withCircle, focalPoints: [{ x: 0, y: 67 }] }, { rows: {} })), 'A B C D A B');
 });
 
 test('wings at an angle continue the rows of the middle block', () => {
@@ -171,7 +173,7 @@ test('only what is selected changes, and what that doubles is found', () => {
   assert.deepEqual(next.sections[0].rows[0].seats.map(({ number }) => number), ['1', '2', '3', '4', '4', '5']);
   assert.equal(next.sections[0].rows[1], second);
   assert.equal(next.sections[1], design.sections[1]);
-  assert.deepEqual(doubledBy(design, next).map(({ section, row: name, number, seats }) => [section, name, number, seats.length]), [['Stalls', 'A', '4', 2]]);
+  assert.deepEqual(doubledBy(design, next).map(({ section, row: name, number, seats }) => [section.name, name, number, seats.length]), [['Stalls', 'A', '4', 2]]);
   const renamed = (from, name) => relabel(from, { names: new Map([[second.key, name]]), numbers: new Map() });
   assert.equal(doubledBy(design, renamed(design, 'A')).length, 6);
   assert.deepEqual(doubledBy(next, renamed(next, 'Z')), [], 'what was doubled before is not its doing');

@@ -3,7 +3,7 @@ import type { Design, Seat, Section } from '../model/design';
 import { groupBy } from './groups';
 
 export interface Doubled {
-  section: string;
+  section: Section;
   row: string;
   number: string;
   /** At least two. */
@@ -21,6 +21,6 @@ function doubledIn(before: Section, after: Section): Doubled[] {
     if (new Set(seats.map(({ number }) => number)).size === seats.length) return [];
     const unchanged = new Set(parts.flatMap((j) => (before.rows[j].name === row ? before.rows[j].seats : [])));
     const shared = [...groupBy(seats, ({ number }) => number)].filter(([, same]) => same.length > 1 && !same.every((seat) => unchanged.has(seat)));
-    return shared.map(([number, same]) => ({ section: after.name, row, number, seats: same }));
+    return shared.map(([number, same]) => ({ section: after, row, number, seats: same }));
   });
 }

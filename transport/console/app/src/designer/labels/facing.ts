@@ -3,7 +3,7 @@ import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { findBlocks, flatten } from '../geometry/block';
 import { boxOfDrawing } from '../geometry/bounds';
-import { distance } from '../geometry/plane';
+import { boxAround } from '../geometry/plane';
 import type { Design, Point, Seat } from '../model/design';
 import { cluster } from './groups';
 
@@ -24,17 +24,23 @@ export const dot = (a: Point, b: Point) => a.x * b.x + a.y * b.y;
 export const rightOf = (right: Point, a: Point, b: Point) => (b.x - a.x) * right.x + (b.y - a.y) * right.y;
 export const behind = (right: Point, a: Point, b: Point) => (b.y - a.y) * right.x - (b.x - a.x) * right.y;
 
+/** A point between seats can be a stage if none is nearer than this. */
+const CLEARING = 8 * SEAT_PITCH;
+
 /**
- * Returns what the audience on a floor looks at: the stage or pitch, or else the focal point. A focal point among the seats marks the
- * best of them, and says nothing of the stage.
+ * Returns what the audience on a floor looks at: the stage or pitch, or else the focal point. A focal point among the seats says nothing
+ * of the stage: it marks the best seats, or the server has put it in the middle of a chart that had none.
  */
 export function stageOf(design: Design, floor: string): Point | undefined {
   const stages = design.drawings.filter(({ role }) => role === 'stage' || role === 'pitch');
   const stage = stages.find((drawing) => drawing.floor === floor) ?? stages[0];
   if (stage) return middleOf(boxOfDrawing(stage));
   const [focus] = design.focalPoints;
-  const isNear = (seat: Seat) => Math.abs(seat.x - focus.x) < 2 * SEAT_PITCH && distance(seat, focus) < 1.5 * SEAT_PITCH;
-  return focus && !design.sections.some(({ rows }) => rows.some(({ seats }) => seats.some(isNear))) ? focus : undefined;
+  if (!focus) return undefined;
+  const boxes = design.sections.flatMap(({ rows }) => rows.map(({ seats }) => boxAround(seats)));
+  const isBeyond = boxes.every(({ left }) => focus.x < left) || boxes.every(({ right }) => focus.x > right) || boxes.every(({ top }) => focus.y < top) || boxes.every(({ bottom }) => focus.y > bottom);
+  const isNear = ({ x, y }: Point) => (x - focus.x) ** 2 + (y - focus.y) ** 2 < CLEARING ** 2;
+  return isBeyond || !design.sections.some(({ rows }) => rows.some(({ seats }) => seats.some(isNear))) ? focus : undefined;
 }
 
 export interface Faced {

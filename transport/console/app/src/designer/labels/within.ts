@@ -16,7 +16,7 @@ function hasCorner(seats: readonly Point[]): boolean {
 }
 
 /** Returns seats from one end to the other, if they form a single line without corners. */
-function smoothLine(seats: readonly Seat[]): readonly Seat[] | undefined {
+export function smoothLine(seats: readonly Seat[]): readonly Seat[] | undefined {
   if (!hasCorner(seats)) return seats;
   const farthestFrom = (from: Point) => least(seats, (seat) => -distance(from, seat));
   const end = farthestFrom(seats[0]);

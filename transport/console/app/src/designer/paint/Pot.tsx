@@ -1,0 +1,52 @@
+// A pot is the button of a category or a mark. It paints the selection or, if nothing is selected, loads the brush.
+import { batch } from '@preact/signals';
+import { Check, Minus, Paintbrush } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { useId } from '../../ui/id';
+import { useEditor, type Editor } from '../editor';
+import { applyCoat, Brush } from './brush';
+import type { Coat, Share } from './coat';
+
+export const brushOf = ({ tool }: Editor): Brush | undefined => (tool.value instanceof Brush ? tool.value : undefined);
+
+export const hasPaintable = ({ picked }: Editor): boolean => picked.value.seats.length + picked.value.areas.length > 0;
+
+const potOf = (coat: Coat) => ('mark' in coat ? coat.mark : `category ${coat.category}`);
+
+/** Choosing the coat that the brush has puts the brush down. */
+export function chooseCoat(editor: Editor, coat: Coat): void {
+  const brush = brushOf(editor);
+  batch(() => {
+    if ('category' in coat) editor.category.value = coat.category;
+    if (hasPaintable(editor)) applyCoat(editor, editor.selection.peek(), coat);
+    else if (!brush) editor.tool.value = new Brush(editor, coat);
+    else if (potOf(brush.coat.peek()) === potOf(coat)) editor.tool.value = undefined;
+    else brush.coat.value = coat;
+  });
+}
+
+interface Props {
+  name: string;
+  /** Whether the selection, or else the brush, has it. Undefined: the selection cannot. */
+  state: Share | undefined;
+  /** Shown after the name, and said in full by `description`. */
+  note?: string;
+  description?: string;
+  onClick: () => void;
+  /** Its swatch or icon. */
+  children: ComponentChildren;
+}
+
+export function Pot({ name, state, note, description, onClick, children }: Props) {
+  const id = useId();
+  const Icon = !hasPaintable(useEditor()) ? Paintbrush : state === 'mixed' ? Minus : Check;
+  return (
+    <button type="button" class="designer-pot" aria-label={name} aria-describedby={description && id} aria-pressed={state ?? false} disabled={state === undefined} onClick={onClick}>
+      {children}
+      <span class="designer-pot-name">{name}</span>
+      {state && <Icon size={15} aria-hidden />}
+      {note && <small title={description}>{note}</small>}
+      {description && <span id={id} hidden>{description}</span>}
+    </button>
+  );
+}
