@@ -11,6 +11,8 @@ import { Workspace } from './Workspace';
 export interface DesignerProps {
   client: Client;
   chartId: string;
+  /** The URL of the client's server, unless that is the page's own. The browser keeps unsaved work by server and chart. */
+  server?: string;
   /** Returns what a chart begins with that has neither a draft nor a version. By default it is empty. */
   start?: () => Design | Promise<Design>;
   /** Shown first in the top bar, such as a link back. */

@@ -64,6 +64,8 @@ export class Editor {
   readonly status = signal('');
   /** Asks the canvas to bring the selection into view, whenever it rises. */
   readonly reveals = signal(0);
+  /** Asks the canvas to bring a box into view, such as that of seats which have been removed. */
+  readonly revealedBox = signal<Box | undefined>(undefined);
   readonly overlays = signal<readonly Overlay[]>([]);
 
   constructor(design: Design) {

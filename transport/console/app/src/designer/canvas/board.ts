@@ -53,6 +53,7 @@ export class Board {
     };
     watch(editor.reveals, () => this.revealSelection(LEGIBLE));
     watch(editor.floor, () => this.#showFloor());
+    watch(editor.revealedBox, () => (this.surface.camera.reveal(editor.revealedBox.peek()!, LEGIBLE), this.surface.invalidate()));
     watch(editor.selection, () => (this.handle.value = undefined));
     watch(editor.design, () => this.pointing.designChanged());
     watch(editor.tool, () => this.pointing.toolChanged());
