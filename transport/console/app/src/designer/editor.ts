@@ -2,20 +2,13 @@
 import { batch, computed, signal, type ReadonlySignal } from '@preact/signals';
 import { createContext } from 'preact';
 import { useContext, useLayoutEffect } from 'preact/hooks';
+import { t } from '../text/t';
 import type { Tool } from './canvas/tool';
 import type { Edited } from './edits/edit';
 import type { Box } from './geometry/plane';
+import { History, type State } from './history';
 import type { Design, Key, Point } from './model/design';
 import { floorOf, NOTHING, pick, type Selection } from './model/selection';
-
-interface State extends Edited {
-  floor: string;
-}
-
-/** An edit, with the state to return to. */
-interface Step extends State {
-  label: string;
-}
 
 /** The part of the design that the canvas shows. Screen positions are CSS pixels. */
 export interface View {
@@ -38,9 +31,7 @@ export type Change = (design: Design, selection: Selection) => Design | Edited;
 
 export class Editor {
   readonly #design;
-  readonly #done = signal<readonly Step[]>([]);
-  readonly #undone = signal<readonly Step[]>([]);
-  #series: string | undefined;
+  readonly #history = new History();
 
   readonly design: ReadonlySignal<Design>;
   /** Shown in place of the design, until it is applied or dropped. */
@@ -58,8 +49,8 @@ export class Editor {
   /** The pictures of the tracings as data: URLs, by name. None is removed, because an undo may need it again. */
   readonly pictures = signal<Readonly<Record<string, string>>>({});
   /** What the next undo and redo would change, if anything. */
-  readonly undoLabel = computed(() => this.#done.value.at(-1)?.label);
-  readonly redoLabel = computed(() => this.#undone.value.at(-1)?.label);
+  readonly undoLabel = this.#history.undoLabel;
+  readonly redoLabel = this.#history.redoLabel;
   /** What has just happened, for the status line and screen readers. */
   readonly status = signal('');
   /** Asks the canvas to bring the selection into view, whenever it rises. */
@@ -77,36 +68,35 @@ export class Editor {
    * Makes a change that can be undone.
    *
    * @param label  what it does, translated: "Move"
-   * @param series  edits in a row with the same one are undone together, such as those of one field while a person types
+   * @param series  edits in a row with the same one, and the same selection, are undone together, such as those of one field while a person types
    */
   edit(label: string, change: Change, series?: string): void {
     const before = this.#state();
     const result = change(before.design, before.selection);
     const after = { ...before, ...('selection' in result ? result : { design: result }) };
     batch(() => {
-      if (after.design !== before.design) {
-        if (series === undefined || series !== this.#series) this.#done.value = [...this.#done.value, { ...before, label }];
-        this.#undone.value = [];
-        this.#series = series;
-        if (after.design === this.#done.value.at(-1)!.design) { // a series that is back where it began leaves nothing to undo
-          this.#done.value = this.#done.value.slice(0, -1);
-          this.#series = undefined;
-        }
-      }
       this.#enter(after);
+      if (after.design !== before.design) this.#history.record(label, before, this.#state(), series);
     });
   }
 
   undo(): void {
-    this.#travel(this.#done, this.#undone);
+    batch(() => {
+      const step = this.#history.undo();
+      if (step) this.#enter(step.before);
+      this.status.value = step ? t('Undone: {what}', { what: step.label }) : t('There is nothing to undo.');
+    });
   }
 
   redo(): void {
-    this.#travel(this.#undone, this.#done);
+    batch(() => {
+      const step = this.#history.redo();
+      if (step) this.#enter(step.after);
+      this.status.value = step ? t('Redone: {what}', { what: step.label }) : t('There is nothing to redo.');
+    });
   }
 
   select(keys: Iterable<Key>): void {
-    this.#series = undefined;
     this.selection.value = new Set(keys);
   }
 
@@ -129,17 +119,6 @@ export class Editor {
     this.preview.value = undefined;
     this.selection.value = selection;
     this.floor.value = design.floors.includes(floor) ? floor : (design.floors[place] ?? design.floors[0]);
-  }
-
-  #travel(from: { value: readonly Step[] }, to: { value: readonly Step[] }): void {
-    const step = from.value.at(-1);
-    if (!step) return;
-    this.#series = undefined;
-    batch(() => {
-      from.value = from.value.slice(0, -1);
-      to.value = [...to.value, { ...this.#state(), label: step.label }];
-      this.#enter(step);
-    });
   }
 }
 
