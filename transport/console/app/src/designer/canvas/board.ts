@@ -35,7 +35,7 @@ export class Board {
   readonly level = signal<Level>(SECTION);
   /** The index of the frame's handle that the keys move. */
   readonly handle = signal<number | undefined>(undefined);
-  readonly frame = computed(() => frameOf(this.editor.shown.value, this.surface.picked.value, this.surface.scene.blocks));
+  readonly frame = computed(() => frameOf(this.editor.shown.value, this.surface.picked.value));
 
   constructor(readonly host: HTMLElement, readonly editor: Editor, stop: AbortSignal) {
     this.surface = new Surface(host, editor, (g, view) => this.#paint(g, view), stop);

@@ -1,16 +1,15 @@
 // The box around the selection, with its handles.
-import { union } from '../../../../../web/static/event/box.js';
 import type { View } from '../editor';
 import { boxOfPicked } from '../geometry/bounds';
 import { distance, radians, type Box } from '../geometry/plane';
-import type { Design, Drawing, Key, Point } from '../model/design';
+import type { Design, Drawing, Point } from '../model/design';
 import type { Picked } from '../model/selection';
-import { cornersOf, drawHandle, drawLine } from './draw';
+import { cornersOf, drawHandle, drawLine, drawTurnHandle } from './draw';
 import { handlesOf, pointOn, soleShape, type Handle } from './handles';
 import { shapeOf } from './parts';
 
-/** From the top of the frame to the handle that turns it, CSS pixels. */
-const STALK = 24;
+/** From the frame's top right corner to the handle that turns it, CSS pixels. Above the middle, it would cover a section's name. */
+const STALK = 26;
 /** A side or an edge that is shorter has no handle in its middle, CSS pixels. */
 const SHORTEST = 36;
 
@@ -19,16 +18,15 @@ export interface Frame {
   /** Clockwise from the top left. A single shape's frame is turned with it, by `angle` degrees. */
   corners: Point[];
   angle: number;
-  /** A single seat or focal point is not. */
+  /** False for a single seat or focal point, which would look the same. */
   turnable: boolean;
   shape?: Drawing;
   handles: Handle[];
 }
 
-export function frameOf(design: Design, picked: Picked, blocks: ReadonlyMap<Key, Box>): Frame | undefined {
-  const around = boxOfPicked(design, picked);
-  if (!around) return undefined;
-  const box = picked.areas.flatMap(({ area_id }) => blocks.get(area_id) ?? []).reduce(union, { ...around });
+export function frameOf(design: Design, picked: Picked): Frame | undefined {
+  const box = boxOfPicked(design, picked);
+  if (!box) return undefined;
   const shape = soleShape(picked);
   const turnable = picked.drawings.length + picked.followers.length > 0 || picked.seats.length + picked.areas.length + picked.focalPoints.length > 1;
   const frame = { box, corners: cornersOf(box), angle: 0, turnable, shape, handles: shape ? handlesOf(shape) : [] };
@@ -37,29 +35,24 @@ export function frameOf(design: Design, picked: Picked, blocks: ReadonlyMap<Key,
   return { ...frame, angle: shape.rotation ?? 0, corners: [[-1, -1], [1, -1], [1, 1], [-1, 1]].map(([u, v]) => pointOn(shape, (u * width) / 2, (v * height) / 2)) };
 }
 
-/** Returns the middle of the frame's top, and the handle above it. */
-export function stalkOf({ corners: [a, b], angle }: Frame, scale: number): [Point, Point] {
-  const top = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
-  return [top, { x: top.x + (Math.sin(radians(angle)) * STALK) / scale, y: top.y - (Math.cos(radians(angle)) * STALK) / scale }];
+export function turnHandleOf({ corners: [, { x, y }], angle }: Frame, scale: number): Point {
+  return { x: x + (Math.sin(radians(angle + 45)) * STALK) / scale, y: y - (Math.cos(radians(angle + 45)) * STALK) / scale };
 }
 
 /** Returns the handles that have room at a scale. A small shape would otherwise be all handles, and could not be moved. */
 export function roomyHandles({ handles, shape, corners }: Frame, scale: number): Handle[] {
   const long = (a: Point, b: Point) => distance(a, b) * scale >= SHORTEST;
+  const [wide, high] = [long(corners[0], corners[1]), long(corners[1], corners[2])];
   return handles.filter((handle) => {
     if (handle.kind !== 'size') return handle.kind === 'point' || long(shape!.points![handle.index], shape!.points!.at(handle.index - 1)!);
-    return (handle.u > 0 && handle.v > 0) || (long(corners[0], corners[1]) && long(corners[1], corners[2])) || (handle.v === 0 ? long(corners[1], corners[2]) : handle.u !== 0 && long(corners[0], corners[1]));
+    return handle.u && handle.v ? wide || high || handle.u + handle.v === 2 : handle.u ? high : wide;
   });
 }
 
 /** @param active  the handle that the keys move */
 export function paintFrame(g: CanvasRenderingContext2D, view: View, frame: Frame, active?: Handle): void {
   if (!frame.shape?.points) drawLine(g, view, frame.corners);
-  if (frame.turnable) {
-    const stalk = stalkOf(frame, view.scale);
-    drawLine(g, view, stalk, { closed: false });
-    drawHandle(g, view, { kind: 'turn', ...stalk[1] });
-  }
+  if (frame.turnable) drawTurnHandle(g, view, turnHandleOf(frame, view.scale));
   for (const handle of roomyHandles(frame, view.scale)) drawHandle(g, view, handle);
   if (active) drawHandle(g, view, active, true);
 }

@@ -84,7 +84,7 @@ export function listenToKeys(board: Board, showHelp: () => void, stop: AbortSign
       '.': () => rotateSelected(editor, TURN_STEP),
       ',': () => rotateSelected(editor, -TURN_STEP),
     };
-    if (editor.tool.peek()) anywhere.Escape = escape;
+    if (editor.tool.peek() && target.closest('.designer-sidebar, .designer-map')) anywhere.Escape = escape;
     run(event, anywhere[nameOf(event)] ?? (target.closest('.designer-sidebar') ? undefined : onMap[nameOf(event)]));
   }, { signal: stop });
   keepFocus(board, designer, stop);

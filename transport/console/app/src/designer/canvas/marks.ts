@@ -5,7 +5,6 @@ import { css } from '../../../../../web/static/map/colour.js';
 import { FONT, pathThrough } from '../../../../../web/static/map/drawings/painter.js';
 import type { Theme } from '../../../../../web/static/map/theme.js';
 import type { Viewport } from '../../../../../web/static/map/viewport.js';
-import type { Box } from '../geometry/plane';
 import type { Drawing } from '../model/design';
 import type { Picked, Selection } from '../model/selection';
 import { shapeOf } from './parts';
@@ -65,8 +64,7 @@ function paintSeats(g: Context, view: Viewport, theme: Theme, { chart, floor }: 
   const half = Math.max(0.75, view.pitch / 2);
   Object.assign(g, { strokeStyle: css(theme.selected), lineWidth: Math.max(1.2, r * 0.2) });
   if (r < RING_FROM) g.globalAlpha = PALE;
-  const seen: Box = view.visible();
-  floor.layout.grid.runs(seen, (items: Int32Array, from: number, to: number) => {
+  floor.layout.grid.runs(view.visible(), (items: Int32Array, from: number, to: number) => {
     for (let k = from; k < to; k++) {
       const seat = items[k];
       if (!selection.has(chart.ids[seat])) continue;
@@ -76,7 +74,7 @@ function paintSeats(g: Context, view: Viewport, theme: Theme, { chart, floor }: 
         continue;
       }
       g.beginPath();
-      g.arc(x, y, r * 1.07, 0, 2 * Math.PI);
+      g.arc(x, y, lifted ? r + 1.2 : r * 1.07, 0, 2 * Math.PI);
       if (lifted) g.fill();
       else g.stroke();
     }

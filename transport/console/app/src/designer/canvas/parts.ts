@@ -1,10 +1,11 @@
 // Where the parts of a floor are, and which of them a point or a box means.
-import { boxAt, grown, overlaps, union } from '../../../../../web/static/event/box.js';
+import { boxAt, overlaps, union } from '../../../../../web/static/event/box.js';
 import { geometry } from '../../../../../web/static/event/drawings.js';
-import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { contains, crosses } from '../../../../../web/static/map/layout/polygon.js';
+import { boxOfSeats } from '../geometry/bounds';
 import { boxAround, distance, type Box } from '../geometry/plane';
 import { focalKey, type Design, type Drawing, type Key, type Point, type Seat, type Section } from '../model/design';
+import { memo } from '../model/memo';
 
 /** A floor of a design. */
 export interface Plan {
@@ -15,18 +16,10 @@ export interface Plan {
   seatRadius: number;
 }
 
-/** Caches a function of an immutable part. */
-function cached<T extends object, R>(compute: (part: T) => R): (part: T) => R {
-  const known = new WeakMap<T, R>();
-  return (part) => known.get(part) ?? known.set(part, compute(part)).get(part)!;
-}
+export const shapeOf = memo((drawing: Drawing): { points: [number, number][]; box: Box; x: number; y: number; width: number; height: number } => geometry(drawing, 1));
 
-export const shapeOf = cached((drawing: Drawing): { points: [number, number][]; box: Box; x: number; y: number; width: number; height: number } => geometry(drawing, 1));
-
-/** Returns the box of some seats, each of which takes a square of SEAT_PITCH. Without seats, it overlaps nothing. */
-export const boxOfSeats = (seats: readonly Seat[]): Box => grown(boxAround(seats), SEAT_PITCH / 2);
-
-export const boxOfSection = cached(({ rows }: Section): Box => rows.map(({ seats }) => boxOfSeats(seats)).reduce(union, boxAround([])));
+/** That of a section without seats overlaps nothing. */
+export const boxOfSection = memo(({ rows }: Section): Box => rows.map(({ seats }) => boxOfSeats(seats)).reduce(union, boxAround([])));
 
 export const sectionsOn = ({ design, floor }: Plan): Section[] => design.sections.filter((section) => section.floor === floor);
 

@@ -1,9 +1,10 @@
 // Snapping: to the edges and middles of what is near, or else to the grid.
 import { boxAt } from '../../../../../web/static/event/box.js';
+import { boxOfSeats } from '../geometry/bounds';
 import type { Box } from '../geometry/plane';
 import { focalKey, type Point } from '../model/design';
 import { pick, type Selection } from '../model/selection';
-import { boxOfSeats, boxOfSection, drawingsOn, keyOf, sectionsOn, shapeOf, type Plan } from './parts';
+import { boxOfSection, drawingsOn, keyOf, sectionsOn, shapeOf, type Plan } from './parts';
 
 /** The least distance of grid lines, CSS pixels. */
 const GRID_GAP = 12;

@@ -4,7 +4,7 @@ import { distance } from '../geometry/plane';
 import { focalKey, type Key, type Point, type Row } from '../model/design';
 import { keysOfRow, type Selection } from '../model/selection';
 import { boxOfSection, drawingsOn, keyOf, sectionsOn, shapeOf, type Plan } from './parts';
-import { ROW, SEAT, SECTION, type Level } from './units';
+import { isSame, ROW, SEAT, SECTION, type Level } from './units';
 
 export interface Stop {
   at: Point;
@@ -53,6 +53,8 @@ export function neighbour(stops: readonly Stop[], selection: Selection, { x, y }
 
 /** Returns the stop after the selected ones, or before them. It also reaches what lies in the middle of something else. */
 export function following(stops: readonly Stop[], selection: Selection, step: 1 | -1): Stop | undefined {
-  const index = step > 0 ? stops.findLastIndex(isIn(selection)) : Math.max(0, stops.findIndex(isIn(selection)));
+  const exact = (stop: Stop) => isSame(stop.keys, selection);
+  const from = stops.some(exact) ? exact : isIn(selection); // a selected section has its tables in it too
+  const index = step > 0 ? stops.findLastIndex(from) : Math.max(0, stops.findIndex(from));
   return stops.at((index + step) % stops.length);
 }
