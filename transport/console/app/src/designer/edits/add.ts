@@ -8,14 +8,14 @@ import { layTable, type TablePlan } from '../geometry/table';
 import { mapSections, type Design, type Drawing, type Point, type Row, type Seat, type Section } from '../model/design';
 import { newId, newKey } from '../model/ids';
 import { namesOf, successor } from '../model/names';
-import { keysOfRow } from '../model/selection';
+import { keysOfRow, NOTHING } from '../model/selection';
 import type { Edited } from './edit';
 
 /** Where new seats belong. */
 export interface Home {
   floor: string;
   category: string;
-  /** The name of their section, unless they lie within an outline. It is made if the floor has none of that name. */
+  /** The name of their section, unless they lie within an outline. If another floor has that name, it is the next one. It is made if need be. */
   section: string;
 }
 
@@ -38,9 +38,11 @@ export interface BlockPlan {
 
 /** Returns the seats of a block whose front row has its middle at a point. At the angle 0, in degrees, the front is at the top. */
 export function layBlock(plan: BlockPlan, at: Point, angle = 0): Point[][] {
+  const seats = Math.floor(plan.seats);
+  if (!(seats >= 1 && plan.rows >= 1)) return [];
   const rows = Array.from({ length: plan.rows }, (_, i) => {
-    const more = Math.max(Math.trunc(plan.widen * i), Math.ceil((1 - plan.seats) / 2));
-    return spread(plan.seats + 2 * more, plan.spacing, plan.aisles.map((after) => after + more), plan.aisleWidth).map((u) => ({ u, v: i * plan.rowSpacing }));
+    const more = Math.max(Math.trunc(plan.widen * i), Math.ceil((1 - seats) / 2));
+    return spread(seats + 2 * more, plan.spacing, plan.aisles.map((after) => after + more), plan.aisleWidth).map((u) => ({ u, v: i * plan.rowSpacing }));
   });
   const length = 2 * rows[0].at(-1)!.u;
   const frame = { x: at.x, y: at.y, angle: radians(angle), bend: length > 0 ? possibleBend(rows, radians(plan.curve) / length) : 0 };
@@ -48,14 +50,16 @@ export function layBlock(plan: BlockPlan, at: Point, angle = 0): Point[][] {
 }
 
 /** Adds rows, each with its seats at these points. A single seat is a row of its own, so that nobody is seated "beside" it. */
-export function addRows(design: Design, home: Home, rows: readonly (readonly Point[])[], kind?: Row['kind']): Edited {
+export function addRows(design: Design, home: Home, points: readonly (readonly Point[])[], kind?: Row['kind']): Edited {
+  const rows = points.filter((row) => row.length > 0);
+  if (rows.length === 0) return { design, selection: NOTHING };
   const section = sectionAt(design, home, rows[0][rows[0].length >> 1]);
   const names = namesOf(section.rows);
   const previous = section.rows.findLast((row) => row.kind === kind)?.name;
   let wanted = previous === undefined ? (kind ? '1' : 'A') : successor(previous);
-  const added = rows.map((points): Row => {
+  const added = rows.map((row): Row => {
     wanted = names.take(wanted);
-    return { key: newKey(), name: wanted, ...(kind && { kind }), seats: points.map((point, i) => newSeat(point, String(i + 1), home.category)) };
+    return { key: newKey(), name: wanted, ...(kind && { kind }), seats: row.map((point, i) => newSeat(point, String(i + 1), home.category)) };
   });
   const grown = { ...section, rows: [...section.rows, ...added] };
   return {
@@ -68,12 +72,14 @@ export const newSeat = ({ x, y }: Point, number: string, category: string): Seat
 
 function sectionAt(design: Design, { floor, section: name }: Home, { x, y }: Point): Section {
   const outline = design.drawings.findLast((drawing) => drawing.role === 'section' && drawing.floor === floor && contains(outlineOf(drawing), x, y));
-  const known = design.sections.find((section) => (outline ? section.key === outline.owner : section.name === name && section.floor === floor));
-  return known ?? { key: newKey(), name: namesOf(design.sections).take(name), floor, rows: [] };
+  const free = namesOf(design.sections.filter((section) => section.floor !== floor)).take(name);
+  const known = design.sections.find(({ key }) => key === outline?.owner) ?? design.sections.find((section) => section.name === free);
+  return known ?? { key: newKey(), name: free, floor, rows: [] };
 }
 
 export function addTable(design: Design, home: Home, plan: TablePlan, at: Point): Edited {
   const { width, height, chairs } = layTable(plan);
+  if (chairs.length === 0) return { design, selection: NOTHING };
   const added = addRows(design, home, [chairs.map(({ x, y }) => ({ x: at.x + x, y: at.y + y }))], 'table');
   const owner = added.design.sections.map(({ rows }) => rows.at(-1)).find((row) => row?.seats.some(({ seat_id }) => added.selection.has(seat_id)))!.key;
   const top: Drawing = { key: newKey(), kind: plan.shape === 'round' ? 'ellipse' : 'rect', role: 'table', owner, floor: home.floor, x: at.x, y: at.y, width, height };

@@ -1,5 +1,5 @@
 // Edits are pure functions from a design to the next one, except that new parts get new ids. None changes the id of a seat.
-import { mapDrawings, mapRows, mapSections, type Design, type Key } from '../model/design';
+import { hasSeats, mapDrawings, mapRows, mapSections, type Design, type Key } from '../model/design';
 import type { Selection } from '../model/selection';
 
 /** The result of an edit that also says what to select, such as what it has added. */
@@ -13,9 +13,9 @@ export interface Edited {
  * owners are gone. What was empty before stays, such as an outline that waits for its seats.
  */
 export function tidy(before: Design, after: Design): Design {
-  const wasEmpty = new Set(before.sections.flatMap(({ key, rows }) => (rows.length === 0 ? [key] : rows.filter(({ seats }) => seats.length === 0).map((row) => row.key))));
+  const wasEmpty = new Set(before.sections.flatMap((section) => [...(hasSeats(section) ? [] : [section]), ...section.rows.filter(({ seats }) => seats.length === 0)].map(({ key }) => key)));
   const rowsKept = mapRows(after, (row) => (row.seats.length > 0 || wasEmpty.has(row.key) ? row : undefined));
-  const design = mapSections(rowsKept, (section) => (section.rows.length > 0 || wasEmpty.has(section.key) ? section : undefined));
+  const design = mapSections(rowsKept, (section) => (hasSeats(section) || wasEmpty.has(section.key) ? section : undefined));
   const floors = floorsOfOwners(design);
   return mapDrawings(design, (drawing) => {
     const floor = drawing.owner ? floors.get(drawing.owner) : drawing.floor;

@@ -1,20 +1,33 @@
 // Edits that move, turn and mirror what is selected. Labels stay with their seats.
 import { middleOf } from '../../../../../web/static/event/box.js';
-import { boxOfDrawing, boxOfPicked } from '../geometry/bounds';
+import { boxOfBoxes, boxOfDrawing } from '../geometry/bounds';
 import { apply, shift, type Box, type Motion } from '../geometry/plane';
 import { focalKey, mapAreas, mapDrawings, mapSeats, mapSections, mapShared, withFields, type Design, type Drawing, type Key, type Point } from '../model/design';
-import { keysOfSection, pick, type Selection } from '../model/selection';
+import { pick, type Selection } from '../model/selection';
+import { piecesOf, type Piece } from './pieces';
 
+export { piecesOf };
+
+/** An area goes with its shape, as a shape goes with its owner. */
 export function move(design: Design, selection: Selection, motion: Motion): Design {
-  const picked = pick(design, selection);
-  const shapes = new Set([...picked.drawings, ...picked.followers]);
-  const sections = new Set(picked.sections.map(({ key }) => key));
-  const moved = <T extends Point>(part: T): T => ({ ...part, ...apply(motion, part) });
-  let next = mapSeats(design, (seat) => (selection.has(seat.seat_id) ? moved(seat) : seat));
-  next = mapSections(next, (section) => (section.anchor && sections.has(section.key) ? { ...section, anchor: moved(section.anchor) } : section));
-  next = mapAreas(next, (area) => (selection.has(area.area_id) ? moved(area) : area));
-  next = mapDrawings(next, (drawing) => (shapes.has(drawing) ? moveDrawing(drawing, motion) : drawing));
-  return withFields(next, { focalPoints: mapShared(design.focalPoints, (point, i) => (selection.has(focalKey(i)) ? moved(point) : point)) });
+  const { mirrored, turn, dx, dy } = motion;
+  if (!Number.isFinite(turn + dx + dy) || !(mirrored || turn || dx || dy)) return design;
+  const { sections, drawings, followers } = pick(design, selection);
+  const along = new Set([...[...sections, ...followers].map(({ key }) => key), ...drawings.flatMap(({ role, owner }) => (role === 'area' ? owner : []))]);
+  return moveEach(design, (key) => (selection.has(key) || along.has(key) ? motion : undefined));
+}
+
+/** Moves each part that has a motion. That of a section moves only its anchor. */
+function moveEach(design: Design, motionOf: (key: Key) => Motion | undefined): Design {
+  const moved = <T extends Point>(part: T, key: Key): T => {
+    const motion = motionOf(key);
+    return motion ? { ...part, ...apply(motion, part) } : part;
+  };
+  let next = mapSeats(design, (seat) => moved(seat, seat.seat_id));
+  next = mapSections(next, (section) => (section.anchor ? withFields(section, { anchor: moved(section.anchor, section.key) }) : section));
+  next = mapAreas(next, (area) => moved(area, area.area_id));
+  next = mapDrawings(next, (drawing) => (motionOf(drawing.key) ? moveDrawing(drawing, motionOf(drawing.key)!) : drawing));
+  return withFields(next, { focalPoints: mapShared(design.focalPoints, (point, i) => moved(point, focalKey(i))) });
 }
 
 function moveDrawing(drawing: Drawing, motion: Motion): Drawing {
@@ -27,28 +40,6 @@ function moveDrawing(drawing: Drawing, motion: Motion): Drawing {
 
 /** Returns the equivalent of an angle that is nearest to 0. */
 const within = (angle: number, period: number) => angle - period * Math.round(angle / period) + 0;
-
-interface Piece {
-  keys: Selection;
-  box: Box;
-}
-
-/** Splits a selection into what aligning moves as one: sections if that gives several pieces, else rows, else seats. */
-export function piecesOf(design: Design, selection: Selection): Piece[] {
-  const { seats, rows, sections, areas, drawings, focalPoints } = pick(design, selection);
-  const ids = (some: typeof seats | readonly (typeof seats)[number][]) => some.map(({ seat_id }) => seat_id);
-  const shapesOf = (owner: Key) => drawings.filter((drawing) => drawing.owner === owner).map(({ key }) => key);
-  const owners = new Set<Key | undefined>([...sections.map(({ key }) => key), ...rows.filter(({ complete }) => complete).map(({ row }) => row.key), ...areas.map(({ area_id }) => area_id)]);
-  const others = [
-    ...areas.map(({ area_id }) => [area_id, ...shapesOf(area_id)]),
-    ...drawings.filter(({ owner }) => !owners.has(owner)).map(({ key }) => [key]),
-    ...focalPoints.map((i) => [focalKey(i)]),
-  ];
-  const bySection = [...sections.map((section) => keysOfSection(design, section)), ...rows.filter(({ section }) => !sections.includes(section)).map((row) => ids(row.seats))];
-  const levels = [() => bySection, () => rows.map((row) => ids(row.seats)), () => seats.map(({ seat_id }) => [seat_id])];
-  const groups = [...(levels.find((level) => level().length + others.length > 1) ?? levels[0])(), ...others];
-  return groups.map((keys) => new Set(keys)).map((keys) => ({ keys, box: boxOfPicked(design, pick(design, keys))! }));
-}
 
 export type Edge = 'left' | 'centre' | 'right' | 'top' | 'middle' | 'bottom';
 
@@ -63,9 +54,10 @@ const EDGES: Record<Edge, (box: Box) => number> = {
 
 /** Lines up the selected pieces on an edge, or the middle, of the box around them all. */
 export function align(design: Design, selection: Selection, edge: Edge): Design {
-  const all = boxOfPicked(design, pick(design, selection));
+  const pieces = piecesOf(design, selection);
+  const all = boxOfBoxes(pieces.map(({ box }) => box));
   const across = ['left', 'centre', 'right'].includes(edge);
-  return all ? slide(design, piecesOf(design, selection), across, ({ box }) => EDGES[edge](all) - EDGES[edge](box)) : design;
+  return all ? slide(design, pieces, across, ({ box }) => EDGES[edge](all) - EDGES[edge](box)) : design;
 }
 
 /** Gives the selected pieces equal gaps. The outermost stay where they are. */
@@ -84,15 +76,18 @@ export function distribute(design: Design, selection: Selection, axis: 'x' | 'y'
 }
 
 function slide(design: Design, pieces: Piece[], across: boolean, by: (piece: Piece) => number): Design {
-  return pieces.reduce((next, piece) => {
+  const motions = new Map<Key, Motion>();
+  for (const piece of pieces) {
     const length = by(piece);
-    return Math.abs(length) < 1e-9 ? next : move(next, piece.keys, across ? shift(length, 0) : shift(0, length));
-  }, design);
+    const motion = across ? shift(length, 0) : shift(0, length);
+    if (Math.abs(length) > 1e-9) for (const key of [...piece.keys, ...piece.along]) motions.set(key, motion);
+  }
+  return moveEach(design, (key) => motions.get(key));
 }
 
 /** Changes a drawing. An area stays in the middle of its shape. */
 export function reshape(design: Design, key: Key, fields: Partial<Omit<Drawing, 'key' | 'owner'>>): Design {
   const next = mapDrawings(design, (drawing) => (drawing.key === key ? withFields<Drawing>(drawing, fields) : drawing));
   const shape = next === design ? undefined : next.drawings.find((drawing) => drawing.key === key);
-  return mapAreas(next, (area) => (area.area_id === shape?.owner ? withFields(area, middleOf(boxOfDrawing(shape))) : area));
+  return mapAreas(next, (area) => (area.area_id === shape?.owner && shape.points?.length !== 0 ? withFields(area, middleOf(boxOfDrawing(shape))) : area));
 }

@@ -1,132 +1,82 @@
-// Edits that reshape the rows that have a selected seat. Seats that remain keep their ids and labels.
+// Edits that reshape the rows that have a selected seat. Seats that remain keep their ids and labels. A value that is not a finite number
+// changes nothing.
 import { ROW_PITCH, SEAT_PITCH } from '../../../../../web/static/event/units.js';
-import { AISLE_FROM, findBlocks, flatten, frontLength, linesOf, place, possibleBend, spacingOf, spread, stepsOf, type Flat, type Frame } from '../geometry/block';
-import { degrees, distance, median, radians } from '../geometry/plane';
-import { mapSections, type Design, type Key, type Row, type Seat, type Section } from '../model/design';
+import { circleAt, depthOf } from '../geometry/arc';
+import { AISLE_FROM, frontLength, linesOf, possibleBend, rowSpacingOf, spacingOf, spread, stepsOf, THICKNESS } from '../geometry/block';
+import { degrees, radians } from '../geometry/plane';
+import type { Design, Row, Section } from '../model/design';
 import { newKey } from '../model/ids';
-import { continueNumbers, namesOf, numbersOf, successor } from '../model/names';
-import { keysOfRow, pick, type Selection } from '../model/selection';
+import { memo } from '../model/memo';
+import { continueNumbers, namesOf, numbersForCopies, numbersOf, partsOf, successor } from '../model/names';
+import type { Selection } from '../model/selection';
 import { newSeat, type BlockPlan } from './add';
-import { tidy, type Edited } from './edit';
+import type { Edited } from './edit';
+import { blocksOf, changeBlocks, flatsOf, frontOf, properRows, type FlatBlock, type FlatRow, type FlatSeat } from './flat';
 
-type FlatSeat = Flat & { seat: Seat };
-
-/** A row in its block's frame. Its seats are from left to right, seen from behind. */
-interface FlatRow {
-  row: Row;
-  seats: FlatSeat[];
-  /** The row lists them from right to left. */
-  reversed: boolean;
-}
-
-interface FlatBlock {
-  section: Section;
-  frame: Frame;
-  /** In the order of the section. */
-  rows: FlatRow[];
-}
-
-function blocksOf(design: Design, selection: Selection): FlatBlock[] {
-  const picked = pick(design, selection).rows.filter(({ row }) => row.kind !== 'table');
-  return [...new Set(picked.map(({ section }) => section))].flatMap((section) => {
-    const rows = picked.filter((one) => one.section === section).map(({ row }) => row);
-    return findBlocks(rows.map(({ seats }) => seats), design.focalPoints[0]).map(({ frame, rows: members }) => ({ section, frame, rows: members.map((i) => flatRow(frame, rows[i])) }));
-  });
-}
-
-function flatRow(frame: Frame, row: Row): FlatRow {
-  const seats = row.seats.map((seat) => ({ ...flatten(frame, seat), seat }));
-  const reversed = seats.at(-1)!.u < seats[0].u;
-  return { row, seats: reversed ? seats.reverse() : seats, reversed };
-}
-
-const flatsOf = ({ rows }: FlatBlock) => rows.map(({ seats }) => seats);
-const frontOf = ({ rows }: FlatBlock) => rows.reduce((front, row) => (row.seats[0].v < front.seats[0].v - 1 ? row : front));
-
-function rowSpacingOf(block: FlatBlock): number | undefined {
-  const lines = linesOf(flatsOf(block));
-  return median(lines.slice(1).map((v, i) => v - lines[i]));
-}
-
-/** Returns the plan of the first selected block, as far as it has one. */
+/** Returns the plan of the first selected block. Tables, and rows that run along no arc, have none. */
 export function measureRows(design: Design, selection: Selection): Omit<BlockPlan, 'widen'> | undefined {
   const [block] = blocksOf(design, selection);
   if (!block) return undefined;
-  const spacing = spacingOf(flatsOf(block)) ?? SEAT_PITCH;
+  const flats = flatsOf(block);
+  const spacing = spacingOf(flats) ?? SEAT_PITCH;
   const steps = stepsOf(frontOf(block).seats);
   const aisles = [...steps.keys()].filter((i) => steps[i] > AISLE_FROM * spacing);
   return {
-    rows: linesOf(flatsOf(block)).length,
+    rows: linesOf(flats).length,
     seats: steps.length + 1,
     spacing,
-    rowSpacing: rowSpacingOf(block) ?? ROW_PITCH,
-    curve: degrees(block.frame.bend * frontLength(flatsOf(block))),
+    rowSpacing: rowSpacingOf(flats) ?? ROW_PITCH,
+    curve: degrees(block.frame.bend * frontLength(flats)),
     aisles: aisles.map((i) => i + 1),
     aisleWidth: aisles.length > 0 ? steps[aisles[0]] - spacing : 1.5 * spacing,
   };
 }
 
-/** Changes each selected block, and selects its rows. A block may drop rows and append new ones. */
-function changeBlocks(design: Design, selection: Selection, change: (block: FlatBlock) => Partial<FlatBlock>): Edited {
-  let next = design;
-  const selected = new Set(selection);
-  for (const block of blocksOf(design, selection)) {
-    const section = next.sections.find(({ key }) => key === block.section.key)!; // with the names that earlier blocks have taken
-    const changed = { ...block, ...change({ ...block, section }) };
-    const frame = { ...changed.frame, bend: possibleBend(flatsOf(changed), changed.frame.bend) };
-    const rows = new Map<Key, Row>(changed.rows.map((row) => [row.row.key, placedRow(frame, row)]));
-    const old = new Set(block.rows.map(({ row }) => row.key));
-    const added = [...rows.values()].filter(({ key }) => !old.has(key));
-    const last = block.rows.at(-1)!.row.key;
-    const all = section.rows.flatMap((row) => [(old.has(row.key) ? rows.get(row.key) : row) ?? [], row.key === last ? added : []].flat());
-    if (all.length !== section.rows.length || all.some((row, i) => row !== section.rows[i])) next = mapSections(next, (other) => (other === section ? { ...section, rows: all } : other));
-    for (const { row } of block.rows) for (const key of keysOfRow(row)) selected.delete(key);
-    for (const row of rows.values()) for (const key of keysOfRow(row)) selected.add(key);
-  }
-  return { design: tidy(design, next), selection: selected };
+/** Moves a block's seats within its frame, and opens its curve if they no longer fit. */
+function moved(block: FlatBlock, change: (seats: FlatSeat[]) => FlatSeat[], bend = block.frame.bend): Partial<FlatBlock> {
+  const rows = block.rows.map((row) => ({ ...row, seats: change(row.seats) }));
+  const isStill = ({ seats }: FlatRow, i: number) => seats.every(({ u, v }, k) => Math.hypot(u - block.rows[i].seats[k].u, v - block.rows[i].seats[k].v) < 1e-6);
+  if (Math.abs(bend - block.frame.bend) < 1e-12 && rows.every(isStill)) return {};
+  return { rows, frame: { ...block.frame, bend: possibleBend(flatsOf({ ...block, rows }), bend) } };
 }
-
-/** A seat that would move by less than this stays exactly where it is. */
-const UNMOVED = 1e-6;
-
-function placedRow(frame: Frame, { row, seats, reversed }: FlatRow): Row {
-  const placed = (reversed ? seats.toReversed() : seats).map((flat) => {
-    const at = place(frame, flat);
-    return distance(at, flat.seat) < UNMOVED ? flat.seat : { ...flat.seat, ...at };
-  });
-  return placed.length === row.seats.length && placed.every((seat, i) => seat === row.seats[i]) ? row : { ...row, seats: placed };
-}
-
-const mapFlats = ({ rows }: FlatBlock, change: (seats: FlatSeat[], row: Row) => FlatSeat[]) => ({ rows: rows.map((row) => ({ ...row, seats: change(row.seats, row.row) })) });
 
 /** Sets the distance between the middles of neighbouring seats. Aisles grow in proportion. */
 export function setSpacing(design: Design, selection: Selection, spacing: number): Edited {
+  if (!(spacing > 0 && spacing < Infinity)) return { design, selection };
   return changeBlocks(design, selection, (block) => {
     const factor = spacing / (spacingOf(flatsOf(block)) ?? spacing);
-    return { frame: { ...block.frame, bend: block.frame.bend / factor }, ...mapFlats(block, (seats) => seats.map((seat) => ({ ...seat, u: seat.u * factor }))) };
+    return moved(block, (seats) => seats.map((seat) => ({ ...seat, u: seat.u * factor })), block.frame.bend / factor);
   });
 }
 
+/** Rows stay far enough apart to be told from one line. */
 export function setRowSpacing(design: Design, selection: Selection, rowSpacing: number): Edited {
+  if (!Number.isFinite(rowSpacing)) return { design, selection };
   return changeBlocks(design, selection, (block) => {
-    const factor = rowSpacing / (rowSpacingOf(block) ?? rowSpacing);
-    return mapFlats(block, (seats) => seats.map((seat) => ({ ...seat, v: seat.v * factor })));
+    const wanted = Math.max(rowSpacing, 1.001 * THICKNESS);
+    const growth = wanted / (rowSpacingOf(flatsOf(block)) ?? wanted) - 1;
+    return moved(block, (seats) => {
+      const by = depthOf(seats) * growth;
+      return seats.map((seat) => ({ ...seat, v: seat.v + by }));
+    });
   });
 }
 
-/** Sets the angle that the front row spans. The rows behind it run around the same centre. */
+/** Sets the angle that the front row spans. The rows behind it run around the same centre. It takes three seats in a row to show a curve. */
 export function setCurve(design: Design, selection: Selection, curve: number): Edited {
+  if (!Number.isFinite(curve)) return { design, selection };
   return changeBlocks(design, selection, (block) => {
     const length = frontLength(flatsOf(block));
-    return { frame: { ...block.frame, bend: length > 0 ? radians(curve) / length : 0 } };
+    return length > 1e-6 && block.rows.some(({ seats }) => seats.length > 2) ? moved(block, (seats) => seats, radians(curve) / length) : {};
   });
 }
 
 /** Replaces all gaps in the rows by aisles after these seats of the front row. In a longer row they keep their distance from its middle. */
 export function setAisles(design: Design, selection: Selection, aisles: readonly number[], width: number): Edited {
+  if (!(width >= 0 && width < Infinity)) return { design, selection };
   return changeBlocks(design, selection, (block) => {
     const [spacing, front] = [spacingOf(flatsOf(block)) ?? SEAT_PITCH, frontOf(block).seats.length];
-    return mapFlats(block, (seats) => {
+    return moved(block, (seats) => {
       const middle = (seats[0].u + seats.at(-1)!.u) / 2;
       const places = spread(seats.length, spacing, aisles.map((after) => after + Math.trunc((seats.length - front) / 2)), width);
       return seats.map((seat, i) => ({ ...seat, u: middle + places[i] }));
@@ -136,14 +86,21 @@ export function setAisles(design: Design, selection: Selection, aisles: readonly
 
 export type End = 'left' | 'right' | 'both';
 
-/** Gives the front row so many seats, and changes every other row by as many. Seats come and go at the ends; the others stay in place. */
+/**
+ * Gives the front row so many seats, and changes every other row by as many. Seats come and go at the ends; the others stay in place.
+ * So a curved row grows only until it would close into a circle.
+ */
 export function setSeatCount(design: Design, selection: Selection, count: number, end: End): Edited {
+  if (!Number.isFinite(count)) return { design, selection };
+  // By the first part of a row: its parts may be in different blocks.
+  const numbersIn = memo((first: Row, section: Section) => numbersOf(section, first));
   return changeBlocks(design, selection, (block) => {
-    const [spacing, more] = [spacingOf(flatsOf(block)) ?? SEAT_PITCH, count - frontOf(block).seats.length];
-    const numbersByName = new Map(block.rows.map(({ row }) => [row.name, numbersOf(block.section, row)]));
-    return mapFlats(block, (old, row) => {
+    const [spacing, more] = [spacingOf(flatsOf(block)) ?? SEAT_PITCH, Math.max(1, Math.round(count)) - frontOf(block).seats.length];
+    const proper = new Set(properRows(block));
+    const resized = ({ row, seats: old }: FlatRow) => {
       const seats = [...old];
-      for (const wanted = Math.max(1, old.length + more); seats.length !== wanted; ) {
+      const room = Math.floor((circleAt(block.frame, depthOf(old)) - (old.at(-1)!.u - old[0].u)) / spacing + 1e-6) - 1;
+      for (const wanted = Math.max(1, old.length + Math.min(more, Math.max(0, room))); seats.length !== wanted; ) {
         // By the parity of the length, so that a seat that is added and removed again is the same one.
         const left = end === 'both' ? (seats.length + Number(more < 0)) % 2 === 0 : end === 'left';
         if (more < 0) {
@@ -151,29 +108,49 @@ export function setSeatCount(design: Design, selection: Selection, count: number
           continue;
         }
         const [last, before] = left ? seats : [seats.at(-1)!, seats.at(-2)];
-        const seat = newSeat(last.seat, continueNumbers(numbersByName.get(row.name)!, before?.seat.number, last.seat.number), last.seat.category);
-        seats.splice(left ? 0 : seats.length, 0, { u: last.u + (left ? -spacing : spacing), v: last.v, seat });
+        const number = continueNumbers(numbersIn(partsOf(block.section).get(row.name)![0], block.section), before?.seat.number, last.seat.number);
+        seats.splice(left ? 0 : seats.length, 0, { u: last.u + (left ? -spacing : spacing), v: last.v, seat: newSeat(last.seat, number, last.seat.category) });
       }
       return seats;
-    });
+    };
+    return { rows: block.rows.map((row) => (proper.has(row) ? { ...row, seats: resized(row) } : row)) };
   });
 }
 
-/** Adds rows like the last one behind a block, or removes its last rows. Rows side by side count as one. */
+/**
+ * Adds rows like the last one behind a block, or removes its last rows. Rows side by side count as one. The other rows stay in place, so a
+ * block that curves around its back grows only while there is room.
+ */
 export function setRowCount(design: Design, selection: Selection, count: number): Edited {
+  if (!Number.isFinite(count)) return { design, selection };
+  const labelsIn = memo(labelsOfNewRows);
   return changeBlocks(design, selection, (block) => {
-    const lines = linesOf(flatsOf(block));
-    const from = (line: number) => ({ seats }: FlatRow) => seats[0].v >= lines[line];
-    if (count <= lines.length) return { rows: block.rows.filter((row) => !from(Math.max(1, count))(row)) };
-    const [last, names, step] = [block.rows.filter(from(lines.length - 1)), namesOf(block.section.rows), rowSpacingOf(block) ?? 1.6 * SEAT_PITCH];
-    const added = Array.from({ length: count - lines.length }, (_, k) => {
-      const renamed = new Map([...new Set(last.map(({ row }) => row.name))].map((name) => [name, names.take(successor(name))]));
-      return last.map(({ row, seats, reversed }): FlatRow => ({
-        row: { ...row, key: newKey(), name: renamed.get(row.name)! },
-        seats: seats.map(({ u, v, seat }) => ({ u, v: v + (k + 1) * step, seat: newSeat(seat, seat.number, seat.category) })),
-        reversed,
-      }));
-    });
-    return { rows: [...block.rows, ...added.flat()] };
+    const [lines, wanted] = [linesOf(flatsOf(block)), Math.max(1, Math.round(count))];
+    const from = (line: number) => properRows(block).filter(({ seats }) => depthOf(seats) >= lines[line]);
+    if (wanted <= lines.length) {
+      const gone = new Set(from(wanted));
+      return { rows: block.rows.filter((row) => !gone.has(row)) };
+    }
+    const [rows, step, { nameOf, numberOf }] = [[...block.rows], rowSpacingOf(flatsOf(block)) ?? ROW_PITCH, labelsIn(block.section)];
+    const last = from(lines.length - 1);
+    for (let k = 1; k <= wanted - lines.length; k++) {
+      const line = last.map(({ seats }) => seats.map((seat) => ({ ...seat, v: seat.v + k * step })));
+      if (block.frame.bend < 0 && possibleBend(line, block.frame.bend) !== block.frame.bend) break;
+      last.forEach(({ row, reversed }, i) => {
+        const seats = line[i].map(({ u, v, seat }) => ({ u, v, seat: newSeat(seat, numberOf(seat), seat.category) }));
+        rows.push({ row: { ...row, key: newKey(), name: nameOf(row, k) }, seats, reversed });
+      });
+    }
+    return { rows };
   });
+}
+
+/** The parts of a row are followed by parts of one row, also if they are in different blocks. */
+function labelsOfNewRows(section: Section) {
+  const [names, given] = [namesOf(section.rows), new Map<string, string>()];
+  const nameOf = ({ name }: Row, behind: number) => {
+    const key = `${behind} ${name}`;
+    return given.get(key) ?? given.set(key, names.take(successor(name))).get(key)!;
+  };
+  return { nameOf, numberOf: numbersForCopies(section) };
 }

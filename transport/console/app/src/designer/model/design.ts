@@ -2,7 +2,7 @@
 //
 // A design is immutable. An edit returns a new one that shares every section and row that it has not changed, so undo is a list of
 // designs, and whatever is computed from a section can be cached by its identity. It has no recipes: geometry/block.ts recovers a
-// row's spacing and curve from its seats, so the rows of an imported chart are as editable as those that were drawn.
+// row's spacing and curve from its seats, so the straight and curved rows of an imported chart are as editable as drawn ones.
 import type { Api } from '../../api/types';
 
 /** Identifies a part of a design. That of a seat or an area is its id. Other keys begin with #, which no id does. */
@@ -120,5 +120,7 @@ export function mapDrawings(design: Design, change: (drawing: Drawing) => Drawin
 }
 
 export const seatsOf = (section: Section): Seat[] => section.rows.flatMap((row) => row.seats);
+
+export const hasSeats = (section: Section): boolean => section.rows.some(({ seats }) => seats.length > 0);
 
 export const countSeats = (design: Design): number => design.sections.reduce((n, { rows }) => rows.reduce((m, row) => m + row.seats.length, n), 0);
