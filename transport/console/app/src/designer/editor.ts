@@ -57,6 +57,8 @@ export class Editor {
   readonly reveals = signal(0);
   /** Asks the canvas to bring a box into view, such as that of seats which have been removed. */
   readonly revealedBox = signal<Box | undefined>(undefined);
+  /** Where the first focal point is while it is dragged. A preview would paint the whole map again in every frame. */
+  readonly draggedFocus = signal<Point | undefined>(undefined);
   readonly overlays = signal<readonly Overlay[]>([]);
 
   constructor(design: Design) {

@@ -5,7 +5,7 @@ import type { Overlay } from '../editor';
 import { duplicate } from '../edits/copy';
 import { move, reshape } from '../edits/move';
 import { apply, boxAround, degrees, heading, rotation, shift, type Motion } from '../geometry/plane';
-import type { Drawing, Point } from '../model/design';
+import { focalKey, type Drawing, type Point } from '../model/design';
 import { NOTHING } from '../model/selection';
 import { summaryOf } from '../properties/summary';
 import type { Board, Input } from './board';
@@ -79,8 +79,10 @@ export function moving(board: Board, from: Input, frame: Frame): Drag {
       const [dx, dy] = [fixed === 'x' ? 0 : to.x - from.x, fixed === 'y' ? 0 : to.y - from.y];
       const more = board.snaps(to) ? snap(shifted(frame.box, dx, dy), { x: anchor.x + dx, y: anchor.y + dy }, board.magnets(targets), fixed) : { dx: 0, dy: 0, guides: [] };
       [motion, guides, copy] = [shift(dx + more.dx, dy + more.dy), more.guides, to.alt];
+      editor.draggedFocus.value = carried.keys.has(focalKey(0)) && !copy ? apply(motion, plan.design.focalPoints[0]) : undefined;
     },
     end(dropped) {
+      editor.draggedFocus.value = undefined;
       carried.end();
       if (!dropped || Math.hypot(motion.dx, motion.dy) < 1e-6) return;
       const what = summaryOf(editor.picked.peek());

@@ -7,7 +7,7 @@ import { Empty, Notice } from '../../ui/display';
 import { SelectField, TextField } from '../../ui/fields';
 import { useEditor, useOverlay, type Editor } from '../editor';
 import { seatsOf, type Design } from '../model/design';
-import type { Picked } from '../model/selection';
+import type { Picked, Selection } from '../model/selection';
 import { rings } from '../paint/dots';
 import { MAX_TEXT } from '../properties/values';
 import { hasScheme, KEEP, outcomeOf, type Choice, type Outcome } from './choice';
@@ -26,14 +26,9 @@ export function Labels() {
   return (
     <Empty icon={Tags} title={t('Select the seats to label')}>
       <p>{t('You can label one seat, a row, a block or the whole floor at once.')}</p>
-      {sections.length > 0 && <Button onClick={(event) => selectAll(editor, event.currentTarget)}>{t('Select all seats')}</Button>}
+      {sections.length > 0 && <Button onClick={() => editor.select(sections.flatMap(seatsOf).map(({ seat_id }) => seat_id))}>{t('Select all seats')}</Button>}
     </Empty>
   );
-}
-
-function selectAll(editor: Editor, button: HTMLElement) {
-  button.closest<HTMLElement>('[role=tabpanel]')?.focus(); // the button is about to go
-  editor.select(editor.design.peek().sections.filter(({ floor }) => floor === editor.floor.peek()).flatMap(seatsOf).map(({ seat_id }) => seat_id));
 }
 
 /** The schemes that each editor has applied last. */
@@ -48,7 +43,7 @@ function LabelForm() {
   const set = (fields: Partial<Choice>) => setChosen({ selection, choice: { ...choice, ...fields } });
 
   const [counts, { join }] = [hasScheme(choice), choice];
-  const has = useMemo(() => contentsOf(picked), [picked]);
+  const has = useMemo(() => contentsOf(design, selection, picked), [design, selection, picked]);
   const layout = useMemo(() => (counts ? layOut(design, selection, join) : undefined), [counts, design, selection, join]);
   const outcome = useMemo(() => (choice === KEEP ? undefined : outcomeOf(design, picked, layout, choice)), [design, picked, layout, choice]);
   const next = outcome && outcome.design !== design ? outcome.design : undefined;
@@ -93,12 +88,13 @@ function LabelForm() {
   );
 }
 
-function contentsOf({ rows, seats }: Picked) {
+function contentsOf(design: Design, selection: Selection, { rows, seats }: Picked) {
   const [first, tables] = [rows[0], rows.filter(isTable)];
   const seating: Seating = tables.length < rows.length ? 'rows' : tables.every(({ row }) => row.kind === 'table' || row.kind === 'booth') ? 'tables' : 'boxes';
   const severalSections = rows.some(({ section }) => section !== first.section);
-  // A box in parts is one. Rows that share a name may do so by accident, and need names of their own.
-  const oneRow = rows.length === 1 || (!severalSections && rows.every(({ row }) => row.kind === 'box' && row.name === first.row.name));
+  // Rows with one name that stand behind each other need names of their own.
+  const layout = !severalSections && rows.every(({ row }) => row.name === first.row.name) ? layOut(design, selection, 'section') : undefined;
+  const oneRow = layout !== undefined && layout.lines.length + layout.tables.length === 1;
   return { rows: seating === 'rows', tables: tables.length > 0, seating, severalSections, oneRow, oneSeat: seats.length === 1 };
 }
 

@@ -1,13 +1,13 @@
 // The labels that a change of labels would double.
 import type { Design, Seat, Section } from '../model/design';
-import { groupBy } from './groups';
+import { doublesOf } from '../model/names';
 
 export interface Doubled {
   section: Section;
   row: string;
   number: string;
   /** At least two. */
-  seats: Seat[];
+  seats: readonly Seat[];
 }
 
 /** Returns the labels that several seats have after `relabel`, if one of these seats has not had it before. */
@@ -16,11 +16,8 @@ export function doubledBy(before: Design, after: Design): Doubled[] {
 }
 
 function doubledIn(before: Section, after: Section): Doubled[] {
-  return [...groupBy(after.rows.keys(), (j) => after.rows[j].name)].flatMap(([row, parts]) => {
-    const seats = parts.length === 1 ? after.rows[parts[0]].seats : parts.flatMap((j) => after.rows[j].seats);
-    if (new Set(seats.map(({ number }) => number)).size === seats.length) return [];
-    const unchanged = new Set(parts.flatMap((j) => (before.rows[j].name === row ? before.rows[j].seats : [])));
-    const shared = [...groupBy(seats, ({ number }) => number)].filter(([, same]) => same.length > 1 && !same.every((seat) => unchanged.has(seat)));
-    return shared.map(([number, same]) => ({ section: after, row, number, seats: same }));
-  });
+  const doubles = doublesOf(after);
+  if (doubles.length === 0) return [];
+  const unchanged = new Set(before.rows.flatMap(({ name, seats }, i) => (name === after.rows[i].name ? seats : [])));
+  return doubles.filter(({ seats }) => !seats.every((seat) => unchanged.has(seat))).map(({ row, seats }) => ({ section: after, row, number: seats[0].number, seats }));
 }

@@ -18,17 +18,6 @@ export class Groups<T> {
   }
 }
 
-/** `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.has(key)) groups.get(key)!.push(item);
-    else groups.set(key, [item]);
-  }
-  return groups;
-}
-
 /** Sorts items by a measure, and begins a new group wherever it rises by more than `gap`. */
 export function cluster<T>(items: readonly T[], measure: (item: T) => number, gap: number): T[][] {
   const sorted = items.map((item) => ({ item, at: measure(item) })).sort((a, b) => a.at - b.at);

@@ -4,9 +4,10 @@ import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { boxOfDrawing } from '../geometry/bounds';
 import { boxAround, median } from '../geometry/plane';
 import type { Design, Point, Seat } from '../model/design';
+import { groupBy } from '../model/group';
 import { pick, type PickedRow, type Selection } from '../model/selection';
 import { faceStage, stageOf } from './facing';
-import { cluster, groupBy, least } from './groups';
+import { cluster, least } from './groups';
 import { linesFromFront, type Line, type Part, type Run } from './lines';
 import { clockwise, linesOfBox, singleLine } from './within';
 

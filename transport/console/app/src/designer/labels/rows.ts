@@ -2,8 +2,9 @@
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { boxAround } from '../geometry/plane';
 import type { Design, Section } from '../model/design';
+import { groupBy } from '../model/group';
 import { behind, direction, rightOf, stageOf } from './facing';
-import { groupBy, Groups } from './groups';
+import { Groups } from './groups';
 import type { Table } from './layout';
 import type { Part } from './lines';
 import { COUNTING, labelsOf, type Sequence } from './sequence';

@@ -2,7 +2,7 @@
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { boxAround, distance } from '../geometry/plane';
 import type { Key, Point, Seat } from '../model/design';
-import { groupBy } from './groups';
+import { groupBy } from '../model/group';
 import type { Layout, Table } from './layout';
 import type { Line } from './lines';
 import { COUNTING, labelsOf, type Sequence } from './sequence';

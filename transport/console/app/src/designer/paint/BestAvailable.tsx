@@ -36,8 +36,8 @@ export function BestAvailable() {
 
 function Order({ category }: { category: string | undefined }) {
   const editor = useEditor();
-  const [design, floor] = [editor.shown.value, editor.floor.value];
-  const order = useMemo(() => saleOrder(design, category), [design, category]);
+  const [design, floor, dragged] = [editor.shown.value, editor.floor.value, editor.draggedFocus.value];
+  const order = useMemo(() => saleOrder(dragged ? { ...design, focalPoints: design.focalPoints.with(0, dragged) } : design, category), [design, dragged, category]);
   useOverlay(useMemo(() => rampOverlay(order, floor), [order, floor]));
   const first = order.seats[order.ranks.indexOf(1)];
   if (!first) return <p role="status">{t('No seat would be sold.')}</p>;

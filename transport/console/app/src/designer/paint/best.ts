@@ -3,10 +3,11 @@
 // It follows shard/seating.Best and engine/internal/floorplan: the seat nearest to the first focal point, on any floor, and of seats
 // that are equally near the first in the chart. Distances are compared on the server's grid, whose rounding decides near ties.
 import type { Api } from '../../api/types';
-import { boxAround, type Box } from '../geometry/plane';
+import { boxAround } from '../geometry/plane';
 import { smoothLine } from '../labels/within';
-import { toChart } from '../model/chart';
+import { publishedUnit, toChart } from '../model/chart';
 import type { Design, Point, Seat } from '../model/design';
+import { memo } from '../model/memo';
 
 /** The size of the server's grid. */
 const GRID = 2 ** 20;
@@ -30,17 +31,12 @@ export interface SaleOrder {
   count: number;
 }
 
-const offered = new WeakMap<Api['ChartSection'], { seats: OfferedSeat[]; box: Box }>();
-
-function offeredIn(section: Api['ChartSection'], unit: number) {
-  if (!offered.has(section)) {
-    const seats = section.rows.flatMap(({ name, whole, seats: listed }) => arranged(listed as Seat[]).map((seat): OfferedSeat => {
-      return { seat, section, row: name, x: seat.x * unit, y: seat.y * unit, withheld: Boolean(seat.accessible || seat.companion || (whole && listed.length > 1)) };
-    }));
-    offered.set(section, { seats, box: boxAround(seats.map(({ seat }) => seat)) });
-  }
-  return offered.get(section)!;
-}
+const offeredIn = memo((section: Api['ChartSection'], unit: number) => {
+  const seats = section.rows.flatMap(({ name, whole, seats: listed }) => arranged(listed as Seat[]).map((seat): OfferedSeat => {
+    return { seat, section, row: name, x: seat.x * unit, y: seat.y * unit, withheld: Boolean(seat.accessible || seat.companion || (whole && listed.length > 1)) };
+  }));
+  return { seats, box: boxAround(seats.map(({ seat }) => seat)) };
+});
 
 /** The server sorts a row whose parts are out of order, in the direction in which most of its seats are listed (chart.Arrange). */
 function arranged(listed: readonly Seat[]): readonly Seat[] {
@@ -53,19 +49,19 @@ function arranged(listed: readonly Seat[]): readonly Seat[] {
 
 /** Returns the chart's extent, and the point that the server measures from, in the chart's units. */
 function survey(design: Design) {
-  const chart = toChart(design);
-  const sections = chart.sections.map((section) => offeredIn(section, design.unit));
+  const [chart, unit] = [toChart(design), publishedUnit(design)];
+  const sections = chart.sections.map((section) => offeredIn(section, unit));
   const corners = sections.filter(({ seats }) => seats.length > 0).flatMap(({ box }) => [{ x: box.left, y: box.top }, { x: box.right, y: box.bottom }]);
   const focalPoints = chart.focal_points ?? [];
   const box = boxAround([...corners, ...(chart.areas as Point[]), ...focalPoints]);
   const middle = (a: number, b: number) => (a > b ? 0 : (Math.sign(a + b) * Math.round(Math.abs((a + b) / 2) * 100)) / 100 + 0);
-  return { sections, box, focus: focalPoints[0] ?? { x: middle(box.left, box.right), y: middle(box.top, box.bottom) } };
+  return { sections, box, unit, focus: focalPoints[0] ?? { x: middle(box.left, box.right), y: middle(box.top, box.bottom) } };
 }
 
 /** Returns the first focal point, or else the one that the server would add: the middle of all seats and areas. */
 export function focusOf(design: Design): Point {
-  const { x, y } = survey(design).focus;
-  return design.focalPoints[0] ?? { x: x * design.unit, y: y * design.unit };
+  const { focus, unit } = survey(design);
+  return design.focalPoints[0] ?? { x: focus.x * unit, y: focus.y * unit };
 }
 
 /** @param category  the one that buyers ask for, if any */

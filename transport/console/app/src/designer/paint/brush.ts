@@ -23,6 +23,7 @@ interface Stroke {
 /** Paints what it is dragged over. A stroke is only shown until it ends, and is then one edit. */
 export class Brush implements Tool {
   readonly name = 'brush';
+  readonly unsnapped = true;
   readonly coat;
   readonly size = signal(BRUSH_SIZES.min);
   readonly #editor: Editor;
@@ -110,7 +111,7 @@ export class Brush implements Tool {
 
   /** In CSS pixels. */
   #radius(view: View): number {
-    return Math.max(this.size.peek() / 2, 1.15 * view.seatRadius);
+    return Math.max(this.size.value / 2, 1.15 * view.seatRadius);
   }
 
   #colourOf(coat: Coat): string | undefined {

@@ -1,6 +1,8 @@
 // Edits of a design's categories. Seats and areas refer to a category by its name.
 import { readChart } from '../../../../../web/static/event/chart.js';
+import { distance, parse } from '../../../../../web/static/map/colour.js';
 import { mapAreas, mapSeats, mapShared, withFields, type Category, type Design, type Section } from '../model/design';
+import { memo } from '../model/memo';
 
 /** The buyers' map keeps a seat's category in a byte, and seats without a category take one of its values. */
 export const MAX_CATEGORIES = 255;
@@ -16,11 +18,14 @@ export function coloursOf(categories: readonly Category[]): string[] {
   return readChart({ categories }).categories.map(({ color }) => (color.length === 4 ? color.replace(/\w/g, '$&$&') : color).toLowerCase());
 }
 
-/** Adds a category in the palette's least used colour, unless the name is empty or taken, or there are too many. */
+/** Colours that differ by less look alike. The map keeps held seats this far from every category. */
+const ALIKE = 110;
+
+/** Adds a category in the colour of the palette that the fewest others resemble, unless the name is empty or taken, or there are too many. */
 export function addCategory(design: Design, name: string): Design {
   if (!isFreeName(design, name) || design.categories.length >= MAX_CATEGORIES) return design;
   const used = coloursOf(design.categories);
-  const uses = PALETTE.map((colour) => used.filter((other) => other === colour).length);
+  const uses = PALETTE.map((colour) => used.filter((other) => other === colour || (!PALETTE.some((own) => own === other) && distance(parse(other), parse(colour)) < ALIKE)).length);
   return { ...design, categories: [...design.categories, { name, color: PALETTE[uses.indexOf(Math.min(...uses))] }] };
 }
 
@@ -60,20 +65,17 @@ function reassign(design: Design, from: string, to: string): Design {
   return mapAreas(mapSeats(design, moved), moved);
 }
 
-const counted = new WeakMap<Section, Map<string, number>>();
-
-function countSection(section: Section): Map<string, number> {
+const countSection = memo((section: Section) => {
   const counts = new Map<string, number>();
   for (const row of section.rows) for (const { category } of row.seats) counts.set(category, (counts.get(category) ?? 0) + 1);
-  counted.set(section, counts);
   return counts;
-}
+});
 
 /** Returns the number of seats and standing places, by the name of their category. */
 export function countPlaces({ sections, areas }: Design): Map<string, number> {
   const counts = new Map<string, number>();
   const add = (n: number, category: string) => counts.set(category, (counts.get(category) ?? 0) + n);
-  for (const section of sections) (counted.get(section) ?? countSection(section)).forEach(add);
+  for (const section of sections) countSection(section).forEach(add);
   for (const { capacity, category } of areas) add(capacity, category);
   return counts;
 }

@@ -1,13 +1,9 @@
 // The seats that a stroke of the brush covers.
 import { boxAround, type Box } from '../geometry/plane';
 import type { Design, Point, Row, Seat } from '../model/design';
+import { memo } from '../model/memo';
 
-const boxes = new WeakMap<Row, Box>();
-
-function boxOf(row: Row): Box {
-  if (!boxes.has(row)) boxes.set(row, boxAround(row.seats));
-  return boxes.get(row)!;
-}
+const boxOf = memo((row: Row): Box => boxAround(row.seats));
 
 /** Returns the seats of a floor whose middles are within `reach` of a straight way, each with its row. A fast pointer thus skips none. */
 export function seatsAlong(design: Design, floor: string, from: Point, to: Point, reach: number): { row: Row; seat: Seat }[] {
