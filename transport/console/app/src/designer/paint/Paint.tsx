@@ -7,7 +7,7 @@ import { useEditor } from '../editor';
 import { summaryOf } from '../properties/summary';
 import { BestAvailable } from './BestAvailable';
 import { BRUSH_SIZES, type Brush } from './brush';
-import { Categories } from './Categories';
+import { Categories } from './CategoryList';
 import { canBeWhole, shareOfMark, type Mark } from './coat';
 import { brushOf, chooseCoat, hasPaintable, Pot } from './Pot';
 import { markNames } from './words';
