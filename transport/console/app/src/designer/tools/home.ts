@@ -1,0 +1,74 @@
+// The section and the category that new seats get.
+import { contains } from '../../../../../web/static/map/layout/polygon.js';
+import { t } from '../../text/t';
+import type { Home } from '../edits/add';
+import type { Edited } from '../edits/edit';
+import { outlineOf } from '../geometry/bounds';
+import type { Design, Point, Row, Section } from '../model/design';
+import { namesOf, successor } from '../model/names';
+
+/** Returns the wanted category if the design has it, else its first one, else the name of the one to create. */
+export function categoryFor({ categories }: Design, wanted: string): string {
+  return (categories.find(({ name }) => name === wanted) ?? categories[0])?.name ?? t('Standard');
+}
+
+export function withCategory(design: Design, name: string): Design {
+  return design.categories.some((category) => category.name === name) ? design : { ...design, categories: [...design.categories, { name }] };
+}
+
+/** Returns the wanted name of a section or, if another floor has that, the next one that is free or on this floor. */
+export function nameOnFloor({ sections }: Design, floor: string, wanted: string): string {
+  const elsewhere = namesOf(sections.filter((section) => section.floor !== floor));
+  let name = wanted;
+  while (elsewhere.has(name)) name = successor(name);
+  return name;
+}
+
+/** Returns a free name for a section. The first one of a floor is named after it. */
+export function newSectionName(design: Design, floor: string, kind?: Row['kind']): string {
+  const names = namesOf(design.sections);
+  if (kind) return names.take(kind === 'box' ? t('Boxes') : t('Tables'));
+  const isFirst = floor !== '' && !names.has(floor) && !design.sections.some((section) => section.floor === floor);
+  return isFirst ? floor : names.take(t('Section {n}', { n: 1 }));
+}
+
+function outlinedAt({ drawings, sections }: Design, floor: string, { x, y }: Point): Section | undefined {
+  const outline = drawings.findLast((drawing) => drawing.role === 'section' && drawing.floor === floor && contains(outlineOf(drawing), x, y));
+  return outline && sections.find(({ key }) => key === outline.owner);
+}
+
+function nearestWith({ sections }: Design, floor: string, kind: Row['kind'], at: Point): Section | undefined {
+  let [nearest, least]: [Section | undefined, number] = [undefined, Infinity];
+  for (const section of sections.filter((other) => other.floor === floor)) {
+    for (const { seats } of section.rows.filter((row) => row.kind === kind)) {
+      for (const { x, y } of seats) {
+        const squared = (x - at.x) ** 2 + (y - at.y) ** 2;
+        if (squared < least) [nearest, least] = [section, squared];
+      }
+    }
+  }
+  return nearest;
+}
+
+export interface Arrival {
+  at: Point;
+  /** The section that the person has named, or ''. */
+  named: string;
+  kind?: Row['kind'];
+  /** The seats are enough for a section of their own. */
+  apart?: boolean;
+}
+
+/** Returns the name of the section for new seats: the named one, the outlined one, the nearest with rows of their kind, or a new one. */
+export function sectionFor(design: Design, floor: string, { at, named, kind, apart }: Arrival): string {
+  if (named) return nameOnFloor(design, floor, named);
+  const known = outlinedAt(design, floor, at) ?? (apart ? undefined : nearestWith(design, floor, kind, at));
+  return known?.name ?? newSectionName(design, floor, kind);
+}
+
+/** Adds seats to exactly this section, and creates their category. `add` sees no drawings, because an outline would overrule the name. */
+export function addAt(design: Design, home: Home, add: (design: Design) => Edited): Edited {
+  const added = add({ ...withCategory(design, home.category), drawings: [] });
+  const { drawings } = added.design;
+  return { ...added, design: { ...added.design, drawings: drawings.length > 0 ? [...design.drawings, ...drawings] : design.drawings } };
+}

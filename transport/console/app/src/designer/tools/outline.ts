@@ -1,0 +1,53 @@
+// An outline makes a section of the rows within it.
+import { contains } from '../../../../../web/static/map/layout/polygon.js';
+import type { Shape } from '../edits/add';
+import type { Edited } from '../edits/edit';
+import { assignSection } from '../edits/sections';
+import { boxOfDrawing, outlineOf } from '../geometry/bounds';
+import type { Design, Drawing, Point, Row, Section } from '../model/design';
+import { newKey } from '../model/ids';
+import { keysOfRow, keysOfSection } from '../model/selection';
+import { sunk } from './edits';
+import { nameOnFloor, newSectionName } from './home';
+
+export interface OutlinePlan {
+  /** Of the section that gets the outline. */
+  name: string;
+  /** That section, if it exists. */
+  section?: Section;
+  /** The rows that it takes from other sections. */
+  taken: Row[];
+  /** All its rows lie within the outline, which therefore replaces those that it has. */
+  whole: boolean;
+}
+
+/** A row lies within a shape if most of its seats do. `named` is the name that the person has given, or ''. */
+export function planOutline(design: Design, floor: string, shape: Shape, named: string): OutlinePlan {
+  const [corners, { left, top, right, bottom }] = [outlineOf(shape as Drawing), boxOfDrawing(shape as Drawing)];
+  const covers = ({ x, y }: Point) => x >= left && x <= right && y >= top && y <= bottom && contains(corners, x, y);
+  const found = design.sections.filter((section) => section.floor === floor).map((section) => {
+    const rows = section.rows.filter(({ seats }) => 2 * seats.filter(covers).length > seats.length);
+    return { section, rows, whole: rows.length === section.rows.filter(({ seats }) => seats.length > 0).length };
+  }).filter(({ rows }) => rows.length > 0);
+  const name = named ? nameOnFloor(design, floor, named) : found.length === 1 && found[0].whole ? found[0].section.name : newSectionName(design, floor);
+  const section = design.sections.find((other) => other.name === name);
+  return {
+    name,
+    section,
+    taken: found.filter((one) => one.section !== section).flatMap(({ rows }) => rows),
+    whole: !section || found.some((one) => one.section === section && one.whole),
+  };
+}
+
+export function addOutline(design: Design, floor: string, shape: Shape, { name, taken, whole }: OutlinePlan): Edited {
+  const filled = assignSection(design, new Set(taken.flatMap(keysOfRow)), name);
+  const known = filled.sections.find((other) => other.name === name);
+  const section = known ?? { key: newKey(), name, floor, rows: [] };
+  const others = filled.drawings.filter(({ owner }) => !whole || owner !== section.key);
+  const outlined: Design = {
+    ...filled,
+    sections: known ? filled.sections : [...filled.sections, section],
+    drawings: [...others, { ...shape, key: newKey(), role: 'section', owner: section.key, floor }],
+  };
+  return sunk({ design: outlined, selection: new Set(keysOfSection(outlined, section)) });
+}

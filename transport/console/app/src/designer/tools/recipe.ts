@@ -1,0 +1,40 @@
+// A drawing tool is a gesture, and a recipe that says what its points would add. Recipes are pure.
+import type { Shape } from '../edits/add';
+import type { Edited } from '../edits/edit';
+import type { Design, Point } from '../model/design';
+import type { Constraint, GestureKind } from './gesture';
+import type { Settings } from './settings';
+
+export interface Situation {
+  design: Design;
+  floor: string;
+  /** For new seats. The design may not have it yet. */
+  category: string;
+  settings: Settings;
+}
+
+export interface Added extends Edited {
+  status: string;
+}
+
+/** What a gesture would add. The ghost shows it. */
+export interface Proposal {
+  /** By rows. */
+  seats?: readonly (readonly Point[])[];
+  shapes?: readonly Shape[];
+  /** "12 rows × 24 seats" */
+  caption: string;
+  /** "288 seats in Stalls" */
+  detail?: string;
+  add(): Added;
+}
+
+export interface Recipe {
+  gesture(settings: Settings): [GestureKind, Constraint?];
+  /** What to do first. */
+  hint(settings: Settings): string;
+  /** Returns undefined if the points make nothing, such as a rectangle without height. */
+  propose(points: readonly Point[], situation: Situation): Proposal | undefined;
+  /** The tool stays in use, to add more. */
+  stays?: boolean;
+}
