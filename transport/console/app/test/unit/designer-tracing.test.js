@@ -15,7 +15,7 @@ const traced = setTracing(emptyDesign('Hall'), PLAN);
 const near = (a, b) => assert.ok(Math.abs(a - b) < 1e-6, `${a} is not ${b}`);
 
 test('a picture is fitted into the view, and distances are counted in seats or metres', () => {
-  const placement = fitted({ width: 2000, height: 500 }, { left: 0, top: 0, right: 400, bottom: 400 });
+  const placement = fitted({ width: 400, height: 100 }, { left: 0, top: 0, right: 400, bottom: 400 });
   assert.deepEqual(placement, { x: 200, y: 200, width: 360, height: 90, rotation: 0 });
   assert.deepEqual(cornersOf(placement)[2], { x: 380, y: 245 });
   assert.deepEqual([lengthOf(20, 'seats'), lengthOf(12.5, 'metres')], [190, 250]);
@@ -52,7 +52,7 @@ test('a move is previewed until it is made, cancelled or left', () => {
   const editor = new Editor(traced);
   const tool = (editor.tool.value = new TracingTool(editor));
   /** @returns {any} */
-  const at = (x) => ({ x: 0, y: 0, unsnapped: { x, y: 0 }, shift: false, view: { scale: 1 } });
+  const at = (x) => ({ x, y: 0, unsnapped: { x, y: 0 }, shift: false, view: { scale: 1 } });
   const places = () => [editor.shown.value.tracings[0].x, editor.design.value.tracings[0].x];
   const begin = () => [tool.down(at(10)), tool.move(at(43), true)];
   begin();

@@ -32,7 +32,7 @@ function useShortcuts(designer: HTMLElement | undefined): void {
       const name = toolForKey(event);
       const target = event.target as Element;
       if (!name || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
-      if (!target.closest('.designer-canvas, .designer-tools') || target.closest('input, select, textarea, dialog, [role=menu]')) return;
+      if (!target.closest('.designer-canvas, .designer-tools')) return;
       event.preventDefault();
       toolboxOf(editor).choose(name);
       focusCanvas(target);
@@ -63,11 +63,7 @@ export function Toolbar() {
     setTip({ name, left: left - around.left, top: top - around.top });
   }
   function onKeyDown(event: KeyboardEvent) {
-    if (event.key === 'Escape') {
-      if (tip) setTip(undefined);
-      if (!editor.tool.peek()?.cancel?.()) editor.tool.value = undefined;
-      return;
-    }
+    if (event.key === 'Escape') setTip(undefined);
     const [at, forward] = [TOOL_NAMES.indexOf(stop), getComputedStyle(bar.current!).direction === 'rtl' ? -1 : 1];
     const next = { ArrowDown: at + 1, ArrowUp: at - 1, ArrowRight: at + forward, ArrowLeft: at - forward, Home: 0, End: -1 }[event.key];
     if (next === undefined || event.altKey || event.metaKey) return;

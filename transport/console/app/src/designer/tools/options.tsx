@@ -4,6 +4,7 @@ import { t } from '../../text/t';
 import { CheckField, SelectField } from '../../ui/fields';
 import { useId } from '../../ui/id';
 import { useEditor } from '../editor';
+import { MAX_CAPACITY } from '../model/rules';
 import { LiveNumber, LiveText } from '../properties/fields';
 import { parseList } from '../properties/values';
 import { categoryFor } from './home';
@@ -12,9 +13,6 @@ import { METRE } from './metres';
 import { MOST, type Settings } from './settings';
 import type { ToolName } from './shortcuts';
 import { toolboxOf } from './toolbox';
-
-/** The server's limit for a standing area. */
-const MOST_CAPACITY = 1_000_000;
 
 /** Returns a function that gives a field the value of a setting, and the means to change it. */
 function useSettings() {
@@ -139,7 +137,7 @@ function Area() {
   return (
     <div class="designer-pairs">
       <LiveText label={t('Name')} placeholder={t('Standing')} {...bind('areaName')} />
-      <LiveNumber label={t('Capacity')} min={1} max={MOST_CAPACITY} step={10} {...bind('capacity')} />
+      <LiveNumber label={t('Capacity')} min={1} max={MAX_CAPACITY} step={10} {...bind('capacity')} />
       <SelectField label={t('Shape')} options={[['rect', t('Rectangle')], ['ellipse', t('Ellipse')], ['polygon', t('Polygon')]]} {...bind('areaForm')} />
       <Category />
     </div>

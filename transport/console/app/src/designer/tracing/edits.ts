@@ -1,11 +1,9 @@
 // Edits of a floor's tracing, and of the background that shows the same picture to buyers.
 import { mapDrawings, mapShared, withFields, type Design, type Drawing, type Tracing } from '../model/design';
 import { newKey } from '../model/ids';
+import { LIMITS } from '../model/rules';
 import type { Placement } from './placement';
 
-/** The chart format's limits: the characters of all data: URLs together, and the number of images. */
-const IMAGE_BYTES = 1 << 20;
-const IMAGES = 32;
 /** Publishing rounds positions, so a background may differ from its tracing by a little: in the map's units, and in degrees. */
 const SAME_PLACE = 0.5;
 
@@ -50,5 +48,5 @@ export function setBackground(design: Design, floor: string, url: string): Desig
 /** Returns how long the data: URL of a floor's background may be. */
 export function roomForBackground(design: Design, floor: string): number {
   const images = removeBackground(design, floor).drawings.filter(({ kind }) => kind === 'image');
-  return images.length >= IMAGES ? 0 : images.reduce((room, { url = '' }) => room - (url.startsWith('data:') ? url.length : 0), IMAGE_BYTES);
+  return images.length >= LIMITS.images ? 0 : images.reduce((room, { url = '' }) => room - (url.startsWith('data:') ? url.length : 0), LIMITS.imageBytes);
 }

@@ -8,7 +8,7 @@ const LONGEST = 2560;
 /** Below this, a plan cannot be read. */
 const SHORTEST = 320;
 /** The most characters of a tracing's data: URL. */
-export const TRACING_BYTES = 1_500_000;
+const TRACING_BYTES = 1_500_000;
 const FILE_MEGABYTES = 50;
 
 export interface Picture extends Size {

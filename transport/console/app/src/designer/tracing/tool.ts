@@ -19,11 +19,9 @@ const BACKGROUND_BYTES = 1 << 19;
 
 export type Mode = 'move' | 'scale';
 
-/** Nothing on a picture lies on the grid. */
-const free = (at: Pointer): Pointer => ({ ...at, ...at.unsnapped });
-
 export class TracingTool implements Tool {
   readonly name = 'tracing';
+  readonly unsnapped = true;
   readonly tracing = computed(() => tracingOn(this.editor.design.value, this.editor.floor.value));
   readonly mode = signal<Mode>('move');
   readonly busy = signal(false);
@@ -56,17 +54,17 @@ export class TracingTool implements Tool {
   }
 
   down(at: Pointer): void {
-    if (this.tracing.value) this.#gesture.down(free(at));
+    if (this.tracing.value) this.#gesture.down(at);
   }
 
   move(at: Pointer, pressed: boolean): void {
-    this.#gesture.move(free(at), pressed);
+    this.#gesture.move(at, pressed);
     const { points } = this.#gesture;
     if (this.mode.value === 'move') this.#preview(points.length > 1 ? this.#moved(points) : undefined);
   }
 
   up(at: Pointer, dragged: boolean): void {
-    const [points, tracing] = [this.#gesture.up(free(at), dragged), this.tracing.value];
+    const [points, tracing] = [this.#gesture.up(at, dragged), this.tracing.value];
     if (!points || !tracing) return;
     if (this.mode.value === 'scale') this.#marked.value = { picture: tracing.picture, points: points.map((point) => toPicture(tracing, point)) };
     else this.#edit(t('Move the plan'), () => this.#moved(points), t('Moved the plan.'));
