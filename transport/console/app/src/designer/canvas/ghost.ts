@@ -6,7 +6,7 @@ import { Grid } from '../../../../../web/static/map/layout/grid.js';
 import type { Layout } from '../../../../../web/static/map/layout/layout.js';
 import { SeatLayer } from '../../../../../web/static/map/seatlayer.js';
 import { apply, type Box, type Motion } from '../geometry/plane';
-import { toChart } from '../model/chart';
+import { publishedDrawings, publishedUnit } from '../model/chart';
 import { pick, type Selection } from '../model/selection';
 import { Camera } from './camera';
 import type { Surface } from './surface';
@@ -44,7 +44,7 @@ export class Ghost {
     const onFloor = design.drawings.filter((drawing) => shapes.has(drawing) && ['', scene.floorName].includes(drawing.floor)).map((drawing) => ({ ...drawing, floor: '' }));
     const moving = {
       ...layout,
-      drawings: onFloor.length > 0 ? readDrawings(toChart({ ...design, drawings: onFloor }).drawings ?? [], chart, chart.unit) : [],
+      drawings: readDrawings([...publishedDrawings({ ...design, drawings: onFloor }, publishedUnit(design)).values()], chart, chart.unit),
       areas: layout.areas.filter(({ k }) => selection.has(chart.areas[k].id)),
     };
     new Ground(sale, moving as Layout, scene.pictures).draw(g, view, dpr, false, look);

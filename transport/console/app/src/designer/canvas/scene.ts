@@ -8,7 +8,7 @@ import type { Viewport } from '../../../../../web/static/map/viewport.js';
 import { House } from '../../map/house';
 import { saleOf } from '../../map/renderer';
 import type { Box } from '../geometry/plane';
-import { toChart } from '../model/chart';
+import { publishedUnit, toChart } from '../model/chart';
 import type { Design, Key } from '../model/design';
 
 /** The seat distance from which seats are painted in place of their sections, CSS pixels. Buyers must come nearer. */
@@ -23,7 +23,7 @@ export class Scene {
 
   constructor(readonly design: Design, readonly floorName: string, readonly pictures: Pictures) {
     this.chart = readChart(toChart(withFloor(design, floorName)));
-    this.factor = this.chart.unit / design.unit;
+    this.factor = this.chart.unit / publishedUnit(design);
     const sale = saleOf(House.empty(this.chart));
     const words = { ...sale.words, left: () => '' } as unknown as typeof sale.words;
     this.floor = new Floor({ ...sale, words, counts: false }, this.chart.floors.findIndex(({ name }) => name === floorName), pictures);
