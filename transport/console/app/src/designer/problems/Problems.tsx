@@ -1,4 +1,4 @@
-import { ArrowRight, CircleCheck, OctagonX, TriangleAlert } from 'lucide-preact';
+import { ArrowRight, CircleCheck, OctagonX, Trash2, TriangleAlert } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { plural, t } from '../../text/t';
 import { Button } from '../../ui/Button';
@@ -7,7 +7,7 @@ import { useId } from '../../ui/id';
 import { useEditor } from '../editor';
 import { whatIs, whereIs } from './describe';
 import { problemsOf, type DesignProblem } from './problem';
-import { panelFor, showProblem } from './remedy';
+import { panelFor, removeEmptySection, showProblem } from './remedy';
 import './problems.css';
 
 /** How many problems are listed at first, and how many more on request. */
@@ -48,19 +48,27 @@ function Entry({ problem }: { problem: DesignProblem }) {
   const panel = panelFor(problem);
   const Icon = problem.severity === 'error' ? OctagonX : TriangleAlert;
 
-  function fix({ currentTarget }: Event) {
-    (currentTarget as HTMLElement).closest<HTMLElement>('[role=tabpanel]')?.focus(); // the button is about to go
+  /** The entry is about to go, so the focus stays in the sidebar. */
+  const leaving = (act: () => void) => ({ currentTarget }: Event) => {
+    (currentTarget as HTMLElement).closest<HTMLElement>('[role=tabpanel]')?.focus();
+    act();
+  };
+  const fix = leaving(() => {
     showProblem(editor, problem);
     editor.panel.value = panel;
-  }
-  const label = { edit: t('Fix in Edit'), label: t('Fix in Label'), paint: t('Fix in Paint'), parts: t('Fix in Parts') }[panel];
+  });
+  const removeSection = leaving(() => editor.edit(t('Delete'), (design) => removeEmptySection(design, problem.name)));
+  const isEmpty = problem.kind === 'empty-section';
+  const label = { edit: t('Fix in Edit'), label: t('Fix in Label'), paint: t('Fix in Paint') }[panel];
   return (
     <li data-severity={problem.severity}>
-      <button type="button" id={id} class="designer-problem" onClick={problem.keys.length > 0 ? () => showProblem(editor, problem) : fix}>
+      <button type="button" id={id} class="designer-problem" onClick={problem.keys.length > 0 || isEmpty ? () => showProblem(editor, problem) : fix}>
         <Icon size={18} aria-hidden />
         <span><strong>{whereIs(problem)}</strong> {whatIs(problem)}</span>
       </button>
-      <Button kind="quiet" icon={ArrowRight} aria-describedby={id} onClick={fix}>{label}</Button>
+      {isEmpty
+        ? <Button kind="quiet" icon={Trash2} aria-describedby={id} onClick={removeSection}>{t('Delete the section')}</Button>
+        : <Button kind="quiet" icon={ArrowRight} aria-describedby={id} onClick={fix}>{label}</Button>}
     </li>
   );
 }

@@ -95,15 +95,28 @@ function groundProblems(section: Section, grounds: readonly Ground[]): DesignPro
     .flatMap(({ kind, name, covers }) => ofSeats(section, seats.filter(covers), (subject) => warning(kind, subject, { other: name })));
 }
 
+/** Returns for each box the indexes of the earlier ones within reach. It sweeps from left to right. */
+function earlierNeighbours(boxes: readonly Box[], reach: number): number[][] {
+  const earlier = boxes.map((): number[] => []);
+  const order = [...boxes.keys()].filter((i) => boxes[i].left <= boxes[i].right).sort((a, b) => boxes[a].left - boxes[b].left);
+  order.forEach((i, at) => {
+    const around = grown(boxes[i], reach);
+    for (let k = at + 1; k < order.length && boxes[order[k]].left <= around.right; k++) {
+      if (overlaps(around, boxes[order[k]])) earlier[Math.max(i, order[k])].push(Math.min(i, order[k]));
+    }
+  });
+  return earlier.map((indexes) => indexes.sort((a, b) => a - b));
+}
+
 /** @param scale  the design's units in one of the buyers' units. Their map enlarges or shrinks a chart until its seats have the usual distance. */
 export function placeProblems(design: Design, scale: number): DesignProblem[] {
   const grounds = groundsOf(design);
   return [...groupBy(design.sections, ({ floor }) => floor).values()].flatMap((sections) => {
-    const boxes = sections.map((section) => placesOf(section).box);
-    return sections.flatMap((section, i) => {
-      const around = grown(boxes[i], OVERLAP * scale);
-      const earlier = sections.filter((_, j) => j < i && overlaps(around, boxes[j]));
-      return [...overlapProblems(section, OVERLAP * scale, ...earlier), ...groundProblems(section, grounds), ...companionProblems(section, BESIDE * scale)];
-    });
+    const earlier = earlierNeighbours(sections.map((section) => placesOf(section).box), OVERLAP * scale);
+    return sections.flatMap((section, i) => [
+      ...overlapProblems(section, OVERLAP * scale, ...earlier[i].map((j) => sections[j])),
+      ...groundProblems(section, grounds),
+      ...companionProblems(section, BESIDE * scale),
+    ]);
   });
 }
