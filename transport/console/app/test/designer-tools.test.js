@@ -42,7 +42,7 @@ test('the mouse draws a stage, rows, seats, boxes and tables', async (t) => {
   await inUse('Select');
   assert.equal((await designer.selection()).length, 275);
 
-  await use('Rows', { Rows: 3, 'Seats in a row': 24, 'Curve (°)': 40, 'Aisles after seats': '6, 18', 'More seats per row': 2, Section: MARKUP });
+  await use('Rows', { 'Number of rows': 3, 'Seats in a row': 24, 'Curve (°)': 40, 'Aisles after seats': '6, 18', 'More seats per row': 2, Section: MARKUP });
   await designer.hover([0, 80]);
   await person.sees('3 rows × 24 to 28 seats');
   await designer.click([0, 80]);
@@ -89,7 +89,7 @@ test('the mouse draws areas, outlines, shapes, a text and an icon', async (t) =>
   await designer.drag([-280, -200], [-120, -80]);
   await designer.says('Added the area Pit with 350 standing places.');
 
-  await use('Rows', { Rows: 4, 'Seats in a row': 8 });
+  await use('Rows', { 'Number of rows': 4, 'Seats in a row': 8 });
   await designer.click([0, -180]);
   await use('Section outline', { Shape: 'Polygon', Section: 'Rear' });
   await clicks([-60, -156], [60, -156], [80, -100]);

@@ -84,7 +84,7 @@ test('the first block makes a category and a section in one undo step, and is se
   const { editor, use, click, design, sections } = drawing();
   use('block', { rows: 2, seats: 3 });
   click([0, 0]);
-  assert.deepEqual([sections(), design().categories, editor.selection.value.size, editor.tool.value], [['Section 1: A/3 B/3'], [{ name: 'Standard' }], 6, undefined]);
+  assert.deepEqual([sections(), design().categories.map(({ name }) => name), editor.selection.value.size, editor.tool.value], [['Section 1: A/3 B/3'], ['Standard'], 6, undefined]);
   assert.equal(editor.status.value, 'Added 2 rows with 6 seats to Section 1.');
   editor.undo();
   assert.deepEqual(design(), emptyDesign('Hall'));

@@ -5,23 +5,17 @@ import type { Home } from '../edits/add';
 import type { Edited } from '../edits/edit';
 import { outlineOf } from '../geometry/bounds';
 import type { Design, Point, Row, Section } from '../model/design';
-import { namesOf, successor } from '../model/names';
+import { namesOf } from '../model/names';
+import { addCategory } from '../paint/categories';
 
 /** Returns the wanted category if the design has it, else its first one, else the name of the one to create. */
 export function categoryFor({ categories }: Design, wanted: string): string {
   return (categories.find(({ name }) => name === wanted) ?? categories[0])?.name ?? t('Standard');
 }
 
-export function withCategory(design: Design, name: string): Design {
-  return design.categories.some((category) => category.name === name) ? design : { ...design, categories: [...design.categories, { name }] };
-}
-
 /** Returns the wanted name of a section or, if another floor has that, the next one that is free or on this floor. */
 export function nameOnFloor({ sections }: Design, floor: string, wanted: string): string {
-  const elsewhere = namesOf(sections.filter((section) => section.floor !== floor));
-  let name = wanted;
-  while (elsewhere.has(name)) name = successor(name);
-  return name;
+  return namesOf(sections.filter((section) => section.floor !== floor)).take(wanted);
 }
 
 /** Returns a free name for a section. The first one of a floor is named after it. */
@@ -68,7 +62,7 @@ export function sectionFor(design: Design, floor: string, { at, named, kind, apa
 
 /** Adds seats to exactly this section, and creates their category. `add` sees no drawings, because an outline would overrule the name. */
 export function addAt(design: Design, home: Home, add: (design: Design) => Edited): Edited {
-  const added = add({ ...withCategory(design, home.category), drawings: [] });
+  const added = add({ ...addCategory(design, home.category), drawings: [] });
   const { drawings } = added.design;
   return { ...added, design: { ...added.design, drawings: drawings.length > 0 ? [...design.drawings, ...drawings] : design.drawings } };
 }

@@ -55,7 +55,7 @@ function Block() {
   const checkAisles = (text: string) => (parseList(text) ? undefined : t('Enter seat numbers, such as 6, 18.'));
   return (
     <div class="designer-pairs">
-      <LiveNumber label={t('Rows')} min={1} max={MOST.rows} {...bind('rows')} />
+      <LiveNumber label={t('Number of rows')} min={1} max={MOST.rows} {...bind('rows')} />
       <LiveNumber label={t('Seats in a row')} min={1} max={MOST.seats} {...bind('seats')} />
       <LiveNumber label={t('Curve (°)')} min={-360} max={360} step={5} {...bind('curve')} />
       <LiveText label={t('Aisles after seats')} placeholder={t('Such as 6, 18')} check={checkAisles} value={aisles.value.join(', ')} onChange={(text) => aisles.onChange(parseList(text)!)} />

@@ -5,8 +5,9 @@ import { addRows, layBlock, type Home, type Shape } from '../edits/add';
 import { boxAround } from '../geometry/plane';
 import { layTable, type TablePlan } from '../geometry/table';
 import type { Point } from '../model/design';
+import { addCategory } from '../paint/categories';
 import { addBox, addTables, extendRow, rowEndAt, rowsAdded } from './edits';
-import { addAt, sectionFor, withCategory, type Arrival } from './home';
+import { addAt, sectionFor, type Arrival } from './home';
 import { angleOfBox, angleOfRows, blockIn, boxIn, layBox, rowAlong, tableGrid } from './layout';
 import type { Proposal, Recipe, Situation } from './recipe';
 import type { Settings } from './settings';
@@ -72,7 +73,7 @@ export const seat: Recipe = {
       seats: [[at]],
       caption: t('Continues row {row}', values),
       detail: inSection(1, end.section.name),
-      add: () => ({ ...extendRow(withCategory(design, category), end, category, at), status: t('Added a seat to row {row} of {section}.', values) }),
+      add: () => ({ ...extendRow(addCategory(design, category), end, category, at), status: t('Added a seat to row {row} of {section}.', values) }),
     };
   },
 };

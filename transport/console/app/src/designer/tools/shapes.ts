@@ -5,9 +5,9 @@ import { plural, t } from '../../text/t';
 import { addArea, addDrawing, type Shape } from '../edits/add';
 import { boxAround, degrees, distance, heading } from '../geometry/plane';
 import type { Point } from '../model/design';
+import { addCategory } from '../paint/categories';
 import { sunk } from './edits';
 import type { Constraint, GestureKind } from './gesture';
-import { withCategory } from './home';
 import { iconLabels } from './icons';
 import { lengthText, METRE, sizeText } from './metres';
 import { addOutline, planOutline } from './outline';
@@ -42,7 +42,7 @@ export const area: Recipe = {
       caption: drawn.size,
       detail: plural('{n} standing place', '{n} standing places', capacity),
       add() {
-        const added = sunk(addArea(withCategory(design, category), { floor, category }, areaName || t('Standing'), capacity, drawn.shape));
+        const added = sunk(addArea(addCategory(design, category), { floor, category }, areaName || t('Standing'), capacity, drawn.shape));
         return { ...added, status: plural('Added the area {name} with {n} standing place.', 'Added the area {name} with {n} standing places.', capacity, { name: added.design.areas.at(-1)!.name }) };
       },
     };

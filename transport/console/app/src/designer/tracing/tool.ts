@@ -3,7 +3,7 @@ import { batch, computed, effect, signal } from '@preact/signals';
 import { t } from '../../text/t';
 import type { Pointer, Tool } from '../canvas/tool';
 import type { Editor, Overlay } from '../editor';
-import { distance, type Box } from '../geometry/plane';
+import { boxAround, distance, type Box } from '../geometry/plane';
 import type { Design, Point } from '../model/design';
 import { newId } from '../model/ids';
 import { Gesture } from '../tools/gesture';
@@ -97,6 +97,7 @@ export class TracingTool implements Tool {
     const placement = scaledBy(tracing, a, b, length, level);
     this.#edit(t('Scale the plan'), (design) => changeTracing(design, tracing.floor, placement), t('The plan is now {size}. Choose a tool, and draw over it.', { size: sizeText(placement.width, placement.height) }));
     this.setMode('move');
+    this.editor.revealedBox.value = boxAround(cornersOf(placement));
   }
 
   /** Adds a picture to the floor. One that replaces another keeps its place and width. */
