@@ -27,6 +27,7 @@ async function begin(t, arrival) {
 test('the mouse draws a stage, rows, seats, boxes and tables', async (t) => {
   const { person, designer, use, inUse, sections, drawings } = await begin(t);
   await designer.show([-300, -250], [300, 250]);
+  await person.press('Snap');
   await use('Stage');
   await designer.click([0, -200]);
   await inUse('Select');
@@ -77,6 +78,7 @@ test('the mouse draws a stage, rows, seats, boxes and tables', async (t) => {
 test('the mouse draws areas, outlines, shapes, a text and an icon', async (t) => {
   const { person, designer, use, inUse, sections, drawings } = await begin(t);
   await designer.show([-300, -250], [300, 250]);
+  await person.press('Snap');
   const clicks = async (...places) => {
     for (const place of places) await designer.click(place);
   };

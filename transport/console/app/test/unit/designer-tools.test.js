@@ -90,6 +90,15 @@ test('the first block makes a category and a section in one undo step, and is se
   assert.deepEqual(design(), emptyDesign('Hall'));
 });
 
+test('a coarse grid places a block, but does not limit its size', () => {
+  const { tool, at, use, design } = drawing();
+  use('block');
+  tool().down({ ...at([0, 0]), unsnapped: point(4, 4) });
+  tool().up({ ...at([250, 50]), unsnapped: point(231, 30) }, true);
+  const seats = seatsOf(design().sections[0]);
+  assert.deepEqual([seats[0], seats.at(-1)].map(rounded), [[0, 0], [230, 32]]);
+});
+
 test('blocks get sections of their own unless one is named, and the chosen category if it exists', () => {
   const { editor, use, click, design, sections } = drawing({ ...emptyDesign(), categories: [{ name: 'Front' }, { name: 'Rear' }] });
   const add = (category, section, y) => {

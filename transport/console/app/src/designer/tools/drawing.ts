@@ -45,14 +45,14 @@ export class DrawingTool implements Tool {
   }
 
   move(at: Pointer, pressed: boolean): void {
-    this.gesture.move(at, pressed);
+    this.gesture.move(this.#end(at, pressed), pressed);
   }
 
   up(at: Pointer, dragged: boolean): void {
     // A double click adds one table, and not two in the same place.
     const isRepeat = !dragged && this.#last?.design === this.editor.design.peek() && distance(this.#last.at, at.unsnapped) * at.view.scale < DOUBLE_CLICK;
     if (isRepeat && this.gesture.fixed.length === 0) return void this.gesture.cancel();
-    const points = this.gesture.up(at, dragged);
+    const points = this.gesture.up(this.#end(at, dragged), dragged);
     if (!points) return;
     this.#add(points);
     this.#last = { design: this.editor.design.peek(), at: at.unsnapped };
@@ -84,6 +84,10 @@ export class DrawingTool implements Tool {
     paintCorners(g, view, fixed, kind === 'polygon' || !proposal ? points : []);
     if (proposal && pointer) paintCaption(g, view, pointer, [proposal.caption, proposal.detail ?? ''].filter(Boolean), points.length === 1);
   };
+
+  #end(at: Pointer, dragging: boolean): Pointer {
+    return dragging && this.recipe.counts ? { ...at, ...at.unsnapped } : at;
+  }
 
   #propose(points: readonly Point[]): Proposal | undefined {
     const { design, floor, category } = this.editor;

@@ -1,5 +1,5 @@
 // The icons of the toolbar, and the names of those that a chart may have.
-import { Armchair, Circle, createLucideIcon, Image, MousePointer2, Pentagon, Signpost, Slash, Square, Theater, Type, Users, type LucideIcon } from 'lucide-preact';
+import { Armchair, Circle, createLucideIcon, Drama, Image, MousePointer2, Pentagon, Signpost, Slash, Square, Type, Users, type LucideIcon } from 'lucide-preact';
 import { t } from '../../text/t';
 import type { IconName } from './settings';
 import type { ToolName } from './shortcuts';
@@ -15,12 +15,12 @@ export const TOOL_ICONS: Record<ToolName, LucideIcon> = {
   block: drawn('seat-rows', ...dots(2, ...grid([3.75, 9.25, 14.75, 20.25], [5.5, 12, 18.5]))),
   row: drawn('seat-row', ...dots(2.2, [4, 17.4], [9.3, 13.8], [14.7, 10.2], [20, 6.6])),
   seat: Armchair,
-  box: drawn('seat-box', ['rect', { x: 3, y: 3, width: 18, height: 18, rx: 4 }], ...dots(1.9, ...grid([9, 15], [9, 15]))),
+  box: drawn('seat-box', ['path', { d: 'M3 21V8c5-5 13-5 18 0v13z' }], ...dots(1.8, ...grid([9, 15], [10.5, 16]))),
   roundTable: drawn('round-table', ['circle', { cx: 12, cy: 12, r: 4.75 }], ...dots(1.9, [12, 2.5], [20.2, 7.25], [20.2, 16.75], [12, 21.5], [3.8, 16.75], [3.8, 7.25])),
   rectangularTable: drawn('rectangular-table', ['rect', { x: 3, y: 8.5, width: 18, height: 7, rx: 1 }], ...dots(1.9, ...grid([6, 12, 18], [3.75, 20.25]))),
   area: Users,
   outline: drawn('section-outline', ['path', { d: 'M6 4h12l4 16H2z', 'stroke-dasharray': '3 3.5' }], ...dots(1.4, [10, 10], [14, 10], [8, 15], [12, 15], [16, 15])),
-  stage: Theater,
+  stage: Drama,
   rectangle: Square,
   ellipse: Circle,
   polygon: Pentagon,

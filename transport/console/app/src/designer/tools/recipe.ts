@@ -37,4 +37,6 @@ export interface Recipe {
   propose(points: readonly Point[], situation: Situation): Proposal | undefined;
   /** The tool stays in use, to add more. */
   stays?: boolean;
+  /** The end of a drag only gives a count, so it does not snap: a coarse grid would skip most counts. */
+  counts?: boolean;
 }

@@ -38,6 +38,7 @@ function proposeRows(rows: Point[][], caption: string, situation: Situation, apa
 }
 
 export const block: Recipe = {
+  counts: true,
   gesture: () => ['place'],
   hint: () => t('Drag a rectangle to fill it with rows, or click where the middle of the front row goes.'),
   propose(points, situation) {
@@ -80,6 +81,7 @@ export const seat: Recipe = {
 
 export const box: Recipe = {
   stays: true,
+  counts: true,
   gesture: () => ['place'],
   hint: () => t('Click to add a box, or drag its wall to fill it with chairs.'),
   propose(points, situation) {
@@ -103,6 +105,7 @@ export const box: Recipe = {
 
 const table = (planOf: (settings: Settings) => TablePlan): Recipe => ({
   stays: true,
+  counts: true,
   gesture: () => ['place'],
   hint: () => t('Click to add a table, or drag to add a grid of them.'),
   propose([from, to = from], situation) {
