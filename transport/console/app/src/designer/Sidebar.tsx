@@ -11,6 +11,9 @@ import { Problems } from './problems/Problems';
 import { Properties } from './properties/Properties';
 import { ToolOptions } from './tools/ToolOptions';
 
+/** The tabs have no room for a larger number of problems. */
+const MOST_COUNTED = 99;
+
 function Edit() {
   return useEditor().tool.value ? <ToolOptions /> : <Properties />;
 }
@@ -24,11 +27,14 @@ export function Sidebar() {
   const [, , Shown] = tabs[current];
 
   function stepped(event: KeyboardEvent) {
-    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (!step) return;
-    const next = (current + (document.dir === 'rtl' ? -step : step) + tabs.length) % tabs.length;
+    const list = event.currentTarget as HTMLElement;
+    const right = getComputedStyle(list).direction === 'rtl' ? -1 : 1;
+    const wanted = { ArrowLeft: current - right, ArrowRight: current + right, Home: 0, End: -1 }[event.key];
+    if (wanted === undefined) return;
+    event.preventDefault();
+    const next = (wanted + tabs.length) % tabs.length;
     editor.panel.value = tabs[next][0];
-    ((event.currentTarget as HTMLElement).children[next] as HTMLElement).focus();
+    (list.children[next] as HTMLElement).focus();
   }
   return (
     <div class="designer-sidebar">
@@ -36,7 +42,7 @@ export function Sidebar() {
         {tabs.map(([panel, label], i) => (
           <button key={panel} type="button" role="tab" id={`${id}-${panel}`} aria-selected={i === current} tabIndex={i === current ? 0 : -1} onClick={() => (editor.panel.value = panel)}>
             {label}
-            {panel === 'problems' && problems.length > 0 && <span data-errors={problems.some(({ severity }) => severity === 'error')}>{formatNumber(problems.length)}</span>}
+            {panel === 'problems' && problems.length > 0 && <span data-errors={problems.some(({ severity }) => severity === 'error')}>{problems.length > MOST_COUNTED ? `${formatNumber(MOST_COUNTED)}+` : formatNumber(problems.length)}</span>}
           </button>
         ))}
       </div>

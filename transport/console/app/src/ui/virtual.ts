@@ -9,7 +9,7 @@ const SHORT = 60;
 const ROW_HEIGHT = 42;
 
 /** Returns which rows of a scrolling table to render, and the pixels that those above and below them take. */
-export function useVisibleRows(scroller: RefObject<HTMLElement>, count: number) {
+export function useVisibleRows(scroller: RefObject<HTMLElement>, count: number, rowHeight = ROW_HEIGHT) {
   const [, rerender] = useReducer<number, void>((n) => n + 1, 0);
   const options = {
     count,
@@ -17,7 +17,7 @@ export function useVisibleRows(scroller: RefObject<HTMLElement>, count: number) 
     overscan: 12,
     initialRect: { width: innerWidth, height: innerHeight },
     getScrollElement: () => scroller.current,
-    estimateSize: () => ROW_HEIGHT,
+    estimateSize: () => rowHeight,
     onChange: () => rerender(),
     observeElementRect,
     observeElementOffset,

@@ -9,7 +9,7 @@ import { useEditor, useOverlay, type Editor } from '../editor';
 import { seatsOf, type Design } from '../model/design';
 import type { Picked, Selection } from '../model/selection';
 import { rings } from '../paint/dots';
-import { MAX_TEXT } from '../properties/values';
+import { MAX_TEXT } from '../model/rules';
 import { hasScheme, KEEP, outcomeOf, type Choice, type Outcome } from './choice';
 import { stageOf } from './facing';
 import { isTable, layOut, type Join, type Layout } from './layout';

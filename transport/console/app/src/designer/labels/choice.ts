@@ -1,7 +1,7 @@
 // What a person has chosen in the Label panel, and what would come of it.
 import type { Design } from '../model/design';
 import type { Picked } from '../model/selection';
-import { MAX_TEXT } from '../properties/values';
+import { MAX_TEXT } from '../model/rules';
 import { doubledBy, type Doubled } from './doubled';
 import { labelsFor, relabel, type Labels } from './label';
 import type { Join, Layout } from './layout';

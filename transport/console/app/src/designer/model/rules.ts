@@ -25,7 +25,7 @@ export const MAX_CAPACITY = 1_000_000;
 /** Seats in a row that is sold whole. */
 export const MAX_WHOLE = 1000;
 const MAX_COORDINATE = 1e9;
-const MAX_URL_BYTES = 512;
+export const MAX_URL_BYTES = 512;
 
 export const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
 

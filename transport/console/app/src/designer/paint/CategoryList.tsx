@@ -8,7 +8,7 @@ import { TextField } from '../../ui/fields';
 import { useEditor } from '../editor';
 import { printable } from '../labels/SequenceFields';
 import { namesOf } from '../model/names';
-import { MAX_TEXT } from '../properties/values';
+import { MAX_TEXT } from '../model/rules';
 import { addCategory, coloursOf, countPlaces, isFreeName, MAX_CATEGORIES } from './categories';
 import { CategoryEditor } from './CategoryEditor';
 import { categoriesOf, paint } from './coat';

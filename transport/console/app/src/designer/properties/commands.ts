@@ -111,3 +111,12 @@ export function reorderSelected(editor: Editor, direction: Direction): void {
     unchanged: forward ? t('No drawing covers the selection.') : t('The selection covers no drawing.'),
   });
 }
+
+/** Shows another floor. The selection is dropped, so that no command acts on what cannot be seen. */
+export function showFloor(editor: Editor, floor: string): void {
+  if (floor === editor.floor.peek()) return;
+  batch(() => {
+    editor.select([]);
+    editor.floor.value = floor;
+  });
+}

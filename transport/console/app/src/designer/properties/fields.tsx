@@ -6,9 +6,10 @@ import { t } from '../../text/t';
 import { Field } from '../../ui/fields';
 import { useEditor, type Change } from '../editor';
 import type { Design } from '../model/design';
+import { MAX_TEXT } from '../model/rules';
 import type { Selection } from '../model/selection';
 import { useLiveEdit } from './live';
-import { MAX_TEXT, numberText, parseNumber, rounded } from './values';
+import { numberText, parseNumber, rounded } from './values';
 import './fields.css';
 
 /** An edit with a field's value. It gets the design and the selection as they were before the first keystroke. */
@@ -51,7 +52,9 @@ function useTyping<T>({ label, value, placeholder, disabled, edit, onChange }: L
     live.end();
     setTyping(undefined);
   }
-  function leave() {
+  function leave({ target, currentTarget, relatedTarget }: FocusEvent) {
+    // The typing goes on after a click on a stepper, and after a visit to another window.
+    if ((currentTarget as Node).contains(relatedTarget as Node | null) || ((target as Node).getRootNode() as Document).activeElement === target) return;
     if (typing?.problem) editor.status.value = `${t('{field} is unchanged.', { field: label })} ${typing.problem}`;
     end();
   }
@@ -142,7 +145,7 @@ export function LiveNumber({ min, max, decimals = 0, step = 1, optional, ...prop
   return (
     <Field label={label} hideLabel={props.hideLabel} hint={props.hint}>
       {(control) => (
-        <span class="designer-field designer-number" onFocusOut={(event) => event.currentTarget.contains(event.relatedTarget as Node | null) || leave()}>
+        <span class="designer-field designer-number" onFocusOut={leave}>
           {/* The decimal keypad of an iPhone has no minus. */}
           <input {...control} {...input} {...range} type="text" role="spinbutton" inputMode={min < 0 ? 'text' : decimals > 0 ? 'decimal' : 'numeric'} onKeyDown={onKeyDown} />
           <button {...stepper} aria-label={t('Decrease: {field}', { field: label })} onClick={() => stepBy(-1)}><Minus size={14} aria-hidden /></button>

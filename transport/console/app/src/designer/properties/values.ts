@@ -1,8 +1,5 @@
 // Reading and writing what is typed into the designer's fields.
 
-/** The most characters of a name, as the server has it. */
-export const MAX_TEXT = 128;
-
 /** Reads 12, -1.5, −1,5 or .5. A comma is always a decimal one. */
 export function parseNumber(text: string): number | undefined {
   const plain = text.normalize('NFKC').trim().replace('−', '-').replace(',', '.');
@@ -26,4 +23,10 @@ export function parseList(text: string): number[] | undefined {
 export function common<T, V>(items: readonly T[], read: (item: T) => V): V | undefined {
   const value = items.length > 0 ? read(items[0]) : undefined;
   return items.every((item) => read(item) === value) ? value : undefined;
+}
+
+/** Like `common`, for measured numbers: those that differ only by rounding errors are the same. */
+export function commonNumber<T>(items: readonly T[], read: (item: T) => number, tolerance = 0.05): number | undefined {
+  const value = items.length > 0 ? read(items[0]) : undefined;
+  return items.every((item) => Math.abs(read(item) - value!) <= tolerance) ? value : undefined;
 }

@@ -1,0 +1,58 @@
+// Edits of floors. A floor is known by its name, so none of these accepts a name that is empty or taken.
+import { contains } from '../../../../../web/static/map/layout/polygon.js';
+import { outlineOf } from '../geometry/bounds';
+import { mapAreas, mapDrawings, mapSections, mapShared, withFields, type Design, type Drawing } from '../model/design';
+import { pick, type Selection } from '../model/selection';
+import { tidy } from './edit';
+
+/** Puts what is on one floor on another, or removes it. `everywhere` says which drawings without a floor stay without one. */
+function carry(design: Design, from: string, to: string | undefined, everywhere: (drawing: Drawing) => boolean): Design {
+  const moved = <T extends { floor: string }>(part: T) => (part.floor !== from ? part : to === undefined ? undefined : { ...part, floor: to });
+  const next = mapDrawings(mapAreas(mapSections(design, moved), moved), (drawing) => (!drawing.floor && !drawing.owner && everywhere(drawing) ? drawing : moved(drawing)));
+  return withFields(next, { tracings: mapShared(design.tracings, moved) });
+}
+
+/**
+ * Adds an empty floor. If it is the second, the first is called `firstName` unless it has a name, and gets all that is drawn so far.
+ * Only the stage or pitch, with what is written on it, is seen from every floor.
+ */
+export function addFloor(design: Design, name: string, firstName: string): Design {
+  const floors = design.floors.map((floor) => floor || firstName);
+  if (!name || floors.includes(name) || floors.includes('')) return design;
+  if (floors.length > 1) return { ...design, floors: [...floors, name] };
+  const stages = design.drawings.filter(({ role }) => role === 'stage' || role === 'pitch');
+  const staged = (drawing: Drawing) => stages.includes(drawing) || (['text', 'icon'].includes(drawing.kind) && stages.some((stage) => contains(outlineOf(stage), drawing.x!, drawing.y!)));
+  return { ...carry(design, '', floors[0], staged), floors: [floors[0], name] };
+}
+
+export function renameFloor(design: Design, index: number, name: string): Design {
+  if (!name || design.floors.includes(name)) return design;
+  return { ...carry(design, design.floors[index], name, () => true), floors: design.floors.with(index, name) };
+}
+
+/** Exchanges a floor with the one before or after it. Buyers see the first floor first. */
+export function moveFloor(design: Design, index: number, step: -1 | 1): Design {
+  const { floors } = design;
+  return floors[index + step] === undefined ? design : { ...design, floors: floors.with(index, floors[index + step]).with(index + step, floors[index]) };
+}
+
+/** Removes a floor with all that is on it. If only one remains, the chart has no floors any more. */
+export function removeFloor(design: Design, index: number): Design {
+  if (design.floors.length < 2) return design;
+  const rest = { ...carry(design, design.floors[index], undefined, () => true), floors: design.floors.toSpliced(index, 1) };
+  return rest.floors.length > 1 ? rest : { ...carry(rest, rest.floors[0], '', () => true), floors: [''] };
+}
+
+/** Moves the complete sections and the areas to a floor, with their shapes. */
+export function moveToFloor(design: Design, selection: Selection, floor: string): Design {
+  if (!design.floors.includes(floor)) return design;
+  const sections = new Set(pick(design, selection).sections);
+  const next = mapSections(design, (section) => (sections.has(section) ? withFields(section, { floor }) : section));
+  return tidy(design, mapAreas(next, (area) => (selection.has(area.area_id) ? withFields(area, { floor }) : area)));
+}
+
+/** Puts drawings on a floor, or with '' on all. Those with an owner stay on its floor. */
+export function setDrawingsFloor(design: Design, keys: Selection, floor: string): Design {
+  if (floor && !design.floors.includes(floor)) return design;
+  return mapDrawings(design, (drawing) => (keys.has(drawing.key) && !drawing.owner ? withFields(drawing, { floor }) : drawing));
+}
