@@ -3,12 +3,13 @@ package engine
 import (
 	"context"
 	"encoding/hex"
-	"errors"
-	"fmt"
-	"strings"
+	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -33,12 +34,37 @@ type ChartInfo struct {
 // *chart.BadChart with every problem. Other errors: ErrForbidden if chartID belongs to a venue that the caller lacks,
 // *quota.Error, and consensus errors.
 func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
+	return e.PutChartIf(ctx, chartID, c, "")
+}
+
+// NoChart is the condition of PutChartIf for an id that must not have a chart yet.
+const NoChart = "none"
+
+// ErrChartReplaced means that a chart's current version is not the one that PutChartIf was to replace.
+var ErrChartReplaced = directory.ErrChartReplaced
+
+// PutChartIf is PutChart with a condition: the SHA-256 of the current version in hex, or NoChart, or empty for none. If it does
+// not hold, the error is ErrChartReplaced, unless c is the current version already. The log decides, so of concurrent calls with one
+// condition only one changes the chart.
+func (e *Engine) PutChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (info ChartInfo, created bool, err error) {
 	if err := e.check(ctx); err != nil {
 		return ChartInfo{}, false, err
+	}
+	cmd := &directory.NameChart{ChartID: chartID, Conditional: ifSHA256 != ""}
+	if ifSHA256 != NoChart {
+		if err := input.CheckOptionalSum("if_sha256", ifSHA256); err != nil {
+			return info, false, err
+		}
+		_, _ = hex.Decode(cmd.If[:], []byte(ifSHA256)) // it was checked
 	}
 	canonical, sum, err := prepareChart(chartID, c)
 	if err != nil {
 		return info, false, err
+	}
+	if cmd.Conditional {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.DesignerVersion, "conditional uploads of charts"); err != nil {
+			return info, false, err
+		}
 	}
 	if c.HasWhole() {
 		if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"); err != nil {
@@ -55,20 +81,12 @@ func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (
 			return info, false, err
 		}
 	}
-	by, err := e.events.Scope(ctx)
-	if err != nil {
+	if cmd.By, err = e.events.Scope(ctx); err != nil {
 		return info, false, err
 	}
-	created, err = e.charts.Put(ctx, &directory.NameChart{ChartID: chartID, Sum: sum, By: by}, uint32(c.Seats()), canonical)
-	return chartInfo(chartID, c, sum), created, foreignChart(err)
-}
-
-// foreignChart makes the error for a chart of another venue an ErrForbidden.
-func foreignChart(err error) error {
-	if errors.Is(err, directory.ErrForeignChart) {
-		return fmt.Errorf("%w: %s", ErrForbidden, strings.TrimPrefix(err.Error(), "usher: "))
-	}
-	return err
+	cmd.Sum, cmd.Dated = sum, e.replicas.Supports(raftfsm.DesignerVersion)
+	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
+	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
 }
 
 // ErrChartInUse means that a chart cannot be deleted, because an event is on it.
@@ -77,20 +95,20 @@ var ErrChartInUse = directory.ErrChartInUse
 // ChartDeletion deletes a chart.
 type ChartDeletion struct {
 	ChartID string
-	// OldVersions deletes only the earlier versions that no event is on, and keeps the chart.
+	// OldVersions deletes only the earlier versions that no event is on, and keeps the chart and its draft.
 	OldVersions bool
 	// IdempotencyKey is as in EventSpec: for 24 hours a retry succeeds, and leaves a new chart with the id alone.
 	IdempotencyKey string
 }
 
-// DeleteChart deletes a chart with all its versions, which frees its memory, its share of the quota and its id. Events outside
-// the caller's venues do not prevent that: they keep their version. Errors: ErrUnknownChart, ErrChartInUse, ErrForbidden if the
+// DeleteChart deletes a chart with all its versions and its draft, which frees its memory, its share of the quota and its id. Events
+// outside the caller's venues do not prevent that: they keep their version. Errors: ErrUnknownChart, ErrChartInUse, ErrForbidden if the
 // chart is of a venue that the caller lacks, *InvalidError, and consensus errors.
 func (e *Engine) DeleteChart(ctx context.Context, r ChartDeletion) error {
 	if err := e.checkReady(ctx, input.CheckID("chart_id", r.ChartID), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
 	}
-	return foreignChart(e.events.DeleteChart(ctx, r.ChartID, r.OldVersions, idempotencyKey(ctx, "delete chart", r.IdempotencyKey)))
+	return catalog.ForeignChart(e.events.DeleteChart(ctx, r.ChartID, r.OldVersions, idempotencyKey(ctx, "delete chart", r.IdempotencyKey)))
 }
 
 // CheckChart does what PutChart does except for storing the chart, and needs no engine. It returns the same
@@ -103,22 +121,29 @@ func CheckChart(chartID string, c *chart.Chart) (ChartInfo, error) {
 	return chartInfo(chartID, c, sum), nil
 }
 
-// prepareChart validates a chart, adds a layout, sorts its rows, and returns its canonical JSON with the
-// SHA-256.
+// prepareChart calls arrangeChart, and returns the chart's canonical JSON with the SHA-256.
 func prepareChart(chartID string, c *chart.Chart) (canonical []byte, sum [32]byte, err error) {
-	if err := input.CheckID("chart_id", chartID); err != nil {
+	if err := arrangeChart(chartID, c); err != nil {
 		return nil, sum, err
+	}
+	canonical = c.Encode()
+	return canonical, chart.Sum(canonical), nil
+}
+
+// arrangeChart validates a chart, adds a layout, and sorts its rows.
+func arrangeChart(chartID string, c *chart.Chart) error {
+	if err := input.CheckID("chart_id", chartID); err != nil {
+		return err
 	}
 	if c == nil {
-		return nil, sum, input.Invalid("chart", "is nil")
+		return input.Invalid("chart", "is nil")
 	}
 	if err := c.Validate(); err != nil {
-		return nil, sum, err
+		return err
 	}
 	c.Layout()
 	c.Arrange()
-	canonical = c.Encode()
-	return canonical, chart.Sum(canonical), nil
+	return nil
 }
 
 func chartInfo(id string, c *chart.Chart, sum [32]byte) ChartInfo {
@@ -209,4 +234,59 @@ func (e *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error) {
 		page.Items = append(page.Items, ListedChart{ChartInfo: info, Name: c.Name, Standing: c.Standing, Events: c.Events})
 	}
 	return page, nil
+}
+
+// ChartVersionFilter selects a page of a chart's versions.
+type ChartVersionFilter struct {
+	ChartID string
+	Limit   int    // 1…1000; 0 means 100
+	After   string // ChartVersionPage.Next of the previous page
+}
+
+// ChartVersion is a chart that an id stands for, or has stood for.
+type ChartVersion struct {
+	SHA256   string     `json:"sha256"`
+	Name     string     `json:"name"`
+	Seats    int        `json:"seats"`
+	Standing int        `json:"standing"` // places in its areas
+	Current  bool       `json:"current"`
+	StoredAt *time.Time `json:"stored_at,omitempty"` // nil if it was stored before cluster version 15
+	Events   int        `json:"events"`              // how many of the caller's events are on it
+}
+
+// ChartVersionPage is one page of versions; Next is empty on the last page.
+type ChartVersionPage struct {
+	Items []ChartVersion `json:"items"`
+	Next  string         `json:"next,omitempty"`
+}
+
+// ChartVersions lists the versions of a chart, the newest first. One that was stored several times is listed once, at its latest
+// position. Errors: ErrUnknownChart, ErrForbidden unless the caller's venues own the chart, *InvalidError, read errors.
+func (e *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (ChartVersionPage, error) {
+	if err := e.checkReady(ctx, input.CheckID("chart_id", f.ChartID), input.PageLimit(&f.Limit)); err != nil {
+		return ChartVersionPage{}, err
+	}
+	list, err := e.catalog.ChartVersions(ctx, f.ChartID, f.After, f.Limit+1)
+	if err != nil {
+		return ChartVersionPage{}, err
+	}
+	page := ChartVersionPage{Items: []ChartVersion{}}
+	if len(list) > f.Limit {
+		list, page.Next = list[:f.Limit], hex.EncodeToString(list[f.Limit-1].Sum[:])
+	}
+	for _, v := range list {
+		page.Items = append(page.Items, ChartVersion{
+			SHA256: hex.EncodeToString(v.Sum[:]), Name: v.Name, Seats: v.Seats, Standing: v.Standing, Current: v.Current,
+			StoredAt: localtime.Optional(v.StoredAt), Events: v.Events,
+		})
+	}
+	return page, nil
+}
+
+// Drafts returns the unfinished work of chart editors.
+func (e *Engine) Drafts() *draft.Service {
+	if !e.isOpened() {
+		return nil
+	}
+	return draft.New(e.catalog, e.checkReady, callerVenues, idempotencyKey)
 }

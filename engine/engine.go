@@ -29,6 +29,7 @@
 //     [Engine.CancelBooking]. [Config.Payments] has the payment providers; pass their webhooks to [Engine.PaymentNotice].
 //   - Change what is on sale: [Engine.ChangeEvent], [Engine.ChangeChart], [Engine.CancelEvent]. Package pricing has ticket
 //     types, fees and vouchers.
+//   - Edit charts: [Engine.Drafts], [Engine.PreviewUpload], [Engine.PutChartIf], [Engine.ChartVersions].
 //   - Clean up: [Engine.DeleteEvent], [Engine.DeleteChart], and [Engine.Erase] for personal data. [Engine.Quotas] limits what
 //     one organizer can store.
 //   - Serve buyers: [Engine.MoveBooking], [Engine.ChangeBooking], [Engine.ImportBookings], [Engine.JoinWaitlist],
@@ -109,7 +110,7 @@ import (
 //
 //	settings     validates the settings of events
 //	events       creates, changes, ends and deletes events
-//	chartstore   charts in the log
+//	chartstore   charts and drafts in the log
 //	floorplan    what the log needs of a chart to search for seats, and the search for free neighbours
 //	claims       gets the results of claims, alone or in batches: from the leader's memory, or from the log
 //	routing      the inputs of the router
@@ -137,6 +138,7 @@ import (
 // The packages beside internal do not import this one, so each can be read alone:
 //
 //	chart        seat maps
+//	draft        unfinished work on charts
 //	eventspec    the settings of an event
 //	invalid      the errors for invalid requests
 //	pricing      what places cost

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"iter"
@@ -304,6 +305,9 @@ type EventFilter struct {
 	Own         bool
 	Unpublished bool // only unpublished events
 	Descending  bool // reverses the order
+
+	ChartID     string // only events on any version of this chart
+	ChartSHA256 string // only events on this version of a chart, in hex
 }
 
 // EventPage is one page of events; Next is empty on the last page.
@@ -367,12 +371,15 @@ func (e *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
 	return page, nil
 }
 
-// matches reports whether an event has the filter's name and status. folded is its Query after spelling.Fold.
+// matches reports whether an event has the filter's name, chart and status. folded is its Query after spelling.Fold.
 func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded string, now time.Time) bool {
 	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) && !containsFolded(s.FoldedName, folded) {
 		return false
 	}
-	if f.Unpublished && !s.Unpublished {
+	if f.Unpublished && !s.Unpublished || f.ChartID != "" && f.ChartID != s.ChartID {
+		return false
+	}
+	if f.ChartSHA256 != "" && f.ChartSHA256 != hex.EncodeToString(s.ChartSum[:]) {
 		return false
 	}
 	if l.Cancelled {
@@ -436,6 +443,7 @@ func (f *EventFilter) check() error {
 	if err := cmp.Or(
 		input.PageLimit(&f.Limit), optionalDate("from", f.From), optionalDate("to", f.To),
 		input.CheckOptionalID("series", f.Series), input.CheckOptionalID("venue_id", f.VenueID),
+		input.CheckOptionalID("chart_id", f.ChartID), input.CheckOptionalSum("chart_sha256", f.ChartSHA256),
 		input.OneOf("status", f.Status, EventOpen, EventCancelled, EventEnded), input.CheckPrintable("q", f.Query, settings.MaxName),
 	); err != nil {
 		return err

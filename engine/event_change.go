@@ -125,7 +125,7 @@ func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) 
 	})
 }
 
-// ChartChange moves an event to another chart, or to the current version of its chart.
+// ChartChange moves an event to another chart, or to another version of its chart.
 type ChartChange struct {
 	EventID string
 	ChartID string
@@ -136,6 +136,11 @@ type ChartChange struct {
 	Prices         map[string]Money
 	IfVersion      uint32 // the Event.SettingsVersion that the change is for; 0: any
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
+	ChartSHA256    string // one of the chart's versions, in hex; empty: the current one
+}
+
+func (r *ChartChange) move() events.Move {
+	return events.Move{ChartID: r.ChartID, SHA256: r.ChartSHA256, Renamed: r.Renamed, Prices: r.Prices}
 }
 
 // ChangeChart moves an event to another chart, even during a sale. Holds and bookings keep their seats and prices. The
@@ -146,16 +151,16 @@ type ChartChange struct {
 // there, with how many places are left.
 func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
 	request, err := json.Marshal([]any{r.ChartID, r.Renamed, r.Prices, r.IfVersion})
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, input.CheckOptionalSum("chart_sha256", r.ChartSHA256))
 	if err != nil {
 		return Event{}, err
 	}
 	var warnings []chart.Problem
 	return commit(ctx, txn.Op[Event]{
-		Event: ref, Key: idempotencyKey(ctx, "chart", r.IdempotencyKey), Fields: []string{string(request)},
+		Event: ref, Key: idempotencyKey(ctx, "chart", r.IdempotencyKey), Fields: []string{string(request) + r.ChartSHA256},
 		Optimistic: true, IfVersion: r.IfVersion,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd, found, err := e.events.PlanChart(ctx, ref, r.ChartID, r.Renamed, r.Prices)
+			cmd, found, err := e.events.PlanChart(ctx, ref, r.move())
 			if err == nil {
 				cmd.Key, warnings = key, found
 			}
@@ -172,19 +177,55 @@ func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) 
 
 // PreviewChartChange returns what ChangeChart would do now, or its error, and changes nothing. It does not check quotas.
 func (e *Engine) PreviewChartChange(ctx context.Context, r ChartChange) (preview.ChartChange, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+	p, err := e.previewMove(ctx, r.EventID, r.IfVersion, r.move())
+	if err != nil {
+		return preview.ChartChange{}, err
+	}
+	return p, nil
+}
+
+// MaxPreviewedEvents is how many events one call of PreviewUpload may name.
+const MaxPreviewedEvents = 20
+
+// PreviewUpload returns what moving each event to a chart would do now, if PutChart stored it first. It stores nothing and checks no
+// quotas, and changes c as PutChart does. An event that is unknown or cannot move has that error in its result. Errors:
+// *chart.BadChart, *InvalidError, read errors.
+func (e *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.Chart, eventIDs []string) ([]preview.Move, error) {
+	if err := e.check(ctx); err != nil {
+		return nil, err
+	}
+	if len(eventIDs) > MaxPreviewedEvents {
+		return nil, input.Invalid("event_id", "is given %d times, at most %d are allowed", len(eventIDs), MaxPreviewedEvents)
+	}
+	if err := arrangeChart(chartID, c); err != nil {
+		return nil, err
+	}
+	to, moves := events.Move{ChartID: chartID, Upload: chart.NewIndex(c)}, make([]preview.Move, len(eventIDs))
+	for i, id := range eventIDs {
+		p, err := e.previewMove(ctx, id, 0, to)
+		if err != nil && !replicas.IsRejection(err) {
+			return nil, err
+		}
+		moves[i] = preview.Move{EventID: id, ChartChange: p, Err: err}
+	}
+	return moves, nil
+}
+
+// previewMove returns the preview even with an error, if it is the log that would reject the move.
+func (e *Engine) previewMove(ctx context.Context, eventID string, ifVersion uint32, to events.Move) (preview.ChartChange, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(eventID), input.CheckOptionalSum("chart_sha256", to.SHA256))
 	if err == nil {
 		ref, err = e.catalog.Current(ctx, ref)
 	}
 	if err != nil {
 		return preview.ChartChange{}, err
 	}
-	if r.IfVersion != 0 && r.IfVersion != ref.Version {
+	if ifVersion != 0 && ifVersion != ref.Version {
 		return preview.ChartChange{}, ErrSettingsChanged
 	}
-	p, res, err := e.events.PreviewChart(ctx, ref, r.ChartID, r.Renamed, r.Prices)
+	p, res, err := e.events.PreviewChart(ctx, ref, to)
 	if err == nil && res.Err != nil {
-		return preview.ChartChange{}, rejection(ref, &res, nil)
+		err = rejection(ref, &res, nil)
 	}
 	return p, err
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/raftfsm"
 )
@@ -363,5 +364,37 @@ func TestConsoleWaitsForNewNodes(t *testing.T) {
 	}
 	if room := must(e.Room(ctx, queued))(t); room.Message != "Soon" || room.MaxActive != 6 {
 		t.Errorf("the room is %+v", room)
+	}
+}
+
+// TestDesignerWaitsForNewNodes: an older node could not apply these commands. Plain uploads work at once, but have no time.
+func TestDesignerWaitsForNewNodes(t *testing.T) {
+	t.Parallel()
+	ctx, m := t.Context(), newMembers(t, "a")
+	e := start(t, m.old(raftfsm.DesignerVersion-1))
+	old := must(storeIf(ctx, e, 1, ""))(t)
+	event := newEvent(t, e, "2099-01-01")
+	must(e.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: "small", ChartSHA256: old}))(t)
+	wantIs(t, "reading a draft", errOf(e.Drafts().Get(ctx, "small")), draft.ErrUnknown)
+
+	calls := map[string]func() error{
+		"a draft": func() error { return errOf(e.Drafts().Save(ctx, draft.Save{ChartID: "small", Design: []byte("{}")})) },
+		"a deletion": func() error {
+			return e.Drafts().Delete(ctx, draft.Deletion{ChartID: "x", IfRevision: "0123456789abcdef"})
+		},
+		"a conditional upload": func() error { return errOf(storeIf(ctx, e, 2, old)) },
+	}
+	var all sync.WaitGroup
+	for name, call := range calls {
+		all.Go(func() { wantRefusal(t, name+" beside old nodes", call(), engine.ErrStarting) })
+	}
+	all.Wait()
+
+	e = reopen(t, e, m.old(0))
+	for name, call := range calls {
+		wantIs(t, name+" once all nodes are new", call(), nil)
+	}
+	if v := versionsOf(t, e); len(v) != 2 || v[0].StoredAt == nil || v[1].StoredAt != nil {
+		t.Errorf("the versions are %+v", v)
 	}
 }

@@ -177,7 +177,7 @@ const notSelected = math.MaxUint64
 // first delta of any other event has every seat that ever changed, and From 0. The same applies to an event whose
 // cursor is from another epoch, so replace your state for it. The caller must close the watcher.
 //
-// Errors: *InvalidError, for a filter with Limit, After, Status, Own, Unpublished or Descending, too.
+// Errors: *InvalidError, for a filter with Limit, After, Status, Own, Unpublished, Descending or a chart, too.
 func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err
@@ -187,6 +187,9 @@ func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[stri
 	}
 	if filter.Own || filter.Unpublished || filter.Descending {
 		return nil, input.Invalid("filter", "cannot have Own, Unpublished or Descending for a watcher")
+	}
+	if filter.ChartID != "" || filter.ChartSHA256 != "" {
+		return nil, input.Invalid("filter", "cannot have a chart for a watcher, which selects its events only once")
 	}
 	if filter.Status != "" {
 		return nil, input.Invalid("status", "cannot be used for a watcher, which selects its events only once")

@@ -45,6 +45,8 @@ const (
 	CheckoutVersion = shard.CheckoutVersion
 	// ConsoleVersion has sessions, timed blocks, blocked standing places and messages to a waiting room.
 	ConsoleVersion = shard.ConsoleVersion
+	// DesignerVersion has drafts, conditional uploads of charts, and the times of their versions.
+	DesignerVersion = shard.DesignerVersion
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

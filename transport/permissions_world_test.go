@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/ledger"
@@ -239,6 +240,7 @@ func (w *rightsWorld) state() string {
 	if w.chart != "" {
 		_, info, err := w.e.Chart(ctx, w.chart, "")
 		note(info, err)
+		note(w.e.Drafts().Get(ctx, w.chart))
 	}
 	note(w.e.Waitlist(ctx, engine.WaitlistQuery{EventID: w.full, Limit: 1000}))
 	note(w.e.ListVouchers(ctx, engine.VoucherQuery{EventID: w.event, Code: w.holder}))
@@ -377,6 +379,21 @@ func (w *rightsWorld) unusedChart() asked {
 	_, _, err := w.e.PutChart(w.Context(), w.chart, hallChart(3))
 	check(err)
 	return asked{path: r.path}
+}
+
+func (w *rightsWorld) newDraft() asked {
+	return asked{path: w.newChart().path + "/draft", body: draftWith("")}
+}
+
+func (w *rightsWorld) savedDraft() asked {
+	r := w.newDraft()
+	must(w.e.Drafts().Save(w.Context(), draft.Save{ChartID: w.chart, Design: []byte("{}")}))
+	return asked{path: r.path}
+}
+
+func (w *rightsWorld) drafts() asked {
+	w.savedDraft()
+	return asked{path: "/v1/drafts?q=" + w.chart, shows: w.chart}
 }
 
 func (w *rightsWorld) newQuota() asked {

@@ -1,5 +1,5 @@
 // Package preview has the results of dry runs: what a change of an event would do if it were made now. See
-// Engine.PreviewCancellation and Engine.PreviewChartChange in package engine.
+// Engine.PreviewCancellation, Engine.PreviewChartChange and Engine.PreviewUpload in package engine.
 package preview
 
 import "github.com/usherhq/usher/engine/chart"
@@ -28,6 +28,16 @@ type ChartChange struct {
 	Standing     int `json:"standing"` // places in its areas
 	AddedSeats   int `json:"added_seats"`
 	RemovedSeats int `json:"removed_seats"`
+	// Relabeled has the present ids of the held and booked seats whose section, row or number would change.
+	Relabeled []string `json:"relabeled,omitempty"`
 	// Warnings are those that the move would return.
 	Warnings []chart.Problem `json:"-"`
+}
+
+// Move is what moving one of several events to a chart would do.
+type Move struct {
+	EventID string
+	// ChartChange is also set if only the event's sales stand in the way.
+	ChartChange
+	Err error // that the move would return; nil: it is possible
 }

@@ -27,9 +27,9 @@ const (
 	Events        Name = "events"
 	Seats         Name = "seats"          // of all events. The places of standing areas do not count
 	SettingsBytes Name = "settings_bytes" // of all events' settings, with the earlier prices that holds were made at
-	Charts        Name = "charts"         // versions of charts
-	ChartBytes    Name = "chart_bytes"    // of these versions' canonical JSON, and again for each chart that an event has moved to
-	Deletions     Name = "deletions"      // of events and charts in the last 24 hours; at the limit, no new ones are accepted
+	Charts        Name = "charts"         // versions of charts, and drafts
+	ChartBytes    Name = "chart_bytes"    // of these versions' canonical JSON and of drafts, and again for each chart that an event has moved to
+	Deletions     Name = "deletions"      // of events, charts and drafts in the last 24 hours; at the limit, no new ones are accepted
 )
 
 // Names returns the names of all quotas.

@@ -21,6 +21,7 @@ func (w *World) Actions() map[string]func() error {
 		"place": w.place, "place too": w.place, "place again": w.withEvent(w.placeAgain), "create": w.withEvent(w.create), "create too": w.withEvent(w.create),
 		"sell": w.withEvent(w.sell), "grow": w.withEvent(w.grow), "delete": w.withEvent(w.delete), "delete too": w.withEvent(w.delete),
 		"remove": w.withEvent(w.remove), "remove too": w.withEvent(w.remove), "activate": w.withEvent(w.activate),
+		"save": w.saveDraft, "save again": w.saveAgain, "delete a draft": w.deleteDraft, "sweep": w.sweep,
 		"time passes": func() error { w.now += int64(w.Roll(9)) * 3_600_000; return nil }, "restart": w.restart,
 	}
 }
@@ -56,6 +57,17 @@ func (w *World) pickChart() (directory.Scope, string, error) {
 func (w *World) storeChart() error {
 	by, id, want := w.pickChart()
 	doc := document(uint32(1 + w.Roll(3)))
+	c := &directory.NameChart{ChartID: id, Sum: doc.Sum, By: by, Dated: chance.OneIn(w, 2), Conditional: chance.OneIn(w, 4)}
+	var expected, current uint32 // seats; 0: no chart
+	if versions := w.charts[id]; len(versions) > 0 {
+		current = versions[len(versions)-1]
+	}
+	if expected = uint32(w.Roll(4)); c.Conditional && expected > 0 {
+		c.If = document(expected).Sum
+	}
+	if want == nil && c.Conditional && current != expected && current != doc.Seats {
+		want = directory.ErrChartReplaced
+	}
 	if want == nil && !slices.Contains(w.charts[id], doc.Seats) {
 		want = w.exceeds(owners[id], by, directory.Charts, 1)
 	}
@@ -65,7 +77,7 @@ func (w *World) storeChart() error {
 	if want == nil {
 		w.charts[id] = append(w.charts[id], doc.Seats)
 	}
-	_, err := w.expect(0, want, &directory.NameChart{ChartID: id, Sum: doc.Sum, By: by})
+	_, err := w.expect(0, want, c)
 	return err
 }
 
@@ -80,7 +92,7 @@ func (w *World) deleteChart() error {
 	}
 	switch {
 	case want != nil:
-	case len(versions) == 0:
+	case len(versions) == 0 && (c.OldVersions || w.drafts[id] == nil):
 		want = directory.ErrUnknownChart
 	case c.OldVersions:
 		w.charts[id] = slices.DeleteFunc(slices.Clone(versions), func(v uint32) bool { return v != versions[len(versions)-1] && !inUse(v) })
@@ -88,6 +100,7 @@ func (w *World) deleteChart() error {
 		want = directory.ErrChartInUse
 	default:
 		delete(w.charts, id)
+		w.discard(id)
 	}
 	_, err := w.expect(0, want, c)
 	return err

@@ -28,12 +28,15 @@ type World struct {
 	replicas [2][2]machine.Machine // by group
 	now      int64
 
-	charts  map[string][]uint32 // the seats of each version, the current one last
-	events  map[string]*event   // those that the directory has
-	all     []*event            // also the deleted ones
-	limits  map[string]directory.Amounts
-	created byte
-	Seen    chance.Tally
+	charts    map[string][]uint32            // the seats of each version, the current one last
+	drafts    map[string]*draft              // by chart id
+	saves     []*directory.SaveDraft         // all that were made
+	discarded map[*directory.SaveDraft]int64 // when the draft of a first save was deleted
+	events    map[string]*event              // those that the directory has
+	all       []*event                       // also the deleted ones
+	limits    map[string]directory.Amounts
+	created   byte
+	Seen      chance.Tally
 }
 
 // event is the model of one event, from its placement on.
@@ -56,6 +59,7 @@ func NewWorld(d chance.Dice) (*World, error) {
 	w := &World{
 		Dice: d, now: 1_800_000_000_000, Seen: make(chance.Tally),
 		charts: make(map[string][]uint32), events: make(map[string]*event), limits: make(map[string]directory.Amounts),
+		drafts: make(map[string]*draft), discarded: make(map[*directory.SaveDraft]int64),
 	}
 	for group := range w.replicas {
 		w.replicas[group] = [2]machine.Machine{machine.New(group, 1), machine.New(group, 1)}
@@ -101,7 +105,7 @@ func (w *World) restart() error {
 	return nil
 }
 
-// used returns the events, seats and versions of charts that a venue has.
+// used returns the events, seats, versions of charts and drafts that a venue has.
 func (w *World) used(venue string) (n directory.Amounts) {
 	for _, e := range w.events {
 		if e.venue == venue {
@@ -112,6 +116,11 @@ func (w *World) used(venue string) (n directory.Amounts) {
 	for id, versions := range w.charts {
 		if owners[id] == venue {
 			n[directory.Charts] += int64(len(slices.Compact(slices.Sorted(slices.Values(versions)))))
+		}
+	}
+	for id := range w.drafts {
+		if owners[id] == venue {
+			n[directory.Charts]++
 		}
 	}
 	return n
@@ -178,7 +187,7 @@ func (w *World) Verify() error {
 	if left := w.group().Office.UnusedCharts(); len(left) > 0 {
 		return fmt.Errorf("the group keeps %d charts that no event needs", len(left))
 	}
-	return nil
+	return w.verifyDrafts()
 }
 
 // Thaw implements chance.Run.

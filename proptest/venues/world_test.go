@@ -13,12 +13,13 @@ func TestVenuesFromSeeds(t *testing.T) {
 	reach := chance.Once(
 		"tour", "id used again", "late activation", "seats of a key with 2 venues, default: true", "events of a key with 0 venues, default: false",
 		directory.ErrForeignChart.Error(), directory.ErrChartInUse.Error(), shard.ErrEventInUse.Error(), shard.ErrEventDeleted.Error(),
+		"retry of the latest save", "late first save", directory.ErrDraftChanged.Error(), directory.ErrChartReplaced.Error(),
 	)
 	chance.Seeds(t, 20, 200, reach, func(d chance.Dice) (chance.Tally, error) {
 		w, err := NewWorld(d)
 		if err != nil {
 			return nil, err
 		}
-		return w.Seen, chance.Play(200, chance.Stepper(w), w.Thaw)
+		return w.Seen, chance.Play(250, chance.Stepper(w), w.Thaw)
 	})
 }

@@ -186,7 +186,18 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.RevokeSession{ID: "ses_a"}},
 		{Cmd: &apikey.RevokeExpiring{Keys: []apikey.Expiring{{Key: 1, Until: 2}}, At: 3}},
 		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Places: []uint32{inventory.AreaCode(3, 4)}, Label: standing.Label{Channel: "fans", Reason: "presale", Until: 5}, Hash: [16]byte{6}, Key: key}},
+		{Cmd: &directory.SaveDraft{ChartID: "a", By: directory.Scope{"a"}, Revision: 1 << 63, IfRevision: 2, Key: [16]byte{3}, KeepPictures: true, DraftContent: design}},
+		{Cmd: &directory.DeleteDraft{ChartID: "a", By: directory.Scope{"a"}, IfRevision: 1, Key: [16]byte{2}}},
+		{Cmd: &directory.Draft{ChartID: "a.b", Venue: "a", Revision: 1, Replaced: 2, Origin: [16]byte{3}, SavedAt: 4, DraftContent: design}},
+		{Cmd: &directory.NameChart{ChartID: "a", Sum: [32]byte{1}, By: directory.Scope{"a"}, Dated: true, Conditional: true, If: [32]byte{2}}},
+		{Cmd: &directory.ChartVersion{ChartID: "a.b", Sum: [32]byte{1}, Venue: "a", StoredAt: 2}},
 	}
+}
+
+// design is the content of a draft.
+var design = directory.DraftContent{
+	Base: [32]byte{1}, Name: "Hall", Seats: 2, Edited: true, SavedBy: "ada",
+	Design: directory.DraftDocument{Sum: [32]byte{3}, Bytes: 4}, Pictures: directory.DraftDocument{Sum: [32]byte{5}, Bytes: 6},
 }
 
 // reduced is the terms of a claim for a child.

@@ -20,6 +20,8 @@ var (
 	ErrForeignChart = errors.New("usher: the chart belongs to another venue")
 	// ErrChartInUse: an event is on the chart.
 	ErrChartInUse = errors.New("usher: an event is on the chart")
+	// ErrChartReplaced: the chart's current version is not the one that a command is to replace.
+	ErrChartReplaced = errors.New("usher: the chart was stored or deleted by another request")
 )
 
 // ChartVersion is one chart that an id has stood for, now or earlier.
@@ -27,6 +29,19 @@ type ChartVersion struct {
 	ChartID string
 	Sum     [32]byte
 	Venue   string // that it was stored for; empty: by a caller with all venues, or by an older release
+	// StoredAt is in unix ms of log time. It is 0 unless the NameChart was Dated.
+	StoredAt int64
+}
+
+var opChartVersion = opcode.Define[ChartVersion](opcode.Op{Number: 204, Since: shard.DesignerVersion, SnapshotOnly: true})
+
+func (*ChartVersion) Op() *opcode.Op { return opChartVersion }
+
+func (v *ChartVersion) Fields(f *fields.Fields) {
+	f.Text(&v.ChartID, math.MaxUint8)
+	f.Raw(v.Sum[:])
+	f.Text(&v.Venue, math.MaxUint8)
+	f.I64(&v.StoredAt)
 }
 
 // Chart returns a chart's document, or nil if it is missing or incomplete.
@@ -49,6 +64,24 @@ func (d *Directory) ChartNamed(chartID string) (sum [32]byte, ok bool) {
 	return d.names[at[len(at)-1]].Sum, true
 }
 
+// ChartVersions returns the versions of a chart, the current one first. One that was stored several times appears once, at its latest
+// position. Errors: ErrForeignChart, ErrUnknownChart. Read-only.
+func (d *Directory) ChartVersions(chartID string, by Scope) (versions []ChartVersion, err error) {
+	if _, err := d.ownChart(chartID, by); err != nil {
+		return nil, err
+	}
+	seen := make(map[[32]byte]bool)
+	for _, i := range slices.Backward(d.byName[chartID]) {
+		if v := d.names[i]; !seen[v.Sum] {
+			seen[v.Sum], versions = true, append(versions, v)
+		}
+	}
+	if len(versions) == 0 {
+		return nil, fmt.Errorf("%w: %s", ErrUnknownChart, chartID)
+	}
+	return versions, nil
+}
+
 // HasChartVersion reports whether a chart has had an id. A deleted version counts while an event is on it.
 func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 	if slices.ContainsFunc(d.byName[chartID], func(i int) bool { return d.names[i].Sum == sum }) {
@@ -64,7 +97,7 @@ func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 // appeared does not matter. The set has the venues with a dot in their ids.
 type chartOwners map[string]bool
 
-// chartOwners finds the venues in keys, events, quotas and charts, and in by.
+// chartOwners finds the venues in keys, events, quotas, charts and drafts, and in by.
 func (d *Directory) chartOwners(by Scope) chartOwners {
 	owners := make(chartOwners)
 	add := func(venues ...string) {
@@ -80,6 +113,9 @@ func (d *Directory) chartOwners(by Scope) chartOwners {
 	}
 	for i := range d.names {
 		add(d.names[i].Venue)
+	}
+	for _, r := range d.drafts {
+		add(r.Venue)
 	}
 	for venue := range d.byVenue {
 		add(venue)
@@ -130,15 +166,23 @@ type NameChart struct {
 	ChartID string
 	Sum     [32]byte
 	By      Scope
+	Dated   bool // the version gets a StoredAt
+	// Conditional requires that the id stands for If, or for no chart if that is zero, or already for Sum.
+	Conditional bool
+	If          [32]byte
 }
 
 var (
 	opNameChart   = opcode.Define[NameChart](opcode.Op{Number: 32, Since: 1})
 	opNameChartBy = opcode.Define[NameChart](opcode.Op{Number: 80, Since: shard.IsolationVersion})
+	opNameChartIf = opcode.Define[NameChart](opcode.Op{Number: 203, Since: shard.DesignerVersion}) // also with Dated, Conditional and If
 )
 
 func (c *NameChart) Op() *opcode.Op {
-	if len(c.By) > 0 {
+	switch {
+	case c.Dated || c.Conditional:
+		return opNameChartIf
+	case len(c.By) > 0:
 		return opNameChartBy
 	}
 	return opNameChart
@@ -147,14 +191,20 @@ func (c *NameChart) Op() *opcode.Op {
 func (c *NameChart) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
 	f.Array(c.Sum[:])
-	if f.Variant() == opNameChartBy.Number {
+	switch f.Variant() {
+	case opNameChartBy.Number:
 		c.By.list(f)
 		f.Require(len(c.By) > 0, "the caller has no venues")
+	case opNameChartIf.Number:
+		c.By.list(f)
+		f.Flags(&c.Dated, &c.Conditional)
+		f.Array(c.If[:])
+		f.Require(c.Dated || c.Conditional, "it is neither dated nor conditional")
 	}
 }
 
 // apply gives a chart an id. It sets out.Count to 1, unless the chart had the id already.
-func (c *NameChart) apply(d *Directory, _ int64, out *shard.Result) {
+func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 	if c.ChartID == "" {
 		out.Err = inventory.ErrBadRequest
 		return
@@ -164,11 +214,14 @@ func (c *NameChart) apply(d *Directory, _ int64, out *shard.Result) {
 		return
 	}
 	venue, err := d.RefuseChart(c, d.chartBytes(c.Sum))
-	if now, ok := d.ChartNamed(c.ChartID); err != nil || ok && now == c.Sum {
+	if current, ok := d.ChartNamed(c.ChartID); err != nil || ok && current == c.Sum {
 		refuse(out, err)
 		return
 	}
 	v := ChartVersion{ChartID: c.ChartID, Sum: c.Sum}
+	if c.Dated {
+		v.StoredAt = now
+	}
 	if len(c.By) > 0 {
 		v.Venue = venue
 		if again := func(i int) bool { return d.names[i].Sum == c.Sum }; slices.ContainsFunc(d.byName[c.ChartID], again) {
@@ -180,19 +233,25 @@ func (c *NameChart) apply(d *Directory, _ int64, out *shard.Result) {
 }
 
 // RefuseChart returns why c would be rejected for a chart of so many bytes, or else the venue that owns the chart. Callers
-// ask before they send the document. Errors: ErrForeignChart, *QuotaError. Read-only.
+// ask before they send the document. Errors: ErrForeignChart, ErrChartReplaced, *QuotaError. Read-only.
 func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err error) {
-	if len(c.By) == 0 && len(d.quotas) == 0 {
+	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional {
 		return "", nil
 	}
 	if venue, err = d.ownChart(c.ChartID, c.By); err != nil {
 		return "", err
 	}
+	if current, _ := d.ChartNamed(c.ChartID); c.Conditional && current != c.If && current != c.Sum {
+		return "", ErrChartReplaced
+	}
 	return venue, d.refuseGrowth(venue, c.By, growth{chart: &ChartVersion{ChartID: c.ChartID, Sum: c.Sum}, chartBytes: bytes})
 }
 
-// Command returns the command that stands for a version in a snapshot.
-func (v *ChartVersion) Command() *NameChart {
+// Command returns the command that stands for a version in a snapshot. Older releases can read it, unless the version has a time.
+func (v *ChartVersion) Command() opcode.Command {
+	if v.StoredAt != 0 {
+		return v
+	}
 	c := &NameChart{ChartID: v.ChartID, Sum: v.Sum}
 	if v.Venue != "" {
 		c.By = Scope{v.Venue}
@@ -200,12 +259,17 @@ func (v *ChartVersion) Command() *NameChart {
 	return c
 }
 
-// RestoreName adds a version from a snapshot. It returns false if the version cannot be in one.
+// RestoreName is RestoreVersion for a version without a time.
 func (d *Directory) RestoreName(c *NameChart) bool {
-	if c.ChartID == "" || d.Chart(c.Sum) == nil || len(c.By) > 1 {
+	return len(c.By) <= 1 && d.RestoreVersion(ChartVersion{ChartID: c.ChartID, Sum: c.Sum, Venue: strings.Join(c.By, "")})
+}
+
+// RestoreVersion adds a version from a snapshot. It returns false if the version cannot be in one.
+func (d *Directory) RestoreVersion(v ChartVersion) bool {
+	if v.ChartID == "" || d.Chart(v.Sum) == nil {
 		return false
 	}
-	d.addName(ChartVersion{c.ChartID, c.Sum, strings.Join(c.By, "")})
+	d.addName(v)
 	return true
 }
 
@@ -226,11 +290,11 @@ func (d *Directory) removeNames(remove func(ChartVersion) bool) {
 	}
 }
 
-// DeleteChart removes all versions of a chart, and frees its id.
+// DeleteChart removes all versions of a chart and its draft, and frees its id.
 type DeleteChart struct {
 	ChartID string
 	By      Scope
-	// OldVersions keeps the current version, and those that events are on.
+	// OldVersions keeps the draft, the current version, and those that events are on.
 	OldVersions bool
 	Key         [16]byte // hash of the request's idempotency key; zero: none
 }
@@ -255,7 +319,11 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	}
 	venue, err := d.ownChart(c.ChartID, c.By)
 	current, exists := d.ChartNamed(c.ChartID)
-	if err == nil && !exists {
+	draft := d.drafts[c.ChartID]
+	if c.OldVersions {
+		draft = nil
+	}
+	if err == nil && !exists && draft == nil {
 		err = fmt.Errorf("%w: %s", ErrUnknownChart, c.ChartID)
 	}
 	if out.Err = err; err != nil {
@@ -281,14 +349,19 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 		gone = append(gone, v.Sum)
 		return true
 	})
+	deletion := Deletion{Venue: venue, Key: c.Key, At: now}
+	if draft != nil {
+		delete(d.drafts, c.ChartID)
+		gone, deletion.Epoch = append(gone, draft.sums()...), draft.Origin
+	}
 	d.charts.Drop(d.unused(gone)...)
 	if len(gone) > 0 { // a deletion of nothing leaves no record, since no quota bounds those
-		d.addDeletion(Deletion{Venue: venue, Key: c.Key, At: now})
+		d.addDeletion(deletion)
 	}
 }
 
-// DropCharts removes charts and plans, except for those that have an id or that an event needs. They are what is left of uploads
-// and of creations that failed.
+// DropCharts removes documents, except for those that have an id or that an event or a draft needs. They are what is left of
+// uploads, saves and creations that failed.
 type DropCharts struct{ Sums shard.Sums }
 
 var opDropCharts = opcode.Define[DropCharts](opcode.Op{Number: 83, Since: shard.IsolationVersion})
@@ -300,12 +373,15 @@ func (c *DropCharts) apply(d *Directory, _ int64, _ *shard.Result) {
 	d.charts.Drop(d.unused(slices.Clone(c.Sums))...)
 }
 
-// UnusedCharts returns the sums of the charts and plans that have no id and that no event needs, or not yet. Read-only.
+// UnusedCharts returns the sums of the documents that have no id and that no event or draft needs, or not yet. Read-only.
 func (d *Directory) UnusedCharts() shard.Sums { return d.unused(d.charts.Sums()) }
 
-// unused removes from sums those that have an id, or that an event needs.
+// unused removes from sums those that have an id, or that an event or a draft needs.
 func (d *Directory) unused(sums shard.Sums) shard.Sums {
 	used := make(map[[32]byte]bool)
+	for _, r := range d.drafts {
+		used[r.Design.Sum], used[r.Pictures.Sum] = true, true
+	}
 	for i := range d.names {
 		used[d.names[i].Sum] = true
 	}

@@ -60,13 +60,13 @@ func unindex(index map[string][]string, name, eventID string) {
 }
 
 // Deletion is kept for as long as idempotency keys are. A late retry of the deletion then does not delete what has the id
-// by then, and one of an event's creation does not bring the event back.
+// by then, and one of a creation does not bring the event or the draft back.
 type Deletion struct {
 	Venue   string
 	Key     [16]byte // hash of the deletion's idempotency key; zero: none
 	At      int64    // unix ms
-	EventID string   // empty for a chart
-	Epoch   [16]byte // of the event's placement, which follows from the idempotency key of its creation
+	EventID string   // empty for a chart or a draft
+	Epoch   [16]byte // of the event's placement, which follows from the idempotency key of its creation; or Draft.Origin
 }
 
 var opDeletion = opcode.Define[Deletion](opcode.Op{Number: 85, Since: shard.IsolationVersion, SnapshotOnly: true})

@@ -101,9 +101,10 @@ type Directory struct {
 	groups    int
 	time      int64
 	charts    shard.Charts
-	names     []ChartVersion   // in order of naming; the last of an id counts
-	byName    map[string][]int // positions in names
-	events    []*Listed        // in order of creation
+	names     []ChartVersion    // in order of naming; the last of an id counts
+	byName    map[string][]int  // positions in names
+	drafts    map[string]*Draft // by chart id
+	events    []*Listed         // in order of creation
 	byID      map[string]int
 	load      []int               // events in each group; [0] stays 0
 	removed   []uint32            // deleted events in each group, whose tombstones count towards shard.MaxEvents
@@ -124,7 +125,7 @@ type Directory struct {
 // New returns the empty directory of a cluster with so many shard groups.
 func New(groups int) *Directory {
 	return &Directory{
-		groups: groups, byName: make(map[string][]int), byID: make(map[string]int),
+		groups: groups, byName: make(map[string][]int), drafts: make(map[string]*Draft), byID: make(map[string]int),
 		load: make([]int, groups+1), removed: make([]uint32, groups+1),
 		series: make(map[string][]string), byVenue: make(map[string][]string), quotas: make(map[string]Amounts),
 	}
@@ -258,11 +259,13 @@ func (d *Directory) Advance(stamp int64) int64 {
 // Groups returns the number of groups, group 0 not included.
 func (d *Directory) Groups() int { return d.groups }
 
-// Charts returns the number of charts, incomplete ones included.
+// Charts returns the number of documents: charts, plans and those of drafts, incomplete ones included.
 func (d *Directory) Charts() int { return d.charts.Len() }
 
-// Empty reports whether the directory has neither named charts nor events.
-func (d *Directory) Empty() bool { return len(d.names) == 0 && len(d.events) == 0 }
+// Empty reports whether the directory has no named charts, drafts or events.
+func (d *Directory) Empty() bool {
+	return len(d.names) == 0 && len(d.drafts) == 0 && len(d.events) == 0
+}
 
 // Deactivate notes that the event does not exist in its group any more.
 func (d *Directory) Deactivate(eventID string) {

@@ -1,4 +1,4 @@
-// Package directory is the state of group 0: the charts, the group of each event, the quotas of venues, and the
+// Package directory is the state of group 0: the charts and their drafts, the group of each event, the quotas of venues, and the
 // nodes of the cluster with their votes. It is pure: a method takes a command and a time, and has the same result on every
 // replica. Package machine writes its snapshots.
 //

@@ -15,6 +15,7 @@ type Frozen struct {
 	Time   int64 // unix milliseconds of the log
 	Charts []*shard.Chart
 	Names  []ChartVersion // in order of naming
+	Drafts []*Draft       // by chart id
 	Listed []*Listed      // all events, in order of creation
 	Nodes  Membership
 	Era    Era
@@ -35,7 +36,7 @@ type Frozen struct {
 // Freeze returns the directory's present state. Later changes do not affect it. It does not read the archive.
 func (d *Directory) Freeze() *Frozen {
 	return &Frozen{
-		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(),
+		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(), Drafts: d.sortedDrafts(),
 		Quotas: d.freezeQuotas(), Deletions: slices.Clip(d.deletions), Tombstones: d.freezeTombstones(),
 		Names: slices.Clip(d.names), Listed: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,
 		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless, Sessions: d.Sessions(),
@@ -83,7 +84,7 @@ func (d *Directory) Check() error {
 	if !slices.Equal(load, d.load) {
 		return fmt.Errorf("events by group are %v, recounted %v", d.load, load)
 	}
-	if err := errors.Join(d.ring.check(), d.audit.chunks.check()); err != nil {
+	if err := errors.Join(d.ring.check(), d.audit.chunks.check(), d.checkDrafts()); err != nil {
 		return err
 	}
 	return d.checkMembers()

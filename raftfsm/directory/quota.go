@@ -26,8 +26,8 @@ const (
 	Events Resource = iota
 	Seats
 	SettingsBytes
-	Charts     // versions
-	ChartBytes // of canonical JSON
+	Charts     // versions and drafts
+	ChartBytes // of canonical JSON, and of drafts' documents
 	Deletions  // in the last 24 hours. Each leaves a small record, so at this limit nothing new is accepted
 	Resources  // their number
 )
@@ -141,6 +141,7 @@ type growth struct {
 	event      *Listed       // new, or in place of the one with its id
 	chart      *ChartVersion // new
 	chartBytes int64         // its size
+	draft      *Draft        // new, or in place of the one with its chart id
 }
 
 // refuseGrowth returns a *QuotaError if something would grow beyond its limit.
@@ -218,7 +219,7 @@ func (t *tally) addOnce(what tallied, r Resource, n int64) {
 	}
 }
 
-// tallyCharts counts the charts that the venues own. It returns the sums of all charts that have an id.
+// tallyCharts counts the charts and drafts that the venues own. It returns the sums of all charts that have an id.
 func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) (named map[[32]byte]bool) {
 	owners, named := d.chartOwners(by), make(map[[32]byte]bool, len(d.names))
 	for v := range tallies {
@@ -236,6 +237,20 @@ func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) (
 	}
 	if g.chart != nil {
 		add(g.chart, func() int64 { return g.chartBytes })
+	}
+	addDraft := func(r *Draft) {
+		if t := tallies[owners.of(r.ChartID)]; t != nil {
+			t.Amounts[Charts]++
+			t.Amounts[ChartBytes] += r.bytes()
+		}
+	}
+	for id, r := range d.drafts {
+		if g.draft == nil || id != g.draft.ChartID {
+			addDraft(r)
+		}
+	}
+	if g.draft != nil {
+		addDraft(g.draft)
 	}
 	return named
 }

@@ -72,6 +72,9 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for i := range z.Names {
 		e.entry(z.Time, 0, z.Names[i].Command())
 	}
+	for _, r := range z.Drafts {
+		e.entry(z.Time, 0, r)
+	}
 	for _, l := range z.Listed {
 		p, err := l.Placement()
 		if err != nil {
@@ -261,6 +264,14 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 	case *directory.NameChart:
 		if !d.RestoreName(c) {
 			return fmt.Errorf("chart %s has no document", c.ChartID)
+		}
+	case *directory.ChartVersion:
+		if !d.RestoreVersion(*c) {
+			return fmt.Errorf("chart %s has no document", c.ChartID)
+		}
+	case *directory.Draft:
+		if !d.RestoreDraft(*c) {
+			return fmt.Errorf("chart %s has two drafts", c.ChartID)
 		}
 	case *directory.StoredFootprint:
 		if !d.RestoreFootprint(c) {

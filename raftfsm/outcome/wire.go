@@ -61,6 +61,7 @@ var Numbered = map[uint16]error{
 
 	300: apikey.ErrRevoked,
 	480: directory.ErrUnknownSession, 481: directory.ErrTooManySessions, 482: directory.ErrLinkEnded,
+	490: directory.ErrUnknownDraft, 491: directory.ErrDraftChanged, 492: directory.ErrChartReplaced,
 	330: inventory.ErrHeldLimit, 331: inventory.ErrNotExtendable, 332: inventory.ErrKeyShare,
 	320: directory.ErrUnknownWebhook, 321: directory.ErrWebhookExists, 322: directory.ErrTooManyWebhooks,
 	310: shard.ErrEventInUse, 311: shard.ErrEventDeleted, 312: directory.ErrForeignChart, 313: directory.ErrChartInUse, 314: directory.ErrQuotaExceeded,

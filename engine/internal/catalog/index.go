@@ -53,6 +53,7 @@ type Summary struct {
 	ShowTime    string    `json:"show_time"`
 	StartsAt    time.Time `json:"starts_at"`
 	ChartID     string    `json:"chart_id"`
+	ChartSum    [32]byte  `json:"-"`
 	LowerName   string    `json:"name"` // in lower case, for searches
 	FoldedName  string    `json:"-"`    // likewise: see spelling.Fold
 	Unpublished bool      `json:"unpublished"`
@@ -65,9 +66,10 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 		return s, nil
 	}
 	var meta []byte
+	s := new(Summary)
 	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(l.ID); found {
-			meta = o.Seats().Meta(no)
+			meta, s.ChartSum = o.Seats().Meta(no), o.Seats().ChartsOf(no)[0]
 		}
 	}); err != nil {
 		return nil, err
@@ -77,9 +79,8 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 		if err != nil {
 			return nil, err
 		}
-		meta = p.Create.Meta
+		meta, s.ChartSum = p.Create.Meta, p.Create.Chart
 	}
-	s := new(Summary)
 	s.Corrupt = json.Unmarshal(meta, s) != nil
 	s.LowerName, s.FoldedName = strings.ToLower(s.LowerName), spelling.Fold(s.LowerName)
 	l.summary.Store(s)

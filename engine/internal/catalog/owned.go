@@ -3,10 +3,12 @@ package catalog
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/spelling"
@@ -41,11 +43,11 @@ func (c *Catalog) OwnCharts(ctx context.Context, venues []string, query, after s
 			}
 		}
 	}
-	lower, folded := strings.ToLower(query), spelling.Fold(query)
+	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
 		one := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
 		one.Name, err = c.Charts.Name(one.Sum)
-		found := strings.Contains(strings.ToLower(one.ChartID+"\n"+one.Name), lower) || folded != "" && strings.Contains(spelling.Fold(one.Name), folded)
+		found := matches(one.ChartID, one.Name)
 		if err == nil && found {
 			one.Summary, err = c.Charts.Summary(one.Sum)
 		}
@@ -60,6 +62,50 @@ func (c *Catalog) OwnCharts(ctx context.Context, venues []string, query, after s
 		}
 	}
 	return list, nil
+}
+
+// ChartSearch returns a function that reports whether a chart or a draft has query in its id or name.
+func ChartSearch(query string) func(chartID, name string) bool {
+	lower, folded := strings.ToLower(query), spelling.Fold(query)
+	return func(chartID, name string) bool {
+		return strings.Contains(strings.ToLower(chartID+"\n"+name), lower) || folded != "" && strings.Contains(spelling.Fold(name), folded)
+	}
+}
+
+// WholeVenues returns the venues whose charts the caller owns; none: all. A caller that is limited to some events is rejected.
+func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
+	switch i := c.Identity(ctx); {
+	case i == nil:
+		return nil, nil
+	case len(i.Events) > 0:
+		return nil, fmt.Errorf("%w: a caller that is limited to some events owns no charts", access.ErrForbidden)
+	default:
+		return i.Venues, nil
+	}
+}
+
+// CheckChartOwner rejects a caller whose WholeVenues do not own a chart id.
+func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
+	venues, err := c.WholeVenues(ctx)
+	if len(venues) == 0 {
+		return err
+	}
+	return c.Replicas.RetryAfterCatchUp(ctx, 0, func() error {
+		owns := false
+		err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, venues) })
+		if err == nil && !owns {
+			err = ForeignChart(directory.ErrForeignChart)
+		}
+		return err
+	})
+}
+
+// ForeignChart makes the error for a chart of another venue an access.ErrForbidden.
+func ForeignChart(err error) error {
+	if errors.Is(err, directory.ErrForeignChart) {
+		return fmt.Errorf("%w: %s", access.ErrForbidden, strings.TrimPrefix(err.Error(), "usher: "))
+	}
+	return err
 }
 
 // ListedVenue is a venue in a list.

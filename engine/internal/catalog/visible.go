@@ -76,11 +76,12 @@ func (c *Catalog) CheckChart(ctx context.Context, chartID, hexSum string) (priva
 }
 
 // ChartForEvent returns the SHA-256 of a chart that the caller wants to put an event on. An event shows its chart, so the
-// caller must be allowed to read it. The version is the leader's: another node may just have stored a new one.
-func (c *Catalog) ChartForEvent(ctx context.Context, chartID string) ([32]byte, error) {
-	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Leader), chartID, "")
+// caller must be allowed to read it. Without hexSum, the version is the leader's current one: another node may just have
+// stored it.
+func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
+	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Leader), chartID, hexSum)
 	if i := c.Identity(ctx); err == nil && i.Limited() && !c.ownsChart(i, chartID) { // the others need no search of all events
-		_, err = c.CheckChart(ctx, chartID, "")
+		_, err = c.CheckChart(ctx, chartID, hexSum)
 	}
 	return sum, err
 }

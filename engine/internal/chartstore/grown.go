@@ -74,15 +74,11 @@ func (s *Store) numbersOf(group int, plan Sum) (*seating.Numbers, error) {
 	return p.Numbers(), nil
 }
 
-// Grow prepares the move of an event on the chart from, with the plan fromPlan, to the chart to. It returns the plan that the event's
+// Grow prepares the move of an event on the chart from, with the plan fromPlan, to the chart next. It returns the plan that the event's
 // group needs beside the chart, and the new chart by number. Both are nil if the chart is too large to have a plan. See
 // [chart.Grown.Grow] for renamed and for errors.
-func (s *Store) Grow(group int, from, fromPlan, to Sum, renamed map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
+func (s *Store) Grow(group int, from, fromPlan Sum, next *chart.Index, renamed map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
 	old, err := s.grown(group, from, fromPlan)
-	if err != nil {
-		return nil, nil, err
-	}
-	next, err := s.Index(to)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,7 +4,8 @@
 // A chart is compressed and sent in chunks, first to the directory and from there to each group
 // that has an event on it. Its floor plan is sent in the same way, under a sum of its own. Creating
 // an event takes several steps, and another node may finish them: the sum then leads to the same
-// plan. What a sum stands for never changes.
+// plan. What a sum stands for never changes. The documents of drafts are stored in the same way, but
+// stay in the directory.
 package chartstore
 
 import (
@@ -91,27 +92,44 @@ func (s *Store) Prune(inUse map[*chart.Index]bool) {
 // Put stores a chart's canonical JSON as cmd says, and reports whether that is a change. It sends nothing that the directory would
 // refuse to name.
 func (s *Store) Put(ctx context.Context, cmd *directory.NameChart, seats uint32, canonical []byte) (changed bool, err error) {
-	refuse := func() (err error) {
-		viewErr := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { _, err = d.RefuseChart(cmd, int64(len(canonical))) })
-		return cmp.Or(viewErr, err)
+	if err := s.precheck(ctx, func(d *directory.Directory) error {
+		_, err := d.RefuseChart(cmd, int64(len(canonical)))
+		return err
+	}); err != nil {
+		return false, err
 	}
-	if refuse() != nil { // this replica may be behind
-		if err := s.replicas.CatchUp(ctx, 0, replicas.Leader); err != nil {
-			return false, err
-		}
-		if err := refuse(); err != nil {
-			return false, ExplainQuota(shard.Result{}, err)
-		}
+	res, err := s.commitWith(ctx, cmd, Pack(cmd.Sum, seats, canonical))
+	return res.Changed() > 0, err
+}
+
+// precheck returns why the directory would reject a command, so that its documents need not be sent.
+func (s *Store) precheck(ctx context.Context, refuse func(*directory.Directory) error) error {
+	if s.view(refuse) == nil {
+		return nil
 	}
-	packed := Pack(cmd.Sum, seats, canonical)
-	var res shard.Result
+	if err := s.replicas.CatchUpToReject(ctx, 0); err != nil { // this replica may be behind
+		return err
+	}
+	return ExplainQuota(shard.Result{}, s.view(refuse))
+}
+
+func (s *Store) view(read func(*directory.Directory) error) (err error) {
+	viewErr := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { err = read(d) })
+	return cmp.Or(viewErr, err)
+}
+
+// commitWith sends documents to the directory, and then the command that needs them.
+func (s *Store) commitWith(ctx context.Context, cmd directory.Command, docs ...*shard.Chart) (res shard.Result, err error) {
 	err = s.RetryIfDropped(ctx, 0, func() (err error) {
-		if err = s.Send(ctx, 0, packed); err == nil {
-			res, err = s.replicas.Commit(ctx, 0, cmd)
+		for _, doc := range docs {
+			if err := s.Send(ctx, 0, doc); err != nil {
+				return err
+			}
 		}
+		res, err = s.replicas.Commit(ctx, 0, cmd)
 		return err
 	})
-	return res.Changed() > 0, ExplainQuota(res, err)
+	return res, ExplainQuota(res, err)
 }
 
 // ExplainQuota returns a *quota.Error for a command that the directory has rejected for a quota, and otherwise err.
@@ -139,7 +157,7 @@ func (s *Store) RetryIfDropped(ctx context.Context, group int, send func() error
 	}
 }
 
-// Pack compresses a chart's canonical JSON into the document that is sent through the log.
+// Pack compresses a chart's canonical JSON, or a part of a draft, into the document that is sent through the log.
 func Pack(sum Sum, seats uint32, canonical []byte) *shard.Chart {
 	z, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
 	if err != nil {
@@ -147,6 +165,16 @@ func Pack(sum Sum, seats uint32, canonical []byte) *shard.Chart {
 	}
 	data := z.EncodeAll(canonical, nil)
 	return &shard.Chart{Sum: sum, Blob: sha256.Sum256(data), Seats: seats, Size: uint32(len(data)), Data: data}
+}
+
+// unpack reverses Pack.
+func unpack(packed *shard.Chart) ([]byte, error) {
+	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(1<<30))
+	if err != nil {
+		return nil, err
+	}
+	defer z.Close()
+	return z.DecodeAll(packed.Data, nil)
 }
 
 // Send writes a chart or a plan to a group's log, in chunks. It stops as soon as the group has the
@@ -219,12 +247,7 @@ func (s *Store) Document(sum Sum) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(1<<30))
-	if err != nil {
-		return nil, err
-	}
-	defer z.Close()
-	canonical, err := z.DecodeAll(packed.Data, nil)
+	canonical, err := unpack(packed)
 	if err == nil && chart.Sum(canonical) != sum {
 		err = fmt.Errorf("%w: chart %x does not match its checksum", disk.ErrDamaged, sum[:4])
 	}

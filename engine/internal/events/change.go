@@ -134,9 +134,18 @@ func checkCurrency(ctx context.Context, ref *catalog.Event, currency string) err
 	return cmp.Or(err, txn.Local(ctx, ref, func(v txn.View) error { return vouchers.CheckCurrency(v, currency) }))
 }
 
+// Move says which chart an event moves to. Its fields are as in engine.ChartChange.
+type Move struct {
+	ChartID, SHA256 string
+	Renamed         map[string]string
+	Prices          map[string]payment.Money
+	// Upload is a chart that is not stored, in place of that with ChartID. Only a preview can have it.
+	Upload *chart.Index
+}
+
 // PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
-// chart, and warnings about prices. The caller sets the command's key. The arguments are as in engine.ChartChange.
-func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID string, renamed map[string]string, prices map[string]payment.Money) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
+// chart, and warnings about prices. The caller sets the command's key.
+func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
 	// Older nodes cannot read the plan either, and it is written before the command.
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "chart changes"); err != nil {
 		return nil, nil, err
@@ -148,7 +157,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 		return nil, nil, err
 	}
 	defer done()
-	move, err := m.checkChart(ctx, ref, chartID, renamed, prices)
+	move, err := m.checkChart(ctx, ref, to)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -162,7 +171,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 	if m.Replicas.Supports(raftfsm.TicketsVersion) {
 		setRenamed(cmd, ref.Chart, x)
 	}
-	use := directory.ChartUse{ChartID: chartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
+	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
 		return nil, nil, err
 	}
@@ -176,19 +185,19 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, chartID str
 
 // chartMove is an event on another chart.
 type chartMove struct {
-	sum   [32]byte
+	sum   [32]byte // zero for an upload
 	plan  *shard.Chart
 	index *chart.Index // continues the numbers of the event's chart
 	next  *settings.Settings
 }
 
 // checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
-func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, chartID string, renamed map[string]string, prices map[string]payment.Money) (*chartMove, error) {
-	sum, err := m.Catalog.ChartForEvent(ctx, chartID)
+func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (*chartMove, error) {
+	sum, shown, err := m.destination(ctx, to)
 	if err != nil {
 		return nil, err
 	}
-	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, sum, renamed)
+	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed)
 	switch {
 	case errors.Is(err, chart.ErrBadRename):
 		return nil, input.Invalid("renamed", "%v", err)
@@ -199,7 +208,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, chartID st
 	case x == nil:
 		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
 	}
-	next := ref.Settings.OnChart(chartID, x, renamed, prices)
+	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.Prices)
 	if err := next.CheckPrices(x.Shown()); err != nil {
 		return nil, err
 	}
@@ -212,6 +221,22 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, chartID st
 		}
 	}
 	return &chartMove{sum, plan, x, next}, nil
+}
+
+// destination returns the chart of a move.
+func (m *Manager) destination(ctx context.Context, to Move) (sum [32]byte, x *chart.Index, err error) {
+	if to.Upload != nil {
+		return sum, to.Upload, nil
+	}
+	if sum, err = m.Catalog.ChartForEvent(ctx, to.ChartID, to.SHA256); err == nil {
+		x, err = m.Charts.Index(sum)
+	}
+	return sum, x, err
+}
+
+// sameLabel reports whether a seat has the same section, row and number in the chart next, which continues the numbers of the chart was.
+func sameLabel(was, next *chart.Index, seat uint32) bool {
+	return was.Seat(seat).Number == next.Seat(seat).Number && was.Row(seat) == next.Row(seat) && was.Section(seat) == next.Section(seat)
 }
 
 // setRenamed lists the seats and areas that have other ids in the chart next, which continues the numbers of the chart was.

@@ -99,7 +99,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 
 // create is Create for settings that are valid by themselves.
 func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
-	sum, err := m.Catalog.ChartForEvent(ctx, spec.ChartID)
+	sum, err := m.Catalog.ChartForEvent(ctx, spec.ChartID, "")
 	if err != nil {
 		return nil, nil, err
 	}

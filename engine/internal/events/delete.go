@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/usherhq/usher/engine/internal/fingerprint"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/raftfsm"
@@ -25,7 +24,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if err := m.Replicas.CatchUp(ctx, 0, replicas.Leader); err != nil {
 		return err
 	}
-	cmd := &boxoffice.DeleteEvent{ID: id, Key: deletionKey(key, id)}
+	cmd := &boxoffice.DeleteEvent{ID: id, Key: key.OfSubject(id)}
 	var p *directory.Placement
 	done := false
 	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
@@ -67,22 +66,11 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 		}
 	}
 	cmd := &directory.DeleteChart{ChartID: chartID, By: m.Venues(ctx), OldVersions: oldVersions}
-	cmd.Key = deletionKey(key, chartID+" "+strconv.FormatBool(oldVersions))
-	if key.Value == "" {
-		randomize(cmd.Key[:]) // so that the command can be proposed again if its result is lost
-	}
+	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
 	if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
 		return err
 	}
 	return replicas.Applied(m.forget(ctx, "", 0))
-}
-
-// deletionKey returns the hash of a deletion's idempotency key; zero without one.
-func deletionKey(key txn.Key, subject string) (hash [16]byte) {
-	if key.Value == "" {
-		return hash
-	}
-	return fingerprint.Half(key.Caller, key.Operation, subject, key.Value)
 }
 
 // forget frees what this process has cached of an event that has changed in a group, and of deleted charts. Other nodes do that

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -151,13 +150,13 @@ func (c *cancellation) add(tickets int, left billing.Remaining) {
 
 // PreviewChart checks a move as PlanChart and the log would, and writes nothing. res.Err is the log's reason to reject it. Quotas
 // are not checked, because only a reservation does that.
-func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, chartID string, renamed map[string]string, prices map[string]payment.Money) (p preview.ChartChange, res shard.Result, err error) {
+func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move) (p preview.ChartChange, res shard.Result, err error) {
 	done, err := m.planAlone(ctx)
 	if err != nil {
 		return p, res, err
 	}
 	defer done()
-	move, err := m.checkChart(ctx, ref, chartID, renamed, prices)
+	move, err := m.checkChart(ctx, ref, to)
 	if err != nil {
 		return p, res, err
 	}
@@ -170,17 +169,27 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, chartID 
 	for _, a := range shown.Areas() {
 		p.Standing += a.Capacity
 	}
+	var relabeled []uint32
 	for seat := range uint32(ref.Chart.Len()) {
-		if ref.Chart.Place(seat) != chart.NoSeat && !plan.Has(seat) {
+		switch {
+		case ref.Chart.Place(seat) == chart.NoSeat:
+		case !plan.Has(seat):
 			p.RemovedSeats++
+		case !sameLabel(ref.Chart, move.index, seat):
+			relabeled = append(relabeled, seat)
 		}
 	}
 	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		if res = (shard.Result{}); v.Version != ref.Version {
 			res.Err = boxoffice.ErrSettingsChanged // the plan continues the numbers of ref
-		} else {
-			res.Err = v.Office.RefuseChart(v.No, plan, &res)
+			return nil
+		}
+		res.Err = v.Office.RefuseChart(v.No, plan, &res)
+		for _, seat := range relabeled {
+			if status := v.Inventory().Status(seat); status == inventory.Held || status == inventory.Booked {
+				p.Relabeled = append(p.Relabeled, ref.Chart.ID(seat))
+			}
 		}
 		return nil
 	})

@@ -74,6 +74,14 @@ func CheckOptionalID(field, v string) error {
 	return CheckID(field, v)
 }
 
+// CheckOptionalSum checks a SHA-256 as the API writes it, which may be empty.
+func CheckOptionalSum(field, v string) error {
+	if v != "" && (len(v) != 64 || strings.Trim(v, "0123456789abcdef") != "") {
+		return Invalid(field, "is not a SHA-256 of 64 lowercase hex digits")
+	}
+	return nil
+}
+
 // CheckPrintable checks optional human-readable text. limit is in bytes.
 func CheckPrintable(field, v string, limit int) error {
 	if !Printable(v, limit) {

@@ -42,6 +42,22 @@ func (k *Key) Hash(ctx context.Context, ref *catalog.Event) (hash [16]byte, form
 	return fingerprint.Half(k.Caller, k.Operation, ref.ID, k.Value), former, nil
 }
 
+// OfSubject returns the key's hash for a command of the directory, which is about subject; zero for an empty key.
+func (k Key) OfSubject(subject string) (hash [16]byte) {
+	if k.Value == "" {
+		return hash
+	}
+	return fingerprint.Half(k.Caller, k.Operation, subject, k.Value)
+}
+
+// OrRandom is OfSubject, but random for an empty key, so that the command can be proposed again if its result is lost.
+func (k Key) OrRandom(subject string) (hash [16]byte) {
+	if hash = k.OfSubject(subject); k.Value == "" {
+		rand.Read(hash[:])
+	}
+	return hash
+}
+
 // For returns the key as commands carry it, with the fingerprint of the request's fields. An empty key gives the zero Key.
 func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
 	if k.Value == "" {

@@ -76,7 +76,7 @@ paths:
         schema: {type: string, pattern: '^([0-9a-f]{64}|none)$'}
       - name: event_id
         in: query
-        description: 'With `dry_run`: adds to `moves` what [moving](#move-an-event-to-another-chart) this event to the uploaded chart would do now. Repeat it for up to 20 events.'
+        description: 'With `dry_run`: adds to `moves` what [moving](#move-an-event-to-another-chart) this event to the uploaded chart would do now. Repeat it for up to 20 events. One outside the key''s scope fails the request with 404.'
         schema: {type: array, maxItems: 20, items: {type: string}}
       requestBody:
         required: true
@@ -142,7 +142,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ChartReport'}
-      x-errors: [bad_chart, chart_replaced, quota_exceeded]
+      x-errors: [bad_chart, chart_replaced, quota_exceeded, unknown_event]
     get:
       operationId: chart
       tags: [Charts]
@@ -326,7 +326,7 @@ components:
         events: {type: integer, format: int64, description: 'How many of the caller''s events are on this version.'}
     EventMovePreview:
       type: object
-      description: 'What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked.'
+      description: 'What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked. Each list has at most 5,000 entries.'
       required: [event_id, possible, added_seats, removed_seats, conflicts, areas, relabeled, warnings]
       properties:
         event_id: {type: string}

@@ -34,7 +34,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Draft'}
-              example: {chart_id: studio, revision: 5d0c1e7a9b3f4c62a8e1d7f04b96c3a5, name: Studio, seats: 0, edited: true, saved_at: '2026-12-24T09:21:29.004Z'}
+              example: {chart_id: studio, revision: 5d0c1e7a9b3f4c62, name: Studio, seats: 0, edited: true, saved_at: '2026-12-24T09:21:29.004Z'}
       x-errors: [draft_changed, quota_exceeded]
     get:
       operationId: draft
@@ -52,7 +52,7 @@ paths:
               schema: {$ref: '#/components/schemas/DraftWithDesign'}
               example:
                 chart_id: studio
-                revision: 5d0c1e7a9b3f4c62a8e1d7f04b96c3a5
+                revision: 5d0c1e7a9b3f4c62
                 name: Studio
                 seats: 0
                 edited: true

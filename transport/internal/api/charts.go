@@ -27,17 +27,26 @@ import (
 func (a *API) chartRoutes() []Route {
 	remove := parts.WithoutResult(backend.Method(a.Engine, "DeleteChart", a.Engine.Core.DeleteChart))
 	list := backend.Method(a.Engine, "Charts", a.Engine.Core.Charts)
+	versions := backend.Method(a.Engine, "ChartVersions", a.Engine.Core.ChartVersions)
 	return []Route{
 		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, list, parts.OK).Costly(),
-		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, chartInScope, readChartUpload, a.putChart, chartReply).Long(),
+		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
-		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, deletionInScope, readChartDeletion, remove, parts.NoContent),
+		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, parts.NoContent),
+		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, versions, parts.OK).Costly(),
 	}
 }
 
 func readChartFilter(c *Request) engine.ChartFilter {
 	c.Consistency()
 	f := engine.ChartFilter{Query: c.Query().TextOrEmpty("q")}
+	f.After, f.Limit = c.Query().Page()
+	return f
+}
+
+func readVersionFilter(c *Request) engine.ChartVersionFilter {
+	c.Consistency()
+	f := engine.ChartVersionFilter{ChartID: c.Path("chart_id")}
 	f.After, f.Limit = c.Query().Page()
 	return f
 }
@@ -52,6 +61,7 @@ type chartReport struct {
 	Contents chart.Contents  `json:"contents"`
 	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
 	Chart    json.RawMessage `json:"chart,omitempty"`   // if the caller has asked for it
+	Moves    []eventMove     `json:"moves,omitempty"`   // likewise
 
 	created bool
 }
@@ -79,6 +89,8 @@ type chartUpload struct {
 	dryRun    bool
 	withChart bool
 	drawings  *bool // whether to keep what chart.Plain removes; nil: see storeChart
+	ifSHA256  string
+	eventIDs  []string // whose moves a dry run previews
 	*charts.Reading
 }
 
@@ -88,10 +100,17 @@ func readChartUpload(c *Request) chartUpload {
 	if c.Query().Has("drawings") {
 		r.drawings = new(c.Query().Flag("drawings"))
 	}
+	r.ifSHA256, r.eventIDs = c.Query().Text("if_sha256"), c.Query().Texts("event_id")
+	switch {
+	case len(r.eventIDs) > 0 && !r.dryRun:
+		c.Query().Refuse("event_id", "needs dry_run=true: storing a chart moves no event")
+	case len(r.eventIDs) > engine.MaxPreviewedEvents || slices.Contains(r.eventIDs, ""):
+		c.Query().Refuse("event_id", fmt.Sprintf("must not be empty, and may be given at most %d times", engine.MaxPreviewedEvents))
+	}
 	if r.dryRun {
 		c.SkipAudit()
 	}
-	c.Deny(chartInScope(c, r))
+	c.Deny(uploadInScope(c, r))
 	c.IdempotencyKey() // checked, but not used: sending the same chart again changes nothing
 	kind := request.First(c.Header.Values("Content-Type"))
 	if strings.HasPrefix(kind, "multipart/") {
@@ -109,19 +128,15 @@ func readChartDeletion(c *Request) engine.ChartDeletion {
 	return engine.ChartDeletion{ChartID: c.Path("chart_id"), OldVersions: c.Query().Flag("old_versions"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-func deletionInScope(c *Request, r engine.ChartDeletion) error {
-	return chartInScope(c, chartUpload{chartID: r.ChartID})
-}
-
-// chartInScope rejects an id that cannot be the caller's. The log decides about one that may also be another venue's.
-func chartInScope(c *Request, r chartUpload) error {
-	if i := c.Caller.Identity; !r.dryRun && !i.OwnsChart(r.chartID) {
-		return fmt.Errorf("%w: the key may only store and delete charts whose chart_id is one of its venues, or begins with one and a dot: %q", engine.ErrForbidden, i.Venues)
+// uploadInScope allows a dry run under any id, but only for the caller's own events.
+func uploadInScope(c *Request, r chartUpload) error {
+	if r.dryRun {
+		return scope.CheckEvents(c.Caller.Identity, r.eventIDs...)
 	}
-	return nil
+	return scope.Chart(c, r)
 }
 
-// putChart stores a chart. A dry run only reports what would be stored, which works without a leader.
+// putChart stores a chart. A dry run only reports what would be stored, which works without a leader unless it names events.
 func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err error) {
 	var info engine.ChartInfo
 	var created bool
@@ -141,15 +156,74 @@ func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err 
 	if r.withChart {
 		report.Chart = r.Chart.Encode()
 	}
-	return report, nil
+	if len(r.eventIDs) > 0 {
+		report.Moves, err = a.previewMoves(ctx, r)
+	}
+	return report, err
 }
+
+// eventMove is what moving an event to an uploaded chart would do. Its lists are never null, and have at most maxListed entries.
+type eventMove struct {
+	EventID      string                `json:"event_id"`
+	Possible     bool                  `json:"possible"`
+	AddedSeats   int                   `json:"added_seats"`
+	RemovedSeats int                   `json:"removed_seats"`
+	Conflicts    []problem.Conflict    `json:"conflicts"`
+	Areas        []engine.AreaConflict `json:"areas"`
+	Relabeled    []string              `json:"relabeled"`
+	Warnings     []chart.Problem       `json:"warnings"`
+	Problem      *moveProblem          `json:"problem,omitempty"`
+}
+
+type moveProblem struct {
+	Code   string `json:"code"`
+	Detail string `json:"detail"`
+}
+
+func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
+	try := backend.Method(a.Engine, "PreviewUpload", a.Engine.Core.PreviewUpload)
+	if try == nil {
+		return nil, problem.BadField("event_id", "is not supported by this server")
+	}
+	previews, err := try(ctx, r.chartID, r.Chart, r.eventIDs)
+	moves := make([]eventMove, len(previews))
+	for i, p := range previews {
+		taken := new(engine.SeatsUnavailableError) // stays empty for other errors
+		errors.As(p.Err, &taken)
+		moves[i] = eventMove{
+			EventID: p.EventID, Possible: p.Err == nil, AddedSeats: p.AddedSeats, RemovedSeats: p.RemovedSeats,
+			Conflicts: problem.Conflicts(firstListed(taken.Conflicts)), Areas: firstListed(taken.Areas),
+			Relabeled: firstListed(p.Relabeled), Warnings: firstListed(p.Warnings),
+		}
+		if p.Err == nil {
+			continue
+		}
+		why := problem.Of(p.Err)
+		if why.Status >= http.StatusInternalServerError {
+			return nil, p.Err
+		}
+		moves[i].Problem = &moveProblem{why.Code, why.Detail}
+	}
+	return moves, err
+}
+
+func firstListed[T any](list []T) []T { return answer.NeverNull(list[:min(len(list), maxListed)]) }
 
 // storeChart stores an upload. Earlier releases imported files without drawings, and a request that they served must give the same
 // result. Unless the caller asks for drawings, an imported chart therefore loses them, with a warning, if the id already has exactly
 // that plain chart, or if the cluster cannot store drawings yet.
 func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, bool, error) {
+	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
+		if r.ifSHA256 == "" {
+			return a.Engine.PutChart(ctx, r.chartID, c)
+		}
+		if putIf := backend.Method(a.Engine, "PutChartIf", a.Engine.Core.PutChartIf); putIf != nil {
+			return putIf(ctx, r.chartID, c, r.ifSHA256)
+		}
+		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")
+	}
 	if r.drawings != nil || r.Format == "usher" || !r.Chart.HasPresentation() {
-		return a.Engine.PutChart(ctx, r.chartID, r.Chart)
+		return put(r.Chart)
 	}
 	plain := r.Chart.Plain()
 	without, err := engine.CheckChart(r.chartID, plain)
@@ -162,15 +236,15 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 	}
 	why := "is already stored without its drawings and display names, and keeps its sha256. To add them,"
 	if stored.SHA256 != without.SHA256 {
-		info, created, err := a.Engine.PutChart(ctx, r.chartID, r.Chart)
-		if !errors.Is(err, engine.ErrOldNodes) {
+		info, created, err := put(r.Chart)
+		if !errors.Is(err, engine.ErrOldNodes) || r.ifSHA256 != "" {
 			return info, created, err
 		}
 		why = "was stored without its drawings and display names, because some nodes are not upgraded. Once they are,"
 	}
 	r.Chart = plain
 	r.Warnings = slices.Insert(r.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it with --drawings, or ?drawings=true"})
-	return a.Engine.PutChart(ctx, r.chartID, plain)
+	return put(plain)
 }
 
 // chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.

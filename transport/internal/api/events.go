@@ -129,7 +129,7 @@ func previewed(ctx context.Context, e *backend.Backend, eventID string, p previe
 func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	body := c.Body()
 	r := engine.ChartChange{
-		EventID: c.Path("event_id"), ChartID: body.Text("chart_id"),
+		EventID: c.Path("event_id"), ChartID: body.Text("chart_id"), ChartSHA256: body.OptionalText("chart_sha256"),
 		IfVersion: uint32(body.OptionalInteger("if_version", 1, math.MaxUint32)), IdempotencyKey: c.IdempotencyKey(),
 	}
 	if body.Has("renamed") {

@@ -27,11 +27,15 @@ func (a *API) wantEvents(c *Request) *answer.Wanted {
 		Own:         q.Flag("own"),
 		Unpublished: q.Flag("unpublished"),
 		Descending:  q.Flag("descending"),
+
+		ChartID:     q.Text("chart_id"),
+		ChartSHA256: q.Text("chart_sha256"),
 	}
 	filter.After, filter.Limit = q.Page()
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter))
-	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.Limit > cheapEvents // the index has neither names nor statuses
+	// The index has no names, statuses or charts.
+	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.ChartID+filter.ChartSHA256 != "" || filter.Limit > cheapEvents
 	want.Now = func(ctx context.Context) (answer.State, error) {
 		page, err := a.Engine.Events(engine.WithConsistency(ctx, level), filter)
 		return pageState(&page, filter.Own), err

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/counter"
+	"github.com/usherhq/usher/transport/internal/api/drafts"
 	"github.com/usherhq/usher/transport/internal/api/histories"
 	"github.com/usherhq/usher/transport/internal/api/reports"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -24,7 +25,7 @@ func New(c Config) *API {
 		alternatives: rate.NewLimiter(alternativesPerSecond, alternativesAtOnce),
 	}
 	a.routes = slices.DeleteFunc(slices.Concat(
-		a.chartRoutes(), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
+		a.chartRoutes(), drafts.Routes(a.Engine), a.eventRoutes(), a.voucherRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
 		reports.Routes(a.Engine, a.download),
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.disputeRoutes(), a.moveRoutes(), histories.Routes(a.Engine), a.orderRoutes(), a.importRoutes(), a.feedRoutes(),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.waitlistRoutes(), a.resaleRoutes(),

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
@@ -78,6 +79,9 @@ var kinds = []struct {
 	{engine.ErrEventDeleted, Kind{409, "event_deleted", "The event has been deleted since", false}},
 	{engine.ErrEventInUse, Kind{409, "event_in_use", "The event cannot be deleted", false}},
 	{engine.ErrChartInUse, Kind{409, "chart_in_use", "An event is on the chart", false}},
+	{engine.ErrChartReplaced, Kind{409, "chart_replaced", "The chart has another version", false}},
+	{draft.ErrUnknown, Kind{404, "unknown_draft", "No such draft", false}},
+	{draft.ErrChanged, Kind{409, "draft_changed", "The draft has changed", false}},
 	{quota.ErrExceeded, Kind{409, "quota_exceeded", "A quota of the venue would be exceeded", false}},
 	{engine.ErrSettingsChanged, Kind{409, "settings_changed", "The event's settings have changed", false}},
 	{engine.ErrTooManyChanges, Kind{409, "too_many_changes", "The event's prices were changed too often", false}},

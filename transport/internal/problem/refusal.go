@@ -98,7 +98,7 @@ func withExtra(p *Problem) *Problem {
 }
 
 func unavailable(e *engine.SeatsUnavailableError) map[string]any {
-	extra := map[string]any{"event_id": e.EventID, "version": e.Version, "conflicts": conflictsOf(e.Conflicts)}
+	extra := map[string]any{"event_id": e.EventID, "version": e.Version, "conflicts": Conflicts(e.Conflicts)}
 	if len(e.Areas) > 0 {
 		extra["areas"] = e.Areas
 	}
@@ -108,15 +108,17 @@ func unavailable(e *engine.SeatsUnavailableError) map[string]any {
 	return extra
 }
 
-type conflict struct {
+// Conflict is a seat that is not available.
+type Conflict struct {
 	SeatID string `json:"seat_id"`
 	Status string `json:"status"`
 }
 
-func conflictsOf(list []engine.SeatConflict) []conflict {
-	out := make([]conflict, len(list))
+// Conflicts returns seats as responses list them; never nil.
+func Conflicts(list []engine.SeatConflict) []Conflict {
+	out := make([]Conflict, len(list))
 	for i, c := range list {
-		out[i] = conflict{c.SeatID, c.Status.String()}
+		out[i] = Conflict{c.SeatID, c.Status.String()}
 	}
 	return out
 }

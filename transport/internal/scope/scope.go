@@ -6,6 +6,8 @@
 package scope
 
 import (
+	"fmt"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
@@ -22,6 +24,14 @@ func Event[In any](r *dispatch.Request, _ In) error {
 // Venue checks {venue_id}.
 func Venue[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("venue_id"))
+}
+
+// Chart rejects a {chart_id} that cannot be the caller's. The engine decides about one that may also be another venue's.
+func Chart[In any](r *dispatch.Request, _ In) error {
+	if i := r.Caller.Identity; !i.OwnsChart(r.Path("chart_id")) {
+		return fmt.Errorf("%w: the key may only manage charts whose chart_id is one of its venues, or begins with one and a dot: %q", engine.ErrForbidden, i.Venues)
+	}
+	return nil
 }
 
 // Hold checks {hold_id}.

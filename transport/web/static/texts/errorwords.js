@@ -12,7 +12,7 @@ const FAULTS = new Set([
   'skip_refused', 'till_closed', 'too_large', 'too_many_changes', 'too_many_invitations', 'too_many_keys', 'too_many_subscriptions', 'too_many_vouchers',
   'too_many_webhooks', 'unknown_chart', 'unknown_checkin', 'unknown_erasure', 'unknown_invitation', 'unknown_key', 'unknown_node', 'unknown_webhook',
   'unsupported_media_type', 'upgrade_required', 'webhook_exists',
-  'identity_provider_failed', 'too_many_sessions', 'unknown_session',
+  'identity_provider_failed', 'too_many_sessions', 'unknown_session', 'chart_replaced', 'draft_changed', 'unknown_draft',
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */

@@ -1,0 +1,79 @@
+package draft
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/usherhq/usher/engine/internal/input"
+)
+
+func (r *Save) check() error {
+	return cmp.Or(
+		input.CheckID("chart_id", r.ChartID), input.CheckOptionalSum("base_sha256", r.BaseSHA256), checkName(r.Name),
+		input.InRange("seats", r.Seats, 0, MaxSeats), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey),
+		checkPictures(r.Pictures), checkDesign(r.Design),
+	)
+}
+
+// checkName allows names that a chart may not have: work must be saved even while it is invalid.
+func checkName(name string) error {
+	if len(name) > MaxName || !utf8.ValidString(name) {
+		return input.Invalid("name", "must be UTF-8 of at most %d bytes", MaxName)
+	}
+	return nil
+}
+
+func checkDesign(design []byte) error {
+	switch {
+	case len(design) > MaxDesignBytes:
+		return input.Invalid("design", "has %d bytes, at most %d are allowed", len(design), MaxDesignBytes)
+	case !bytes.HasPrefix(bytes.TrimSpace(design), []byte("{")) || !utf8.Valid(design) || !json.Valid(design):
+		return input.Invalid("design", "must be a JSON object")
+	}
+	return nil
+}
+
+// pictureType matches the beginning of a picture's URL. An editor shows the pictures to other users, so they may neither be fetched
+// from elsewhere nor be of a type that can have scripts.
+var pictureType = regexp.MustCompile(`^data:image/(png|jpeg|webp);base64,`)
+
+func checkPictures(pictures map[string]string) error {
+	if len(pictures) > MaxPictures {
+		return input.Invalid("pictures", "has %d pictures, at most %d are allowed", len(pictures), MaxPictures)
+	}
+	total := 0
+	for _, name := range input.SortedKeys(pictures) {
+		url := pictures[name]
+		if total += len(url); total > MaxPicturesBytes {
+			return input.Invalid("pictures", "may have at most %d bytes in all", MaxPicturesBytes)
+		}
+		if name == "" || !input.Printable(name, MaxPictureName) {
+			return input.Invalid("pictures", "must have names of 1 to %d bytes, without control characters", MaxPictureName)
+		}
+		if prefix := pictureType.FindString(url); prefix == "" || !isBase64(url[len(prefix):]) {
+			return input.Invalid("pictures."+name, "must be a base64 data: URL of a PNG, JPEG or WebP file")
+		}
+	}
+	return nil
+}
+
+func isBase64(text string) bool {
+	n, err := io.Copy(io.Discard, base64.NewDecoder(base64.StdEncoding, strings.NewReader(text)))
+	return err == nil && n > 0
+}
+
+// parseRevision returns 0 for an empty revision.
+func parseRevision(text string) (uint64, error) {
+	revision, err := strconv.ParseUint(text, 16, 64)
+	if text != "" && (err != nil || len(text) != 16 || revision == 0) {
+		return 0, input.Invalid("if_revision", "is not the revision of a draft")
+	}
+	return revision, nil
+}

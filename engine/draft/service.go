@@ -1,0 +1,141 @@
+package draft
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
+)
+
+// Service saves and reads drafts. Its methods are safe for concurrent use. They return engine.ErrForbidden for a chart id of a venue
+// that the caller lacks, and for a caller that is limited to some events.
+type Service struct {
+	catalog *catalog.Catalog
+	ready   func(context.Context, ...error) error
+	venues  func(context.Context) []string
+	key     func(ctx context.Context, operation, value string) txn.Key
+}
+
+// New is for package engine. ready returns why the engine cannot serve a call, venues the venues that share the quotas of a call's
+// caller, and key the caller's idempotency key.
+func New(c *catalog.Catalog, ready func(context.Context, ...error) error, venues func(context.Context) []string,
+	key func(ctx context.Context, operation, value string) txn.Key) *Service {
+	return &Service{c, ready, venues, key}
+}
+
+// Save creates or replaces a draft. A retry succeeds as long as its save is the latest one. Errors: ErrChanged, *quota.Error,
+// *invalid.Error, consensus errors.
+func (s *Service) Save(ctx context.Context, r Save) (Draft, error) {
+	replaces, invalid := parseRevision(r.IfRevision)
+	if err := s.beginWrite(ctx, r.ChartID, invalid, r.check()); err != nil {
+		return Draft{}, err
+	}
+	cmd := &directory.SaveDraft{
+		ChartID: r.ChartID, By: s.venues(ctx), Revision: newRevision(), IfRevision: replaces, KeepPictures: r.Pictures == nil,
+		Key:          s.key(ctx, "save draft", r.IdempotencyKey).OrRandom(r.ChartID),
+		DraftContent: directory.DraftContent{Name: r.Name, Seats: uint32(r.Seats), Edited: r.Edited},
+	}
+	_, _ = hex.Decode(cmd.Base[:], []byte(r.BaseSHA256)) // it was checked
+	if i := s.catalog.Identity(ctx); i != nil {
+		cmd.SavedBy = strings.ToValidUTF8(i.Name[:min(len(i.Name), directory.MaxDraftText)], "")
+	}
+	var pictures []byte
+	if len(r.Pictures) > 0 {
+		pictures, _ = json.Marshal(r.Pictures) // strings always have an encoding
+	}
+	res, err := s.catalog.Charts.SaveDraft(ctx, cmd, r.Design, pictures)
+	if err != nil {
+		return Draft{}, catalog.ForeignChart(err)
+	}
+	// Reading the draft back could return the revision of another editor, whose save this one would then overwrite.
+	return describe(&directory.Draft{ChartID: r.ChartID, Revision: res.Token, SavedAt: res.Expires, DraftContent: cmd.DraftContent}), nil
+}
+
+// Delete deletes a draft. Errors: ErrUnknown, ErrChanged, *invalid.Error, consensus errors.
+func (s *Service) Delete(ctx context.Context, r Deletion) error {
+	revision, invalid := parseRevision(r.IfRevision)
+	if err := s.beginWrite(ctx, r.ChartID, input.CheckID("chart_id", r.ChartID), invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
+		return err
+	}
+	key := s.key(ctx, "delete draft", r.IdempotencyKey).OrRandom(r.ChartID + " " + r.IfRevision)
+	_, err := s.catalog.Replicas.Commit(ctx, 0, &directory.DeleteDraft{ChartID: r.ChartID, By: s.venues(ctx), IfRevision: revision, Key: key})
+	return catalog.ForeignChart(err)
+}
+
+// beginWrite returns why a write cannot be proposed. The log knows only the venues that share the caller's quotas, and the origin of
+// a page can leave the caller fewer.
+func (s *Service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
+	if err := s.ready(ctx, invalid...); err != nil {
+		return err
+	}
+	if err := s.catalog.CheckChartOwner(ctx, chartID); err != nil {
+		return err
+	}
+	return s.catalog.Replicas.AwaitVersion(ctx, raftfsm.DesignerVersion, "drafts")
+}
+
+func newRevision() uint64 {
+	var b [8]byte
+	rand.Read(b[:])
+	return max(binary.BigEndian.Uint64(b[:]), 1)
+}
+
+// Get returns the draft of a chart id. Errors: ErrUnknown, *invalid.Error, read errors.
+func (s *Service) Get(ctx context.Context, chartID string) (WithDesign, error) {
+	if err := s.ready(ctx, input.CheckID("chart_id", chartID)); err != nil {
+		return WithDesign{}, err
+	}
+	venues, err := s.catalog.WholeVenues(ctx)
+	if err != nil {
+		return WithDesign{}, err
+	}
+	r, design, pictures, err := s.catalog.Charts.Draft(ctx, chartID, venues)
+	if err != nil {
+		return WithDesign{}, catalog.ForeignChart(err)
+	}
+	whole := WithDesign{Draft: describe(r), Design: design, Pictures: map[string]string{}}
+	if pictures != nil {
+		if err := json.Unmarshal(pictures, &whole.Pictures); err != nil {
+			return WithDesign{}, fmt.Errorf("%w: the pictures of the draft of %s: %w", disk.ErrDamaged, chartID, err)
+		}
+	}
+	return whole, nil
+}
+
+// List lists the drafts that the caller's venues own, by chart id. Errors: *invalid.Error, read errors.
+func (s *Service) List(ctx context.Context, f Filter) (Page, error) {
+	if err := s.ready(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
+		return Page{}, err
+	}
+	venues, err := s.catalog.WholeVenues(ctx)
+	if err != nil {
+		return Page{}, err
+	}
+	all, err := s.catalog.Charts.Drafts(ctx, venues)
+	if err != nil {
+		return Page{}, err
+	}
+	page, matches := Page{Items: []Draft{}}, catalog.ChartSearch(f.Query)
+	for _, r := range all {
+		if r.ChartID <= f.After || !matches(r.ChartID, r.Name) {
+			continue
+		}
+		if len(page.Items) == f.Limit {
+			page.Next = page.Items[f.Limit-1].ChartID
+			break
+		}
+		page.Items = append(page.Items, describe(r))
+	}
+	return page, nil
+}

@@ -1,0 +1,247 @@
+package directory
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// The errors of commands about drafts.
+var (
+	ErrUnknownDraft = errors.New("usher: no such draft")
+	ErrDraftChanged = errors.New("usher: the draft was saved or deleted by another request")
+)
+
+// MaxDraftText bounds DraftContent.Name and DraftContent.SavedBy, in bytes.
+const MaxDraftText = 1000
+
+// DraftDocument refers to a document that is stored like a chart, and sent before the command that needs it. The zero value
+// stands for none.
+type DraftDocument struct {
+	Sum   [32]byte
+	Bytes uint32 // before compression
+}
+
+// DraftContent is what a save says. The directory interprets only its documents.
+type DraftContent struct {
+	Base             [32]byte // the version of the chart that the design began from; zero: none
+	Name             string
+	Seats            uint32
+	Edited           bool
+	SavedBy          string
+	Design, Pictures DraftDocument
+}
+
+func (c *DraftContent) list(f *fields.Fields) {
+	f.Raw(c.Base[:])
+	f.Text(&c.Name, MaxDraftText)
+	f.U32(&c.Seats)
+	f.Bool(&c.Edited)
+	f.Text(&c.SavedBy, MaxDraftText)
+	for _, doc := range []*DraftDocument{&c.Design, &c.Pictures} {
+		f.Raw(doc.Sum[:])
+		f.U32(&doc.Bytes)
+	}
+}
+
+func (c *DraftContent) sums() shard.Sums { return shard.Sums{c.Design.Sum, c.Pictures.Sum} }
+
+func (c *DraftContent) bytes() int64 { return int64(c.Design.Bytes) + int64(c.Pictures.Bytes) }
+
+// hasDocuments reports whether the design is complete, and so are the pictures if there are any.
+func (d *Directory) hasDocuments(c *DraftContent) bool {
+	return d.Chart(c.Design.Sum) != nil && (c.Pictures == DraftDocument{} || d.Chart(c.Pictures.Sum) != nil)
+}
+
+// Draft is unfinished work on the chart with an id, which need not exist. It is replaced, never changed.
+type Draft struct {
+	ChartID string
+	Venue   string // as in ChartVersion
+	// Revision is random and never 0, so none is used again, not even after a deletion or a restore from a backup.
+	Revision uint64
+	Replaced uint64   // the revision before it; 0: none
+	Origin   [16]byte // SaveDraft.Key of its first save
+	SavedAt  int64    // unix ms of log time
+	DraftContent
+}
+
+var opDraft = opcode.Define[Draft](opcode.Op{Number: 202, Since: shard.DesignerVersion, SnapshotOnly: true})
+
+func (*Draft) Op() *opcode.Op { return opDraft }
+
+func (r *Draft) Fields(f *fields.Fields) {
+	f.Text(&r.ChartID, math.MaxUint8)
+	f.Text(&r.Venue, math.MaxUint8)
+	f.U64(&r.Revision)
+	f.U64(&r.Replaced)
+	f.Raw(r.Origin[:])
+	f.I64(&r.SavedAt)
+	r.DraftContent.list(f)
+}
+
+// Draft returns the draft of a chart id, or ErrForeignChart or ErrUnknownDraft. Read-only.
+func (d *Directory) Draft(chartID string, by Scope) (*Draft, error) {
+	if _, err := d.ownChart(chartID, by); err != nil {
+		return nil, err
+	}
+	if r := d.drafts[chartID]; r != nil {
+		return r, nil
+	}
+	return nil, fmt.Errorf("%w: %s", ErrUnknownDraft, chartID)
+}
+
+// OwnedDrafts returns the drafts that a caller's venues own, by chart id. Read-only.
+func (d *Directory) OwnedDrafts(by Scope) []*Draft {
+	owners := d.chartOwners(by)
+	return slices.DeleteFunc(d.sortedDrafts(), func(r *Draft) bool { return !by.has(owners.of(r.ChartID)) })
+}
+
+func (d *Directory) sortedDrafts() []*Draft {
+	return slices.SortedFunc(maps.Values(d.drafts), func(a, b *Draft) int { return strings.Compare(a.ChartID, b.ChartID) })
+}
+
+// RestoreDraft adds a draft from a snapshot. It returns false if the chart id has one already.
+func (d *Directory) RestoreDraft(r Draft) bool {
+	if d.drafts[r.ChartID] != nil {
+		return false
+	}
+	d.drafts[r.ChartID] = &r
+	return true
+}
+
+func (d *Directory) checkDrafts() error {
+	for _, r := range d.sortedDrafts() {
+		if r.ChartID == "" || r.Revision == 0 || !d.hasDocuments(&r.DraftContent) {
+			return fmt.Errorf("the draft of %q is invalid, or lacks a document", r.ChartID)
+		}
+	}
+	return nil
+}
+
+// SaveDraft creates or replaces a draft.
+type SaveDraft struct {
+	ChartID    string
+	By         Scope
+	Revision   uint64   // the new one
+	IfRevision uint64   // 0: there must be no draft
+	Key        [16]byte // hash of the request's idempotency key, or random
+	// KeepPictures gives the new draft the pictures of the one that it replaces, whatever Pictures is.
+	KeepPictures bool
+	DraftContent
+}
+
+var opSaveDraft = opcode.Define[SaveDraft](opcode.Op{Number: 200, Since: shard.DesignerVersion})
+
+func (*SaveDraft) Op() *opcode.Op { return opSaveDraft }
+
+func (c *SaveDraft) Fields(f *fields.Fields) {
+	f.Text(&c.ChartID, math.MaxUint8)
+	c.By.list(f)
+	f.U64(&c.Revision)
+	f.U64(&c.IfRevision)
+	f.Raw(c.Key[:])
+	f.Bool(&c.KeepPictures)
+	c.DraftContent.list(f)
+}
+
+// DraftAfter returns the draft that there would be after c, or why c would be rejected. For a retry of the latest save, that is the
+// present draft. Callers ask before they send the documents. Errors: ErrForeignChart, ErrDraftChanged, *QuotaError. Read-only.
+func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
+	venue, err := d.ownChart(c.ChartID, c.By)
+	if err != nil {
+		return nil, err
+	}
+	old := d.drafts[c.ChartID]
+	next := &Draft{ChartID: c.ChartID, Revision: c.Revision, Replaced: c.IfRevision, Origin: c.Key, SavedAt: d.time, DraftContent: c.DraftContent}
+	if len(c.By) > 0 {
+		next.Venue = venue
+	}
+	if old != nil {
+		if next.Origin, next.Venue = old.Origin, cmp.Or(next.Venue, old.Venue); c.KeepPictures {
+			next.Pictures = old.Pictures
+		}
+	}
+	switch {
+	case old == nil && (c.IfRevision != 0 || d.wasDiscarded(c.Key)):
+		return nil, ErrDraftChanged
+	case old != nil && old.Replaced == c.IfRevision && old.DraftContent == next.DraftContent:
+		return old, nil
+	case old != nil && old.Revision != c.IfRevision:
+		return nil, ErrDraftChanged
+	}
+	return next, d.refuseGrowth(venue, c.By, growth{draft: next})
+}
+
+// apply returns the draft's revision in out.Token, and the time of its save in out.Expires. Errors: those of DraftAfter, and
+// ErrUnknownChart if a document is missing.
+func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
+	if c.ChartID == "" || c.Revision == 0 {
+		out.Err = inventory.ErrBadRequest
+		return
+	}
+	next, err := d.DraftAfter(c)
+	if err == nil && !d.hasDocuments(&next.DraftContent) {
+		err = ErrUnknownChart
+	}
+	if refuse(out, err); err != nil {
+		return
+	}
+	old := d.drafts[c.ChartID]
+	if d.drafts[c.ChartID] = next; old != nil {
+		d.charts.Drop(d.unused(old.sums())...)
+	}
+	out.Token, out.Expires, out.Replayed = next.Revision, next.SavedAt, next == old
+}
+
+// wasDiscarded reports whether a save with this key has created a draft before, which has been deleted since.
+func (d *Directory) wasDiscarded(key [16]byte) bool {
+	return key != [16]byte{} && slices.ContainsFunc(d.recentDeletions(d.time), func(r Deletion) bool { return r.Epoch == key && r.EventID == "" })
+}
+
+// DeleteDraft removes a draft.
+type DeleteDraft struct {
+	ChartID    string
+	By         Scope
+	IfRevision uint64   // 0: any
+	Key        [16]byte // as in DeleteChart
+}
+
+var opDeleteDraft = opcode.Define[DeleteDraft](opcode.Op{Number: 201, Since: shard.DesignerVersion})
+
+func (*DeleteDraft) Op() *opcode.Op { return opDeleteDraft }
+
+func (c *DeleteDraft) Fields(f *fields.Fields) {
+	f.Text(&c.ChartID, math.MaxUint8)
+	c.By.list(f)
+	f.U64(&c.IfRevision)
+	f.Raw(c.Key[:])
+}
+
+// apply deletes the draft. With IfRevision it is idempotent even without a key. Errors: ErrForeignChart, ErrUnknownDraft,
+// ErrDraftChanged.
+func (c *DeleteDraft) apply(d *Directory, now int64, out *shard.Result) {
+	if out.Replayed = d.HasDeleted(now, c.Key); out.Replayed {
+		return
+	}
+	switch r, err := d.Draft(c.ChartID, c.By); {
+	case errors.Is(err, ErrUnknownDraft) && c.IfRevision != 0:
+		out.Replayed = true
+	case err != nil:
+		out.Err = err
+	case c.IfRevision != 0 && c.IfRevision != r.Revision:
+		out.Err = ErrDraftChanged
+	default:
+		delete(d.drafts, c.ChartID)
+		d.charts.Drop(d.unused(r.sums())...)
+		d.addDeletion(Deletion{Venue: d.chartOwners(c.By).of(c.ChartID), Key: c.Key, At: now, Epoch: r.Origin})
+	}
+}

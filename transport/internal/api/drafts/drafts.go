@@ -1,0 +1,77 @@
+// Package drafts has the routes with which an editor saves its unfinished work on a chart.
+package drafts
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/transport/internal/api/parts"
+	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+const (
+	maxSave     = draft.MaxDesignBytes + draft.MaxPicturesBytes + 1<<20 // bytes of a body
+	saveTimeout = 2 * time.Minute                                       // for it to arrive
+)
+
+// Routes returns the routes. Even reads need the permission Make, because a draft is not published.
+func Routes(e *backend.Backend) []dispatch.Route {
+	service := backend.Method(e, "Drafts", e.Core.Drafts)
+	if service == nil {
+		return nil
+	}
+	const path = "/v1/charts/{chart_id}/draft"
+	s := service()
+	return []dispatch.Route{
+		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readFilter, s.List, parts.OK).Costly(),
+		dispatch.Define("PUT", path, access.Make, scope.Chart, readSave, s.Save, parts.OK).Long(),
+		dispatch.Define("GET", path, access.Make, scope.Chart, readChartID, s.Get, parts.OK).Long().Costly(),
+		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDeletion, parts.WithoutResult(s.Delete), parts.NoContent),
+	}
+}
+
+func readFilter(c *dispatch.Request) draft.Filter {
+	f := draft.Filter{Query: c.Query().TextOrEmpty("q")}
+	f.After, f.Limit = c.Query().Page()
+	return f
+}
+
+func readChartID(c *dispatch.Request) string { return c.Path("chart_id") }
+
+func readDeletion(c *dispatch.Request) draft.Deletion {
+	return draft.Deletion{ChartID: c.Path("chart_id"), IfRevision: c.Query().Text("if_revision"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+func readSave(c *dispatch.Request) draft.Save {
+	r := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
+	c.Deny(scope.Chart(c, r))
+	c.Reject(request.CheckContentType(c.Header, "application/json"))
+	text, ok := c.Upload(maxSave, saveTimeout)
+	if !ok {
+		return r
+	}
+	body := request.ReadObject(text)
+	for _, name := range []string{"name", "edited"} { // required, though "" and false are valid
+		if !body.Has(name) {
+			body.Refuse(name, "is missing")
+		}
+	}
+	r.IfRevision, r.BaseSHA256, r.Name = body.OptionalText("if_revision"), body.OptionalText("base_sha256"), body.TextOrEmpty("name")
+	r.Seats, r.Edited, r.Design = int(body.Integer("seats", 0, draft.MaxSeats)), body.Flag("edited", false), body.Raw("design")
+	if body.Has("pictures") {
+		pictures := body.Object("pictures")
+		r.Pictures = make(map[string]string)
+		for _, name := range pictures.Names() {
+			r.Pictures[name] = pictures.Text(name)
+		}
+	}
+	c.Reject(body.Done())
+	if r.IfRevision != "" {
+		c.SkipAudit() // an editor saves every few seconds, which would push the organizer's other entries out of the log
+	}
+	return r
+}
