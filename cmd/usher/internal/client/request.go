@@ -25,6 +25,7 @@ func Patch(path string, body any) Request { return Request{http.MethodPatch, pat
 func Delete(path string) Request          { return Request{http.MethodDelete, path, nil} }
 
 func EventPath(id string) string   { return "/v1/events/" + url.PathEscape(id) }
+func ChartPath(id string) string   { return "/v1/charts/" + url.PathEscape(id) }
 func HoldPath(id string) string    { return "/v1/reservations/" + url.PathEscape(id) }
 func BookingPath(id string) string { return "/v1/bookings/" + url.PathEscape(id) }
 

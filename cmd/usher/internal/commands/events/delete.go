@@ -2,7 +2,6 @@ package events
 
 import (
 	"context"
-	"net/url"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -35,14 +34,14 @@ func (c *eventDeleteCmd) Run(ctx context.Context, t *term.Term) error {
 
 type chartDeleteCmd struct {
 	Chart       string `arg:"" placeholder:"ID" help:"The chart."`
-	OldVersions bool   `env:"-" help:"Keep the chart, and delete only its earlier versions that no event is on."`
+	OldVersions bool   `env:"-" help:"Keep the chart and its draft, and delete only its earlier versions that no event is on."`
 	deleteFlags
 }
 
 // Run deletes the chart, or its old versions.
 func (c *chartDeleteCmd) Run(ctx context.Context, t *term.Term) error {
 	query := client.Query{"old_versions": client.IfSet(c.OldVersions)}
-	if err := c.send(ctx, query.On("/v1/charts/"+url.PathEscape(c.Chart))); err != nil {
+	if err := c.send(ctx, query.On(client.ChartPath(c.Chart))); err != nil {
 		return err
 	}
 	if c.OldVersions {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/url"
 	"strconv"
 	"time"
 
@@ -25,6 +24,7 @@ type chartImportCmd struct {
 	DryRun   bool        `help:"Show how the seat map is read, and store nothing. No server is needed; with --server, that server parses the file."`
 	Format   string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
 	Drawings *bool       `env:"-" help:"Keep the file's drawings and display names even if the id has the same chart without them. --drawings=false leaves them out."`
+	IfSHA256 string      `name:"if-sha256" env:"-" placeholder:"SHA256" help:"Store nothing unless this is the chart's current version. With none, the id must have no chart."`
 	values.SheetFlags
 	term.JSONFlag
 	client.ServerChange
@@ -61,11 +61,11 @@ func (c *chartImportCmd) Run(ctx context.Context, t *term.Term) error {
 		c.ChartID = c.File.ChartID()
 	}
 	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
-	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun)}
+	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
 	if c.Drawings != nil {
 		query["drawings"] = strconv.FormatBool(*c.Drawings)
 	}
-	status, raw, err := server.Call(ctx, client.Put(c.On(query.On("/v1/charts/"+url.PathEscape(c.ChartID))), data))
+	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
 	var bad *client.Problem
 	if errors.As(err, &bad) && len(bad.Problems) > 0 {
 		return c.refused(t, raw, bad)

@@ -25,6 +25,9 @@ type eventListCmd struct {
 	Own         bool `env:"-" help:"Only events of your key's venues."`
 	Unpublished bool `env:"-" help:"Only unpublished events."`
 	Descending  bool `env:"-" help:"The latest date first."`
+
+	ChartID     string `env:"-" placeholder:"ID" help:"Only events on any version of this chart."`
+	ChartSHA256 string `name:"chart-sha256" env:"-" placeholder:"SHA256" help:"Only events on this version of a chart."`
 	client.ListFlags
 }
 
@@ -32,6 +35,7 @@ type eventListCmd struct {
 func (c *eventListCmd) Run(ctx context.Context, t *term.Term) error {
 	filters := client.Query{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To, "status": c.Status}
 	filters["own"], filters["unpublished"], filters["descending"] = client.IfSet(c.Own), client.IfSet(c.Unpublished), client.IfSet(c.Descending)
+	filters["chart_id"], filters["chart_sha256"] = c.ChartID, c.ChartSHA256
 	return client.Show(ctx, t, c, c.Page("/v1/events", filters), printEvents)
 }
 
