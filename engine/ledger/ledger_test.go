@@ -275,6 +275,35 @@ func TestImportRejectsTicketsThatDoNotFit(t *testing.T) {
 	}
 }
 
+// TestFeedHasRelabeledSeats: a seat that keeps its id changes on its ticket, which keeps its id and its price.
+func TestFeedHasRelabeledSeats(t *testing.T) {
+	o := open(t)
+	want := []string{o.sell("sandbox", "A-1"), o.sell("sandbox", "A-2"), o.sell("sandbox", "B-1")}
+	o.sell("sandbox", "A-3")
+	before, err := o.Feed(t.Context(), engine.FeedQuery{})
+	o.ok(before, err)
+	hall := enginetest.Chart(enginetest.Layout{Seats: 30, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 100}}})
+	rows := hall.Sections[0].Rows
+	rows[0].Seats[0].Number, rows[0].Seats[1].Category, rows[1].Name = "101", "standing", "Rear"
+	_, _, err = o.PutChart(t.Context(), "relabeled", hall)
+	o.ok(nil, err)
+	o.ok(o.ChangeChart(t.Context(), engine.ChartChange{EventID: o.event, ChartID: "relabeled"}))
+	page, err := o.Feed(t.Context(), engine.FeedQuery{After: before.Next})
+	if o.ok(page, err); len(page.Items) != len(want) {
+		t.Fatalf("the feed has %+v", page.Items)
+	}
+	var tickets []engine.Ticket
+	for i, item := range page.Items {
+		got, was := item.Booking.Tickets[0], before.Items[i].Booking.Tickets[0]
+		if tickets = append(tickets, got); item.Booking.BookingID != want[i] || got.TicketID != was.TicketID || *got.Price != *was.Price {
+			t.Errorf("the ticket %+v has become %+v", was, got)
+		}
+	}
+	if tickets[0].Number != "101" || tickets[1].Category != "standing" || tickets[2].Row != "Rear" {
+		t.Errorf("the tickets are %+v", tickets)
+	}
+}
+
 func TestFeedHasRenamedSeats(t *testing.T) {
 	o := open(t)
 	id := o.sell("sandbox", "A-1")

@@ -25,8 +25,8 @@ type ChangeChart struct {
 	Meta      []byte
 	Priced    bool
 	Key       inventory.Key
-	// Renamed has the seats and areas, as inventory.AreaCode with the quantity 1, that get other ids, ascending. With
-	// RenamedMany there are more than MaxRenamed, and it is empty. The feed shows their bookings again.
+	// Renamed has the seats and areas, as inventory.AreaCode with the quantity 1, that get other ids, labels or categories,
+	// ascending. With RenamedMany there are more than MaxRenamed, and it is empty. The feed shows their bookings again.
 	Renamed     []uint32
 	RenamedMany bool
 }

@@ -239,15 +239,16 @@ func sameLabel(was, next *chart.Index, seat uint32) bool {
 	return was.Seat(seat).Number == next.Seat(seat).Number && was.Row(seat) == next.Row(seat) && was.Section(seat) == next.Section(seat)
 }
 
-// setRenamed lists the seats and areas that have other ids in the chart next, which continues the numbers of the chart was.
+// setRenamed lists the seats and areas whose tickets differ in the chart next, which continues the numbers of the chart was: in their
+// ids, labels or categories.
 func setRenamed(cmd *boxoffice.ChangeChart, was, next *chart.Index) {
 	for seat := range uint32(was.Len()) {
-		if was.ID(seat) != next.ID(seat) {
+		if was.ID(seat) != next.ID(seat) || was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat) {
 			cmd.Renamed = append(cmd.Renamed, seat)
 		}
 	}
 	for i, a := range was.Areas() {
-		if a.AreaID != next.Areas()[i].AreaID {
+		if b := next.Areas()[i]; a.AreaID != b.AreaID || a.Category != b.Category {
 			cmd.Renamed = append(cmd.Renamed, inventory.AreaCode(uint32(i), 1))
 		}
 	}

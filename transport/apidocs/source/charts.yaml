@@ -249,6 +249,8 @@ paths:
           `{"A-1":"A-101"}`.
         - Seats that are held, booked or listed for resale are kept at their existing price. If the chart omits one of them, or has
           an area too small for the places already sold, nothing changes, and 409 `seats_unavailable` lists the conflicts.
+        - A sold seat can get another section, row, number or category. Its ticket stays valid and keeps its price. Bookings, door lists
+          and reports then show the new values, and the [feed](/docs/reference/feed) reports the booking again, so that you can reprint it.
         - A new category is free until `prices` gives it a price. Check `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.
