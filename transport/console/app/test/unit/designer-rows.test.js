@@ -62,7 +62,7 @@ test('seats come and go at the chosen end, and continue the numbers', () => {
   const design = hall({ curve: 40 });
   const wider = all(setSeatCount, design, 8, 'both');
   assertKept(design, wider);
-  assert.deepEqual(all(setSeatCount, wider, 5, 'both'), design);
+  assert.deepEqual(setSeatCount(wider, allSeats(wider), 5, 'both'), { design, selection: allSeats(design) });
 });
 
 test('rows and seats are added only while there is room, and move no others', () => {
@@ -78,7 +78,8 @@ test('rows and seats are added only while there is room, and move no others', ()
 
 test('rows side by side grow and shrink together', () => {
   const sides = withRows(blank(), [line(2), line(2, 0, 16), line(2, 50), line(2, 50, 16)]);
-  assert.deepEqual(labelsOf(all(setRowCount, sides, 1)), ['A: 1 2', 'C: 1 2']);
+  const fewer = setRowCount(sides, allSeats(sides), 1);
+  assert.deepEqual([labelsOf(fewer.design), fewer.selection], [['A: 1 2', 'C: 1 2'], allSeats(fewer.design)]);
   assert.deepEqual(rowsOf(all(setRowCount, sides, 3)).slice(4).map(({ name, seats }) => [name, placesOf(seats)[0]]), [['E', [0, 32]], ['F', [50, 32]]]);
   const staggered = withRows(blank(), [line(2), line(2, 0, 16), line(2, 50, 8), line(2, 50, 24)]);
   assert.deepEqual(placesOf(rowsOf(all(setRowCount, staggered, 5))[4].seats), [[50, 40], [60, 40]]);

@@ -4,7 +4,7 @@ import { findBlocks, place, THICKNESS, type Flat, type Frame } from '../geometry
 import { distance } from '../geometry/plane';
 import { mapSections, type Design, type Key, type Row, type Seat, type Section } from '../model/design';
 import { groupBy } from '../model/group';
-import { keysOfRow, pick, type Selection } from '../model/selection';
+import { pick, type Selection } from '../model/selection';
 import { tidy, type Edited } from './edit';
 
 export type FlatSeat = Flat & { seat: Seat };
@@ -59,14 +59,17 @@ export function changeBlocks(design: Design, selection: Selection, change: (bloc
   const replaced = new Map<Key, Row[]>();
   for (const block of blocksOf(design, selection)) {
     const changed = { ...block, ...change(block) };
-    for (const { row } of block.rows) {
-      replaced.set(row.key, []);
-      for (const key of keysOfRow(row)) selected.delete(key);
-    }
+    for (const { row } of block.rows) replaced.set(row.key, []);
     const last = replaced.get(properRows(block).at(-1)!.row.key)!;
     for (const row of changed.rows.map((flat) => placedRow(changed.frame, flat))) {
       (replaced.get(row.key) ?? last).push(row);
-      for (const key of keysOfRow(row)) selected.add(key);
+      for (const { seat_id } of row.seats) selected.add(seat_id);
+    }
+    for (const { row } of block.rows) {
+      const { seats = [] } = replaced.get(row.key)!.find(({ key }) => key === row.key) ?? {};
+      if (seats.length >= row.seats.length) continue;
+      const kept = new Set(seats.map(({ seat_id }) => seat_id));
+      for (const { seat_id } of row.seats) if (!kept.has(seat_id)) selected.delete(seat_id);
     }
   }
   const next = mapSections(design, (section) => {
@@ -84,7 +87,7 @@ const UNMOVED = 1e-6;
 function placedRow(frame: Frame, { row, seats, reversed }: FlatRow): Row {
   const placed = (reversed ? seats.toReversed() : seats).map((flat) => {
     const at = place(frame, flat);
-    return distance(at, flat.seat) < UNMOVED ? flat.seat : { ...flat.seat, ...at };
+    return distance(at, flat.seat) < UNMOVED ? flat.seat : { ...flat.seat, x: at.x, y: at.y };
   });
   return isSame(placed, row.seats) ? row : { ...row, seats: placed };
 }

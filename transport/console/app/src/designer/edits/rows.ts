@@ -45,7 +45,7 @@ export function setSpacing(design: Design, selection: Selection, spacing: number
   if (!(spacing > 0 && spacing < Infinity)) return { design, selection };
   return changeBlocks(design, selection, (block) => {
     const factor = spacing / (spacingOf(flatsOf(block)) ?? spacing);
-    return moved(block, (seats) => seats.map((seat) => ({ ...seat, u: seat.u * factor })), block.frame.bend / factor);
+    return moved(block, (seats) => seats.map(({ u, v, seat }) => ({ u: u * factor, v, seat })), block.frame.bend / factor);
   });
 }
 
@@ -57,7 +57,7 @@ export function setRowSpacing(design: Design, selection: Selection, rowSpacing: 
     const growth = wanted / (rowSpacingOf(flatsOf(block)) ?? wanted) - 1;
     return moved(block, (seats) => {
       const by = depthOf(seats) * growth;
-      return seats.map((seat) => ({ ...seat, v: seat.v + by }));
+      return seats.map(({ u, v, seat }) => ({ u, v: v + by, seat }));
     });
   });
 }

@@ -30,16 +30,19 @@ export const SHARPEST_TURN = 1;
 export function place({ x, y, angle, bend }: Frame, { u, v }: Flat): Point {
   const radius = 1 / bend + v;
   const [along, back] = Math.abs(bend) < LEAST_BEND || radius === 0 ? [u, v] : [radius * Math.sin(u / radius), radius * Math.cos(u / radius) - 1 / bend];
-  return { x: x + along * Math.cos(angle) - back * Math.sin(angle), y: y + along * Math.sin(angle) + back * Math.cos(angle) };
+  const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
+  return { x: x + along * cos - back * sin, y: y + along * sin + back * cos };
 }
 
 /** The inverse of `place`. Its u is at most half a circle from the axis. */
-export function flatten({ x, y, angle, bend }: Frame, point: Point): Flat {
-  const [dx, dy] = [point.x - x, point.y - y];
-  const [along, back] = [dx * Math.cos(angle) + dy * Math.sin(angle), dy * Math.cos(angle) - dx * Math.sin(angle)];
+export const flatten = (frame: Frame, point: Point): Flat => flattenBy(frame, Math.cos(frame.angle), Math.sin(frame.angle), point);
+
+function flattenBy({ x, y, bend }: Frame, cos: number, sin: number, point: Point): Flat {
+  const along = (point.x - x) * cos + (point.y - y) * sin;
+  const back = (point.y - y) * cos - (point.x - x) * sin;
   if (Math.abs(bend) < LEAST_BEND) return { u: along, v: back };
   const sign = Math.sign(bend);
-  const radius = sign * Math.hypot(along, back + 1 / bend);
+  const radius = sign * Math.sqrt(along ** 2 + (back + 1 / bend) ** 2);
   return { u: radius * Math.atan2(sign * along, sign * (back + 1 / bend)), v: radius - 1 / bend };
 }
 
@@ -48,7 +51,9 @@ export const circleAt = ({ bend }: Frame, v: number): number => (Math.abs(bend) 
 
 /** Flattens a row, so that its u does not jump where the row passes behind the centre. */
 export function flattenRow(frame: Frame, row: readonly Point[]): Flat[] {
-  const flats = row.map((seat) => flatten(frame, seat));
+  const [cos, sin] = [Math.cos(frame.angle), Math.sin(frame.angle)];
+  const flats = row.map((seat) => flattenBy(frame, cos, sin, seat));
+  if (frame.bend === 0) return flats;
   const follow = (i: number, neighbour: number) => {
     const { u, v } = flats[i];
     const circle = circleAt(frame, v);

@@ -181,6 +181,6 @@ const chartDrawing = memo(({ key: _, owner: __, ...drawing }: Drawing, unit: num
     ...(opacity !== undefined && { opacity: Math.max(STEP, round(opacity)) }),
     ...(x !== undefined && { x, y }),
     ...(width !== undefined && { width: Math.max(STEP, width), height: Math.max(STEP, height!) }),
-    ...(points && { points: [...points] }),
+    ...(points && points.length > 0 && { points: [...points] }),
   };
 });
