@@ -7,7 +7,7 @@ import { degrees, radians } from '../geometry/plane';
 import type { Design, Row, Section } from '../model/design';
 import { newKey } from '../model/ids';
 import { memo } from '../model/memo';
-import { continueNumbers, namesOf, numbersForCopies, numbersOf, partsOf, successor } from '../model/names';
+import { continueNumbers, namesOf, numbersForCopies, sharedNumbers, successor } from '../model/names';
 import type { Selection } from '../model/selection';
 import { newSeat, type BlockPlan } from './add';
 import type { Edited } from './edit';
@@ -92,8 +92,7 @@ export type End = 'left' | 'right' | 'both';
  */
 export function setSeatCount(design: Design, selection: Selection, count: number, end: End): Edited {
   if (!Number.isFinite(count)) return { design, selection };
-  // By the first part of a row: its parts may be in different blocks.
-  const numbersIn = memo((first: Row, section: Section) => numbersOf(section, first));
+  const numbersOf = sharedNumbers();
   return changeBlocks(design, selection, (block) => {
     const [spacing, more] = [spacingOf(flatsOf(block)) ?? SEAT_PITCH, Math.max(1, Math.round(count)) - frontOf(block).seats.length];
     const proper = new Set(properRows(block));
@@ -108,7 +107,7 @@ export function setSeatCount(design: Design, selection: Selection, count: number
           continue;
         }
         const [last, before] = left ? seats : [seats.at(-1)!, seats.at(-2)];
-        const number = continueNumbers(numbersIn(partsOf(block.section).get(row.name)![0], block.section), before?.seat.number, last.seat.number);
+        const number = continueNumbers(numbersOf(block.section, row), before?.seat.number, last.seat.number);
         seats.splice(left ? 0 : seats.length, 0, { u: last.u + (left ? -spacing : spacing), v: last.v, seat: newSeat(last.seat, number, last.seat.category) });
       }
       return seats;

@@ -6,7 +6,7 @@ import { apply, degrees, distance, heading, type Motion } from '../geometry/plan
 import { layTable, type TablePlan } from '../geometry/table';
 import { mapDrawings, mapRows, type Design, type Drawing, type Key, type Point, type Row, type Section } from '../model/design';
 import { newKey } from '../model/ids';
-import { continueNumbers, numbersOf } from '../model/names';
+import { continueNumbers, sharedNumbers } from '../model/names';
 import { pick, type Selection } from '../model/selection';
 import { newSeat } from './add';
 import type { Edited } from './edit';
@@ -74,6 +74,7 @@ export const measureTables = (design: Design, selection: Selection): Required<Ta
 export function reshapeTables(design: Design, selection: Selection, change: Partial<TablePlan>): Edited {
   const [rows, tops, selected] = [new Map<Key, Row>(), new Map<Key, Drawing>(), new Set(selection)];
   const added: Drawing[] = [];
+  const numbersOf = sharedNumbers();
   for (const { section, row, top, plan: old, motion, size } of tablesOf(design, selection)) {
     const plan = { ...old, ...change };
     if (plan.shape === old.shape && plan.chairs === old.chairs && (plan.ends === old.ends || plan.shape === 'round')) continue;

@@ -59,6 +59,12 @@ export function numbersOf(section: Section, row: Row): Names {
   return new Names((partsOf(section).get(row.name) ?? []).flatMap(({ seats }) => seats.map(({ number }) => number)));
 }
 
+/** Returns a `numbersOf` for one edit. The parts of a row share its result, so no two of them take the same number. */
+export function sharedNumbers(): typeof numbersOf {
+  const byFirstPart = memo((first: Row, section: Section) => numbersOf(section, first));
+  return (section, row) => byFirstPart(partsOf(section).get(row.name)![0], section);
+}
+
 /** Returns the groups of seats that have the same row and number. Seats without a number are in none. */
 export const doublesOf = memo((section: Section): readonly { row: string; seats: readonly Seat[] }[] =>
   [...partsOf(section)].flatMap(([row, parts]) => {
