@@ -28,6 +28,11 @@ test('the seats of a section without a category are one problem', () => {
   assert.deepEqual(new Set(findProblems(design)[0].keys), select(seatsIn(design).slice(0, 300)));
 });
 
+test('a sentence does not say twice what a part is', () => {
+  const design = changeSeats(withRows(blank(), [line(1)], { section: 'Section 1' }), () => ({ number: '' }));
+  assert.deepEqual(findProblems(design).map(describeProblem), ['Section 1: 1 seat has no number.']);
+});
+
 test('doubled labels are errors, also across the parts of a row', () => {
   assert.deepEqual(findProblems(numbered(hall(), '1', '3')).map(describeProblem), ['Section Stalls: 2 seats share their labels, such as row A, seat 3.']);
   assert.deepEqual(found(changeRows(hall(), (_, i) => i === 2 && { name: 'A' })), ['error doubled-label 10']);

@@ -12,14 +12,17 @@ const short = (text = '') => ([...text].length > SHOWN ? `${[...text].slice(0, S
 /** Says where a problem is and what it is: "Section Stalls: 12 seats have no category." */
 export const describeProblem = (problem: DesignProblem): string => t('{where}: {what}', { where: whereIs(problem), what: whatIs(problem) });
 
+/** A name such as "Section 1" already says what it is. */
+const titled = (name: string, title: (name: string) => string) => (`${name} `.startsWith(title('')) ? name : title(name));
+
 export function whereIs({ part, name: whole }: DesignProblem): string {
   const name = short(whole);
   switch (part) {
     case 'chart': return t('The chart');
-    case 'category': return name ? t('Category {name}', { name }) : t('A category');
-    case 'floor': return name.trim() ? t('Floor {name}', { name }) : t('A floor');
-    case 'section': return name ? t('Section {name}', { name }) : t('A section');
-    case 'area': return name ? t('Standing area {name}', { name }) : t('A standing area');
+    case 'category': return name ? titled(name, (text) => t('Category {name}', { name: text })) : t('A category');
+    case 'floor': return name.trim() ? titled(name, (text) => t('Floor {name}', { name: text })) : t('A floor');
+    case 'section': return name ? titled(name, (text) => t('Section {name}', { name: text })) : t('A section');
+    case 'area': return name ? titled(name, (text) => t('Standing area {name}', { name: text })) : t('A standing area');
     case 'drawing': return name ? t('Drawing “{name}”', { name }) : t('A drawing');
     case 'focal-point': return t('The focal point');
   }
