@@ -7,15 +7,15 @@ import { Empty, Notice } from '../../ui/display';
 import { SelectField, TextField } from '../../ui/fields';
 import { useEditor, useOverlay, type Editor } from '../editor';
 import { seatsOf, type Design } from '../model/design';
-import type { Picked, Selection } from '../model/selection';
 import { rings } from '../paint/dots';
 import { MAX_TEXT } from '../model/rules';
 import { hasScheme, KEEP, outcomeOf, type Choice, type Outcome } from './choice';
+import { contentsOf, suitable } from './contents';
 import { stageOf } from './facing';
-import { isTable, layOut, type Join, type Layout } from './layout';
+import { layOut, type Join, type Layout } from './layout';
 import { RowFields } from './RowFields';
 import { sampleOfNames, sampleOfNumbers } from './sample';
-import { SeatFields, type Seating } from './SeatFields';
+import { SeatFields } from './SeatFields';
 import { printable, Sample } from './SequenceFields';
 import './labels.css';
 
@@ -60,21 +60,21 @@ function LabelForm() {
   const last = lastApplied.get(editor);
   const repeated = last && choice === KEEP ? suitable(last, has) : undefined;
   const shown = layout && outcome && !outcome.flaw ? { layout, ...outcome.labels } : undefined;
-  const [{ row }, { severalSections }] = [picked.rows[0], has];
+  const [{ row }] = picked.rows;
   return (
     <form class="designer-labels" onSubmit={apply}>
       <h2>{plural('Label {n} seat', 'Label {n} seats', picked.seats.length)}</h2>
       {has.oneRow && <TextField label={row.kind === 'box' ? t('Box name') : row.kind ? t('Table name') : t('Row name')} maxLength={MAX_TEXT} value={choice.name ?? row.name} onChange={(text) => set({ name: printable(text) })} />}
-      {!has.oneRow && has.rows && <RowFields kind="rows" value={choice.rows} onChange={(rows) => set({ rows })} severalSections={severalSections} sample={shown && choice.rows && sampleOfNames(shown.layout.lines, shown.names)} />}
-      {!has.oneRow && has.tables && <RowFields kind="tables" value={choice.tables} onChange={(tables) => set({ tables })} severalSections={severalSections} sample={shown && choice.tables && sampleOfNames(shown.layout.tables, shown.names)} />}
+      {!has.oneRow && has.rows && <RowFields kind="rows" value={choice.rows} onChange={(rows) => set({ rows })} severalSections={has.rowsInSections} sample={shown && choice.rows && sampleOfNames(shown.layout.lines, shown.names)} />}
+      {!has.oneRow && has.tables && <RowFields kind="tables" value={choice.tables} onChange={(tables) => set({ tables })} severalSections={has.tablesInSections} sample={shown && choice.tables && sampleOfNames(shown.layout.tables, shown.names)} />}
       {has.oneSeat
         ? <TextField label={t('Seat number')} maxLength={MAX_TEXT} value={choice.number ?? picked.seats[0].number} onChange={(text) => set({ number: printable(text) })} />
         : (
-          <SeatFields value={choice.seats} onChange={(seats) => set({ seats })} seating={has.seating} severalSections={severalSections}>
+          <SeatFields value={choice.seats} onChange={(seats) => set({ seats })} seating={has.seating} severalSections={has.rowsInSections}>
             {shown && choice.seats && <SeatSamples {...shown} rows={choice.seats.nextRow === 'restart' ? 1 : 2} />}
           </SeatFields>
         )}
-      {has.rows && picked.rows.length > 1 && (choice.rows || choice.seats) && <JoinField value={join} severalSections={severalSections} onChange={(value) => set({ join: value })} />}
+      {has.rows && picked.rows.length > 1 && (choice.rows || choice.seats) && <JoinField value={join} severalSections={has.rowsInSections} onChange={(value) => set({ join: value })} />}
       {has.seating !== 'tables' && !has.oneSeat && <Directions design={design} floor={picked.rows[0].section.floor} />}
       <div class="designer-apply">
         {outcome && <Warnings outcome={outcome} changes={Boolean(next)} />}
@@ -86,27 +86,6 @@ function LabelForm() {
       </div>
     </form>
   );
-}
-
-function contentsOf(design: Design, selection: Selection, { rows, seats }: Picked) {
-  const [first, tables] = [rows[0], rows.filter(isTable)];
-  const seating: Seating = tables.length < rows.length ? 'rows' : tables.every(({ row }) => row.kind === 'table' || row.kind === 'booth') ? 'tables' : 'boxes';
-  const severalSections = rows.some(({ section }) => section !== first.section);
-  // Rows with one name that stand behind each other need names of their own.
-  const layout = !severalSections && rows.every(({ row }) => row.name === first.row.name) ? layOut(design, selection, 'section') : undefined;
-  const oneRow = layout !== undefined && layout.lines.length + layout.tables.length === 1;
-  return { rows: seating === 'rows', tables: tables.length > 0, seating, severalSections, oneRow, oneSeat: seats.length === 1 };
-}
-
-/** Returns the part of a choice that the panel has fields for. */
-function suitable({ rows, tables, seats, join }: Choice, has: ReturnType<typeof contentsOf>): Choice {
-  const fits = seats?.pattern === 'along' || (has.rows && (seats?.pattern !== 'sections' || has.severalSections));
-  return {
-    rows: has.rows && !has.oneRow ? rows : undefined,
-    tables: has.tables && !has.oneRow ? tables : undefined,
-    seats: fits && !has.oneSeat ? seats : undefined,
-    join: join === 'all' && !has.severalSections ? 'section' : join,
-  };
 }
 
 /** Shows `next` on the map whenever nothing else is previewed, such as a drag. */
@@ -148,7 +127,7 @@ function Warnings({ outcome: { flaw, doubled }, changes }: { outcome: Outcome; c
   if (flaw === 'start') return <Notice tone="bad">{t('The first label must be one of those that you count with.')}</Notice>;
   if (flaw === 'length') return <Notice tone="bad">{t('A label would have more than {n} characters.', { n: MAX_TEXT })}</Notice>;
   if (!changes) return <small class="muted" role="status">{t('They have these labels already.')}</small>;
-  if (doubled.length === 0) return <small class="muted" role="status">{t('The map shows a preview. Seats keep their ids.')}</small>;
+  if (doubled.length === 0) return <small class="muted" role="status">{t('The map shows a preview.')}</small>;
   const [{ section, row, number }] = doubled;
   const example = t('{section}, row {row}, seat {number}', { section: section.name, row, number });
   return <Notice tone="warn">{plural('{n} label would be doubled: {example}.', '{n} labels would be doubled, such as {example}.', doubled.length, { example })}</Notice>;

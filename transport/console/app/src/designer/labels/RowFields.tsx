@@ -17,7 +17,7 @@ function wordsFor(kind: Props['kind']) {
   const tables: typeof rows = [['forwards', t('As you read')], ['backwards', t('Reversed')], ['around', t('Around the stage')]];
   return kind === 'rows'
     ? { names: t('Row names'), start: t('First row'), order: t('Row order'), orders: rows, caption: t('From front to back') }
-    : { names: t('Table and box names'), start: t('First name'), order: t('Order'), orders: tables, caption: t('From top left to bottom right') };
+    : { names: t('Table and box names'), start: t('First label'), order: t('Order'), orders: tables, caption: t('From top left to bottom right') };
 }
 
 /** How to name several rows, or several tables and boxes. */

@@ -2,11 +2,9 @@ import type { ComponentChildren } from 'preact';
 import { t } from '../../text/t';
 import { CheckField, SelectField, TextField } from '../../ui/fields';
 import { LiveNumber } from '../properties/fields';
+import type { Seating } from './contents';
 import { SEATS, type SeatScheme } from './seats';
 import { ALPHABETS, MAX_AFFIX, MoreFields, OnlyField, printable, SkipIOField, StartField } from './SequenceFields';
-
-/** What the selected seats stand in. Rows count before boxes, and boxes before tables. */
-export type Seating = 'rows' | 'boxes' | 'tables';
 
 interface Props {
   value: SeatScheme | undefined;

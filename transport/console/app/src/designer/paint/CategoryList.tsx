@@ -14,7 +14,7 @@ import { CategoryEditor } from './CategoryEditor';
 import { categoriesOf, paint } from './coat';
 import { brushOf, chooseCoat, hasPaintable, Pot } from './Pot';
 
-export function Categories() {
+export function CategoryList() {
   const editor = useEditor();
   const [design, picked] = [editor.design.value, editor.picked.value];
   const { categories } = design;

@@ -7,7 +7,7 @@ import { useEditor } from '../editor';
 import { summaryOf } from '../properties/summary';
 import { BestAvailable } from './BestAvailable';
 import { BRUSH_SIZES, type Brush } from './brush';
-import { Categories } from './CategoryList';
+import { CategoryList } from './CategoryList';
 import { canBeWhole, shareOfMark, type Mark } from './coat';
 import { brushOf, chooseCoat, hasPaintable, Pot } from './Pot';
 import { markNames } from './words';
@@ -25,7 +25,7 @@ export function Paint() {
           ? <><p>{t('A click paints {what}.', { what: summaryOf({ ...editor.picked.value, drawings: [], focalPoints: [] }) })}</p><Button onClick={() => editor.select([])}>{t('Deselect')}</Button></>
           : <p class="muted">{t('Choose a category or a mark and drag over seats, or select seats first.')}</p>}
       </div>
-      <Categories />
+      <CategoryList />
       <Marks />
       <BestAvailable />
     </>

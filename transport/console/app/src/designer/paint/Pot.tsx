@@ -41,12 +41,12 @@ export function Pot({ name, state, note, description, onClick, children }: Props
   const id = useId();
   const Icon = !hasPaintable(useEditor()) ? Paintbrush : state === 'mixed' ? Minus : Check;
   return (
-    <button type="button" class="designer-pot" aria-label={name} aria-describedby={description && id} aria-pressed={state ?? false} disabled={state === undefined} onClick={onClick}>
+    <span class="designer-pot" data-state={String(state)}>
       {children}
-      <span class="designer-pot-name">{name}</span>
+      <button type="button" aria-describedby={note && id} aria-pressed={state ?? false} disabled={state === undefined} onClick={onClick}>{name}</button>
       {state && <Icon size={15} aria-hidden />}
-      {note && <small title={description}>{note}</small>}
-      {description && <span id={id} hidden>{description}</span>}
-    </button>
+      {note && <small aria-hidden>{note}</small>}
+      {note && <span id={id} hidden>{description ?? note}</span>}
+    </span>
   );
 }

@@ -38,7 +38,7 @@ export class Brush implements Tool {
   hint(): string {
     const coat = this.coat.value;
     const what = nameOfCoat(coat);
-    if ('category' in coat) return t('Drag over seats to paint them: {what}. Escape puts the brush down.', { what });
+    if ('category' in coat) return t('Drag over seats to paint them: {what}.', { what });
     return coat.on ? t('Drag over seats to mark them: {what}. With Shift, it erases.', { what }) : t('Drag over seats to erase the mark: {what}.', { what });
   }
 

@@ -18,8 +18,8 @@ export function coloursOf(categories: readonly Category[]): string[] {
   return readChart({ categories }).categories.map(({ color }) => (color.length === 4 ? color.replace(/\w/g, '$&$&') : color).toLowerCase());
 }
 
-/** Colours that differ by less look alike. The map keeps held seats this far from every category. */
-const ALIKE = 110;
+/** Colours that differ by less look alike. The map keeps a buyer's own seats this far from every category. */
+const ALIKE = 160;
 
 /** Adds a category in the colour of the palette that the fewest others resemble, unless the name is empty or taken, or there are too many. */
 export function addCategory(design: Design, name: string): Design {

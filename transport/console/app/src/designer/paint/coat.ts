@@ -22,12 +22,17 @@ export function paint(design: Design, selection: Selection, coat: Coat): Design 
   return mapSeats(design, (seat) => (Boolean(seat[mark]) !== on && selection.has(seat.seat_id) ? marked(seat, mark, on) : seat));
 }
 
-/** The server takes a seat with both marks for a wheelchair place, so each replaces the other. */
-function marked(seat: Seat, mark: SeatMark, on: boolean): Seat {
-  const next = { ...seat, [mark]: true };
-  if (!on) delete next[mark];
-  else if (mark !== 'restricted_view') delete next[mark === 'accessible' ? 'companion' : 'accessible'];
-  return next;
+/**
+ * The marks for wheelchair and companion replace each other, since the server ignores the second beside the first. The seat is built
+ * field by field, because a spread with `delete` is too slow for a whole stadium.
+ */
+function marked({ seat_id, number, category, x, y, accessible, companion, restricted_view, view }: Seat, mark: SeatMark, on: boolean): Seat {
+  const seat: { -readonly [Field in keyof Seat]: Seat[Field] } = { seat_id, number, category, x, y };
+  if (mark === 'accessible' ? on : accessible && !(on && mark === 'companion')) seat.accessible = true;
+  if (mark === 'companion' ? on : companion && !(on && mark === 'accessible')) seat.companion = true;
+  if (mark === 'restricted_view' ? on : restricted_view) seat.restricted_view = true;
+  if (view) seat.view = view;
+  return seat;
 }
 
 /** An imported row can be sold whole without being called a table. */

@@ -15,10 +15,18 @@ const LEGIBLE = 7;
 export function rampOverlay({ seats: all, ranks: allRanks, count }: SaleOrder, floor: string): Overlay {
   const isShown = (_: unknown, i: number) => (all[i].section.floor ?? '') === floor;
   const [seats, ranks] = all.every(isShown) ? [all, allRanks] : [all.filter(isShown), allRanks.filter(isShown)];
+  const square = seats.filter(({ seat }) => seat.accessible); // as the map draws them
   const stepOf = (rank: number) => Math.floor(((rank - 1) * RAMP.length) / count);
   return (g, view) => {
     const unsold = parse(view.colour('line'));
     paintDots(g, view, seats, (i) => (ranks[i] > 0 ? RAMP[stepOf(ranks[i])] : unsold));
+    g.fillStyle = css(unsold);
+    const half = view.seatRadius + 0.5;
+    eachInView(view, square, (x, y) => {
+      g.beginPath();
+      g.roundRect(x - half, y - half, 2 * half, 2 * half, half / 3);
+      g.fill();
+    });
     // Going through the ranks by their number of digits sets the font only once for each.
     for (let digits = 1; digits <= String(count).length; digits++) {
       const size = Math.min(1.1 * view.seatRadius, (3.1 * view.seatRadius) / digits);
