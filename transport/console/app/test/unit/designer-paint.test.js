@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { distance } from '../../../../web/static/map/colour.js';
+import { Editor } from '../../src/designer/editor';
 import { addArea, addRows, addTable } from '../../src/designer/edits/add';
 import { emptyDesign, seatsOf } from '../../src/designer/model/design';
 import { keysOnFloor, pick } from '../../src/designer/model/selection';
 import { focusOf, saleOrder } from '../../src/designer/paint/best';
+import { Brush } from '../../src/designer/paint/brush';
 import { addCategory, changeCategory, coloursOf, countPlaces, MAX_CATEGORIES, moveCategory, PALETTE, removeCategory, renameCategory } from '../../src/designer/paint/categories';
 import { paint, shareOfMark } from '../../src/designer/paint/coat';
 import { seatsAlong } from '../../src/designer/paint/stroke';
@@ -84,6 +86,25 @@ test('a stroke covers the seats between its points, on one floor', () => {
   const { design, row } = venue();
   const covered = (floor, reach) => seatsAlong(design, floor, { x: 8, y: 3 }, { x: 100, y: 3 }, reach).map(({ seat }) => seat.seat_id);
   assert.deepEqual([covered('', 4), covered('', 2), covered('Balcony', 4)], [row.slice(1), [], []]);
+});
+
+test('the brush paints an area by its shape and a table by its top, unless the stroke is cancelled', () => {
+  const editor = new Editor(venue().design);
+  const [top, pit] = editor.design.value.drawings;
+  const on = ({ x = 0, y = 0, key }) => /** @type {any} */ ({ x, y, unsnapped: { x, y }, hit: key, shift: false, view: { scale: 2, seatRadius: 8 } });
+  function click(coat, shape, cancelled = false) {
+    const brush = new Brush(editor, coat);
+    brush.down(on(shape));
+    if (cancelled) brush.cancel();
+    brush.up(on(shape));
+  }
+  click({ category: 'Rear' }, pit, true);
+  assert.equal(editor.undoLabel.value, undefined);
+  click({ category: 'Rear' }, pit);
+  click({ category: 'Front' }, top);
+  assert.deepEqual(counts(editor.design.value), { Front: 8, Rear: 50 });
+  click({ mark: 'whole', on: true }, top);
+  assert.equal(editor.design.value.sections[1].rows[0].whole, true);
 });
 
 test('the order of sale begins in the middle if there is no focal point', () => {

@@ -1,6 +1,6 @@
 // A pot is the button of a category or a mark. It paints the selection or, if nothing is selected, loads the brush.
 import { batch } from '@preact/signals';
-import { Check, Minus, Paintbrush } from 'lucide-preact';
+import { Paintbrush, SquareCheck, SquareMinus } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useId } from '../../ui/id';
 import { useEditor, type Editor } from '../editor';
@@ -39,7 +39,7 @@ interface Props {
 
 export function Pot({ name, state, note, description, onClick, children }: Props) {
   const id = useId();
-  const Icon = !hasPaintable(useEditor()) ? Paintbrush : state === 'mixed' ? Minus : Check;
+  const Icon = !hasPaintable(useEditor()) ? Paintbrush : state === 'mixed' ? SquareMinus : SquareCheck;
   return (
     <span class="designer-pot" data-state={String(state)}>
       {children}

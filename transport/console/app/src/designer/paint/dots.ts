@@ -43,7 +43,7 @@ function stamp(g: Context, view: View, seats: readonly Point[], colourOf: (index
   }
   const { image, sheet } = sheets.get(g)!;
   const pixels = new Uint32Array(image.data.buffer).fill(0);
-  const radius = Math.max(0.8, view.seatRadius * ratio + 0.4);
+  const radius = Math.max(1.2 * ratio, view.seatRadius * ratio + 0.4);
   eachInView(view, seats, (left, top, i) => {
     const [x, y, colour] = [left * ratio + dx - 0.5, top * ratio + dy - 0.5, colourOf(i)];
     const pixel = 0xff000000 | ((colour & 0xff) << 16) | (colour & 0xff00) | (colour >> 16); // RGBA, little-endian

@@ -18,6 +18,10 @@ export function rampOverlay({ seats: all, ranks: allRanks, count }: SaleOrder, f
   const square = seats.filter(({ seat }) => seat.accessible); // as the map draws them
   const stepOf = (rank: number) => Math.floor(((rank - 1) * RAMP.length) / count);
   return (g, view) => {
+    // The categories' colours would show between small seats, and be taken for the ramp's.
+    Object.assign(g, { fillStyle: view.colour('raised'), globalAlpha: view.seatRadius < LEGIBLE ? 0.7 : 0 });
+    g.fillRect(0, 0, g.canvas.width, g.canvas.height);
+    g.globalAlpha = 1;
     const unsold = parse(view.colour('line'));
     paintDots(g, view, seats, (i) => (ranks[i] > 0 ? RAMP[stepOf(ranks[i])] : unsold));
     g.fillStyle = css(unsold);
