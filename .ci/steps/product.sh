@@ -118,7 +118,7 @@ shop() {
 # into the directory that CONSOLE_SCREENSHOTS names.
 console() {
 	console_tests 'test/*.test.js'
-	CONSOLE_RUNS=${CONSOLE_RUNS:-1} console_tests test/screens.bench.js
+	CONSOLE_RUNS=${CONSOLE_RUNS:-1} console_tests test/screens.bench.js test/designer.bench.js
 	sed -n 's/^# \(.* median .*\)/  \1/p' "$WORK/node.log"
 }
 
