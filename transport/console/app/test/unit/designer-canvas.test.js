@@ -100,7 +100,7 @@ test('a box snaps to the nearest edge or middle in reach, and else its anchor to
   assert.deepEqual(snap(box(128, 3, 168, 23), { x: 128, y: 3 }, magnets), { dx: 2, dy: -3, guides: [[{ x: 150, y: 0 }, { x: 150, y: 140 }]] });
   assert.deepEqual(snap(box(202, 139, 232, 169), { x: 0, y: 0 }, magnets).guides, [[{ x: 200, y: 100 }, { x: 200, y: 170 }], [{ x: 100, y: 140 }, { x: 230, y: 140 }]]);
   assert.deepEqual(snap(box(204, 139, 234, 169), { x: 207, y: 0 }, magnets, 'y'), { dx: 3, dy: 0, guides: [] });
-  assert.deepEqual([20, 3, 1.6, 1, 0.2].map(gridStep), [1, 5, 10, 50, 100]);
+  assert.deepEqual([20, 3, 1.6, 1, 0.2].map(gridStep), [1, 5, 10, 20, 100]);
 });
 
 test('snapping never moves a box further than its reach or half a step', () => {

@@ -7,7 +7,7 @@ import type { Layout } from '../../../../../web/static/map/layout/layout.js';
 import { SeatLayer } from '../../../../../web/static/map/seatlayer.js';
 import { apply, type Box, type Motion } from '../geometry/plane';
 import { publishedDrawings, publishedUnit } from '../model/chart';
-import { pick, type Selection } from '../model/selection';
+import type { Selection } from '../model/selection';
 import { Camera } from './camera';
 import type { Surface } from './surface';
 
@@ -39,16 +39,21 @@ export class Ghost {
     const { scene } = this.surface;
     const { chart, design, floor: { sale, layout } } = scene;
     const [view, look] = [scene.viewOf(camera), { ...scene.lookIn(this.surface.theme.peek()), seeThrough: true }];
-    const { drawings, followers } = pick(design, selection);
+    const { drawings, followers } = this.surface.picked.peek();
     const shapes = new Set([...drawings, ...followers]);
     const onFloor = design.drawings.filter((drawing) => shapes.has(drawing) && ['', scene.floorName].includes(drawing.floor)).map((drawing) => ({ ...drawing, floor: '' }));
+    const read = readDrawings([...publishedDrawings({ ...design, drawings: onFloor }, publishedUnit(design)).values()], chart, chart.unit);
     const moving = {
       ...layout,
-      drawings: readDrawings([...publishedDrawings({ ...design, drawings: onFloor }, publishedUnit(design)).values()], chart, chart.unit),
+      drawings: read,
+      outlines: new Map([...layout.outlines].filter(([index]) => read.some(({ section }) => section === index))),
       areas: layout.areas.filter(({ k }) => selection.has(chart.areas[k].id)),
     };
     new Ground(sale, moving as Layout, scene.pictures).draw(g, view, dpr, false, look);
-    const seats = Array.from(layout.grid.items!).filter((seat) => selection.has(chart.ids[seat]));
+    const seats: number[] = [];
+    layout.grid.runs(view.visible(), (items: Int32Array, from: number, to: number) => {
+      for (let k = from; k < to; k++) if (selection.has(chart.ids[items[k]])) seats.push(items[k]);
+    });
     if (seats.length > 0) new SeatLayer(sale, new Grid(chart.x, chart.y, layout.box, seats)).draw(g, view, dpr, look);
   }
 

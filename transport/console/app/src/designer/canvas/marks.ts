@@ -62,7 +62,7 @@ export function paintSelection(g: Context, view: Viewport, theme: Theme, scene: 
 function paintSeats(g: Context, view: Viewport, theme: Theme, { chart, floor }: Scene, selection: Selection, lifted: boolean): void {
   const r = SEAT_RADIUS * view.scale;
   const half = Math.max(0.75, view.pitch / 2);
-  Object.assign(g, { strokeStyle: css(theme.selected), lineWidth: Math.max(1.2, r * 0.2) });
+  Object.assign(g, { strokeStyle: css(theme.selected), lineWidth: Math.max(2, r * 0.2) });
   if (r < RING_FROM) g.globalAlpha = PALE;
   floor.layout.grid.runs(view.visible(), (items: Int32Array, from: number, to: number) => {
     for (let k = from; k < to; k++) {
@@ -74,7 +74,7 @@ function paintSeats(g: Context, view: Viewport, theme: Theme, { chart, floor }: 
         continue;
       }
       g.beginPath();
-      g.arc(x, y, lifted ? r + 1.2 : r * 1.07, 0, 2 * Math.PI);
+      g.arc(x, y, lifted ? r + 1.2 : r * 1.17 - g.lineWidth / 2, 0, 2 * Math.PI);
       if (lifted) g.fill();
       else g.stroke();
     }

@@ -12,7 +12,7 @@ import { publishedUnit, toChart } from '../model/chart';
 import type { Design, Key } from '../model/design';
 
 /** The seat distance from which seats are painted in place of their sections, CSS pixels. Buyers must come nearer. */
-const SEATS_FROM = 2.6;
+const SEATS_FROM = 2;
 
 /** One floor of a design, as the buyers' renderer has it. */
 export class Scene {

@@ -13,10 +13,10 @@ const NEAREST = 8;
 /** Lines that differ by less than this are the same. */
 const EPSILON = 1e-6;
 
-/** Returns the distance of grid lines at a scale: 1, 5, 10, 50 … units. */
+/** Returns the distance of grid lines at a scale: 1, 2, 5, 10, 20 … units. */
 export function gridStep(scale: number): number {
   let step = 1;
-  for (let k = 0; step * scale < GRID_GAP; k++) step *= k % 2 ? 2 : 5;
+  for (let k = 0; step * scale < GRID_GAP; k++) step *= k % 3 === 1 ? 2.5 : 2;
   return step;
 }
 

@@ -6,6 +6,7 @@ import { readTheme, type Theme } from '../../../../../web/static/map/theme.js';
 import { Tiles } from '../../../../../web/static/map/tiles.js';
 import type { Viewport } from '../../../../../web/static/map/viewport.js';
 import type { Editor, Overlay, View } from '../editor';
+import { boxOfPicked } from '../geometry/bounds';
 import type { Box } from '../geometry/plane';
 import { pick } from '../model/selection';
 import { paintGrid, paintTracing } from './backdrop';
@@ -31,10 +32,10 @@ export class Surface {
   readonly #look;
   readonly #tiles: Tiles;
   readonly #over: CanvasRenderingContext2D;
-  readonly #pictures = new Pictures(() => this.#spoil());
+  readonly #pictures = new Pictures(() => this.#spoil(null));
   readonly #colours = new Map<string, string>();
   #lifted = false;
-  /** All visible tiles must be painted in the next frame, or the map would be a patchwork of two designs. */
+  /** The visible tiles that have changed must all be painted in the next frame, or the map would be a patchwork of two designs. */
   #spoiled = true;
   #paintedVisible = false;
   #overlayStale = true;
@@ -60,8 +61,14 @@ export class Surface {
     this.#tiles = new Tiles(host, (g, view, dpr) => this.#paintTile(g, view, dpr));
     this.#over = host.appendChild(Object.assign(document.createElement('canvas'), { className: 'designer-overlay' })).getContext('2d')!;
     stop.addEventListener('abort', effect(() => {
-      void [editor.shown.value, editor.floor.value, editor.selection.value, editor.pictures.value, this.theme.value];
-      this.#spoil();
+      void [editor.shown.value, editor.floor.value, editor.pictures.value, this.theme.value];
+      this.#spoil(null);
+    }));
+    stop.addEventListener('abort', effect(() => {
+      const box = boxOfPicked(editor.shown.peek(), this.picked.value);
+      const spoil = () => this.#spoil(box ? [box] : []);
+      spoil();
+      return spoil; // where the selection was
     }));
     stop.addEventListener('abort', () => {
       cancelAnimationFrame(this.#frame);
@@ -111,7 +118,9 @@ export class Surface {
     if (!this.stop.aborted) this.#frame ||= requestAnimationFrame(() => this.#paint());
   }
 
-  #spoil(): void {
+  /** @param boxes  what has changed; null: all */
+  #spoil(boxes: Box[] | null): void {
+    this.#tiles.spoil(boxes, true);
     this.#spoiled = true;
     this.invalidate();
   }
@@ -150,7 +159,6 @@ export class Surface {
     this.#frame = 0;
     if (this.host.clientWidth === 0) return;
     const show = (until: number) => this.#tiles.show({ view: camera, goal: camera, dpr, moving: false, zooming: performance.now() - this.#zoomedAt < ZOOM_PAUSE, until }).more;
-    if (this.#spoiled) this.#tiles.spoil(null, true);
     let more;
     do {
       this.#paintedVisible = false;
