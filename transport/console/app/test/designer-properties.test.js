@@ -215,8 +215,9 @@ test('the tree selects anything by keyboard', async (t) => {
 });
 
 test('the panels fit a phone', async (t) => {
-  const { person, choose, tab } = await open(t, { device: PHONE });
-  await choose('stalls');
+  const { person, panel, choose, tab } = await open(t, { device: PHONE });
+  await choose('stalls'); // which scrolls to the end of Parts
+  assert.equal(await panel.evaluate(({ scrollTop }) => scrollTop), 0);
   await person.inspect('designer-properties-phone');
   await tab('Parts');
   await person.inspect('designer-parts-phone');

@@ -1,4 +1,5 @@
 import type { ComponentType } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatNumber } from '../text/format';
 import { t } from '../text/t';
 import { useId } from '../ui/id';
@@ -25,6 +26,8 @@ export function Sidebar() {
   const tabs: [Panel, string, ComponentType][] = [['edit', t('Edit'), Edit], ['label', t('Label'), Labels], ['paint', t('Paint'), Paint], ['parts', t('Parts'), Parts], ['problems', t('Problems'), Problems]];
   const current = tabs.findIndex(([panel]) => panel === editor.panel.value);
   const [, , Shown] = tabs[current];
+  const scroller = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => void (scroller.current!.scrollTop = 0), [current]);
 
   function stepped(event: KeyboardEvent) {
     const list = event.currentTarget as HTMLElement;
@@ -46,7 +49,7 @@ export function Sidebar() {
           </button>
         ))}
       </div>
-      <div class="designer-panel" role="tabpanel" tabIndex={0} aria-labelledby={`${id}-${tabs[current][0]}`}><Shown /></div>
+      <div ref={scroller} class="designer-panel" role="tabpanel" tabIndex={0} aria-labelledby={`${id}-${tabs[current][0]}`}><Shown /></div>
     </div>
   );
 }
