@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/transport/apidocs"
@@ -45,6 +46,8 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed})
 	check(err)
 	_, err = e.RecordDispute(ctx, ledger.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
+	check(err)
+	_, err = e.Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte("{}")})
 	check(err)
 	organizer := engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{venue}}}
 	erasure, err := e.Erase(engine.WithCaller(ctx, organizer), engine.EraseRequest{HolderID: "nobody"})
