@@ -260,6 +260,14 @@ const (
 	EventChangeOrphansForbid EventChangeOrphans = "forbid"
 )
 
+// Defines values for EventMovePreviewConflictsStatus.
+const (
+	EventMovePreviewConflictsStatusAvailable EventMovePreviewConflictsStatus = "available"
+	EventMovePreviewConflictsStatusBlocked   EventMovePreviewConflictsStatus = "blocked"
+	EventMovePreviewConflictsStatusBooked    EventMovePreviewConflictsStatus = "booked"
+	EventMovePreviewConflictsStatusHeld      EventMovePreviewConflictsStatus = "held"
+)
+
 // Defines values for EventSpecCancelOnDispute.
 const (
 	EventSpecCancelOnDisputeLost EventSpecCancelOnDispute = "lost"
@@ -1652,8 +1660,11 @@ type ChartDrawingRole string
 
 // ChartMove defines model for ChartMove.
 type ChartMove struct {
-	// ChartID The new chart. The currently stored version is used.
+	// ChartID The new chart.
 	ChartID string `json:"chart_id"`
+
+	// ChartSHA256 One of its versions. Defaults to the current one.
+	ChartSHA256 string `json:"chart_sha256,omitzero"`
 
 	// DryRun Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.
 	DryRun bool `json:"dry_run,omitzero"`
@@ -1670,8 +1681,11 @@ type ChartMove struct {
 
 // ChartMovePreview What a move to another chart would do. A renamed seat is neither added nor removed.
 type ChartMovePreview struct {
-	AddedSeats   int64 `json:"added_seats"`
-	RemovedSeats int64 `json:"removed_seats"`
+	AddedSeats int64 `json:"added_seats"`
+
+	// Relabeled The present ids of held and booked seats whose section, row or number would change. Absent if there are none.
+	Relabeled    []string `json:"relabeled,omitzero"`
+	RemovedSeats int64    `json:"removed_seats"`
 
 	// Seats Of the new chart.
 	Seats int64 `json:"seats"`
@@ -1704,10 +1718,13 @@ type ChartReport struct {
 	DryRun bool `json:"dry_run,omitzero"`
 
 	// Format The detected file format.
-	Format   ChartReportFormat `json:"format"`
-	Rows     int64             `json:"rows"`
-	Seats    int64             `json:"seats"`
-	Sections int64             `json:"sections"`
+	Format ChartReportFormat `json:"format"`
+
+	// Moves One for each `event_id`, in their order.
+	Moves    []EventMovePreview `json:"moves,omitzero"`
+	Rows     int64              `json:"rows"`
+	Seats    int64              `json:"seats"`
+	Sections int64              `json:"sections"`
 
 	// SHA256 The hex SHA-256 of the chart as the API returns it. Identical charts have the same hash.
 	SHA256 string `json:"sha256"`
@@ -1789,6 +1806,34 @@ type ChartSectionRows struct {
 
 	// Whole The seats are only sold together, as a table or box of at most 1,000 seats. Absent when false.
 	Whole bool `json:"whole,omitzero"`
+}
+
+// ChartVersion defines model for ChartVersion.
+type ChartVersion struct {
+	// Current New events get this version.
+	Current bool `json:"current"`
+
+	// Events How many of the caller's events are on this version.
+	Events int64 `json:"events"`
+
+	// Name Empty if the chart has none.
+	Name   string `json:"name"`
+	Seats  int64  `json:"seats"`
+	SHA256 string `json:"sha256"`
+
+	// Standing Places in areas.
+	Standing int64 `json:"standing"`
+
+	// StoredAt Absent if it was stored before cluster version 15.
+	StoredAt time.Time `json:"stored_at,omitzero"`
+}
+
+// ChartVersionPage defines model for ChartVersionPage.
+type ChartVersionPage struct {
+	Items []ChartVersion `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
 }
 
 // Check A challenge that a buyer solves to pass bot protection. The JavaScript client solves `work` challenges automatically.
@@ -2184,6 +2229,76 @@ type DoorTicketLastScan struct {
 	Exit bool      `json:"exit,omitzero"`
 }
 
+// Draft defines model for Draft.
+type Draft struct {
+	// BaseSHA256 This field and the next three are as they were saved.
+	BaseSHA256 string `json:"base_sha256,omitzero"`
+	ChartID    string `json:"chart_id"`
+	Edited     bool   `json:"edited"`
+	Name       string `json:"name"`
+
+	// Revision Identifies this save. It is opaque, and never used again.
+	Revision string    `json:"revision"`
+	SavedAt  time.Time `json:"saved_at"`
+
+	// SavedBy The name of the key or the person that saved it. Absent for a caller without a key.
+	SavedBy string `json:"saved_by,omitzero"`
+	Seats   int64  `json:"seats"`
+}
+
+// DraftPage defines model for DraftPage.
+type DraftPage struct {
+	Items []Draft `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
+// DraftSave defines model for DraftSave.
+type DraftSave struct {
+	// BaseSHA256 The version of the chart that the design began from. Absent for a new chart.
+	BaseSHA256 string `json:"base_sha256,omitzero"`
+
+	// Design The editor's own data, at most 16 MiB. Usher does not interpret it.
+	Design map[string]any `json:"design"`
+
+	// Edited False while the design equals the version `base_sha256`.
+	Edited bool `json:"edited"`
+
+	// IfRevision The `revision` that this save replaces. Without it, there must be no draft.
+	IfRevision string `json:"if_revision,omitzero"`
+
+	// Name What lists show. At most 1,000 bytes, and can be empty.
+	Name string `json:"name"`
+
+	// Pictures Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file. At most 100, and 12 MiB in all. They replace all earlier pictures. Without this field, those stay.
+	Pictures map[string]string `json:"pictures,omitzero"`
+
+	// Seats What lists show.
+	Seats int64 `json:"seats"`
+}
+
+// DraftWithDesign defines model for DraftWithDesign.
+type DraftWithDesign struct {
+	// BaseSHA256 This field and the next three are as they were saved.
+	BaseSHA256 string         `json:"base_sha256,omitzero"`
+	ChartID    string         `json:"chart_id"`
+	Design     map[string]any `json:"design"`
+	Edited     bool           `json:"edited"`
+	Name       string         `json:"name"`
+
+	// Pictures `data:` URLs by name.
+	Pictures map[string]string `json:"pictures"`
+
+	// Revision Identifies this save. It is opaque, and never used again.
+	Revision string    `json:"revision"`
+	SavedAt  time.Time `json:"saved_at"`
+
+	// SavedBy The name of the key or the person that saved it. Absent for a caller without a key.
+	SavedBy string `json:"saved_by,omitzero"`
+	Seats   int64  `json:"seats"`
+}
+
 // Draw defines model for Draw.
 type Draw struct {
 	// At When the draw began.
@@ -2494,6 +2609,54 @@ type EventChangeOrphans string
 
 // EventID The event id: `venue_id:event_date[:show_time]`.
 type EventID = string
+
+// EventMovePreview What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked. Each list has at most 5,000 entries.
+type EventMovePreview struct {
+	AddedSeats int64 `json:"added_seats"`
+
+	// Areas Areas that the chart lacks, or that are too small for the places that are held and booked.
+	Areas []EventMovePreviewAreas `json:"areas"`
+
+	// Conflicts Seats that the chart lacks, and that are held, booked or listed for resale.
+	Conflicts []EventMovePreviewConflicts `json:"conflicts"`
+	EventID   string                      `json:"event_id"`
+
+	// Possible If false, `problem` says why.
+	Possible bool `json:"possible"`
+
+	// Problem The error that the move would get. With `conflicts` or `areas`, its code is `seats_unavailable`.
+	Problem *EventMovePreviewProblem `json:"problem,omitempty"`
+
+	// Relabeled The ids of held and booked seats whose section, row or number would change. Tickets that are already printed show the old ones.
+	Relabeled    []string `json:"relabeled"`
+	RemovedSeats int64    `json:"removed_seats"`
+
+	// Warnings Those of the move, such as a category without a price.
+	Warnings []Warning `json:"warnings"`
+}
+
+// EventMovePreviewAreas defines model for EventMovePreview.Areas.
+type EventMovePreviewAreas struct {
+	AreaID string `json:"area_id"`
+
+	// Left How many places are free now.
+	Left int64 `json:"left"`
+}
+
+// EventMovePreviewConflictsStatus defines model for EventMovePreview.Conflicts.Status.
+type EventMovePreviewConflictsStatus string
+
+// EventMovePreviewConflicts defines model for EventMovePreview.Conflicts.
+type EventMovePreviewConflicts struct {
+	SeatID string                          `json:"seat_id"`
+	Status EventMovePreviewConflictsStatus `json:"status"`
+}
+
+// EventMovePreviewProblem The error that the move would get. With `conflicts` or `areas`, its code is `seats_unavailable`.
+type EventMovePreviewProblem struct {
+	Code   string `json:"code"`
+	Detail string `json:"detail"`
+}
 
 // EventPage defines model for EventPage.
 type EventPage struct {
@@ -5779,7 +5942,7 @@ type ChartsParams struct {
 
 // DeleteChartParams defines parameters for DeleteChart.
 type DeleteChartParams struct {
-	// OldVersions Keep the chart, and delete only the earlier versions that none of the caller's events is on.
+	// OldVersions Keep the chart and its draft, and delete only the earlier versions that none of the caller's events is on.
 	OldVersions bool `form:"old_versions" json:"old_versions,omitzero"`
 }
 
@@ -5794,7 +5957,7 @@ type PutChartParams struct {
 	// Format The expected file format. By default, it is detected from the content.
 	Format PutChartParamsFormat `form:"format" json:"format,omitzero"`
 
-	// DryRun Validates the chart without storing it. This works on any node, even without a quorum.
+	// DryRun Validates the chart without storing it. Without `event_id`, this works on any node, even without a quorum.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
 
 	// Drawings Whether to keep drawings and display names. By default they are kept, unless the
@@ -5809,6 +5972,13 @@ type PutChartParams struct {
 
 	// WithChart Adds the imported chart to the response, so that a page can draw the result of a dry run.
 	WithChart bool `form:"with_chart" json:"with_chart,omitzero"`
+
+	// IfSHA256 Stores the chart only if this is the `sha256` of the current version or, with `none`, if the id has no chart. Otherwise the
+	// response is 409 `chart_replaced`, unless the same chart is already the current version. A dry run does not compare it.
+	IfSHA256 string `form:"if_sha256" json:"if_sha256,omitzero"`
+
+	// EventID With `dry_run`: adds to `moves` what moving this event to the uploaded chart would do now. Repeat it for up to 20 events. One outside the key's scope fails the request with 404.
+	EventID []string `form:"event_id" json:"event_id,omitzero"`
 }
 
 // PutChartParamsFormat defines parameters for PutChart.
@@ -5816,6 +5986,24 @@ type PutChartParamsFormat string
 
 // PutChartParamsDrawings defines parameters for PutChart.
 type PutChartParamsDrawings string
+
+// DeleteDraftParams defines parameters for DeleteDraft.
+type DeleteDraftParams struct {
+	// IfRevision Deletes only this revision. With it, a draft that is already gone is no error.
+	IfRevision string `form:"if_revision" json:"if_revision,omitzero"`
+}
+
+// ChartVersionsParams defines parameters for ChartVersions.
+type ChartVersionsParams struct {
+	// Limit The page size.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
 
 // UndoCheckinParams defines parameters for UndoCheckin.
 type UndoCheckinParams struct {
@@ -5862,6 +6050,18 @@ type ListDisputesParams struct {
 // ListDisputesParamsStatus defines parameters for ListDisputes.
 type ListDisputesParamsStatus string
 
+// DraftsParams defines parameters for Drafts.
+type DraftsParams struct {
+	// Q A case-insensitive substring of the name or chart id. Accents in the name do not matter.
+	Q string `form:"q" json:"q,omitzero"`
+
+	// Limit The page size.
+	Limit int64 `form:"limit" json:"limit,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+}
+
 // ErasureParams defines parameters for Erasure.
 type ErasureParams struct {
 	// Consistency The consistency level of the read.
@@ -5900,6 +6100,12 @@ type EventsParams struct {
 
 	// Descending The latest event first.
 	Descending bool `form:"descending" json:"descending,omitzero"`
+
+	// ChartID Only events on any version of this chart.
+	ChartID string `form:"chart_id" json:"chart_id,omitzero"`
+
+	// ChartSHA256 Only events on this version of a chart.
+	ChartSHA256 string `form:"chart_sha256" json:"chart_sha256,omitzero"`
 }
 
 // EventsParamsStatus defines parameters for Events.
@@ -6724,6 +6930,32 @@ func (c *Client) PutChartFile(ctx context.Context, chartID string, file []byte, 
 
 func (p PutChartParams) apply(c *call) error { return c.addQuery(p) }
 
+// DeleteDraft calls DELETE /v1/charts/{chart_id}/draft: delete a draft.
+// It takes [DeleteDraftParams] as an option.
+func (c *Client) DeleteDraft(ctx context.Context, chartID string, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/charts/{chart_id}/draft", ids: []string{chartID}, keyed: true}, options)
+}
+
+func (p DeleteDraftParams) apply(c *call) error { return c.addQuery(p) }
+
+// Draft calls GET /v1/charts/{chart_id}/draft: read a draft.
+func (c *Client) Draft(ctx context.Context, chartID string, options ...Option) (*DraftWithDesign, error) {
+	return answer[DraftWithDesign](ctx, c, call{method: "GET", path: "/v1/charts/{chart_id}/draft", ids: []string{chartID}}, options)
+}
+
+// SaveDraft calls PUT /v1/charts/{chart_id}/draft: save a draft.
+func (c *Client) SaveDraft(ctx context.Context, chartID string, body DraftSave, options ...Option) (*Draft, error) {
+	return answer[Draft](ctx, c, call{method: "PUT", path: "/v1/charts/{chart_id}/draft", ids: []string{chartID}, keyed: true, body: body}, options)
+}
+
+// ChartVersions calls GET /v1/charts/{chart_id}/versions: list a chart's versions.
+// It takes [ChartVersionsParams] as an option.
+func (c *Client) ChartVersions(ctx context.Context, chartID string, options ...Option) (*ChartVersionPage, error) {
+	return answer[ChartVersionPage](ctx, c, call{method: "GET", path: "/v1/charts/{chart_id}/versions", ids: []string{chartID}}, options)
+}
+
+func (p ChartVersionsParams) apply(c *call) error { return c.addQuery(p) }
+
 // CheckIn calls POST /v1/checkins: check a ticket in.
 func (c *Client) CheckIn(ctx context.Context, body CheckinRequest, options ...Option) (*Checkin, error) {
 	return answer[Checkin](ctx, c, call{method: "POST", path: "/v1/checkins", keyed: true, body: body}, options)
@@ -6773,6 +7005,14 @@ func (c *Client) ListDisputes(ctx context.Context, options ...Option) (*DisputeP
 }
 
 func (p ListDisputesParams) apply(c *call) error { return c.addQuery(p) }
+
+// Drafts calls GET /v1/drafts: list drafts.
+// It takes [DraftsParams] as an option.
+func (c *Client) Drafts(ctx context.Context, options ...Option) (*DraftPage, error) {
+	return answer[DraftPage](ctx, c, call{method: "GET", path: "/v1/drafts"}, options)
+}
+
+func (p DraftsParams) apply(c *call) error { return c.addQuery(p) }
 
 // Erase calls POST /v1/erasures: erase personal data.
 func (c *Client) Erase(ctx context.Context, body EraseRequest, options ...Option) (*Erasure, error) {

@@ -7,7 +7,12 @@ export class Backend extends Connection {
   async putChart(chart_id, body, o) { return this.call('PUT', `/v1/charts/${segment('chart_id', chart_id)}`, o, { body, keyed: true, fileType: 'application/octet-stream' }); }
   async chart(chart_id, o) { return this.call('GET', `/v1/charts/${segment('chart_id', chart_id)}`, o); }
   async deleteChart(chart_id, o) { return this.call('DELETE', `/v1/charts/${segment('chart_id', chart_id)}`, o, { keyed: true }); }
+  async chartVersions(chart_id, o) { return this.call('GET', `/v1/charts/${segment('chart_id', chart_id)}/versions`, o); }
   async moveToChart(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/chart`, o, { body, keyed: true }); }
+  async saveDraft(chart_id, body, o) { return this.call('PUT', `/v1/charts/${segment('chart_id', chart_id)}/draft`, o, { body, keyed: true }); }
+  async draft(chart_id, o) { return this.call('GET', `/v1/charts/${segment('chart_id', chart_id)}/draft`, o); }
+  async deleteDraft(chart_id, o) { return this.call('DELETE', `/v1/charts/${segment('chart_id', chart_id)}/draft`, o, { keyed: true }); }
+  async drafts(o) { return this.call('GET', '/v1/drafts', o); }
   async createEvent(body, o) { return this.call('POST', '/v1/events', o, { body, keyed: true }); }
   async events(o) { return this.call('GET', '/v1/events', o); }
   async event(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}`, o); }

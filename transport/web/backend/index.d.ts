@@ -101,8 +101,18 @@ export class Backend extends Connection {
     chart(chart_id: string, o?: CallOptions & Query<"chart">): Promise<Chart | CompactChart>;
     /** Delete a chart: `DELETE /v1/charts/{chart_id}` */
     deleteChart(chart_id: string, o?: WriteOptions & Query<"deleteChart">): Promise<void>;
+    /** List a chart's versions: `GET /v1/charts/{chart_id}/versions` */
+    chartVersions(chart_id: string, o?: CallOptions & Query<"chartVersions">): Promise<ChartVersionPage>;
     /** Move an event to another chart: `POST /v1/events/{event_id}/chart` */
     moveToChart(event_id: string, body: ChartMove, o?: WriteOptions): Promise<Event>;
+    /** Save a draft: `PUT /v1/charts/{chart_id}/draft` */
+    saveDraft(chart_id: string, body: DraftSave, o?: WriteOptions): Promise<Draft>;
+    /** Read a draft: `GET /v1/charts/{chart_id}/draft` */
+    draft(chart_id: string, o?: CallOptions): Promise<DraftWithDesign>;
+    /** Delete a draft: `DELETE /v1/charts/{chart_id}/draft` */
+    deleteDraft(chart_id: string, o?: WriteOptions & Query<"deleteDraft">): Promise<void>;
+    /** List drafts: `GET /v1/drafts` */
+    drafts(o?: CallOptions & Query<"drafts">): Promise<DraftPage>;
     /** Create an event: `POST /v1/events` */
     createEvent(body: EventSpec, o?: WriteOptions): Promise<Event>;
     /** List events: `GET /v1/events` */
@@ -377,6 +387,8 @@ export type ChartPage = Api["ChartPage"];
 export type ChartReport = Api["ChartReport"];
 export type ChartSeat = Api["ChartSeat"];
 export type ChartSection = Api["ChartSection"];
+export type ChartVersion = Api["ChartVersion"];
+export type ChartVersionPage = Api["ChartVersionPage"];
 export type Check = Api["Check"];
 export type Checkin = Api["Checkin"];
 export type CheckinCounts = Api["CheckinCounts"];
@@ -399,6 +411,10 @@ export type DisputeRequest = Api["DisputeRequest"];
 export type DoorBooking = Api["DoorBooking"];
 export type DoorList = Api["DoorList"];
 export type DoorTicket = Api["DoorTicket"];
+export type Draft = Api["Draft"];
+export type DraftPage = Api["DraftPage"];
+export type DraftSave = Api["DraftSave"];
+export type DraftWithDesign = Api["DraftWithDesign"];
 export type Draw = Api["Draw"];
 export type EndPaymentRequest = Api["EndPaymentRequest"];
 export type EraseRequest = Api["EraseRequest"];
@@ -407,6 +423,7 @@ export type Erasure = Api["Erasure"];
 export type Event = Api["Event"];
 export type EventChange = Api["EventChange"];
 export type EventID = Api["EventID"];
+export type EventMovePreview = Api["EventMovePreview"];
 export type EventPage = Api["EventPage"];
 export type EventSpec = Api["EventSpec"];
 export type ExtendRequest = Api["ExtendRequest"];

@@ -282,6 +282,53 @@ export interface components {
 			/** How many of the caller's events are on any version. They prevent its deletion. */
 			events: number;
 		};
+		ChartVersionPage: {
+			items: components["schemas"]["ChartVersion"][];
+			/** Pass this as `after` to get the next page. Absent on the last page. */
+			next?: string;
+		};
+		ChartVersion: {
+			sha256: string;
+			/** Empty if the chart has none. */
+			name: string;
+			seats: number;
+			/** Places in areas. */
+			standing: number;
+			/** New events get this version. */
+			current: boolean;
+			/** Absent if it was stored before cluster version 15. */
+			stored_at?: string;
+			/** How many of the caller's events are on this version. */
+			events: number;
+		};
+		/** What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked. Each list has at most 5,000 entries. */
+		EventMovePreview: {
+			event_id: string;
+			/** If false, `problem` says why. */
+			possible: boolean;
+			added_seats: number;
+			removed_seats: number;
+			/** Seats that the chart lacks, and that are held, booked or listed for resale. */
+			conflicts: {
+				seat_id: string;
+				status: "available" | "held" | "booked" | "blocked";
+			}[];
+			/** Areas that the chart lacks, or that are too small for the places that are held and booked. */
+			areas: {
+				area_id: string;
+				/** How many places are free now. */
+				left: number;
+			}[];
+			/** The ids of held and booked seats whose section, row or number would change. Tickets that are already printed show the old ones. */
+			relabeled: string[];
+			/** Those of the move, such as a category without a price. */
+			warnings: components["schemas"]["Warning"][];
+			/** The error that the move would get. With `conflicts` or `areas`, its code is `seats_unavailable`. */
+			problem?: {
+				code: string;
+				detail: string;
+			};
+		};
 		/** What a move to another chart would do. A renamed seat is neither added nor removed. */
 		ChartMovePreview: {
 			/** Of the new chart. */
@@ -290,10 +337,14 @@ export interface components {
 			standing: number;
 			added_seats: number;
 			removed_seats: number;
+			/** The present ids of held and booked seats whose section, row or number would change. Absent if there are none. */
+			relabeled?: string[];
 		};
 		ChartMove: {
-			/** The new chart. The currently stored version is used. */
+			/** The new chart. */
 			chart_id: string;
+			/** One of its versions. Defaults to the current one. */
+			chart_sha256?: string;
 			/** Maps old seat and area ids to new ones. */
 			renamed?: {
 				[key: string]: string;
@@ -523,6 +574,8 @@ export interface components {
 			dry_run?: boolean;
 			/** With `with_chart`: the chart in Usher's format, with its layout. */
 			chart?: components["schemas"]["Chart"];
+			/** One for each `event_id`, in their order. */
+			moves?: components["schemas"]["EventMovePreview"][];
 		};
 		/** Its lists are in chart order, with at most 5,000 entries each. */
 		ChartContents: {
@@ -564,6 +617,64 @@ export interface components {
 			where: string;
 			/** Human-readable text. */
 			problem: string;
+		};
+		DraftSave: {
+			/** The `revision` that this save replaces. Without it, there must be no draft. */
+			if_revision?: string;
+			/** The version of the chart that the design began from. Absent for a new chart. */
+			base_sha256?: string;
+			/** What lists show. At most 1,000 bytes, and can be empty. */
+			name: string;
+			/** What lists show. */
+			seats: number;
+			/** False while the design equals the version `base_sha256`. */
+			edited: boolean;
+			/** The editor's own data, at most 16 MiB. Usher does not interpret it. */
+			design: {
+				[key: string]: unknown;
+			};
+			/** Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file. At most 100, and 12 MiB in all. They replace all earlier pictures. Without this field, those stay. */
+			pictures?: {
+				[key: string]: string;
+			};
+		};
+		Draft: {
+			chart_id: string;
+			/** Identifies this save. It is opaque, and never used again. */
+			revision: string;
+			/** This field and the next three are as they were saved. */
+			base_sha256?: string;
+			name: string;
+			seats: number;
+			edited: boolean;
+			saved_at: string;
+			/** The name of the key or the person that saved it. Absent for a caller without a key. */
+			saved_by?: string;
+		};
+		DraftWithDesign: {
+			chart_id: string;
+			/** Identifies this save. It is opaque, and never used again. */
+			revision: string;
+			/** This field and the next three are as they were saved. */
+			base_sha256?: string;
+			name: string;
+			seats: number;
+			edited: boolean;
+			saved_at: string;
+			/** The name of the key or the person that saved it. Absent for a caller without a key. */
+			saved_by?: string;
+			design: {
+				[key: string]: unknown;
+			};
+			/** `data:` URLs by name. */
+			pictures: {
+				[key: string]: string;
+			};
+		};
+		DraftPage: {
+			items: components["schemas"]["Draft"][];
+			/** Pass this as `after` to get the next page. Absent on the last page. */
+			next?: string;
 		};
 		EventSpec: {
 			/** Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`. */
@@ -3723,7 +3834,7 @@ export interface operations {
 			query?: {
 				/** The expected file format. By default, it is detected from the content. */
 				format?: "usher" | "csv" | "tsv" | "xlsx" | "ods" | "pretix" | "seatsio";
-				/** Validates the chart without storing it. This works on any node, even without a quorum. */
+				/** Validates the chart without storing it. Without `event_id`, this works on any node, even without a quorum. */
 				dry_run?: boolean;
 				/**
 				 * Whether to keep drawings and display names. By default they are kept, unless the
@@ -3736,6 +3847,13 @@ export interface operations {
 				sheet?: components["parameters"]["Sheet"];
 				/** Adds the imported chart to the response, so that a page can draw the result of a dry run. */
 				with_chart?: boolean;
+				/**
+				 * Stores the chart only if this is the `sha256` of the current version or, with `none`, if the id has no chart. Otherwise the
+				 * response is 409 `chart_replaced`, unless the same chart is already the current version. A dry run does not compare it.
+				 */
+				if_sha256?: string;
+				/** With `dry_run`: adds to `moves` what moving this event to the uploaded chart would do now. Repeat it for up to 20 events. One outside the key's scope fails the request with 404. */
+				event_id?: string[];
 			};
 			header?: {
 				/** Makes the request safe to retry. */
@@ -3752,13 +3870,32 @@ export interface operations {
 	deleteChart: {
 		parameters: {
 			query?: {
-				/** Keep the chart, and delete only the earlier versions that none of the caller's events is on. */
+				/** Keep the chart and its draft, and delete only the earlier versions that none of the caller's events is on. */
 				old_versions?: boolean;
 			};
 			header?: {
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
+			path: {
+				chart_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	chartVersions: {
+		parameters: {
+			query?: {
+				/** The page size. */
+				limit?: number;
+				/** The `next` cursor from the previous page. */
+				after?: string;
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
 			path: {
 				chart_id: string;
 			};
@@ -3777,6 +3914,68 @@ export interface operations {
 			path: {
 				event_id: components["parameters"]["EventID"];
 			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	draft: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				chart_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	saveDraft: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				chart_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	deleteDraft: {
+		parameters: {
+			query?: {
+				/** Deletes only this revision. With it, a draft that is already gone is no error. */
+				if_revision?: string;
+			};
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				chart_id: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	drafts: {
+		parameters: {
+			query?: {
+				/** A case-insensitive substring of the name or chart id. Accents in the name do not matter. */
+				q?: string;
+				/** The page size. */
+				limit?: number;
+				/** The `next` cursor from the previous page. */
+				after?: string;
+			};
+			header?: never;
+			path?: never;
 			cookie?: never;
 		};
 		requestBody?: never;
@@ -3806,6 +4005,10 @@ export interface operations {
 				unpublished?: boolean;
 				/** The latest event first. */
 				descending?: boolean;
+				/** Only events on any version of this chart. */
+				chart_id?: string;
+				/** Only events on this version of a chart. */
+				chart_sha256?: string;
 			};
 			header?: {
 				/** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
