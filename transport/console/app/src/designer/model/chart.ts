@@ -10,7 +10,7 @@ export type Chart = Required<Pick<Api['Chart'], 'name' | 'categories' | 'section
 type ChartRow = Api['ChartSection']['rows'][number];
 type Scale = (length: number) => number;
 
-const LENGTHS = ['x', 'y', 'width', 'height', 'corner_radius', 'stroke_width', 'text_size'] as const;
+export const LENGTHS = ['x', 'y', 'width', 'height', 'corner_radius', 'stroke_width', 'text_size'] as const;
 
 /** The smallest length that a chart can have. */
 const STEP = 0.01;

@@ -1,0 +1,24 @@
+import { entry, withEntry } from '../../events/patch';
+import { t } from '../../text/t';
+import { AmountField } from '../../ui/fields';
+import { keyOf, type Entered, type Need } from './prices';
+
+/** Asks once for each category and currency, however many events need it. */
+export function NewPrices({ needs, value, onChange }: { needs: readonly Need[]; value: Entered; onChange: (value: Entered) => void }) {
+  const fields = new Map<string, Need>();
+  for (const need of needs) if (!fields.has(keyOf(need)) || !need.fallback) fields.set(keyOf(need), need);
+  if (fields.size === 0) return null;
+  return (
+    <fieldset>
+      <legend>{t('Prices of the new categories')}</legend>
+      <div class="fields publish-prices">
+        {Array.from(fields, ([key, { name, label, currency, formerly, fallback }]) => (
+          <AmountField
+            key={key} label={label} name={`prices.${name}`} currency={currency} required={!fallback} hint={fallback && t('Empty: the price of {category}.', { category: formerly! })}
+            value={entry(value, key)} onChange={(amount) => onChange(withEntry(value, key, amount))}
+          />
+        ))}
+      </div>
+    </fieldset>
+  );
+}

@@ -1,0 +1,80 @@
+// Stores a reviewed chart, and moves events to exactly that version.
+import { signal } from '@preact/signals';
+import { newKey } from '../../../../../web/static/client/backoff.js';
+import { isFinal } from '../../api/action';
+import { UsherError, type Client } from '../../api/client';
+import type { Api } from '../../api/types';
+import type { OpenChart } from '../drafts/open';
+import { needsUpgrade } from '../drafts/saver';
+import type { Version } from '../drafts/versions';
+import { UPLOAD, type Review } from './review';
+
+/** Stores the chart and returns its sha256. It resolves to undefined if the current version is no longer the one that was reviewed. */
+export async function publish(open: OpenChart, { design, upload, current }: Review): Promise<string | undefined> {
+  // One attempt, because a cluster with old nodes takes seconds to reject each.
+  const store = (if_sha256?: string) => open.client.call('PUT', '/v1/charts/{chart_id}', { ...UPLOAD, path: { chart_id: open.chartId }, query: { if_sha256 }, body: upload, attempts: 1 });
+  const report = await store(current?.sha256 ?? 'none').catch(async (error: unknown) => {
+    if (error instanceof UsherError && error.code === 'chart_replaced') return undefined;
+    if (!needsUpgrade(error)) throw error;
+    // Until all nodes are upgraded, the comparison and the upload cannot be one step.
+    return (await open.readCurrent())?.sha256 === current?.sha256 ? store() : undefined;
+  });
+  if (report) open.published(design, report.sha256);
+  return report?.sha256;
+}
+
+export interface Move {
+  event: Api['Event'];
+  /** The version that it leaves. */
+  from: Version;
+  prices: Api['Prices'];
+}
+
+export type Outcome = { is: 'waiting' } | { is: 'moved'; warnings: Api['Warning'][] } | { is: 'failed'; error: unknown };
+
+export class Moves {
+  readonly outcomes;
+  readonly running = signal(false);
+  readonly #client;
+  readonly #target;
+  /** A key stays while the outcome of a move with it is unknown. */
+  readonly #keys = new Map<Move, string>();
+
+  constructor(client: Client, target: { chart_id: string; chart_sha256: string }, moves: readonly Move[]) {
+    this.#client = client;
+    this.#target = target;
+    this.outcomes = signal<ReadonlyMap<Move, Outcome>>(new Map(moves.map((move) => [move, { is: 'waiting' }])));
+  }
+
+  /** Moves the events that have not moved yet, one at a time. It never rejects. */
+  async run(): Promise<void> {
+    if (this.running.peek()) return;
+    this.running.value = true;
+    const left = [...this.outcomes.peek()].filter(([, { is }]) => is !== 'moved').map(([move]) => move);
+    this.#note(left, { is: 'waiting' });
+    for (const [i, move] of left.entries()) {
+      const outcome = await this.#move(move);
+      // If the server is away, hundreds of events would each wait for it.
+      const away = outcome.is === 'failed' && outcome.error instanceof UsherError && [0, 401].includes(outcome.error.status);
+      this.#note(away ? left.slice(i) : [move], outcome);
+      if (away) break;
+    }
+    this.running.value = false;
+  }
+
+  async #move(move: Move): Promise<Outcome> {
+    if (!this.#keys.has(move)) this.#keys.set(move, newKey());
+    try {
+      const request = { path: { event_id: move.event.event_id }, body: { ...this.#target, prices: move.prices }, idempotencyKey: this.#keys.get(move) };
+      const { warnings = [] } = await this.#client.call('POST', '/v1/events/{event_id}/chart', request);
+      return { is: 'moved', warnings };
+    } catch (error) {
+      if (isFinal(error)) this.#keys.delete(move);
+      return { is: 'failed', error };
+    }
+  }
+
+  #note(moves: readonly Move[], outcome: Outcome): void {
+    this.outcomes.value = new Map([...this.outcomes.peek(), ...moves.map((move) => [move, outcome] as const)]);
+  }
+}
