@@ -51,6 +51,7 @@ function Placing({ tool, tracing: { floor, width, rotation, opacity } }: Props &
   const live = useLiveEdit();
   const modes = useRef<HTMLDivElement>(null);
   const mode = tool.mode.value;
+  void tool.busy.value; // the checkbox must spring back when its work fails
   return (
     <>
       <div class="designer-pairs" ref={modes}>
