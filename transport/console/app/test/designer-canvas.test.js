@@ -82,6 +82,10 @@ test('the mouse selects sections, rows, seats and shapes', async (t) => {
   assert.equal(await selected(), 'A5 A6 B5 B6 pit');
 
   await person.press('Select Seats');
+  await designer.click([0, 24]);
+  await designer.click([10, 24], { keys: ['Shift'] });
+  await designer.click([20, 12], { keys: ['Shift'] }); // under the handle that rotates
+  assert.equal(await selected(), 'B3 C1 C2');
   await designer.drag([-1, -1], [12, 13]);
   assert.equal(await selected(), 'A1 A2 B1 B2');
   await person.press('Select Rows');
@@ -181,7 +185,9 @@ test('the keyboard selects, moves, copies and deletes', async (t) => {
   const seats = await designer.seats();
   assert.deepEqual([seats.length, new Set(seats.map((seat) => `${seat.section} ${seat.row} ${seat.number}`)).size], [54, 54]);
 
-  await designer.press('Escape');
+  await person.press('Delete'); // the button goes with the selection, and the canvas takes the focus
+  await designer.canvas.and(page.locator(':focus')).waitFor();
+  await designer.press('Control+z', 'Escape');
   assert.equal(await selected(), '');
   await designer.press('Control+a', 'Delete');
   await person.sees('Draw your venue');
@@ -221,6 +227,7 @@ test('a tool gets the same calls from the mouse and from the keyboard', async (t
   await designer.press('ArrowLeft', 'Shift+ArrowDown', 'Enter', 'Control+ArrowUp', 'Enter');
   assert.deepEqual(await notes(), ['down -150 200', 'up -150 200', 'down -150 199', 'up -150 199']);
   await designer.press('ArrowUp');
+  await designer.says('Cursor at -7.5 m, 9.5 m');
   await page.keyboard.down('Space');
   await designer.press('ArrowLeft', 'ArrowUp');
   await page.keyboard.up('Space');

@@ -32,6 +32,7 @@ function groups(): Group[] {
       [`${mod} + C`, t('Copy')],
       [`${mod} + V`, t('Paste')],
       [t('Delete'), t('Delete the selection or the point')],
+      [`${alt} + ${click}`, t('Delete a point of a shape')],
       [`${mod} + Z`, t('Undo')],
       [`${mod} + ${shift} + Z`, t('Redo')],
     ]],
@@ -43,6 +44,7 @@ function groups(): Group[] {
     ]],
     [t('View'), [
       [`${space} + ${drag}`, t('Move the map, as do the middle button and two fingers')],
+      [arrows, t('Move the map, while nothing is selected')],
       ['+', t('Zoom in')],
       ['-', t('Zoom out')],
       ['0', t('Show all')],

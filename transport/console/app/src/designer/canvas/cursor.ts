@@ -1,4 +1,6 @@
+import { t } from '../../text/t';
 import type { Point } from '../model/design';
+import { lengthText } from '../tools/metres';
 import type { Board, Input } from './board';
 import { heldKeys } from './gestures';
 import { inside } from './parts';
@@ -23,6 +25,12 @@ export class Cursor {
     return { x: Math.round(x / step) * step, y: Math.round(y / step) * step, ...held };
   }
 
+  /** Appears for a tool that has no pointer on the canvas. */
+  show(event: KeyboardEvent): void {
+    const { editor, pointing } = this.board;
+    if (editor.tool.peek() && !pointing.last) pointing.move(this.#here(event));
+  }
+
   /** Moves by one line of the grid, far with Shift, and by one unit with Ctrl. While Space is held, it drags. */
   move(direction: Point, event: KeyboardEvent): void {
     const { board } = this;
@@ -36,6 +44,7 @@ export class Cursor {
     const to = { ...from, x: from.x + direction.x * length, y: from.y + direction.y * length, free };
     board.surface.camera.follow(to);
     board.pointing.move(to);
+    board.editor.status.value = t('Cursor at {x}, {y}', { x: lengthText(to.x), y: lengthText(to.y) });
   }
 
   click(event: KeyboardEvent): void {

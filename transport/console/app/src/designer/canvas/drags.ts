@@ -8,6 +8,7 @@ import { apply, boxAround, degrees, heading, rotation, shift, type Motion } from
 import { focalKey, type Drawing, type Point } from '../model/design';
 import { NOTHING } from '../model/selection';
 import { summaryOf } from '../properties/summary';
+import { lengthText } from '../tools/metres';
 import type { Board, Input } from './board';
 import { cornersOf, drawBadge, drawGuides, drawLine, drawSight, FOCAL_RADIUS, tint } from './draw';
 import type { Frame } from './frame';
@@ -137,7 +138,7 @@ export function reshaping(board: Board, from: Input, shape: Drawing, handle: Han
       drawLine(g, view, points.map(([x, y]) => ({ x, y })), { closed: shape.kind !== 'line', width: 2 });
       if (shape.kind !== 'line') tint(g, view);
       drawGuides(g, view, guides);
-      if (handle.kind === 'size') drawBadge(g, view, at, `${Math.round(width).toLocaleString()} × ${Math.round(height).toLocaleString()}`);
+      if (handle.kind === 'size') drawBadge(g, view, at, `${lengthText(width)} × ${lengthText(height)}`);
     },
   };
 }

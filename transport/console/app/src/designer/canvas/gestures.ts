@@ -51,7 +51,6 @@ export class Gestures {
     const { host, pointing } = this.board;
     if (event.button > MIDDLE_BUTTON || this.#mode === 'press') return;
     host.setPointerCapture(event.pointerId);
-    if (event.pointerType !== 'mouse') host.focus({ preventScroll: true }); // the browser does it for a mouse, and then shows no focus ring
     const screen = this.#note(event);
     this.#down.set(event.pointerId, screen);
     this.#start = { screen, input: this.#input };

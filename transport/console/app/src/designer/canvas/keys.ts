@@ -62,7 +62,7 @@ export function listenToKeys(board: Board, showHelp: () => void, stop: AbortSign
     delete host.dataset.space;
     cursor.release(event);
   }
-  host.addEventListener('keyup', (event) => event.key === ' ' && releaseSpace(event));
+  host.addEventListener('keyup', (event) => (event.key === ' ' ? releaseSpace(event) : cursor.show(event)));
   host.addEventListener('blur', () => releaseSpace());
 
   const designer = host.closest<HTMLElement>('.designer')!;

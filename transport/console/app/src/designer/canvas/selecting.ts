@@ -16,12 +16,14 @@ export const reachOf = ({ by }: Input): number => (by === 'finger' ? 14 : 4);
 
 type Target = { turn: true } | { handle: Handle } | { key: Key } | undefined;
 
-function targetAt(board: Board, at: Input): Target {
+/** @param dragging  a click has no use for the handle that turns, which may cover a seat */
+function targetAt(board: Board, at: Input, dragging = true): Target {
   const { scale } = board.view;
   const [frame, reach] = [board.frame.peek(), reachOf(at) / scale];
-  if (frame?.turnable && distance(turnHandleOf(frame, scale), at) <= reach + (TURN_RADIUS - 3) / scale) return { turn: true };
+  const turn = frame?.turnable && distance(turnHandleOf(frame, scale), at) <= reach + (TURN_RADIUS - 3) / scale;
   const handle = frame && handleAt(roomyHandles(frame, scale), at, reach + 3 / scale);
   const key = focalAt(board.editor.design.peek(), at, reach + (FOCAL_RADIUS - 3) / scale) ?? hitAt(board.plan, at, reach);
+  if (turn && (dragging || !key)) return { turn: true };
   return handle ? { handle } : key ? { key } : undefined;
 }
 
@@ -43,7 +45,7 @@ export function cursorAt(board: Board, at: Input): string {
 
 export function click(board: Board, at: Input): void {
   const { editor } = board;
-  const target = targetAt(board, at);
+  const target = targetAt(board, at, false);
   if (!target) editor.select(at.shift ? editor.selection.peek() : []);
   else if ('handle' in target) clickHandle(board, target.handle, at);
   else if ('key' in target) editor.select(clicked(editor.design.peek(), editor.selection.peek(), target.key, board.level.peek(), at.shift));
