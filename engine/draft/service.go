@@ -24,13 +24,18 @@ type Service struct {
 	catalog *catalog.Catalog
 	ready   func(context.Context, ...error) error
 	venues  func(context.Context) []string
-	key     func(ctx context.Context, operation, value string) txn.Key
+	key     keyFunc
 }
+
+// These keep internal types out of the package's documentation.
+type (
+	engineCatalog = *catalog.Catalog
+	keyFunc       = func(ctx context.Context, operation, value string) txn.Key
+)
 
 // New is for package engine. ready returns why the engine cannot serve a call, venues the venues that share the quotas of a call's
 // caller, and key the caller's idempotency key.
-func New(c *catalog.Catalog, ready func(context.Context, ...error) error, venues func(context.Context) []string,
-	key func(ctx context.Context, operation, value string) txn.Key) *Service {
+func New(c engineCatalog, ready func(context.Context, ...error) error, venues func(context.Context) []string, key keyFunc) *Service {
 	return &Service{c, ready, venues, key}
 }
 
