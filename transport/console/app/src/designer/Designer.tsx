@@ -64,7 +64,8 @@ function Open({ chart, leading, onPublished }: { chart: OpenChart } & Pick<Desig
 
   /** A link within the page fires no `beforeunload`. Work that is only waiting for its save gets that on the way out. */
   function leaving(event: Event) {
-    if (!saver.unsaved || saver.state.peek().is === 'saving' || confirm(t('Your changes are not saved on the server. Leave anyway?'))) return;
+    if (!(event.target as Element).closest('a, button') || !saver.unsaved) return;
+    if (saver.state.peek().is === 'saving' || confirm(t('Your changes are not saved on the server. Leave anyway?'))) return;
     event.preventDefault();
     event.stopPropagation();
   }

@@ -12,6 +12,7 @@ import { useEditor, useOverlay, type Editor, type Overlay } from '../editor';
 import { boxAround } from '../geometry/plane';
 import { toChart } from '../model/chart';
 import type { Design } from '../model/design';
+import { pick } from '../model/selection';
 import { placesOf, unitBeside, type Place } from './places';
 import { restore } from './restore';
 
@@ -50,9 +51,17 @@ export function putBack(editor: Editor, version: Api['Chart'], ids: readonly str
 /** The smallest half-width of a cross, CSS pixels. */
 const LEAST_CROSS = 2.5;
 
-export function Removed({ gone: { version, places }, onClose }: { gone: Gone; onClose: () => void }) {
+/** Returns the places that a design lacks. An undo can bring some back while they are marked. */
+function stillGone(design: Design, places: readonly Place[]): Place[] {
+  const { seats, areas } = pick(design, new Set(places.map(({ id }) => id)));
+  const back = new Set([...seats.map(({ seat_id }) => seat_id), ...areas.map(({ area_id }) => area_id)]);
+  return places.filter(({ id }) => !back.has(id));
+}
+
+export function Removed({ gone, onClose }: { gone: Gone; onClose: () => void }) {
   const editor = useEditor();
-  const floor = editor.floor.value;
+  const [design, floor] = [editor.design.value, editor.floor.value];
+  const places = useMemo(() => stillGone(design, gone.places), [design, gone]);
   useOverlay(useMemo<Overlay>(() => (g, view) => {
     const r = Math.max(LEAST_CROSS, 0.7 * view.seatRadius);
     const { left, top, right, bottom } = view.visible();
@@ -69,9 +78,10 @@ export function Removed({ gone: { version, places }, onClose }: { gone: Gone; on
   }, [places, floor]));
 
   function restored() {
-    putBack(editor, version, places.map(({ id }) => id));
+    putBack(editor, gone.version, places.map(({ id }) => id));
     onClose();
   }
+  if (places.length === 0) return null;
   return (
     <Notice action={<div class="row"><Button onClick={restored}>{t('Put them back')}</Button><Button kind="quiet" icon={X} aria-label={t('Dismiss')} onClick={onClose} /></div>}>
       {plural('A red cross marks where the removed seat or area was.', 'Red crosses mark where {n} removed seats or areas were.', places.length)}

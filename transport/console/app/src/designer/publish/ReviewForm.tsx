@@ -51,7 +51,8 @@ export function ReviewForm({ chart, design, warnings, entries, onEntries, onStor
     if (sha256) onStored(found!, sha256, chosen.map(({ event, from, needs }) => ({ event, from, prices: pricesFor(needs, entries.prices) })));
     else setOvertaken(overtaken + 1);
   }
-  const label = chosen.length === 0 ? t('Publish') : found?.unchanged ? plural('Move {n} event', 'Move {n} events', chosen.length) : plural('Publish and move {n} event', 'Publish and move {n} events', chosen.length);
+  const alone = staying > 0 && !found?.unchanged ? t('Publish without moving events') : t('Publish');
+  const label = chosen.length === 0 ? alone : found?.unchanged ? plural('Move {n} event', 'Move {n} events', chosen.length) : plural('Publish and move {n} event', 'Publish and move {n} events', chosen.length);
   return (
     <Form submit={label} disabled={!found || (found.unchanged && chosen.length === 0)} onSubmit={submit} onCancel={onClose}>
       {overtaken > 0 && <Notice tone="bad">{t('Nothing was published, because another editor has just replaced the chart. Check the changes again.')}</Notice>}
