@@ -11,7 +11,7 @@ test('an empty server leads from the example file to the first event', async (t)
   const server = await Server.start(t);
   const admin = await Person.arrive(t, server);
   await admin.open('/');
-  await admin.sees('First upload a chart');
+  await admin.sees('First draw a chart');
   await admin.inspect('events-empty');
   await admin.follow('Upload a chart');
   const [download] = await Promise.all([admin.page.waitForEvent('download'), admin.press('Download an example')]);

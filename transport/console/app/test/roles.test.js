@@ -35,6 +35,9 @@ function screens(event_id, booking_id, ticket_id) {
     { tab: 'Prices', path: `${tab}/prices`, roles: from('shop'), call: ['PATCH', event, { hold_seconds: 300 }] },
     { tab: 'Settings', path: `${tab}/settings`, roles: from('shop'), call: ['PATCH', event, { name: 'Hamlet' }] },
     { path: '/events/new', roles: from('shop'), call: ['POST', `${event}/cancel`, { reason: 'A test', dry_run: true }] },
+    { path: '/charts/new/draw', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse.new/draft', { name: 'New', seats: 0, edited: true, design: {} }] },
+    { path: '/charts/playhouse/design', roles: from('shop'), call: ['DELETE', '/v1/charts/playhouse/draft?if_revision=gone'] },
+    { path: '/charts/playhouse', button: 'Copy…', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse.copy?if_sha256=none', PLAYHOUSE] },
     { path: '/orders/import', roles: from('box-office'), call: ['PATCH', `/v1/bookings/${booking_id}`, { email: 'ada@example.org' }] },
     { path: '/operations/keys', roles: ['admin'], call: ['GET', '/v1/keys'] },
     { path: '/operations/sessions', roles: ['admin'], call: ['GET', '/v1/sessions'] },
@@ -98,7 +101,7 @@ test('another venue’s staff find nothing of this one', async (t) => {
     await person.sees(shown);
     assert.doesNotMatch(await person.page.locator('main').innerText(), /Hamlet|playhouse|80\.00/, path);
   }
-  assert.equal(await isOffered(person, `/events/${event_id}/orders`), false);
+  for (const path of [`/events/${event_id}/orders`, '/charts/playhouse', '/charts/playhouse/design']) assert.equal(await isOffered(person, path), false, path);
   for (const { call, refusedAs = [403, 404] } of all.filter(({ call: [, path] }) => !path.startsWith('/v1/till'))) {
     const status = await statusOf(person, call);
     assert.ok(refusedAs.includes(status), `${call[0]} ${call[1]} got ${status}`);

@@ -8,6 +8,7 @@ import { Server } from './support/server.js';
 import { euros, PLAYHOUSE } from './support/venue.js';
 
 const EVENTS = 3000;
+const CHARTS = 300;
 const BOOKINGS = 50_000;
 const RUNS = Number(process.env.CONSOLE_RUNS ?? 5);
 const BATCH = 500;
@@ -37,6 +38,7 @@ async function callEach(server, call, bodies) {
 async function fill(server) {
   await server.call('PUT', '/v1/charts/playhouse', PLAYHOUSE);
   await server.call('PUT', '/v1/charts/arena', arena());
+  for (const i of range(CHARTS)) await server.call('PUT', `/v1/charts/studio-${i}`, { ...PLAYHOUSE, name: `Studio ${i}` });
   const prices = { Stalls: euros(40), Balcony: euros(25), Standing: euros(15) };
   const day = (i) => new Date(Date.now() + (i + 1) * 86_400_000).toISOString().slice(0, 10);
   const events = range(EVENTS).map((i) => ({ venue_id: 'arena', chart_id: i === 0 ? 'arena' : 'playhouse', event_date: day(Math.floor(i / 3)), show_time: `${17 + (i % 3)}:00`, name: `Night ${i}`, prices }));
@@ -68,7 +70,7 @@ async function measure(name, once) {
   console.log(`${name.padEnd(34)} first ${first}   median ${median}`);
 }
 
-test(`every screen with ${EVENTS} events, and ${BOOKINGS} bookings in one`, async (t) => {
+test(`every screen with ${CHARTS} charts, ${EVENTS} events, and ${BOOKINGS} bookings in one`, async (t) => {
   const server = await Server.start(t);
   const { eventId, bookingId } = await fill(server);
   const desk = await Person.arrive(t, server);
@@ -108,7 +110,12 @@ test(`every screen with ${EVENTS} events, and ${BOOKINGS} bookings in one`, asyn
   await opens(desk, `/orders/${bookingId}`, ROWS);
   await opens(desk, '/till', 'main .card');
   await opens(desk, '/reports', ROWS);
-  await opens(desk, '/charts', ROWS);
+  await opens(desk, '/charts', 'main .chart-tile');
+  await opens(desk, '/charts?thumbnails', 'main .chart-tile:nth-child(4) img'); // the first is the arena's
+  await finds(desk, 'search charts', '/charts', (run) => [`studio ${250 + run}`, `Studio ${250 + run}`]);
+  await opens(desk, '/charts/new/draw', 'main .chart-tile:last-child img');
+  await opens(desk, '/charts/arena', ROWS);
+  await opens(desk, '/charts/arena/design', 'main .designer-canvas canvas');
   for (const tab of ['', '/cluster', '/backups', '/payments', '/webhooks']) await opens(desk, `/operations${tab}`, 'main .card');
   for (const tab of ['/keys', '/sessions', '/audit']) await opens(desk, `/operations${tab}`, ROWS);
   await opens(phone, '/door', 'main a');

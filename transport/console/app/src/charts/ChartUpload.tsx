@@ -7,24 +7,15 @@ import { useLoad, useSettled } from '../api/load';
 import type { Api, Query } from '../api/types';
 import { Warnings } from '../events/Warnings';
 import { pairsOf } from '../orders/ColumnMapping';
-import { caller } from '../session/caller';
-import { chartPath } from '../shell/paths';
+import { chartPath, designPath } from '../shell/paths';
 import { plural, t } from '../text/t';
-import { Button, Card, FileField, Form, Loaded, Notice, Page, TextField, toast } from '../ui';
+import { Button, Card, CheckField, FileField, Form, Loaded, Notice, Page, toast } from '../ui';
 import { ChartContents } from './ChartContents';
 import { ColumnsField, NO_READING, type Reading } from './ColumnsField';
-import { findChart } from './lists';
+import { findEntry } from './lists';
+import { idFor, isChartId, ShortNameField } from './ShortName';
 
 const EXAMPLE = 'Section,Row,Seat,Category,Capacity\r\nStalls,A,1-14,Front,\r\nStalls,B,1-16,Front,\r\nStalls,C,1-18,Rear,\r\nBalcony,A,1-12,Rear,\r\nPit,,,Standing,50\r\n';
-
-const ID = '[A-Za-z0-9._\\-]{1,64}';
-
-/** Makes an id of a file's name. A key for some venues can only store charts whose ids begin with one of them. */
-function idFor(file: File): string {
-  const name = file.name.replace(/\.\w+$/, '').normalize('NFKD').toLowerCase().replace(/\p{M}/gu, '').replace(/[^a-z0-9_]+/g, '-').replace(/^-|-$/g, '') || 'chart';
-  const venues = caller.value?.venues ?? [];
-  return (venues.length === 0 || venues.includes(name) ? name : `${venues[0]}.${name}`).slice(0, 64);
-}
 
 async function put(chartId: string, file: File, { sheet, columns }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
   const column = pairsOf(new Map([...columns].filter(([, field]) => field)));
@@ -40,10 +31,11 @@ export function ChartUpload() {
   const [chosen, setChosen] = useState<{ file?: File; round: number }>({ round: 0 });
   const [typedId, setTypedId] = useState(new URLSearchParams(useSearch()).get('chart') ?? undefined);
   const [reading, setReading] = useState(NO_READING);
+  const [designing, setDesigning] = useState(false);
   const { file, round } = chosen;
-  const chartId = typedId ?? (file ? idFor(file) : '');
+  const chartId = typedId ?? (file ? idFor(file.name.replace(/\.\w+$/, '')) : '');
   const [settledId, tried] = [useSettled(chartId), useSettled(reading, 400)];
-  const existing = useLoad(async (signal) => (new RegExp(`^${ID}$`).test(settledId) && (await findChart(settledId, signal))) || null, [settledId]);
+  const existing = useLoad(async (signal) => (isChartId(settledId) ? findEntry(settledId, signal) : null), [settledId]);
   const trial = useLoad(async (signal): Promise<Trial> => {
     if (!file) return {};
     return put('trial', file, tried, { dry_run: true, with_chart: true }, { signal }).then((report) => ({ report }), (error: unknown) => {
@@ -52,7 +44,7 @@ export function ChartUpload() {
     });
   }, [round, tried.sheet, [...tried.columns]]);
   const { report, problems } = trial.value ?? {};
-  const venues = caller.value?.venues ?? [];
+  const { chart: replaced, draft } = existing.value ?? {};
   const checked = report && tried === reading && settledId === chartId && !existing.loading;
 
   function choose(next: File | undefined) {
@@ -62,24 +54,22 @@ export function ChartUpload() {
   async function store(attempt: Attempt) {
     await put(chartId, file!, reading, {}, attempt);
     toast(t('The chart is stored.'));
-    navigate(chartPath(chartId));
+    navigate(designing ? designPath(chartId) : chartPath(chartId));
   }
   return (
     <Page title={t('Upload a chart')}>
-      <Form submit={existing.value ? t('Replace chart') : t('Store chart')} disabled={!checked} onSubmit={store}>
+      <Form submit={replaced ? t('Replace chart') : t('Store chart')} disabled={!checked} onSubmit={store}>
         <Card title={t('Your file')} actions={<Button kind="quiet" icon={Download} onClick={() => saveAs(new Response(EXAMPLE), 'example-chart.csv')}>{t('Download an example')}</Button>}>
           <div class="fields">
             <FileField label={t('File')} hint={t('A spreadsheet with a line for each row or seat, or a plan from seats.io, pretix or Usher.')} accept=".csv,.tsv,.txt,.xlsx,.ods,.json" onChange={choose} />
-            <TextField
-              label={t('Short name')} name="chart_id" required pattern={ID} maxLength={64} value={chartId} onChange={setTypedId}
-              hint={venues.length > 0 ? t('It must be your venue, or begin with it and a dot: {example}', { example: `${venues[0]}.seated` }) : t('Without spaces, such as town-hall.')}
-            />
+            <ShortNameField value={chartId} onChange={setTypedId} />
           </div>
-          {existing.value && (
+          {replaced && (
             <Notice tone="warn">
-              {t('This replaces the chart of that name.')} {existing.value.events > 0 && plural('{n} event keeps its version until you move it in its settings.', '{n} events keep their versions until you move them in their settings.', existing.value.events)}
+              {t('This replaces the chart of that name.')} {replaced.events > 0 && plural('{n} event keeps its version until you move it in its settings.', '{n} events keep their versions until you move them in their settings.', replaced.events)}
             </Notice>
           )}
+          {draft?.edited && <Notice tone="warn">{t('That name has unpublished changes in the designer. They stay in its draft.')}</Notice>}
           {file && !/\.json$/i.test(file.name) && <ColumnsField key={round} file={file} value={reading} onChange={setReading} complaints={problems ?? report?.warnings} />}
         </Card>
         {file && (
@@ -89,6 +79,7 @@ export function ChartUpload() {
             )}
           </Loaded>
         )}
+        {report && <CheckField label={t('Then open it in the designer')} hint={t('There you can bend rows, move sections and add a stage.')} value={designing} onChange={setDesigning} />}
       </Form>
     </Page>
   );

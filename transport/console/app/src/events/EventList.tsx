@@ -1,10 +1,10 @@
 import { signal } from '@preact/signals';
-import { CalendarDays, Plus, SearchX, Upload } from 'lucide-preact';
+import { CalendarDays, Plus, SearchX } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { call } from '../api/client';
 import { useLoad, usePages, useSettled } from '../api/load';
 import type { Api } from '../api/types';
-import { UPLOAD_PATH } from '../charts/lists';
+import { NewChartLinks } from '../charts/NewChartLinks';
 import { hasWholeVenues, may } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import { eventName, eventStart, formatPercent } from '../text/format';
@@ -83,8 +83,8 @@ function NoEvents() {
             </>
           ) : (
             <>
-              <p>{t('First upload a chart of your venue’s seats, such as a spreadsheet. Then create an event on it.')}</p>
-              <LinkButton icon={Upload} href={UPLOAD_PATH}>{t('Upload a chart')}</LinkButton>
+              <p>{t('First draw a chart of your venue’s seats, or upload one. Then create an event on it.')}</p>
+              <NewChartLinks primary={false} />
             </>
           )}
         </Empty>

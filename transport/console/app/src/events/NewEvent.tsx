@@ -1,15 +1,16 @@
-import { LayoutGrid, Upload } from 'lucide-preact';
+import { LayoutGrid } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link, useLocation, useSearch } from 'wouter-preact';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
-import { findChart, UPLOAD_PATH } from '../charts/lists';
+import { findChart } from '../charts/lists';
+import { NewChartLinks } from '../charts/NewChartLinks';
 import { useChart } from '../map/seats';
 import { caller } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import { eventName } from '../text/format';
 import { plural, t } from '../text/t';
-import { Card, Empty, Form, InputError, LinkButton, Loaded, Notice, Page, toast } from '../ui';
+import { Card, Empty, Form, InputError, Loaded, Notice, Page, toast } from '../ui';
 import { SlotTable, useCreation } from './Creation';
 import { MAX_SLOTS } from './dates';
 import { DatesField, newDates, slotsOf } from './DatesField';
@@ -28,8 +29,8 @@ export function NewEvent() {
       <Loaded load={load}>
         {(plan) => plan ? <PlanForm key={search} first={plan} /> : (
           <Empty icon={LayoutGrid} title={t('An event needs a chart')}>
-            <p>{t('A chart lists the seats and standing areas of your venue.')}</p>
-            <LinkButton kind="primary" icon={Upload} href={UPLOAD_PATH}>{t('Upload a chart')}</LinkButton>
+            <p>{t('A chart has the seats and standing areas of your venue. A draft counts once it is published.')}</p>
+            <NewChartLinks />
           </Empty>
         )}
       </Loaded>

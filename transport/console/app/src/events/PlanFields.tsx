@@ -1,7 +1,9 @@
 // The parts of the form for new events.
 import { useState } from 'preact/hooks';
+import { Link } from 'wouter-preact';
 import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
+import { DRAW_PATH } from '../charts/lists';
 import type { Chart } from '../map/seats';
 import { caller } from '../session/caller';
 import { t } from '../text/t';
@@ -28,7 +30,7 @@ export function BasicFields({ plan, change }: Props) {
   return (
     <>
       <TextField label={t('Name')} name="name" required maxLength={200} value={value.name ?? ''} onChange={(name) => set({ name })} />
-      <ChartPicker label={t('Chart')} name="chart_id" required value={plan.chart} onChange={(chart) => change({ chart })} />
+      <ChartPicker label={t('Chart')} name="chart_id" hint={<Link href={DRAW_PATH}>{t('Draw a new chart')}</Link>} required value={plan.chart} onChange={(chart) => change({ chart })} />
       {own.length > 0
         ? <SelectField {...venue} options={[['', t('Choose…')], ...own.map((id): [string, string] => [id, id])]} />
         : <TextField {...venue} list={list} pattern="[A-Za-z0-9._\-]+" maxLength={64} hint={t('A short name without spaces, such as town-hall. Keys and reports go by it.')} />}

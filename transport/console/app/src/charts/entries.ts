@@ -1,0 +1,14 @@
+import type { Page } from '../api/load';
+import type { Api } from '../api/types';
+
+/** What there is under one id: a published chart, a draft, or both. */
+export type Entry = { chart_id: string } & ({ chart: Api['ListedChart']; draft?: Api['Draft'] } | { chart?: undefined; draft: Api['Draft'] });
+
+/** Joins pages of charts and drafts that begin after the same id. It ends where the shorter one does, since the other list may go on there. */
+export function mergePages(charts: Page<Api['ListedChart']>, drafts: Page<Api['Draft']>): Page<Entry> {
+  const [next] = [charts.next, drafts.next].filter(Boolean).sort();
+  const entries = new Map<string, Entry>(drafts.items.map((draft) => [draft.chart_id, { chart_id: draft.chart_id, draft }]));
+  for (const chart of charts.items) entries.set(chart.chart_id, { ...entries.get(chart.chart_id), chart_id: chart.chart_id, chart });
+  const ids = [...entries.keys()].filter((id) => !next || id <= next).sort();
+  return { items: ids.map((id) => entries.get(id)!), next };
+}
