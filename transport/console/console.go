@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"net/http"
 	"path"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -49,6 +50,9 @@ func namesFile(urlPath string) bool {
 	return (dir == root || dir == root+"texts/") && path.Ext(name) != ""
 }
 
+// shared matches the files that pages of other origins may load: those of <usher-chart-designer>.
+var shared = regexp.MustCompile(`^(designer\.js|designer\.d\.ts|texts/.+)$`)
+
 // loaded has the files by their paths. They are compressed at the first request, so that a server starts no later for them. It
 // panics only if the build is broken.
 var loaded = sync.OnceValue(func() map[string]*files.File {
@@ -59,6 +63,7 @@ var loaded = sync.OnceValue(func() map[string]*files.File {
 		}
 		content, err := fs.ReadFile(tree, name)
 		all[root+name] = files.New(name, content)
+		all[root+name].Shared = shared.MatchString(name)
 		return err
 	})
 	if err != nil {

@@ -49,3 +49,17 @@ func TestPageRunsOnlyItsOwnFiles(t *testing.T) {
 		t.Errorf("the page does not name the version of its script:\n%s", w.Body)
 	}
 }
+
+func TestOtherOriginsLoadOnlyTheDesigner(t *testing.T) {
+	for url, want := range map[string]string{
+		"/console/designer.js":   "*",
+		"/console/designer.d.ts": "*",
+		"/console/texts/en.json": "*",
+		"/console/console.js":    "",
+		"/console/":              "",
+	} {
+		if w := get(url); w.Code != 200 || w.Header().Get("Access-Control-Allow-Origin") != want {
+			t.Errorf("%s: %d, allows the origins %q, want %q", url, w.Code, w.Header().Get("Access-Control-Allow-Origin"), want)
+		}
+	}
+}

@@ -75,6 +75,36 @@ async function buildDecoder() {
   return { inputs: [...Object.keys(built.metafile.inputs), WASM], urls: { script: `/console/decoder.js?v=${version}`, wasm: `/console/decoder.wasm?v=${version}` } };
 }
 
+/** Modules that change the page, or use the console's session or storage. Loading the designer must leave other sites' pages alone. */
+const CONSOLE_ONLY = /node_modules\/wouter|^src\/(session|shell)\/|^src\/api\/(credentials|usher)\.ts$|^src\/ui\/(theme\.ts|Page\.tsx|Toasts\.tsx)$/;
+
+/**
+ * Adapts the console's minified styles to a shadow root. The element's frame takes the place of the page, and its width that of the
+ * window. A rem is at least 16 px, because many sites make theirs 10.
+ *
+ * @param {string} css
+ */
+function forShadowRoot(css) {
+  return css
+    .replace(/:root\b|(?<=^|[{},])body(?=[{,])/g, '.frame')
+    .replace(/@media ?(\((?:m(?:in|ax)-)?width[^)]*\))\{/g, '@container $1{')
+    .replace(/@(?:media|container)[^{]*|(-?\d*\.?\d+)rem\b/g, (query, rems) => (rems ? `calc(${rems}*max(1rem,16px))` : query.replace(/([\d.]+)rem/g, (_, n) => `${16 * n}px`)));
+}
+
+/** Builds <usher-chart-designer>, with its styles in the script. @param {string[]} languages */
+async function buildDesigner(languages) {
+  const define = { LANGUAGES: JSON.stringify(languages) };
+  const { outputFiles, metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { designer: 'src/designer/element/main.tsx' }, format: 'esm', outdir: out, write: false, metafile: true, plugins: [stylesAsText], define });
+  const bundled = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs).filter((input) => inputs[input].bytesInOutput > 0));
+  const importers = (/** @type {string} */ input) => Object.keys(metafile.inputs).filter((other) => metafile.inputs[other].imports.some(({ path }) => path === input));
+  const strays = bundled.filter((input) => CONSOLE_ONLY.test(input)).map((input) => `${input}, imported by ${importers(input).join(', ')}`);
+  if (strays.length > 0) throw new Error(`designer.js must not contain these modules of the console:\n${strays.join('\n')}`);
+  const text = (/** @type {string} */ extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text;
+  writeFileSync(join(out, 'designer.js'), `const STYLES=${JSON.stringify(forShadowRoot(text('.css')))};${text('.js')}`);
+  cpSync(join(app, 'src/designer/element/types.d.ts'), join(out, 'designer.d.ts'));
+  return Object.keys(metafile.inputs);
+}
+
 /** Builds the service worker, last. It changes with any file, which is how browsers notice a release. @param {string[]} files  to keep besides the page's own */
 function buildWorker(files) {
   const hash = hashOf(readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) => name.includes('.')).sort());
@@ -96,7 +126,7 @@ const { metafile } = await esbuild.build({
   plugins: [stylesAsText],
   define: { LANGUAGES: JSON.stringify(languages), DECODER: JSON.stringify(decoder.urls) },
 });
-const inputs = Object.keys(metafile.inputs);
+const inputs = [...new Set([...Object.keys(metafile.inputs), ...(await buildDesigner(languages))])];
 writeFileSync(join(out, 'licenses.txt'), [licences([...inputs, ...decoder.inputs]), WASM_LICENCE].join('\n----\n\n'));
 mkdirSync(join(out, 'texts'));
 writeFileSync(join(out, 'texts/en.json'), `${JSON.stringify(englishTexts(inputs), null, 1)}\n`);

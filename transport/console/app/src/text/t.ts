@@ -7,15 +7,19 @@ type Values = Record<string, string | number>;
 let catalogue = new Map<string, string | Forms>();
 let rules = new Intl.PluralRules('en');
 
-/** Loads the first of the browser's languages that the console has. If that fails, the texts stay English. */
-export async function loadLanguage(available: string[] = LANGUAGES): Promise<void> {
-  const language = navigator.languages.map((tag) => tag.split('-')[0]).find((code) => code === 'en' || available.includes(code));
-  if (!language || language === 'en') return;
-  const texts = await fetch(`/console/texts/${language}.json`).then((response) => response.json()).catch(() => undefined);
-  if (!texts) return;
-  catalogue = new Map(Object.entries(texts));
+/** Translates into the first wanted language that has a file in `folder`, and returns it. If that fails, the texts are English. */
+export async function chooseLanguage(wanted: readonly string[], folder: string, available: string[] = LANGUAGES): Promise<string> {
+  const first = wanted.map((tag) => tag.split('-')[0].toLowerCase()).find((code) => code === 'en' || available.includes(code)) ?? 'en';
+  const texts = first === 'en' ? undefined : await fetch(`${folder}${first}.json`).then((response) => response.json()).catch(() => undefined);
+  const language = texts ? first : 'en';
+  catalogue = new Map(Object.entries(texts ?? {}));
   rules = new Intl.PluralRules(language);
-  document.documentElement.lang = language;
+  return language;
+}
+
+/** Gives the console the first of the browser's languages that it has. */
+export async function loadLanguage(available: string[] = LANGUAGES): Promise<void> {
+  document.documentElement.lang = await chooseLanguage(navigator.languages, '/console/texts/', available);
 }
 
 /** Translates a text, and fills in its values: `t('Hello, {name}', { name })`. */
