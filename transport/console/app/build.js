@@ -76,7 +76,7 @@ async function buildDecoder() {
 }
 
 /** Modules that change the page, or use the console's session or storage. Loading the designer must leave other sites' pages alone. */
-const CONSOLE_ONLY = /node_modules\/wouter|^src\/(session|shell)\/|^src\/api\/(credentials|usher)\.ts$|^src\/ui\/(theme\.ts|Page\.tsx|Toasts\.tsx)$/;
+const CONSOLE_ONLY = /node_modules\/wouter|^src\/(session|shell)\/|^src\/api\/(client|credentials|usher)\.ts$|^src\/ui\/(theme\.ts|Page\.tsx|Toasts\.tsx)$/;
 
 /**
  * Adapts the console's minified styles to a shadow root. The element's frame takes the place of the page, and its width that of the
@@ -95,10 +95,8 @@ function forShadowRoot(css) {
 async function buildDesigner(languages) {
   const define = { LANGUAGES: JSON.stringify(languages) };
   const { outputFiles, metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { designer: 'src/designer/element/main.tsx' }, format: 'esm', outdir: out, write: false, metafile: true, plugins: [stylesAsText], define });
-  const bundled = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs).filter((input) => inputs[input].bytesInOutput > 0));
-  const importers = (/** @type {string} */ input) => Object.keys(metafile.inputs).filter((other) => metafile.inputs[other].imports.some(({ path }) => path === input));
-  const strays = bundled.filter((input) => CONSOLE_ONLY.test(input)).map((input) => `${input}, imported by ${importers(input).join(', ')}`);
-  if (strays.length > 0) throw new Error(`designer.js must not contain these modules of the console:\n${strays.join('\n')}`);
+  const strays = Object.entries(metafile.inputs).flatMap(([input, { imports }]) => imports.filter(({ path }) => CONSOLE_ONLY.test(path) && !CONSOLE_ONLY.test(input)).map(({ path }) => `${input} imports ${path}`));
+  if (strays.length > 0) throw new Error(`designer.js must not contain the console's own modules. Import controls from their files, and calls from api/connect.\n${strays.join('\n')}`);
   const text = (/** @type {string} */ extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text;
   writeFileSync(join(out, 'designer.js'), `const STYLES=${JSON.stringify(forShadowRoot(text('.css')))};${text('.js')}`);
   cpSync(join(app, 'src/designer/element/types.d.ts'), join(out, 'designer.d.ts'));

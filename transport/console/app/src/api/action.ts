@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import { newKey } from '../../../../web/static/client/backoff.js';
-import { UsherError } from './client';
+import { UsherError } from './connect';
 
 /** Spread it into the options of the write. */
 export interface Attempt {

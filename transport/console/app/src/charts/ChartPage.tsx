@@ -75,5 +75,5 @@ function Details({ entry, onChange }: { entry: Entry; onChange: () => void }) {
 
 function savedText({ saved_at, saved_by }: Api['Draft']): string {
   const when = formatDateTime(saved_at);
-  return saved_by ? t('{name} last changed the draft on {when}.', { name: saved_by, when }) : t('The draft was last changed on {when}.', { when });
+  return saved_by ? t('The draft was last changed on {when} by {name}.', { name: saved_by, when }) : t('The draft was last changed on {when}.', { when });
 }

@@ -19,12 +19,12 @@ export function useInSight(element: RefObject<Element>): boolean {
 /** A picture of a chart, which only decorates its name. The icon stands in until it is painted, and if that fails. */
 export function Thumbnail({ subject, icon: Icon = LayoutGrid }: { subject?: Subject; icon?: LucideIcon }) {
   const frame = useRef<HTMLSpanElement>(null);
-  const [url, setUrl] = useState<string>();
+  const [made, setMade] = useState<{ url: string; dark: boolean }>();
   const [inSight, dark] = [useInSight(frame), isDark.value];
   useEffect(() => {
     const stop = new AbortController();
-    if (inSight && subject) thumbnailOf(subject, stop.signal).then((made) => stop.signal.aborted || setUrl(made), () => {});
+    if (inSight && subject) thumbnailOf(subject, stop.signal).then((url) => stop.signal.aborted || setMade({ url, dark }), () => {});
     return () => stop.abort();
   }, [inSight, dark, subject?.key]); // eslint-disable-line react-hooks/exhaustive-deps -- the key stands for the subject
-  return <span ref={frame} class="thumbnail">{url ? <img src={url} alt="" /> : <Icon size={32} aria-hidden />}</span>;
+  return <span ref={frame} class="thumbnail">{made?.dark === dark ? <img src={made.url} alt="" /> : <Icon size={32} aria-hidden />}</span>;
 }

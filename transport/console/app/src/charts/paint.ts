@@ -18,15 +18,16 @@ const NO_PICTURES = { get: () => null } as unknown as Pictures;
 /** Lets the browser handle input between the steps, each of which takes tens of milliseconds for a stadium. */
 const nextTask = () => new Promise((resolve) => setTimeout(resolve));
 
-function themeFor(categories: number[]) {
+function currentTheme() {
   const section = document.body.appendChild(document.createElement('section'));
-  const theme = readTheme(section.appendChild(document.createElement('div')), categories);
+  const theme = readTheme(section.appendChild(document.createElement('div')), []);
   section.remove();
   return theme;
 }
 
 /** Paints the first floor of a chart in Usher's format with the buyers' renderer, in the console's current theme. */
 export async function paintThumbnail(json: object): Promise<Blob> {
+  const theme = currentTheme();
   await nextTask();
   const chart = readChart(json);
   await nextTask();
@@ -36,6 +37,6 @@ export async function paintThumbnail(json: object): Promise<Blob> {
   view.resize(SIZE.width, SIZE.height, { top: SIZE.margin, side: SIZE.margin, bottom: SIZE.margin });
   const categories = chart.categories.map(({ color }) => parse(color));
   const canvas = new OffscreenCanvas(SIZE.width, SIZE.height);
-  floor.paint(canvas.getContext('2d', { willReadFrequently: true })!, view, 1, { theme: themeFor(categories), categories }, NO_LABELS);
+  floor.paint(canvas.getContext('2d', { willReadFrequently: true })!, view, 1, { theme, categories }, NO_LABELS);
   return canvas.convertToBlob();
 }

@@ -29,9 +29,9 @@ export async function thumbnailOf(subject: Subject, signal: AbortSignal): Promis
 
 async function paint(subject: Subject, signal: AbortSignal): Promise<string> {
   signal.throwIfAborted();
+  const chart = await subject.load(signal);
   const key = cacheKey(subject);
-  const picture = await paintThumbnail(await subject.load(signal));
-  if (key !== cacheKey(subject)) return paint(subject, signal); // the theme has changed in between
+  const picture = await paintThumbnail(chart);
   if (painted.size >= KEPT) {
     const [[oldest, url]] = painted;
     URL.revokeObjectURL(url);

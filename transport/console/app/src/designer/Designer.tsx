@@ -2,7 +2,7 @@
 import { Copy, Download, Smartphone, Trash2 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useCallback, useRef, useState } from 'preact/hooks';
-import type { Client } from '../api/client';
+import type { Client } from '../api/connect';
 import { useLoad } from '../api/load';
 import { t } from '../text/t';
 import { Button } from '../ui/Button';

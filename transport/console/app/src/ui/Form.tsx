@@ -1,7 +1,7 @@
 import { createContext, type ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAction, type Attempt } from '../api/action';
-import { UsherError } from '../api/client';
+import { UsherError } from '../api/connect';
 import { t } from '../text/t';
 import { Button } from './Button';
 import { InputError, Problem } from './Problem';

@@ -1,4 +1,4 @@
-import { UsherError } from '../api/client';
+import { UsherError } from '../api/connect';
 import { t } from '../text/t';
 import { Notice } from './display';
 

@@ -1,5 +1,5 @@
 import { CircleCheck, CloudCheck, CloudOff, CloudUpload, FilePlus, type LucideIcon } from 'lucide-preact';
-import { UsherError } from '../../api/client';
+import { UsherError } from '../../api/connect';
 import { t } from '../../text/t';
 import { explain } from '../../ui/Problem';
 import type { OpenChart } from './open';

@@ -1,5 +1,5 @@
 import { Download, FileWarning } from 'lucide-preact';
-import { saveAs } from '../../api/client';
+import { saveAs } from '../../api/connect';
 import { formatDateTime } from '../../text/format';
 import { t } from '../../text/t';
 import { Button } from '../../ui/Button';

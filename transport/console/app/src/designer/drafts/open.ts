@@ -1,7 +1,7 @@
 // A chart that is open in the designer: its editor, tied to its draft and its versions.
 import { batch, computed, effect, signal, untracked } from '@preact/signals';
 import { newKey } from '../../../../../web/static/client/backoff.js';
-import { UsherError, type Client } from '../../api/client';
+import { UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { t } from '../../text/t';
 import { Editor } from '../editor';

@@ -1,5 +1,5 @@
 // The calls that read and write a chart's draft.
-import { UsherError, type Client } from '../../api/client';
+import { UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { countSeats } from '../model/design';
 import { readStamp, writeDesign, type Stamp } from './format';

@@ -1,7 +1,7 @@
 // Keeps a chart's draft up to date with the work in an editor: one save at a time, and never over another editor's.
 import { signal } from '@preact/signals';
 import { jitter, newKey } from '../../../../../web/static/client/backoff.js';
-import { UsherError } from '../../api/client';
+import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { prepareDesign, type Stamp } from './format';
 import { needsDraft, samePictures, sameWork, type Work } from './work';

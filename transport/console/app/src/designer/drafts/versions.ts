@@ -1,5 +1,5 @@
 import { expandChart } from '../../../../../web/static/client/chart.js';
-import type { Client } from '../../api/client';
+import type { Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { LONG_TIMEOUT, unless } from './remote';
 

@@ -1,5 +1,5 @@
 import { Token } from '../../../../../web/static/client/token.js';
-import { connect, UsherError, type Client } from '../../api/client';
+import { connect, UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import type { DesignerDetails, DesignerSettings } from './types';
 

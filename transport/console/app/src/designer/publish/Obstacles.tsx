@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { UsherError } from '../../api/client';
+import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { plural, t } from '../../text/t';
 import { Notice } from '../../ui/display';

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import { UsherError } from '../../api/client';
+import { UsherError } from '../../api/connect';
 import { useLoad } from '../../api/load';
 import { plural, t } from '../../text/t';
 import { Notice } from '../../ui/display';

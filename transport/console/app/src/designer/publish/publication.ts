@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { newKey } from '../../../../../web/static/client/backoff.js';
 import { isFinal } from '../../api/action';
-import { UsherError, type Client } from '../../api/client';
+import { UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import type { OpenChart } from '../drafts/open';
 import { needsUpgrade } from '../drafts/saver';

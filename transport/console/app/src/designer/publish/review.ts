@@ -1,5 +1,5 @@
 // Finds out what publishing a design would do, before anything is stored.
-import type { Client } from '../../api/client';
+import type { Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import type { OpenChart } from '../drafts/open';
 import { LONG_TIMEOUT } from '../drafts/remote';

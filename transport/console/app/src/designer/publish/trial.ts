@@ -1,4 +1,4 @@
-import { UsherError } from '../../api/client';
+import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
 
 /** What the server says about moving an event. With a `problem`, the event cannot move. */

@@ -8,7 +8,7 @@ const ROW = { rows: 1, widen: 0, spacing: 11, rowSpacing: 12, curve: 0, aisles: 
 export function club(name: string): Design {
   const [standing, seated, lounge] = [t('Standing'), t('Seated'), t('Lounge')];
   const sketch = new Sketch(name, [standing, seated, lounge]);
-  sketch.walls(symmetric(pointsOf([120, -96], [196, -40], [196, 226])));
+  sketch.walls(symmetric(pointsOf([120, -96], [204, -40], [204, 226])));
   sketch.draw({ kind: 'polygon', role: 'stage', points: symmetric([{ x: 76, y: -84 }, ...halfCurve({ x: 92, y: -44 }, 14)]) });
   sketch.area(t('Dance floor'), standing, 350, { kind: 'rect', x: 0, y: 42, width: 216, height: 120, corner_radius: 16 });
 

@@ -1,3 +1,4 @@
+import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { t } from '../../text/t';
 import { useEditor } from '../editor';
@@ -11,17 +12,14 @@ import './toolbar.css';
 /** A line comes before each of these. */
 const GROUPS: ToolName[] = ['block', 'area', 'rectangle', 'tracing'];
 
-/** The width up to which workspace.css stacks the parts of the designer. */
-const NARROW = '(max-width: 52rem)';
-
-function useNarrow(): boolean {
-  const [query] = useState(() => matchMedia(NARROW));
-  const [narrow, setNarrow] = useState(query.matches);
-  useEffect(() => {
-    const changed = () => setNarrow(query.matches);
-    query.addEventListener('change', changed);
-    return () => query.removeEventListener('change', changed);
-  }, [query]);
+/** Reports whether workspace.css stacks the parts of the designer. On other sites that depends on the element's width, not the window's. */
+function useNarrow(bar: RefObject<HTMLElement>): boolean {
+  const [narrow, setNarrow] = useState(false);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([{ contentRect }]) => setNarrow(contentRect.width > contentRect.height));
+    observer.observe(bar.current!.parentElement!);
+    return () => observer.disconnect();
+  }, [bar]);
   return narrow;
 }
 
@@ -49,7 +47,7 @@ export function Toolbar() {
   const [designer, setDesigner] = useState<HTMLElement>();
   const [focused, setFocused] = useState<ToolName>();
   const [tip, setTip] = useState<{ name: ToolName; left: number; top: number }>();
-  const narrow = useNarrow();
+  const narrow = useNarrow(bar);
   useLayoutEffect(() => setDesigner(bar.current!.closest<HTMLElement>('.designer')!), []);
   useShortcuts(designer);
   useDroppedPlan(editor, designer);
