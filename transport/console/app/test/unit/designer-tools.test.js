@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Editor } from '../../src/designer/editor';
+import { layBlock } from '../../src/designer/edits/add';
 import { toChart } from '../../src/designer/model/chart';
 import { countSeats, emptyDesign, seatsOf } from '../../src/designer/model/design';
 import { findProblems } from '../../src/designer/problems/find';
+import { blockBetween, rowBetween } from '../../src/designer/tools/fit';
 import { blockIn, boxIn, rowAlong, tableGrid } from '../../src/designer/tools/layout';
 import { DEFAULTS, MOST } from '../../src/designer/tools/settings';
 import { TOOL_KEYS, toolForKey } from '../../src/designer/tools/shortcuts';
@@ -72,12 +74,50 @@ test('aisles, widening and a curve stay within the dragged width', () => {
 
 test('a row, a box and a grid of tables follow the drag', () => {
   assert.deepEqual(rowAlong(point(0, 0), point(13, 17.33), 10).map(rounded), [[0, 0], [6, 8], [12, 16]]);
-  assert.deepEqual(rowAlong(point(0, 0), point(0, -45), 10, 4).map(rounded), [[0, 0], [0, -15], [0, -30], [0, -45]]);
-  assert.deepEqual(rowAlong(point(3, 3), point(3, 3), 10, 4), [point(3, 3)]);
+  assert.deepEqual(rowBetween(point(0, 0), point(0, -45), undefined, 10, 4).map(rounded), [[0, 0], [0, -15], [0, -30], [0, -45]]);
+  assert.deepEqual(rowBetween(point(3, 3), point(3, 3), undefined, 10, 4), [point(3, 3)]);
   const { lines, wall } = boxIn(point(0, 0), point(30, 46), 90);
   assert.deepEqual([lines.length, lines[0].length, wall.width, wall.height], [2, 4, 29, 46]);
   const grid = tableGrid({ shape: 'round', chairs: 8 }, point(0, 0), point(-110, 50));
   assert.deepEqual(grid.map(rounded), [[-108, 0], [-54, 0], [0, 0], [-108, 54], [-54, 54], [0, 54]]);
+});
+
+test('a stretched block has seats at both ends of the drag, whichever way that goes', () => {
+  const plan = { ...DEFAULTS, rows: 5, widen: 1, aisles: [4, 8] };
+  for (const angle of [0, 90, 180]) {
+    const wanted = layBlock({ ...plan, seats: 12, spacing: 10.2, rowSpacing: 11.7 }, point(7, -3), angle);
+    const [front, back] = [wanted[0], wanted[4]];
+    for (const [from, to] of [[front[0], back.at(-1)], [front.at(-1), back[0]], [back[0], front.at(-1)], [back.at(-1), front[0]]]) {
+      assert.deepEqual(blockBetween(plan, from, to, angle).flat().map(rounded), wanted.flat().map(rounded));
+    }
+  }
+  assert.deepEqual(blockBetween(DEFAULTS, point(0, 0), point(21, -2), 0).map((row) => row.map(rounded)), [[[0, 0], [10.5, 0], [21, 0]]]);
+  assert.deepEqual(blockBetween(DEFAULTS, point(0, 0), point(0, 20), 0).flat().map(rounded), [[0, 0], [0, 10], [0, 20]]);
+});
+
+test('a curved row runs from its first point to its second, through the third', () => {
+  const onCircle = (degrees) => point(100 * Math.cos((degrees * Math.PI) / 180), 100 * Math.sin((degrees * Math.PI) / 180));
+  for (const [first, step, seats] of [[20, 5.7, 13], [200, -5.7, 13], [-30, 5.7, 43]]) {
+    const wanted = Array.from({ length: seats }, (_, i) => onCircle(first + i * step));
+    const { use, click, design } = drawing();
+    use('row', { bent: true });
+    click(...[wanted[0], wanted.at(-1), wanted[(seats >> 1) - 1]].map(({ x, y }) => [x, y]));
+    assert.deepEqual(seatsOf(design().sections[0]).map(rounded), wanted.map(rounded));
+  }
+  assert.deepEqual(rowBetween(point(0, 0), point(20, 0), point(25, 1), 10).map(rounded), [[0, 0], [10, 0], [20, 0]]);
+});
+
+test('over a plan, tools do not snap, and rows end where the drag does', () => {
+  const tracing = { picture: 'plan', floor: '', x: 0, y: 0, width: 400, height: 300, rotation: 0, opacity: 0.5 };
+  for (const [tracings, ends] of [[[], [[50, 32], [30, 80]]], [[tracing], [[52, 36], [31, 80]]]]) {
+    const { use, drag, tool, design } = drawing({ ...emptyDesign('Hall'), tracings: /** @type {any} */ (tracings) });
+    use('block', { rows: 4 });
+    assert.equal(tool().unsnapped, tracings.length > 0);
+    drag([0, 0], [52, 36]);
+    use('row', { section: 'Rear' });
+    drag([0, 80], [31, 80]);
+    assert.deepEqual(design().sections.map((section) => rounded(seatsOf(section).at(-1))), ends);
+  }
 });
 
 test('the first block makes a category and a section in one undo step, and is selected', () => {

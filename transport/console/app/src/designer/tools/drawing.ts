@@ -8,7 +8,7 @@ import type { Design, Point } from '../model/design';
 import { Gesture } from './gesture';
 import { paintCaption, paintCorners, paintProposal } from './ghost';
 import { categoryFor } from './home';
-import type { Proposal, Recipe } from './recipe';
+import { isOverPlan, type Proposal, type Recipe, type Situation } from './recipe';
 import type { Settings } from './settings';
 import { toolLabels, type ToolName } from './shortcuts';
 
@@ -30,10 +30,21 @@ export class DrawingTool implements Tool {
     return this.#gesture.value;
   }
 
+  /** The grid knows nothing of a plan, and would pull seats off it. */
+  get unsnapped(): boolean {
+    return isOverPlan(this.#situation);
+  }
+
+  get #situation(): Situation {
+    const { design, floor, category } = this.editor;
+    return { design: design.value, floor: floor.value, category: categoryFor(design.value, category.value), settings: this.settings.value };
+  }
+
   hint(): string {
     const { kind, fixed, canFinish } = this.gesture;
-    if (fixed.length === 0) return this.recipe.hint(this.settings.value);
-    if (kind === 'span') return t('Click the other end. Escape begins again.');
+    if (fixed.length === 0) return this.recipe.hint(this.settings.value, this.#situation);
+    if (kind === 'span' || (kind === 'arc' && !canFinish)) return t('Click the other end. Escape begins again.');
+    if (kind === 'arc') return t('Click a point that the row passes through, near its middle.');
     if (!canFinish) return t('Click the next point. Backspace drops the last one.');
     return kind === 'line'
       ? t('Click the next point. To finish, click the last one again, or press C.')
@@ -90,9 +101,7 @@ export class DrawingTool implements Tool {
   }
 
   #propose(points: readonly Point[]): Proposal | undefined {
-    const { design, floor, category } = this.editor;
-    if (points.length === 0) return undefined;
-    return this.recipe.propose(points, { design: design.value, floor: floor.value, category: categoryFor(design.value, category.value), settings: this.settings.value });
+    return points.length === 0 ? undefined : this.recipe.propose(points, this.#situation);
   }
 
   #add(points: readonly Point[]): void {

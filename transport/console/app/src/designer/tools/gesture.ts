@@ -7,9 +7,10 @@ import type { Point } from '../model/design';
 /**
  * - `place`: a click gives one point, a drag two.
  * - `span`: two points, by a drag or by two clicks.
+ * - `arc`: two points as in a span, and a third by a click.
  * - `line` and `polygon`: a point for each click, until the last one is clicked again. A click on the first one closes a polygon too.
  */
-export type GestureKind = 'place' | 'span' | 'line' | 'polygon';
+export type GestureKind = 'place' | 'span' | 'arc' | 'line' | 'polygon';
 
 /** What Shift keeps: equal width and height, or a multiple of 15°. */
 export type Constraint = 'square' | 'angle';
@@ -84,8 +85,8 @@ export class Gesture {
     this.#corners.value = corners;
     this.#pointer.value = at;
     this.#press.value = undefined;
-    const twoSuffice = this.kind === 'span' || (this.kind === 'line' && before.length === 0);
-    if (this.kind === 'place' || (twoSuffice && corners.length === 2) || (corners === before && this.canFinish)) return this.finish();
+    const enough = { place: 1, span: 2, arc: 3, line: before.length === 0 ? 2 : Infinity, polygon: Infinity }[this.kind];
+    if (corners.length >= enough || (corners === before && this.canFinish)) return this.finish();
     return undefined;
   }
 

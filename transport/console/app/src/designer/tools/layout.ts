@@ -16,10 +16,10 @@ const BOX_WALL = 0.8 * SEAT_PITCH;
 /** Between the middles of the chairs of two tables, back to back. */
 const TABLE_GAP = 2.4 * SEAT_PITCH;
 
-const straight = ({ x, y }: Point, angle: number): Frame => ({ x, y, angle: radians(angle), bend: 0 });
+export const straight = ({ x, y }: Point, angle: number): Frame => ({ x, y, angle: radians(angle), bend: 0 });
 
 /** Returns how many things stand along a length, with one at each end. */
-const along = (length: number, step: number, most: number) => Math.min(most, Math.round(Math.abs(length) / step) + 1);
+export const along = (length: number, step: number, most: number) => Math.min(most, Math.round(Math.abs(length) / step) + 1);
 
 function stageOf({ drawings, focalPoints }: Design, floor: string): Box | undefined {
   const stages = drawings.filter(({ role }) => role === 'stage' || role === 'pitch');
@@ -60,12 +60,12 @@ export function blockIn(plan: BlockPlan, from: Point, to: Point, angle: number):
   return layBlock(filling, place(frame, front), angle);
 }
 
-/** Returns a row that begins at `from`. With a count, its last seat is at `to`. Without one, its seats are `spacing` apart. */
-export function rowAlong(from: Point, to: Point, spacing: number, count = 0): Point[] {
+/** Returns a row that begins at `from`, and whose seats are `spacing` apart. */
+export function rowAlong(from: Point, to: Point, spacing: number): Point[] {
   const length = distance(from, to);
-  const seats = length === 0 ? 1 : count || along(length, spacing, MOST.seats);
+  const seats = along(length, spacing, MOST.seats);
   if (seats === 1) return [from];
-  const step = count ? 1 / (count - 1) : spacing / length;
+  const step = spacing / length;
   return Array.from({ length: seats }, (_, i) => ({ x: from.x + i * step * (to.x - from.x), y: from.y + i * step * (to.y - from.y) }));
 }
 

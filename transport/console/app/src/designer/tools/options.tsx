@@ -10,6 +10,7 @@ import { parseList } from '../properties/values';
 import { categoryFor } from './home';
 import { IconPicker } from './IconPicker';
 import { METRE } from './metres';
+import { stretches } from './recipe';
 import { MOST, type Settings } from './settings';
 import type { ToolName } from './shortcuts';
 import { toolboxOf } from './toolbox';
@@ -70,6 +71,15 @@ function Block() {
   );
 }
 
+function Stretching() {
+  const editor = useEditor();
+  const toolbox = toolboxOf(editor);
+  const settings = toolbox.settings.value;
+  if (settings.curve !== 0) return null;
+  const value = stretches({ design: editor.design.value, floor: editor.floor.value, settings });
+  return <CheckField label={t('Stretch to the drag')} hint={t('A drag keeps the number of rows, and sets their spacing.')} value={value} onChange={(stretch) => toolbox.set({ stretch })} />;
+}
+
 /** The plan counts the seats at each end, and the field those of the whole row. */
 function Widening() {
   const { value, onChange } = useSettings()('widen');
@@ -86,12 +96,16 @@ function Joining() {
 }
 
 function Row() {
+  const bind = useSettings();
   return (
-    <div class="designer-pairs">
-      <LiveNumber label={t('Seats')} optional placeholder={t('Fill')} min={1} max={MOST.seats} {...useSettings()('rowSeats')} />
-      <Length label={t('Seat spacing (m)')} name="spacing" />
-      <Joining />
-    </div>
+    <>
+      <div class="designer-pairs">
+        <LiveNumber label={t('Seats')} optional placeholder={t('Fill')} min={1} max={MOST.seats} {...bind('rowSeats')} />
+        <Length label={t('Seat spacing (m)')} name="spacing" />
+        <Joining />
+      </div>
+      <CheckField label={t('Curved')} hint={t('A third click bends the row.')} {...bind('bent')} />
+    </>
   );
 }
 
@@ -175,7 +189,7 @@ function Icon() {
 }
 
 export const OPTIONS: Partial<Record<ToolName, ComponentType>> = {
-  block: Block,
+  block: () => <><Block /><Stretching /></>,
   row: Row,
   seat: Seat,
   box: Box,

@@ -2,6 +2,7 @@
 import type { Shape } from '../edits/add';
 import type { Edited } from '../edits/edit';
 import type { Design, Point } from '../model/design';
+import { tracingOn } from '../tracing/edits';
 import type { Constraint, GestureKind } from './gesture';
 import type { Settings } from './settings';
 
@@ -12,6 +13,11 @@ export interface Situation {
   category: string;
   settings: Settings;
 }
+
+export const isOverPlan = ({ design, floor }: Pick<Situation, 'design' | 'floor'>): boolean => tracingOn(design, floor) !== undefined;
+
+/** Reports whether a drag of the Rows tool goes from seat to seat, and keeps the number of rows. */
+export const stretches = (situation: Omit<Situation, 'category'>): boolean => situation.settings.curve === 0 && (situation.settings.stretch ?? isOverPlan(situation));
 
 export interface Added extends Edited {
   status: string;
@@ -32,7 +38,7 @@ export interface Proposal {
 export interface Recipe {
   gesture(settings: Settings): [GestureKind, Constraint?];
   /** What to do first. */
-  hint(settings: Settings): string;
+  hint(settings: Settings, situation: Situation): string;
   /** Returns undefined if the points make nothing, such as a rectangle without height. */
   propose(points: readonly Point[], situation: Situation): Proposal | undefined;
   /** The tool stays in use, to add more. */

@@ -7,9 +7,10 @@ import { layTable, type TablePlan } from '../geometry/table';
 import type { Point } from '../model/design';
 import { addCategory } from '../paint/categories';
 import { addBox, addTables, extendRow, rowEndAt, rowsAdded } from './edits';
+import { blockBetween, rowBetween } from './fit';
 import { addAt, sectionFor, type Arrival } from './home';
 import { angleOfBox, angleOfRows, blockIn, boxIn, layBox, rowAlong, tableGrid } from './layout';
-import type { Proposal, Recipe, Situation } from './recipe';
+import { isOverPlan, stretches, type Proposal, type Recipe, type Situation } from './recipe';
 import type { Settings } from './settings';
 
 const seatsText = (n: number) => plural('{n} seat', '{n} seats', n);
@@ -40,11 +41,13 @@ function proposeRows(rows: Point[][], caption: string, situation: Situation, apa
 export const block: Recipe = {
   counts: true,
   gesture: () => ['place'],
-  hint: () => t('Drag a rectangle to fill it with rows, or click where the middle of the front row goes.'),
+  hint: (_, situation) => (stretches(situation)
+    ? t('Enter the number of rows. Then drag from one end of the front row to the opposite end of the back row.')
+    : t('Drag a rectangle to fill it with rows, or click where the middle of the front row goes.')),
   propose(points, situation) {
     const { design, floor, settings } = situation;
     const angle = angleOfRows(design, floor, settings.facing, middle(points));
-    const rows = points.length > 1 ? blockIn(settings, points[0], points[1], angle) : layBlock(settings, points[0], angle);
+    const rows = points.length > 1 ? (stretches(situation) ? blockBetween : blockIn)(settings, points[0], points[1], angle) : layBlock(settings, points[0], angle);
     const [front, back] = [rows[0].length, rows.at(-1)!.length];
     return proposeRows(rows, `${rowsText(rows.length)} × ${front === back ? seatsText(front) : t('{front} to {back} seats', { front, back })}`, situation, true);
   },
@@ -52,10 +55,11 @@ export const block: Recipe = {
 
 export const row: Recipe = {
   stays: true,
-  gesture: () => ['span', 'angle'],
-  hint: () => t('Drag from the first seat to the last, or click both. Shift keeps steps of 15°.'),
-  propose([from, to = from], situation) {
-    const seats = rowAlong(from, to, situation.settings.spacing, situation.settings.rowSeats);
+  gesture: ({ bent }) => (bent ? ['arc'] : ['span', 'angle']),
+  hint: ({ bent }) => (bent ? t('Click the first seat, the last one, and then one near the middle.') : t('Drag from the first seat to the last, or click both. Shift keeps steps of 15°.')),
+  propose([from, to = from, via], situation) {
+    const { spacing, rowSeats, bent } = situation.settings;
+    const seats = bent || rowSeats > 0 || isOverPlan(situation) ? rowBetween(from, to, via, spacing, rowSeats) : rowAlong(from, to, spacing);
     return proposeRows([seats], seatsText(seats.length), situation);
   },
 };

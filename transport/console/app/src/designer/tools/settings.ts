@@ -14,8 +14,12 @@ export interface Settings extends BlockPlan {
   facing: Facing;
   /** The name of the section to add to. '': the tool chooses. */
   section: string;
+  /** A drag keeps the number of rows, and sets their spacing. Undefined: it does so over a plan. */
+  stretch?: boolean;
   /** Of a single row. 0: as many as fit. */
   rowSeats: number;
+  /** A single row takes a third point, which bends it. */
+  bent: boolean;
   boxLines: number;
   /** In each line. */
   boxChairs: number;
@@ -46,6 +50,7 @@ export const DEFAULTS: Settings = {
   facing: 'stage',
   section: '',
   rowSeats: 0,
+  bent: false,
   boxLines: 2,
   boxChairs: 2,
   roundChairs: 8,
