@@ -111,7 +111,7 @@ test('a long list paints only what is in sight, one chart at a time, and each on
   const reads = () => page.evaluate(() => performance.getEntriesByType('resource').filter(({ name }) => name.includes('sha256=')).map(({ name, startTime, duration }) => ({ name, startTime, duration })));
   await admin.open('/charts');
   assert.ok(await shows(tile(admin, 'Hall 102'), '#aa4499'));
-  await tile(admin, 'Hall 106').locator('img').waitFor();
+  for (const name of ['a-stadium', 'Hall 106']) await tile(admin, name).locator('img').waitFor();
   assert.deepEqual(await page.locator('.chart-tile:has(.badge)').getByRole('link').allInnerTexts(), ['Hall 101']);
   const first = await reads();
   assert.ok(first.length < 20 && first.every((read, i) => i === 0 || read.startTime >= first[i - 1].startTime + first[i - 1].duration));

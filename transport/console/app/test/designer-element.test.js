@@ -18,7 +18,7 @@ const WITNESS = `
   window.untouched = () => JSON.stringify([String(history.pushState), String(history.replaceState), document.documentElement.getAttributeNames(), document.title, localStorage.length, sessionStorage.length, document.adoptedStyleSheets.length, document.head.children.length]);
   window.before = untouched();
   window.heard = [];
-  for (const name of ['usher-publish', 'usher-save', 'usher-error']) document.addEventListener(name, ({ detail }) => heard.push({ name, ...detail }));`;
+  for (const name of ['usher-publish', 'usher-save', 'usher-error']) document.addEventListener(name, ({ detail }) => heard.push({ ...detail, name }));`;
 
 /** Styles that sites have, and that must not reach into the element. */
 const SITE_STYLE = 'html { font-size: 62.5%; --ink: red } body { margin: 0; font: italic 3rem serif; text-align: center } .night { color-scheme: dark }';
@@ -125,6 +125,12 @@ test('a platform embeds the designer behind its backend, and an organiser draws 
   await screenshot('element-narrow.dark');
   await set({ theme: 'light' });
   await until('the light theme', async () => (await look()).endsWith('rgb(19, 24, 34)'));
+
+  // A page whose script runs after the element's gives it credentials late.
+  await set({ fetch: null });
+  await page.getByRole('alert').getByRole('button', { name: 'Try again' }).waitFor();
+  await page.evaluate('designer.fetch = (url, init) => fetch(url, { ...init, headers: { ...init.headers, "X-CSRF-Token": csrfToken } }); null');
+  assert.equal((await (await Designer.on(page)).seats()).length, seats + 1);
   assert.equal(await page.evaluate('untouched()'), await page.evaluate('before'));
 });
 

@@ -36,7 +36,7 @@ function screens(event_id, booking_id, ticket_id) {
     { tab: 'Settings', path: `${tab}/settings`, roles: from('shop'), call: ['PATCH', event, { name: 'Hamlet' }] },
     { path: '/events/new', roles: from('shop'), call: ['POST', `${event}/cancel`, { reason: 'A test', dry_run: true }] },
     { path: '/charts/new/draw', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse.new/draft', { name: 'New', seats: 0, edited: true, design: {} }] },
-    { path: '/charts/playhouse/design', roles: from('shop'), call: ['DELETE', '/v1/charts/playhouse/draft?if_revision=gone'] },
+    { path: '/charts/playhouse/design', roles: from('shop'), call: ['GET', '/v1/charts/playhouse.new/draft'] },
     { path: '/charts/playhouse', button: 'Copy…', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse.copy?if_sha256=none', PLAYHOUSE] },
     { path: '/orders/import', roles: from('box-office'), call: ['PATCH', `/v1/bookings/${booking_id}`, { email: 'ada@example.org' }] },
     { path: '/operations/keys', roles: ['admin'], call: ['GET', '/v1/keys'] },

@@ -111,9 +111,9 @@ test(`every screen with ${CHARTS} charts, ${EVENTS} events, and ${BOOKINGS} book
   await opens(desk, '/till', 'main .card');
   await opens(desk, '/reports', ROWS);
   await opens(desk, '/charts', 'main .chart-tile');
-  await opens(desk, '/charts?thumbnails', 'main .chart-tile:nth-child(4) img'); // the first is the arena's
+  await opens(desk, '/charts?thumbnails', 'main .chart-tile:first-child img'); // that of the arena
   await finds(desk, 'search charts', '/charts', (run) => [`studio ${250 + run}`, `Studio ${250 + run}`]);
-  await opens(desk, '/charts/new/draw', 'main .chart-tile:last-child img');
+  await opens(desk, '/charts/new/draw', 'main .templates:not(:has(.chart-tile ~ .chart-tile svg))');
   await opens(desk, '/charts/arena', ROWS);
   await opens(desk, '/charts/arena/design', 'main .designer-canvas canvas');
   for (const tab of ['', '/cluster', '/backups', '/payments', '/webhooks']) await opens(desk, `/operations${tab}`, 'main .card');
