@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { addArea, addDrawing, addRows, addTable } from '../../src/designer/edits/add';
 import { duplicate, remove } from '../../src/designer/edits/copy';
 import { tidy } from '../../src/designer/edits/edit';
+import { setSize } from '../../src/designer/edits/fields';
 import { align, distribute, move, reshape } from '../../src/designer/edits/move';
 import { mirror, rotation, shift } from '../../src/designer/geometry/plane';
 import { focalKey, mapSeats } from '../../src/designer/model/design';
@@ -54,7 +55,19 @@ test('new rows continue the names of their kind, in the section of their outline
   assert.equal(addTable(design, HOME, { shape: 'round', chairs: 0 }, ORIGIN).design, design);
 });
 
-test('the first stage becomes the focal point', () => {
+test('a focal point goes to the side of the stage that faces the seats, and keeps its place on a stage that is resized', () => {
+  const staged = (design, fields) => addDrawing(design, '', { ...SQUARE, role: 'stage', ...fields }).design;
+  const wide = staged(blank(), { width: 200 });
+  assert.deepEqual([wide, staged(blank(), { width: 200, role: 'pitch' })].map(({ focalPoints }) => focalPoints[0]), points([0, 45], [0, 0]));
+  assert.deepEqual([{ y: -200 }, { y: 200 }, { x: -200, y: 10 }, { y: 10 }].map((at) => staged(hall(), at).focalPoints[0]), points([0, -155], [0, 155], [-155, 10], [0, 10]));
+  const { key } = wide.drawings[0];
+  assert.deepEqual(reshape(wide, key, { x: 50, width: 300, height: 20 }).focalPoints, points([50, 9]));
+  assert.deepEqual(setSize(wide, new Set([key]), 'height', 20).focalPoints, points([0, 9]));
+  const apart = { ...wide, focalPoints: points([0, 80]) };
+  assert.equal(reshape(apart, key, { height: 20 }).focalPoints, apart.focalPoints);
+});
+
+test('the first stage gets the focal point', () => {
   const stage = (design, y) => addDrawing(design, '', { ...SQUARE, role: 'stage', y }).design;
   assert.deepEqual(stage(stage(addDrawing(blank(), '', SQUARE).design, -80), 200).focalPoints, [{ x: 0, y: -80 }]);
 });

@@ -10,6 +10,7 @@ import { newId, newKey } from '../model/ids';
 import { namesOf, successor } from '../model/names';
 import { keysOfRow, NOTHING } from '../model/selection';
 import type { Edited } from './edit';
+import { focusedOn } from './focus';
 
 /** Where new seats belong. */
 export interface Home {
@@ -93,12 +94,8 @@ export function addArea(design: Design, { floor, category }: Omit<Home, 'section
   return { design: { ...design, areas: [...design.areas, area], drawings: [...design.drawings, drawing] }, selection: new Set([area_id]) };
 }
 
-/** Adds a drawing on top of the others. The first stage or pitch also becomes the focal point, if there is none. */
+/** Adds a drawing on top of the others. The first stage or pitch also gets the focal point, if there is none. */
 export function addDrawing(design: Design, floor: string, shape: Shape): Edited {
   const drawing = { ...shape, key: newKey(), floor };
-  const faced = design.focalPoints.length === 0 && (shape.role === 'stage' || shape.role === 'pitch');
-  return {
-    design: { ...design, drawings: [...design.drawings, drawing], focalPoints: faced ? [middleOf(boxOfDrawing(drawing))] : design.focalPoints },
-    selection: new Set([drawing.key]),
-  };
+  return { design: focusedOn({ ...design, drawings: [...design.drawings, drawing] }, drawing), selection: new Set([drawing.key]) };
 }

@@ -3,6 +3,7 @@ import { middleOf } from '../../../../../web/static/event/box.js';
 import { boxOfDrawing } from '../geometry/bounds';
 import { mapAreas, mapDrawings, mapRows, mapSeats, withFields, type Area, type Design, type Drawing, type Key, type Row, type Seat } from '../model/design';
 import { pick, type Selection } from '../model/selection';
+import { focusedOn, focusKept } from './focus';
 
 export function setSeatFields(design: Design, selection: Selection, fields: Partial<Pick<Seat, 'number' | 'view'>>): Design {
   return mapSeats(design, (seat) => (selection.has(seat.seat_id) ? withFields<Seat>(seat, fields) : seat));
@@ -26,11 +27,11 @@ export function setAreaFields(design: Design, selection: Selection, fields: Part
 
 export type Look = Partial<Omit<Drawing, 'key' | 'owner' | 'kind' | 'x' | 'y' | 'points' | 'floor'>>;
 
-/** Changes drawings. A stage or a pitch becomes the focal point if there is none, as when it is drawn. */
+/** Changes drawings. A stage or a pitch gets the focal point if there is none, as when it is drawn. */
 export function setDrawingFields(design: Design, keys: Selection, fields: Look): Design {
   const next = mapDrawings(design, (drawing) => (keys.has(drawing.key) ? withFields<Drawing>(drawing, fields) : drawing));
-  const faced = design.focalPoints.length === 0 && (fields.role === 'stage' || fields.role === 'pitch') && next.drawings.find(({ key }) => keys.has(key));
-  return faced ? { ...next, focalPoints: [middleOf(boxOfDrawing(faced))] } : next;
+  const cast = fields.role && next.drawings.find(({ key }) => keys.has(key));
+  return cast ? focusedOn(next, cast) : next;
 }
 
 export type Side = 'width' | 'height';
@@ -44,11 +45,12 @@ export function sizeOf(drawing: Drawing, side: Side): number {
 
 /** Resizes drawings about their middles. A line along one axis cannot be stretched along the other. */
 export function setSize(design: Design, keys: Selection, side: Side, size: number): Design {
-  return mapDrawings(design, (drawing) => {
+  const next = mapDrawings(design, (drawing) => {
     if (!keys.has(drawing.key) || [0, size].includes(sizeOf(drawing, side))) return drawing;
     if (!drawing.points) return { ...drawing, [side]: size };
     const axis = side === 'width' ? 'x' : 'y';
     const [middle, factor] = [middleOf(boxOfDrawing(drawing))[axis], size / sizeOf(drawing, side)];
     return { ...drawing, points: drawing.points.map((point) => ({ ...point, [axis]: middle + (point[axis] - middle) * factor })) };
   });
+  return focusKept(design, next);
 }

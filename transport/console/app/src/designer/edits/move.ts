@@ -4,6 +4,7 @@ import { boxOfBoxes, boxOfDrawing } from '../geometry/bounds';
 import { apply, shift, type Box, type Motion } from '../geometry/plane';
 import { focalKey, mapAreas, mapDrawings, mapSeats, mapSections, mapShared, withFields, type Design, type Drawing, type Key, type Point } from '../model/design';
 import { pick, type Selection } from '../model/selection';
+import { focusKept } from './focus';
 import { piecesOf, type Piece } from './pieces';
 
 export { piecesOf };
@@ -89,5 +90,5 @@ function slide(design: Design, pieces: Piece[], across: boolean, by: (piece: Pie
 export function reshape(design: Design, key: Key, fields: Partial<Omit<Drawing, 'key' | 'owner'>>): Design {
   const next = mapDrawings(design, (drawing) => (drawing.key === key ? withFields<Drawing>(drawing, fields) : drawing));
   const shape = next === design ? undefined : next.drawings.find((drawing) => drawing.key === key);
-  return mapAreas(next, (area) => (area.area_id === shape?.owner && shape.points?.length !== 0 ? withFields(area, middleOf(boxOfDrawing(shape))) : area));
+  return mapAreas(focusKept(design, next), (area) => (area.area_id === shape?.owner && shape.points?.length !== 0 ? withFields(area, middleOf(boxOfDrawing(shape))) : area));
 }

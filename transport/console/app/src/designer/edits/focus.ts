@@ -1,0 +1,44 @@
+// The focal point that belongs to a stage or a pitch.
+import { middleOf } from '../../../../../web/static/event/box.js';
+import { contains } from '../../../../../web/static/map/layout/polygon.js';
+import { boxOfDrawing, outlineOf } from '../geometry/bounds';
+import { boxAround } from '../geometry/plane';
+import { mapShared, seatsOf, withFields, type Design, type Drawing, type Point } from '../model/design';
+
+/** How far the front of a stage is from its middle, as a part of its depth. It is short of the edge, so that the point moves with the stage. */
+const FRONT = 0.45;
+/** A stage without seats that is wider than deep by this factor is taken to face down. */
+const WIDE = 1.5;
+
+const isFaced = ({ role }: Drawing) => role === 'stage' || role === 'pitch';
+
+/** Returns the middle of a stage's front, where the point hides neither its text nor the place to drag it by. A pitch has no front, nor has a stage among the seats. */
+function frontOf({ sections }: Design, stage: Drawing): Point {
+  const box = boxOfDrawing(stage);
+  const [middle, width, height] = [middleOf(box), box.right - box.left, box.bottom - box.top];
+  const seats = sections.flatMap(seatsOf);
+  const house = boxAround(seats);
+  const dy = seats.length === 0 ? Number(width >= WIDE * height) : Number(house.top > middle.y) - Number(house.bottom < middle.y);
+  const dx = seats.length === 0 || dy !== 0 ? 0 : Number(house.left > middle.x) - Number(house.right < middle.x);
+  const front = { x: middle.x + dx * FRONT * width, y: middle.y + dy * FRONT * height };
+  return stage.role === 'stage' && contains(outlineOf(stage), front.x, front.y) ? front : middle;
+}
+
+/** Gives a design without a focal point one on this drawing, if that is a stage or a pitch. */
+export function focusedOn(design: Design, drawing: Drawing): Design {
+  return design.focalPoints.length === 0 && isFaced(drawing) ? { ...design, focalPoints: [frontOf(design, drawing)] } : design;
+}
+
+/** Keeps focal points in their places on the stages and pitches that an edit has resized. The edit keeps the order of the drawings. */
+export function focusKept(before: Design, after: Design): Design {
+  const focalPoints = mapShared(after.focalPoints, (point) => {
+    const at = before.drawings.findIndex((drawing, i) => drawing !== after.drawings[i] && isFaced(drawing) && contains(outlineOf(drawing), point.x, point.y));
+    if (at < 0) return point;
+    const [from, to] = [boxOfDrawing(before.drawings[at]), boxOfDrawing(after.drawings[at])];
+    return withFields(point, {
+      x: to.left + ((point.x - from.left) * (to.right - to.left)) / (from.right - from.left),
+      y: to.top + ((point.y - from.top) * (to.bottom - to.top)) / (from.bottom - from.top),
+    });
+  });
+  return withFields(after, { focalPoints });
+}
