@@ -137,3 +137,11 @@ test('an edit takes whole rows, selects them, and keeps other sections', () => {
     assert.deepEqual(edited.selection, select(edited.design.sections[0].rows.slice(1).flatMap(({ seats }) => seats)));
   }
 });
+
+test('rows that skip I go on without O', () => {
+  const after = (letters) => {
+    const design = changeRows(hall({ rows: letters.length }), (_, i) => ({ name: letters[i] }));
+    return rowsOf(setRowCount(design, allSeats(design), letters.length + 1).design).at(-1).name;
+  };
+  assert.deepEqual(['HJKLMN', 'HIJKLMN', 'MN'].map(after), ['P', 'O', 'O']);
+});

@@ -147,6 +147,7 @@ export function setRowCount(design: Design, selection: Selection, count: number)
 /** The parts of a row are followed by parts of one row, also if they are in different blocks. */
 function labelsOfNewRows(section: Section) {
   const [names, given] = [namesOf(section.rows), new Map<string, string>()];
+  if (names.has('H') && names.has('J') && !names.has('I') && !names.has('O')) names.take('O'); // a venue that skips I skips O too
   const nameOf = ({ name }: Row, behind: number) => {
     const key = `${behind} ${name}`;
     return given.get(key) ?? given.set(key, names.take(successor(name))).get(key)!;
