@@ -22,6 +22,11 @@ test('a drawn hall has no problems, and an empty chart one', () => {
   assert.deepEqual(found(blank()), ['error nothing-to-sell 0']);
 });
 
+test('more categories than the seat map can tell apart are a warning', () => {
+  const withCategories = (length) => ({ ...hall(), categories: [...hall().categories, ...Array.from({ length }, (_, i) => ({ name: `Price ${i}` }))].slice(0, length) });
+  assert.deepEqual([255, 256].map((n) => found(withCategories(n))), [[], ['warning categories-beyond-map 0']]);
+});
+
 test('the seats of a section without a category are one problem', () => {
   const design = changeSeats(hall({ rows: 20, seats: 20 }), (_, i) => i < 300 && { category: i % 2 ? '' : 'Gone' });
   assert.deepEqual(findProblems(design).map(describeProblem), ['Section Stalls: 300 seats have no category.']);

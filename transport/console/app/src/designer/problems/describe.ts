@@ -1,6 +1,7 @@
 // The sentences for problems.
 import { plural, t } from '../../text/t';
 import { LIMITS, MAX_CAPACITY, MAX_TEXT, MAX_WHOLE } from '../model/rules';
+import { MAX_CATEGORIES } from '../paint/categories';
 import type { DesignProblem } from './finding';
 
 const MIB = 1 << 20;
@@ -38,6 +39,7 @@ export function whatIs(problem: DesignProblem): string {
     case 'too-many-sections': return t('It has more than {n} sections.', { n: LIMITS.sections });
     case 'too-many-areas': return t('It has more than {n} standing areas.', { n: LIMITS.areas });
     case 'too-many-categories': return t('It has more than {n} categories.', { n: LIMITS.categories });
+    case 'categories-beyond-map': return t('It has more than {n} categories. The seat map shows wrong colours and prices for the seats of further ones.', { n: MAX_CATEGORIES });
     case 'too-many-drawings': return t('It has more than {n} drawings.', { n: LIMITS.drawings });
     case 'too-many-points': return t('Its lines and polygons have more than {n} points.', { n: LIMITS.points });
     case 'too-many-images': return t('It has more than {n} images.', { n: LIMITS.images });

@@ -10,7 +10,7 @@ export type ErrorKind =
 
 export type WarningKind =
   | 'stored-double' | 'no-number' | 'no-row-name' | 'no-area-name' | 'similar-name' | 'similar-rows' | 'similar-numbers' | 'overlap' | 'on-stage' | 'in-area'
-  | 'empty-floor' | 'floor-order' | 'empty-section' | 'no-focal-point' | 'lone-companion';
+  | 'empty-floor' | 'floor-order' | 'empty-section' | 'no-focal-point' | 'lone-companion' | 'categories-beyond-map';
 
 /** What has a problem, and where it is. */
 export interface Subject {

@@ -4,6 +4,7 @@ import type { Chart } from '../model/chart';
 import { countSeats, focalKey, type Design, type Section } from '../model/design';
 import { memo } from '../model/memo';
 import { bytesOf, isBlank, isColour, isCoordinate, isId, isText, LIMITS, MAX_CAPACITY } from '../model/rules';
+import { MAX_CATEGORIES } from '../paint/categories';
 import { error, named, ofSeats, seatsIn, theArea, theDrawing, those, warning, type DesignProblem, type Subject } from './finding';
 import { lookalikes } from './likeness';
 import { allSeats, categoryNames } from './seats';
@@ -19,6 +20,7 @@ function nameProblems<T extends { name: string; display_name?: string }>(parts: 
 export const categoryListProblems = memo((categories: Design['categories']): DesignProblem[] => [
   ...nameProblems(categories, ({ name }) => named('category', name)),
   ...categories.filter(({ color }) => !isColour(color)).map(({ name }) => error('bad-colour', named('category', name))),
+  ...those(categories.length > MAX_CATEGORIES && warning('categories-beyond-map', named('chart'))),
 ]);
 
 /** A section is marked once, and not at each of its seats. One without seats is shown by its outlines. */

@@ -10,7 +10,7 @@ type Fixing = Extract<Panel, 'edit' | 'label' | 'paint'>;
 const LABELS: DesignProblem['kind'][] = ['doubled-label', 'stored-double', 'bad-label', 'no-number', 'no-row-name', 'similar-rows', 'similar-numbers'];
 
 export function panelFor({ kind, part }: DesignProblem): Fixing {
-  if (part === 'category' || ['no-category', 'lone-companion', 'no-focal-point'].includes(kind)) return 'paint';
+  if (part === 'category' || ['no-category', 'lone-companion', 'no-focal-point', 'categories-beyond-map'].includes(kind)) return 'paint';
   return LABELS.includes(kind) ? 'label' : 'edit';
 }
 
