@@ -99,3 +99,9 @@ test('a view keeps the house clear of what covers its bottom', () => {
   view.set(view.around(50, 400, 3));
   assert.deepEqual(view.toScreen(50, 400), { x: 195, y: 200 });
 });
+
+test('a box is named once, above its wall', () => {
+  const wall = { kind: 'rect', role: 'table', section: 'Boxes', row: '1', x: 10, y: 0, width: 40, height: 30 };
+  const labels = labelsAt(layoutOf({ sections: [{ ...block('Boxes', 1, 3, straight(0, 0), { kind: 'box' }), unnamed: true }], drawings: [wall] }), 20);
+  assert.deepEqual(labels.filter(({ kind }) => kind === 'row').map(({ text, box }) => [text, box.bottom < -15]), [['1', true]]);
+});

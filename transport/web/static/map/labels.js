@@ -20,6 +20,8 @@ export class Labels {
   #plan;
   /** Each text is measured only once, because a zoom would do that for all names at each scale. @type {Map<string, number>} */
   #widths = new Map();
+  /** The seat distance from which companion seats and restricted views are marked, CSS pixels. */
+  flagsFrom = NUMBERS_FROM;
 
   /** @param {import('./floor.js').Sale} sale @param {import('./ground.js').Ground} ground */
   constructor(sale, ground) {
@@ -45,7 +47,7 @@ export class Labels {
       this.counted = sale.counts;
       this.#plan = new LabelPlan(this.layout, view.scale, (text) => this.#width(text), (count, area) => this.#left(count, area));
     }
-    if (view.pitch >= NUMBERS_FROM) this.#numbers(view, look);
+    if (view.pitch >= this.flagsFrom) this.#seats(view, look);
     if (view.pitch >= SYMBOLS_FROM) this.#wheelchairs(view, look);
     const labels = this.#plan.within(view.visible(2 / view.scale));
     let font = 0;
@@ -117,7 +119,8 @@ export class Labels {
     }
   }
 
-  #numbers(view, { theme, categories }) {
+  /** Draws the seats' marks and, if there is room, their numbers. */
+  #seats(view, { theme, categories }) {
     const { g, sale: { chart, seats, heat, range } } = this;
     const size = Math.round(Math.min(18, view.pitch * 0.38)); // whole pixels: each new size costs the browser milliseconds
     const inks = categories.map((c) => css(inkOn(c)));
@@ -134,7 +137,8 @@ export class Labels {
         // Booked and blocked seats have their own mark where the number would be.
         if (state > 1 || range.outside[i] || x < -2 * r || y < -2 * r || x > view.width + 2 * r || y > view.height + 2 * r) continue;
         if (chart.flags[i] & ACCESSIBLE && state === AVAILABLE) continue;
-        if (chart.flags[i] & (COMPANION | RESTRICTED)) this.#flag(chart.flags[i], x, y, r + 2, theme);
+        if (chart.flags[i] & (COMPANION | RESTRICTED)) this.#flag(chart.flags[i], x, y, r + Math.min(2, view.pitch / 10), theme);
+        if (view.pitch < NUMBERS_FROM) continue;
         const hot = heat.of(i);
         g.fillStyle = hot ? hotInks[state][hot - 1] : state === 1 ? heldInk : inks[chart.category[i]];
         g.fillText(chart.numbers[i], x, y + size * 0.05, 1.8 * r);

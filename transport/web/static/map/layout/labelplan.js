@@ -232,7 +232,7 @@ export class LabelPlan {
     return null;
   }
 
-  /** Puts a row's name before its first and after its last seat, in line with the row. A box is named once. */
+  /** Puts a row's name before its first and after its last seat, in line with the row. A box is named once, outside its wall if it has one. */
   #row(r) {
     const { x, y, rows } = this.chart;
     const { first, count, name, kind } = rows[r];
@@ -240,6 +240,11 @@ export class LabelPlan {
     const text = cut(name, 14);
     const size = this.pitch < 16 ? 9 : this.pitch < 26 ? SMALL : 13;
     const [w, h] = this.#half(text, size);
+    const wall = this.layout.tables.get(r);
+    for (const side of wall ? sidesOf(wall.box) : []) {
+      const label = this.#take({ kind: 'row', of: r, text, size, box: boxAt(side.x + side.dx * (w + 1), side.y + side.dy * (h + 1), w, h) });
+      if (label) return [label];
+    }
     const end = (i, neighbour, sign) => {
       const length = count > 1 ? Math.hypot(x[i] - x[neighbour], y[i] - y[neighbour]) : 0;
       const [dx, dy] = length ? [(x[i] - x[neighbour]) / length, (y[i] - y[neighbour]) / length] : [sign, 0];

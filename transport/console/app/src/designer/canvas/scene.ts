@@ -3,6 +3,7 @@ import { SEAT_RADIUS } from '../../../../../web/static/event/units.js';
 import { mix, parse } from '../../../../../web/static/map/colour.js';
 import type { Pictures } from '../../../../../web/static/map/drawings/pictures.js';
 import { Floor, type Look } from '../../../../../web/static/map/floor.js';
+import { SYMBOLS_FROM } from '../../../../../web/static/map/layout/labelplan.js';
 import type { Theme } from '../../../../../web/static/map/theme.js';
 import type { Viewport } from '../../../../../web/static/map/viewport.js';
 import { House } from '../../map/house';
@@ -28,6 +29,7 @@ export class Scene {
     const words = { ...sale.words, left: () => '' } as unknown as typeof sale.words;
     this.floor = new Floor({ ...sale, words, counts: false }, this.chart.floors.findIndex(({ name }) => name === floorName), pictures);
     this.floor.layout.seatsFrom = Math.min(this.floor.layout.seatsFrom, SEATS_FROM);
+    this.floor.labels.flagsFrom = SYMBOLS_FROM; // or a brush would seem to have painted nothing
   }
 
   /** In the design's units. */
