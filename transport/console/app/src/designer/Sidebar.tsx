@@ -21,7 +21,7 @@ function Edit() {
 
 export function Sidebar() {
   const editor = useEditor();
-  const problems = useProblems(editor);
+  const problems = useProblems(editor).filter(({ kind }) => kind !== 'nothing-to-sell'); // every chart begins with that one
   const id = useId();
   const tabs: [Panel, string, ComponentType][] = [['edit', t('Edit'), Edit], ['label', t('Label'), Labels], ['paint', t('Paint'), Paint], ['parts', t('Parts'), Parts], ['problems', t('Problems'), Problems]];
   const current = tabs.findIndex(([panel]) => panel === editor.panel.value);

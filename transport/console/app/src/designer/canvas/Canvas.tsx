@@ -11,6 +11,7 @@ import { Gestures } from './gestures';
 import { listenToKeys } from './keys';
 import { Shortcuts } from './Shortcuts';
 import { ROW, SEAT, SECTION, type Level } from './units';
+import { isEmptyFloor, Welcome } from './Welcome';
 import '../../map/map.css';
 import './canvas.css';
 
@@ -52,18 +53,6 @@ export function Canvas() {
   );
 }
 
-function Welcome() {
-  const editor = useEditor();
-  const [{ sections, areas, drawings, tracings }, floor] = [editor.shown.value, editor.floor.value];
-  if (editor.tool.value || [sections, areas, drawings, tracings].some((parts) => parts.some((part) => part.floor === floor || part.floor === ''))) return null;
-  return (
-    <div class="designer-welcome">
-      <strong>{floor ? t('This floor is empty') : t('Draw your venue')}</strong>
-      <p>{t('Choose Rows in the toolbar, and drag here to draw the first seats. If you have a picture of the plan, begin with Trace a plan.')}</p>
-    </div>
-  );
-}
-
 function Controls({ board, onHelp }: { board: Board; onHelp: () => void }) {
   const { editor, level, snapping } = board;
   const { floors } = editor.design.value;
@@ -76,7 +65,7 @@ function Controls({ board, onHelp }: { board: Board; onHelp: () => void }) {
     <>
       <div class="designer-above">
         {floors.length > 1 && <SelectField label={t('Floor shown')} hideLabel value={editor.floor.value} options={floors.map((name) => [name, name])} onChange={showFloor} />}
-        {!editor.tool.value && (
+        {!editor.tool.value && !isEmptyFloor(editor.design.value, editor.floor.value) && (
           <div class="designer-cluster" role="group" aria-label={t('What a click selects')}>
             <span aria-hidden>{t('Select')}</span>
             {levels.map(([value, label]) => <Button key={value} kind="quiet" aria-label={t('Select {what}', { what: label })} aria-pressed={level.value === value} onClick={() => (level.value = value)}>{label}</Button>)}

@@ -9,6 +9,13 @@ function rowName({ row: { kind, name } }: PickedRow): string {
   return kind === 'box' ? t('box {name}', { name }) : t('row {name}', { name });
 }
 
+function rowCount(rows: readonly PickedRow[]): string {
+  const all = (kind: string) => rows.every(({ row }) => row.kind === kind);
+  if (all('table')) return plural('{n} table', '{n} tables', rows.length);
+  if (all('booth')) return plural('{n} booth', '{n} booths', rows.length);
+  return all('box') ? plural('{n} box', '{n} boxes', rows.length) : plural('{n} row', '{n} rows', rows.length);
+}
+
 function drawingName({ kind, role, text }: Drawing): string {
   const roles = { stage: t('Stage'), pitch: t('Pitch'), section: t('Section outline'), table: t('Table top'), area: t('Standing area') };
   const kinds = { rect: t('Rectangle'), ellipse: t('Ellipse'), polygon: t('Polygon'), line: t('Line'), text: t('Text'), icon: t('Icon'), image: t('Picture') };
@@ -23,5 +30,5 @@ export function describe(picked: Picked): string {
   const within = new Set(rows.map(({ section }) => section));
   if (within.size !== 1 || others > 0) return summaryOf(picked);
   const count = seats.length === 1 ? t('seat {number}', { number: seats[0].number }) : summaryOf(picked);
-  return [rows[0].section.name, rows.length === 1 ? rowName(rows[0]) : plural('{n} row', '{n} rows', rows.length), count].join(', ');
+  return [rows[0].section.name, rows.length === 1 ? rowName(rows[0]) : rowCount(rows), count].join(', ');
 }

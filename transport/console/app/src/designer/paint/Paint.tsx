@@ -22,7 +22,7 @@ export function Paint() {
     <>
       <div class="designer-paint-target">
         {brush ? <BrushOptions brush={brush} /> : selected
-          ? <><p>{t('A click paints {what}.', { what: summaryOf({ ...editor.picked.value, drawings: [], focalPoints: [] }) })}</p><Button onClick={() => editor.select([])}>{t('Deselect')}</Button></>
+          ? <><p>{t('Choose a category or a mark for {what}.', { what: summaryOf({ ...editor.picked.value, drawings: [], focalPoints: [] }) })}</p><Button onClick={() => editor.select([])}>{t('Deselect')}</Button></>
           : <p class="muted">{t('Choose a category or a mark and drag over seats, or select seats first.')}</p>}
       </div>
       <CategoryList />

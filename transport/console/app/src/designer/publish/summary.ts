@@ -23,9 +23,12 @@ export function numberRanges(numbers: readonly string[]): string {
   return runs.join(', ');
 }
 
-/** Names some seats of one row: "row A, seats 1–12". */
-function seatsText(seats: readonly Place[]): string {
-  const numbers = numberRanges(seats.map(({ number }) => number));
+const ascending = new Intl.Collator('en', { numeric: true }).compare;
+
+/** Names some seats of one row: "row A, seats 1–12". Sorted, the odd and even numbers of a row are one range. */
+function seatsText(seats: readonly Place[], sorted: boolean): string {
+  const all = seats.map(({ number }) => number);
+  const numbers = numberRanges(sorted ? all.sort(ascending) : all);
   return listed(rowLabel(seats[0]), seats.length === 1 ? t('seat {number}', { number: numbers }) : t('seats {numbers}', { numbers }));
 }
 
@@ -33,7 +36,7 @@ const arrow = (from: string, to: string) => t('{from} → {to}', { from, to });
 
 function lineOf(kind: Kind, changes: readonly Change[]): string {
   const [{ from, to }] = changes;
-  const [before, after] = (['from', 'to'] as const).map((side) => (isArea(from) ? '' : seatsText(changes.map((change) => change[side]))));
+  const [before, after] = (['from', 'to'] as const).map((side) => (isArea(from) ? '' : seatsText(changes.map((change) => change[side]), kind !== 'renamed')));
   if (kind === 'renamed') return isArea(from) ? arrow(from.section, to.section) : arrow(before, listed(from.section !== to.section && to.section, after));
   if (kind === 'recategorised') return [after, arrow(from.category, to.category)].filter(Boolean).join(': ');
   if (kind === 'resized') return t('{from} → {to} places', { from: formatNumber(from.capacity!), to: formatNumber(to.capacity!) });
