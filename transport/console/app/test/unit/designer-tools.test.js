@@ -5,7 +5,7 @@ import { layBlock } from '../../src/designer/edits/add';
 import { toChart } from '../../src/designer/model/chart';
 import { countSeats, emptyDesign, seatsOf } from '../../src/designer/model/design';
 import { findProblems } from '../../src/designer/problems/find';
-import { blockBetween, rowBetween } from '../../src/designer/tools/fit';
+import { blockBetween, rowBetween, squared } from '../../src/designer/tools/fit';
 import { blockIn, boxIn, rowAlong, tableGrid } from '../../src/designer/tools/layout';
 import { DEFAULTS, MOST } from '../../src/designer/tools/settings';
 import { TOOL_KEYS, toolForKey } from '../../src/designer/tools/shortcuts';
@@ -107,15 +107,20 @@ test('a curved row runs from its first point to its second, through the third', 
   assert.deepEqual(rowBetween(point(0, 0), point(20, 0), point(25, 1), 10).map(rounded), [[0, 0], [10, 0], [20, 0]]);
 });
 
+test('a traced row that is nearly level or upright becomes so', () => {
+  assert.deepEqual(squared(point(0, 0), point(2, -90)), [point(1, 0), point(1, -90)]);
+  for (const askew of [point(90, 4), point(10, 2.5)]) assert.deepEqual(squared(point(0, 0), askew), [point(0, 0), askew]);
+});
+
 test('over a plan, tools do not snap, and rows end where the drag does', () => {
   const tracing = { picture: 'plan', floor: '', x: 0, y: 0, width: 400, height: 300, rotation: 0, opacity: 0.5 };
-  for (const [tracings, ends] of [[[], [[50, 32], [30, 80]]], [[tracing], [[52, 36], [31, 80]]]]) {
+  for (const [tracings, ends] of [[[], [[50, 32], [29.94, 80.93]]], [[tracing], [[52, 36], [31, 80]]]]) {
     const { use, drag, tool, design } = drawing({ ...emptyDesign('Hall'), tracings: /** @type {any} */ (tracings) });
     use('block', { rows: 4 });
     assert.equal(tool().unsnapped, tracings.length > 0);
     drag([0, 0], [52, 36]);
     use('row', { section: 'Rear' });
-    drag([0, 80], [31, 80]);
+    drag([0, 79], [31, 81]);
     assert.deepEqual(design().sections.map((section) => rounded(seatsOf(section).at(-1))), ends);
   }
 });

@@ -11,6 +11,8 @@ import { MOST } from './settings';
 const CLOSEST_ROWS = 0.8 * SEAT_PITCH;
 /** The most by which the spacing of seats is multiplied or divided. Beyond it, the block falls short of the drag. */
 const MOST_STRETCH = 1.25;
+/** A row that is askew by less than both of these was meant not to be. The offset is in the map's units. */
+const UNSTEADY = { offset: 0.3 * SEAT_PITCH, slope: 0.15 };
 
 /** Returns the straight block that has one end of its front or back row at `from`, and the opposite end of the other at `to`. */
 export function blockBetween(plan: BlockPlan, from: Point, to: Point, angle: number): Point[][] {
@@ -29,6 +31,14 @@ export function blockBetween(plan: BlockPlan, from: Point, to: Point, angle: num
   const firstLength = (seats - 1 + (v < 0 ? 2 * moreAtEachEnd(seats) : 0)) * spacing + aislesIn(seats);
   const front = { u: (Math.sign(u) * firstLength) / 2, v: v < 0 ? (1 - rows) * rowSpacing : 0 };
   return layBlock({ ...plan, rows, seats, spacing, rowSpacing, curve: 0 }, place(frame, front), angle);
+}
+
+/** Returns the ends of a row, made level or upright if they nearly are. Without snapping, no two traced rows would be parallel. */
+export function squared(from: Point, to: Point): [Point, Point] {
+  const [wide, high] = [Math.abs(to.x - from.x), Math.abs(to.y - from.y)];
+  if (Math.min(wide, high) > Math.min(UNSTEADY.offset, UNSTEADY.slope * Math.max(wide, high))) return [from, to];
+  const shared = wide > high ? { y: (from.y + to.y) / 2 } : { x: (from.x + to.x) / 2 };
+  return [{ ...from, ...shared }, { ...to, ...shared }];
 }
 
 /**

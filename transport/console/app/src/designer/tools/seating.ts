@@ -7,7 +7,7 @@ import { layTable, type TablePlan } from '../geometry/table';
 import type { Point } from '../model/design';
 import { addCategory } from '../paint/categories';
 import { addBox, addTables, extendRow, rowEndAt, rowsAdded } from './edits';
-import { blockBetween, rowBetween } from './fit';
+import { blockBetween, rowBetween, squared } from './fit';
 import { addAt, sectionFor, type Arrival } from './home';
 import { angleOfBox, angleOfRows, blockIn, boxIn, layBox, rowAlong, tableGrid } from './layout';
 import { isOverPlan, stretches, type Proposal, type Recipe, type Situation } from './recipe';
@@ -59,7 +59,9 @@ export const row: Recipe = {
   hint: ({ bent }) => (bent ? t('Click the first seat, the last one, and then one near the middle.') : t('Drag from the first seat to the last, or click both. Shift keeps steps of 15°.')),
   propose([from, to = from, via], situation) {
     const { spacing, rowSeats, bent } = situation.settings;
-    const seats = bent || rowSeats > 0 || isOverPlan(situation) ? rowBetween(from, to, via, spacing, rowSeats) : rowAlong(from, to, spacing);
+    const traced = isOverPlan(situation);
+    const [first, last] = traced ? squared(from, to) : [from, to];
+    const seats = bent || rowSeats > 0 || traced ? rowBetween(first, last, via, spacing, rowSeats) : rowAlong(from, to, spacing);
     return proposeRows([seats], seatsText(seats.length), situation);
   },
 };
