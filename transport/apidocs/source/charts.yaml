@@ -251,6 +251,8 @@ paths:
           an area too small for the places already sold, nothing changes, and 409 `seats_unavailable` lists the conflicts.
         - A sold seat can get another section, row, number or category. Its ticket stays valid and keeps its price. Bookings, door lists
           and reports then show the new values, and the [feed](/docs/reference/feed) reports the booking again, so that you can reprint it.
+        - Categories are matched by name. List any changed names in `renamed_categories`, or their prices are lost. Parties on the
+          waiting list keep waiting for the name that they asked for.
         - A new category is free until `prices` gives it a price. Check `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.
@@ -382,6 +384,13 @@ components:
         renamed:
           type: object
           description: 'Maps old seat and area ids to new ones.'
+          additionalProperties: {type: string}
+        renamed_categories:
+          type: object
+          description: >-
+            Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old
+            one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names.
+            An entry in `prices` overrides only the base price.
           additionalProperties: {type: string}
         prices:
           type: object
