@@ -6,9 +6,10 @@ import { dragged, handlesOf, withoutPoint } from '../../src/designer/canvas/hand
 import { hitAt, keysWithin } from '../../src/designer/canvas/parts.ts';
 import { paste } from '../../src/designer/canvas/paste.ts';
 import { gridStep, snap, targetsOn } from '../../src/designer/canvas/snap.ts';
-import { clicked, narrowed, ROW, SEAT, SECTION, widened, withFocalPoints } from '../../src/designer/canvas/units.ts';
+import { clicked, narrowed, ROW, SEAT, SECTION, widened } from '../../src/designer/canvas/units.ts';
 import { following, neighbour, stopsOn } from '../../src/designer/canvas/walk.ts';
 import { remove } from '../../src/designer/edits/copy.ts';
+import { withFocalPoints } from '../../src/designer/edits/focus.ts';
 import { distance, shift } from '../../src/designer/geometry/plane.ts';
 import { emptyDesign, seatsOf } from '../../src/designer/model/design.ts';
 import { pick } from '../../src/designer/model/selection.ts';

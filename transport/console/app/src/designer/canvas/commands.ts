@@ -12,7 +12,7 @@ import { dragged, type Handle } from './handles';
 import { paste } from './paste';
 import { addPoint, removePoint } from './selecting';
 import { gridStep } from './snap';
-import { levelOf, narrowed, widened, withFocalPoints } from './units';
+import { levelOf, narrowed, widened } from './units';
 import { following, nearestStop, neighbour, stopsOn, type Stop } from './walk';
 
 /** How far a key pans, CSS pixels. */
@@ -43,7 +43,7 @@ export class Commands {
       return board.edit(t('Change shape'), (design) => reshape(design, frame.shape!.key, fields), t('Changed the shape.'), 'nudge handle');
     }
     const done = t('Moved {what}.', { what: summaryOf(board.editor.picked.peek()) });
-    board.edit(t('Move'), (design, selection) => move(design, withFocalPoints(design, selection), shift(dx, dy)), done, 'nudge');
+    board.edit(t('Move'), (design, selection) => move(design, selection, shift(dx, dy)), done, 'nudge');
   }
 
   walk(direction: Point, extend: boolean): void {

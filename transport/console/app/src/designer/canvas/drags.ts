@@ -3,6 +3,7 @@ import { boxAt, middleOf } from '../../../../../web/static/event/box.js';
 import { t } from '../../text/t';
 import type { Overlay } from '../editor';
 import { duplicate } from '../edits/copy';
+import { withFocalPoints } from '../edits/focus';
 import { move, reshape } from '../edits/move';
 import { apply, boxAround, degrees, heading, rotation, shift, type Motion } from '../geometry/plane';
 import { focalKey, type Drawing, type Point } from '../model/design';
@@ -16,7 +17,7 @@ import { Ghost } from './ghost';
 import { dragged, type Handle } from './handles';
 import { keysWithin, nearestSeat, shapeOf } from './parts';
 import { shifted, snap, targetsOn, type Guide } from './snap';
-import { ROW, toggled, withFocalPoints } from './units';
+import { ROW, toggled } from './units';
 
 /** The steps of a turn with Shift or by keyboard, and how near a right angle attracts without Shift, degrees. */
 export const TURN_STEP = 15;

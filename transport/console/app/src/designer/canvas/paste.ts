@@ -1,5 +1,5 @@
 import type { Edited } from '../edits/edit';
-import { move } from '../edits/move';
+import { moveParts } from '../edits/move';
 import type { Motion } from '../geometry/plane';
 import type { Design, Drawing, Key, Row, Section } from '../model/design';
 import { newId, newKey } from '../model/ids';
@@ -43,5 +43,5 @@ export function paste(design: Design, floor: string, copied: Picked, motion: Mot
   }));
   for (const key of [...copied.areas.map(({ area_id }) => area_id), ...copied.drawings.map((drawing) => drawing.key)]) selection.add(copies.get(key)!);
   if (selection.size === 0) return { design, selection };
-  return { design: move({ ...design, sections, areas: [...design.areas, ...areas], drawings: [...design.drawings, ...drawings] }, selection, motion), selection };
+  return { design: moveParts({ ...design, sections, areas: [...design.areas, ...areas], drawings: [...design.drawings, ...drawings] }, selection, motion), selection };
 }

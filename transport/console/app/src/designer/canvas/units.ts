@@ -1,8 +1,6 @@
 // What a click selects. Each further click on the selection goes one level down: section, row, seat.
-import { contains } from '../../../../../web/static/map/layout/polygon.js';
-import { focalKey, type Design, type Key } from '../model/design';
+import { type Design, type Key } from '../model/design';
 import { keysOfRow, keysOfSection, pick, type Picked, type Selection } from '../model/selection';
-import { shapeOf } from './parts';
 
 export const [SECTION, ROW, SEAT] = [0, 1, 2] as const;
 export type Level = typeof SECTION | typeof ROW | typeof SEAT;
@@ -57,11 +55,4 @@ export function widened(design: Design, selection: Selection): Key[] {
   const { rows } = pick(design, selection);
   const sections = [...new Set(rows.map(({ section }) => section))];
   return [...selection, ...(rows.every(({ complete }) => complete) ? sections.flatMap((section) => keysOfSection(design, section)) : rows.flatMap(({ row }) => keysOfRow(row)))];
-}
-
-/** Adds the focal points on a selected stage or pitch. Left behind by a move, they would make "best available" face an empty spot. */
-export function withFocalPoints(design: Design, selection: Selection): Selection {
-  const stages = design.drawings.filter(({ key, role }) => selection.has(key) && (role === 'stage' || role === 'pitch'));
-  const carried = design.focalPoints.flatMap(({ x, y }, i) => (stages.some((stage) => contains(shapeOf(stage).points, x, y)) ? [focalKey(i)] : []));
-  return carried.length > 0 ? new Set([...selection, ...carried]) : selection;
 }

@@ -6,7 +6,7 @@ import { newId, newKey } from '../model/ids';
 import { namesOf, numbersForCopies, numbersOf, partsOf, successor } from '../model/names';
 import { pick, type PickedRow, type Selection } from '../model/selection';
 import { tidy, type Edited } from './edit';
-import { move } from './move';
+import { moveParts } from './move';
 
 export function remove(design: Design, selection: Selection): Design {
   const gone = new Set(pick(design, selection).sections);
@@ -64,7 +64,7 @@ export function duplicate(design: Design, selection: Selection, motion: Motion):
   const copied = new Set([...selection, ...shapedAreas].flatMap((key) => copier.keys.get(key) ?? []));
   if (copied.size === 0) return { design, selection };
   const next = withFields(grown, { sections: joined(grown.sections, sections), areas: joined(design.areas, areas), drawings: joined(design.drawings, drawings) });
-  return { design: move(next, copied, motion), selection: copied };
+  return { design: moveParts(next, copied, motion), selection: copied };
 }
 
 const joined = <T>(list: readonly T[], more: readonly T[]) => (more.length > 0 ? [...list, ...more] : list);

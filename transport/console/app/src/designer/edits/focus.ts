@@ -3,14 +3,20 @@ import { middleOf } from '../../../../../web/static/event/box.js';
 import { contains } from '../../../../../web/static/map/layout/polygon.js';
 import { boxOfDrawing, outlineOf } from '../geometry/bounds';
 import { boxAround } from '../geometry/plane';
-import { mapShared, seatsOf, withFields, type Design, type Drawing, type Point } from '../model/design';
+import { focalKey, mapShared, seatsOf, withFields, type Design, type Drawing, type Key, type Point } from '../model/design';
+import type { Selection } from '../model/selection';
 
 /** How far the front of a stage is from its middle, as a part of its depth. It is short of the edge, so that the point moves with the stage. */
 const FRONT = 0.45;
 /** A stage without seats that is wider than deep by this factor is taken to face down. */
 const WIDE = 1.5;
 
-const isFaced = ({ role }: Drawing) => role === 'stage' || role === 'pitch';
+export const isFaced = ({ role }: Drawing): boolean => role === 'stage' || role === 'pitch';
+
+/** Returns the stage or pitch of a floor, or else the first one. */
+export function stageOn({ drawings }: Design, floor: string): Drawing | undefined {
+  return drawings.find((drawing) => isFaced(drawing) && drawing.floor === floor) ?? drawings.find(isFaced);
+}
 
 /** Returns the middle of a stage's front, where the point hides neither its text nor the place to drag it by. A pitch has no front, nor has a stage among the seats. */
 function frontOf({ sections }: Design, stage: Drawing): Point {
@@ -41,4 +47,15 @@ export function focusKept(before: Design, after: Design): Design {
     });
   });
   return withFields(after, { focalPoints });
+}
+
+/** Returns the keys of the focal points on a stage or pitch. Left behind by a move, they would make "best available" face an empty spot. */
+export function focalPointsOn({ focalPoints }: Design, drawing: Drawing): Key[] {
+  return isFaced(drawing) ? focalPoints.flatMap(({ x, y }, i) => (contains(outlineOf(drawing), x, y) ? [focalKey(i)] : [])) : [];
+}
+
+/** Adds the focal points on a selected stage or pitch. */
+export function withFocalPoints(design: Design, selection: Selection): Selection {
+  const carried = design.drawings.flatMap((drawing) => (selection.has(drawing.key) ? focalPointsOn(design, drawing) : []));
+  return carried.length > 0 ? new Set([...selection, ...carried]) : selection;
 }

@@ -4,13 +4,16 @@ import { boxOfBoxes, boxOfDrawing } from '../geometry/bounds';
 import { apply, shift, type Box, type Motion } from '../geometry/plane';
 import { focalKey, mapAreas, mapDrawings, mapSeats, mapSections, mapShared, withFields, type Design, type Drawing, type Key, type Point } from '../model/design';
 import { pick, type Selection } from '../model/selection';
-import { focusKept } from './focus';
+import { focusKept, withFocalPoints } from './focus';
 import { piecesOf, type Piece } from './pieces';
 
-export { piecesOf };
-
-/** An area goes with its shape, as a shape goes with its owner. */
+/** A stage or a pitch takes its focal points along. */
 export function move(design: Design, selection: Selection, motion: Motion): Design {
+  return moveParts(design, withFocalPoints(design, selection), motion);
+}
+
+/** Leaves the focal points that are not selected, as the copy of a stage must. An area goes with its shape, as a shape goes with its owner. */
+export function moveParts(design: Design, selection: Selection, motion: Motion): Design {
   const { mirrored, turn, dx, dy } = motion;
   if (!Number.isFinite(turn + dx + dy) || !(mirrored || turn || dx || dy)) return design;
   const { sections, drawings, followers } = pick(design, selection);

@@ -5,10 +5,11 @@ import type { Box } from '../geometry/plane';
 import { focalKey, type Design, type Drawing, type Key, type Seat } from '../model/design';
 import { groupBy } from '../model/group';
 import { keysOfSection, pick, type PickedRow, type Selection } from '../model/selection';
+import { focalPointsOn } from './focus';
 
 export interface Piece {
   keys: Selection;
-  /** The keys of what goes with them: shapes, an area, a section's anchor. */
+  /** The keys of what goes with them: shapes, an area, a section's anchor, a stage's focal points. */
   along: readonly Key[];
   box: Box;
 }
@@ -36,12 +37,13 @@ export function piecesOf(design: Design, selection: Selection): Piece[] {
   const isFurniture = (parts: PickedRow[]) => parts.some(({ row, complete }) => complete && (row.kind || shapes.has(row.key)));
 
   const owners = new Set<Key | undefined>([...sections.map(({ key }) => key), ...ownersOf(rows), ...areas.map(({ area_id }) => area_id)]);
-  const alone = (drawing: Drawing): Piece => ({ keys: new Set([drawing.key]), along: drawing.role === 'area' && drawing.owner ? [drawing.owner] : [], box: boxOfDrawing(drawing) });
+  const alone = (drawing: Drawing): Piece => ({ keys: new Set([drawing.key]), along: drawing.role === 'area' && drawing.owner ? [drawing.owner] : focalPointsOn(design, drawing), box: boxOfDrawing(drawing) });
+  const carried = new Set(drawings.flatMap((drawing) => focalPointsOn(design, drawing)));
   const others = [
     ...sections.filter((section) => !bySection.has(section)).map((section) => piece(keysOfSection(design, section), [], [section.key])),
     ...areas.map((area) => piece([area.area_id], [], [area.area_id], [blockOfArea(design, area) ?? []].flat())),
     ...drawings.filter(({ owner }) => !owners.has(owner)).map(alone),
-    ...focalPoints.map((i) => piece([focalKey(i)], [], [], [boxAt(design.focalPoints[i].x, design.focalPoints[i].y)])),
+    ...focalPoints.filter((i) => !carried.has(focalKey(i))).map((i) => piece([focalKey(i)], [], [], [boxAt(design.focalPoints[i].x, design.focalPoints[i].y)])),
   ];
   const allRows = [...bySection.values()].flatMap(rowsIn);
   const wholes = [...bySection].flatMap(([section, parts]) => (owners.has(section.key) ? [together(parts, [section.key, ...ownersOf(parts)])] : rowsIn(parts).map((row) => together(row))));

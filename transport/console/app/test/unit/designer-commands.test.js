@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Editor } from '../../src/designer/editor';
+import { duplicate } from '../../src/designer/edits/copy';
+import { align, move } from '../../src/designer/edits/move';
+import { shift } from '../../src/designer/geometry/plane';
+import { emptyDesign } from '../../src/designer/model/design';
+import { mirrorSelected, rotateSelected } from '../../src/designer/properties/commands';
+
+const row = (name, x, y) => ({ key: `#${name}`, name, seats: [1, 2, 3].map((n) => ({ seat_id: name + n, number: `${n}`, category: 'Front', x: x + 10 * (n - 1), y })) });
+const keys = (text) => new Set(text.split(' '));
+
+/** @type {import('../../src/designer/model/design').Design} */
+const HALL = {
+  ...emptyDesign(),
+  floors: ['Ground', 'Upper'],
+  categories: [{ name: 'Front' }],
+  sections: [
+    { key: '#main', name: 'Main', unnamed: true, floor: 'Ground', rows: [row('A', 0, 0), row('B', 0, 12)] },
+    { key: '#boxes', name: 'Boxes', floor: 'Ground', rows: [{ ...row('L', 100, 0), kind: 'box' }] },
+  ],
+  drawings: [
+    { key: '#stage', kind: 'rect', role: 'stage', floor: '', x: 60, y: -60, width: 100, height: 30 },
+    { key: '#wall', kind: 'rect', role: 'table', owner: '#L', floor: 'Ground', x: 110, y: 0, width: 36, height: 16 },
+    { key: '#bar', kind: 'rect', floor: 'Ground', x: -40, y: 50, width: 20, height: 20 },
+  ],
+  focalPoints: [{ x: 60, y: -50 }],
+};
+
+function editing(selected) {
+  const editor = new Editor(HALL);
+  editor.select(keys(selected));
+  return editor;
+}
+
+test('a stage carries its focal point however it moves, and its copy does not', () => {
+  const focus = (design) => [design.focalPoints[0].x, design.focalPoints[0].y].map((at) => Math.round(at) + 0);
+  assert.deepEqual(focus(move(HALL, keys('#stage'), shift(5, 0))), [65, -50]);
+  for (const selected of ['#stage #bar', '#stage #bar #focal-0']) assert.deepEqual(focus(align(HALL, keys(selected), 'left')), [0, -50]);
+  const editor = editing('#stage');
+  mirrorSelected(editor, 'top-bottom');
+  assert.deepEqual(focus(editor.design.value), [60, -70]);
+  rotateSelected(editor, 90);
+  assert.deepEqual(focus(editor.design.value), [70, -60]);
+  assert.deepEqual(focus(duplicate(HALL, keys('#stage'), shift(5, 0)).design), [60, -50]);
+});
