@@ -5,7 +5,7 @@ import { duplicate } from '../../src/designer/edits/copy';
 import { align, move } from '../../src/designer/edits/move';
 import { shift } from '../../src/designer/geometry/plane';
 import { emptyDesign } from '../../src/designer/model/design';
-import { mirrorSelected, rotateSelected } from '../../src/designer/properties/commands';
+import { mirrorSelected, rotateSelected, toFloor } from '../../src/designer/properties/commands';
 
 const row = (name, x, y) => ({ key: `#${name}`, name, seats: [1, 2, 3].map((n) => ({ seat_id: name + n, number: `${n}`, category: 'Front', x: x + 10 * (n - 1), y })) });
 const keys = (text) => new Set(text.split(' '));
@@ -43,4 +43,14 @@ test('a stage carries its focal point however it moves, and its copy does not', 
   rotateSelected(editor, 90);
   assert.deepEqual(focus(editor.design.value), [70, -60]);
   assert.deepEqual(focus(duplicate(HALL, keys('#stage'), shift(5, 0)).design), [60, -50]);
+});
+
+test('what goes to another floor is shown there, also after a redo, and nothing hidden stays selected', () => {
+  const editor = editing('L1 L2 L3 A1 #bar #stage');
+  const state = () => [editor.floor.value, [...editor.selection.value].join(' '), editor.design.value.drawings.map(({ floor }) => floor)];
+  editor.edit('Floor', (design, selection) => toFloor(design, selection, 'Upper'));
+  editor.undo();
+  assert.deepEqual(state(), ['Ground', 'L1 L2 L3 A1 #bar #stage', ['', 'Ground', 'Ground']]);
+  editor.redo();
+  assert.deepEqual(state(), ['Upper', 'L1 L2 L3 #bar #stage', ['', 'Upper', 'Upper']]);
 });

@@ -6,6 +6,8 @@ import type { Selection } from '../model/selection';
 export interface Edited {
   design: Design;
   selection: Selection;
+  /** The floor to show, if it is another one. */
+  floor?: string;
 }
 
 /**

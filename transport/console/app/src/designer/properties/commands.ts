@@ -5,12 +5,15 @@ import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { t } from '../../text/t';
 import type { Change, Editor } from '../editor';
 import { duplicate, remove } from '../edits/copy';
+import type { Edited } from '../edits/edit';
+import { moveToFloor, setDrawingsFloor } from '../edits/floors';
 import { align, distribute, move, type Edge } from '../edits/move';
 import { reorder, type Direction } from '../edits/order';
 import { boxOfPicked } from '../geometry/bounds';
 import { mirror, rotation, shift, type Box, type Motion } from '../geometry/plane';
 import type { Design } from '../model/design';
-import { keysOnFloor, NOTHING, pick } from '../model/selection';
+import { keysOnFloor, NOTHING, pick, type Selection } from '../model/selection';
+import { withOwners } from './subject';
 import { summaryOf } from './summary';
 
 /** Between a copy and its original: the width of an aisle. */
@@ -119,4 +122,12 @@ export function showFloor(editor: Editor, floor: string): void {
     editor.select([]);
     editor.floor.value = floor;
   });
+}
+
+/** Moves the selected sections, areas and drawings to a floor, and shows it. What cannot go, such as a part of a section, is deselected. */
+export function toFloor(design: Design, selection: Selection, floor: string): Edited {
+  const drawings = new Set(design.drawings.filter((drawing) => selection.has(drawing.key) && drawing.floor !== '').map(({ key }) => key));
+  const moved = setDrawingsFloor(moveToFloor(design, withOwners(design, selection), floor), drawings, floor);
+  const shown = new Set([...keysOnFloor(moved, floor), ...moved.drawings.filter((drawing) => drawing.floor === floor).map(({ key }) => key)]);
+  return { design: moved, selection: new Set([...selection].filter((key) => shown.has(key))), floor };
 }

@@ -14,12 +14,11 @@ interface Control<T> {
   edit: EditWith<T>;
 }
 
-export function Choice<T extends string>({ label, value, edit, options, then }: Control<T> & { options: [value: T, label: string][]; then?: (value: T) => void }) {
+export function Choice<T extends string>({ label, value, edit, options }: Control<T> & { options: [value: T, label: string][] }) {
   const editor = useEditor();
   function choose(index: number) {
     const [chosen] = options[index];
     editor.edit(label, (design, selection) => edit(design, selection, chosen));
-    then?.(chosen);
   }
   return (
     <Field label={label}>
