@@ -36,14 +36,14 @@ export function Sidebar() {
     if (wanted === undefined) return;
     event.preventDefault();
     const next = (wanted + tabs.length) % tabs.length;
-    editor.panel.value = tabs[next][0];
+    editor.showPanel(tabs[next][0]);
     (list.children[next] as HTMLElement).focus();
   }
   return (
     <div class="designer-sidebar">
       <div role="tablist" aria-label={t('Panels')} onKeyDown={stepped}>
         {tabs.map(([panel, label], i) => (
-          <button key={panel} type="button" role="tab" id={`${id}-${panel}`} aria-selected={i === current} tabIndex={i === current ? 0 : -1} onClick={() => (editor.panel.value = panel)}>
+          <button key={panel} type="button" role="tab" id={`${id}-${panel}`} aria-selected={i === current} tabIndex={i === current ? 0 : -1} onClick={() => editor.showPanel(panel)}>
             {label}
             {panel === 'problems' && problems.length > 0 && <span data-errors={problems.some(({ severity }) => severity === 'error')}>{problems.length > MOST_COUNTED ? `${formatNumber(MOST_COUNTED)}+` : formatNumber(problems.length)}</span>}
           </button>

@@ -111,6 +111,15 @@ export class Editor {
     });
   }
 
+  /** A tool ends with its panel, since nothing else shows what a drag would add. */
+  showPanel(panel: Panel): void {
+    if (panel === this.panel.peek()) return;
+    batch(() => {
+      this.tool.value = undefined;
+      this.panel.value = panel;
+    });
+  }
+
   #state(): State {
     return { design: this.#design.peek(), selection: this.selection.peek(), floor: this.floor.peek() };
   }

@@ -6,6 +6,7 @@ import { align, move } from '../../src/designer/edits/move';
 import { shift } from '../../src/designer/geometry/plane';
 import { emptyDesign } from '../../src/designer/model/design';
 import { mirrorSelected, rotateSelected, toFloor } from '../../src/designer/properties/commands';
+import { toolboxOf } from '../../src/designer/tools/toolbox';
 
 const row = (name, x, y) => ({ key: `#${name}`, name, seats: [1, 2, 3].map((n) => ({ seat_id: name + n, number: `${n}`, category: 'Front', x: x + 10 * (n - 1), y })) });
 const keys = (text) => new Set(text.split(' '));
@@ -53,4 +54,13 @@ test('what goes to another floor is shown there, also after a redo, and nothing 
   assert.deepEqual(state(), ['Ground', 'L1 L2 L3 A1 #bar #stage', ['', 'Ground', 'Ground']]);
   editor.redo();
   assert.deepEqual(state(), ['Upper', 'L1 L2 L3 #bar #stage', ['', 'Upper', 'Upper']]);
+});
+
+test('a tool ends when another panel is shown', () => {
+  const editor = new Editor(HALL);
+  toolboxOf(editor).choose('roundTable');
+  editor.showPanel('edit');
+  assert.equal(editor.tool.value?.name, 'roundTable');
+  editor.showPanel('label');
+  assert.deepEqual([editor.panel.value, editor.tool.value], ['label', undefined]);
 });

@@ -52,7 +52,7 @@ export class Board {
       }));
     };
     watch(editor.reveals, () => this.revealSelection(LEGIBLE));
-    watch(editor.floor, () => this.#showFloor());
+    watch(editor.floor, () => this.#floorChanged());
     watch(editor.revealedBox, () => (this.surface.camera.reveal(editor.revealedBox.peek()!, LEGIBLE), this.surface.invalidate()));
     watch(editor.selection, () => (this.handle.value = undefined));
     watch(editor.design, () => this.pointing.designChanged());
@@ -116,8 +116,9 @@ export class Board {
     this.surface.invalidate();
   }
 
-  /** Floors often lie above each other, so the view stays unless it would be empty. */
-  #showFloor(): void {
+  /** What was begun belongs to the floor before. Floors often lie above each other, so the view stays unless it would be empty. */
+  #floorChanged(): void {
+    this.pointing.cancel();
     const box = boxOfFloor(this.plan);
     if (box && !overlaps(box, this.view.visible())) this.showAll();
   }

@@ -55,7 +55,7 @@ function Entry({ problem }: { problem: DesignProblem }) {
   };
   const fix = leaving(() => {
     showProblem(editor, problem);
-    editor.panel.value = panel;
+    editor.showPanel(panel);
   });
   const removeSection = leaving(() => editor.edit(t('Delete'), (design) => removeEmptySection(design, problem.name)));
   const isEmpty = problem.kind === 'empty-section';

@@ -10,7 +10,7 @@ export function ProblemList({ problems, onLeave }: { problems: readonly DesignPr
   const editor = useEditor();
   function show(problem: DesignProblem) {
     showProblem(editor, problem);
-    editor.panel.value = 'problems';
+    editor.showPanel('problems');
     onLeave();
   }
   return (
