@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Editor } from '../../src/designer/editor';
+import { addRow, measureBlocks } from '../../src/designer/edits/blocks';
 import { duplicate } from '../../src/designer/edits/copy';
+import { setRowFields } from '../../src/designer/edits/fields';
 import { align, move } from '../../src/designer/edits/move';
+import { setSeatCount } from '../../src/designer/edits/rows';
 import { shift } from '../../src/designer/geometry/plane';
 import { emptyDesign } from '../../src/designer/model/design';
+import { pick } from '../../src/designer/model/selection';
 import { mirrorSelected, rotateSelected, toFloor } from '../../src/designer/properties/commands';
+import { drawingKind } from '../../src/designer/properties/names';
 import { toolboxOf } from '../../src/designer/tools/toolbox';
 
 const row = (name, x, y) => ({ key: `#${name}`, name, seats: [1, 2, 3].map((n) => ({ seat_id: name + n, number: `${n}`, category: 'Front', x: x + 10 * (n - 1), y })) });
@@ -63,4 +68,16 @@ test('a tool ends when another panel is shown', () => {
   assert.equal(editor.tool.value?.name, 'roundTable');
   editor.showPanel('label');
   assert.deepEqual([editor.panel.value, editor.tool.value], ['label', undefined]);
+});
+
+test('a box keeps its chairs within its wall, and loses the wall when it becomes a row', () => {
+  const box = keys('L1 L2 L3');
+  assert.deepEqual([setSeatCount(HALL, box, 5, 'right').design, addRow(HALL, box).design], [HALL, HALL]);
+  assert.deepEqual(measureBlocks(HALL, pick(HALL, box).rows), []);
+  assert.equal(drawingKind(HALL.drawings[1], HALL), 'Wall of the box');
+  assert.equal(drawingKind(HALL.drawings[1], setRowFields(HALL, box, { kind: 'table' })), 'Table top');
+  const plain = setRowFields(HALL, box, { kind: undefined });
+  assert.deepEqual(plain.drawings.map(({ key }) => key), ['#stage', '#bar']);
+  assert.equal(setSeatCount(plain, box, 5, 'right').selection.size, 5);
+  assert.equal(setRowFields(HALL, box, { whole: true }).drawings, HALL.drawings);
 });

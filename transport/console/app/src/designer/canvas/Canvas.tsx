@@ -85,7 +85,7 @@ function Controls({ board, onHelp }: { board: Board; onHelp: () => void }) {
 
 function Status({ board: { editor, pointing } }: { board: Board }) {
   void pointing.calls.value;
-  const what = editor.tool.value ? '' : describe(editor.picked.value);
+  const what = editor.tool.value ? '' : describe(editor.design.value, editor.picked.value);
   const idle = () => (matchMedia('(pointer: coarse)').matches ? t('Tap to select. Two fingers move the map.') : t('Click to select, or drag a rectangle. Hold Space to move the map.'));
   const state = editor.tool.value?.hint() ?? (what ? t('Selected: {what}', { what }) : idle());
   return <><span>{state}</span> <strong>{editor.status.value}</strong></>;

@@ -1,6 +1,7 @@
 import { plural, t } from '../../text/t';
-import type { Drawing } from '../model/design';
+import type { Design } from '../model/design';
 import type { Picked, PickedRow } from '../model/selection';
+import { drawingKind } from '../properties/names';
 import { summaryOf } from '../properties/summary';
 
 function rowName({ row: { kind, name } }: PickedRow): string {
@@ -16,17 +17,11 @@ function rowCount(rows: readonly PickedRow[]): string {
   return all('box') ? plural('{n} box', '{n} boxes', rows.length) : plural('{n} row', '{n} rows', rows.length);
 }
 
-function drawingName({ kind, role, text }: Drawing): string {
-  const roles = { stage: t('Stage'), pitch: t('Pitch'), section: t('Section outline'), table: t('Table top'), area: t('Standing area') };
-  const kinds = { rect: t('Rectangle'), ellipse: t('Ellipse'), polygon: t('Polygon'), line: t('Line'), text: t('Text'), icon: t('Icon'), image: t('Picture') };
-  return [role ? roles[role] : kinds[kind], text].filter(Boolean).join(', ');
-}
-
 /** Names what is selected: "Stalls, row A, 12 seats". It returns '' if nothing is. */
-export function describe(picked: Picked): string {
+export function describe(design: Design, picked: Picked): string {
   const { seats, rows, sections, areas, drawings, focalPoints } = picked;
   const others = areas.length + drawings.length + focalPoints.length;
-  if (seats.length === 0 && others === 1) return areas[0]?.name ?? (drawings[0] ? [drawingName(drawings[0]), ...sections.map(({ name }) => name)].join(', ') : t('Focal point'));
+  if (seats.length === 0 && others === 1) return areas[0]?.name ?? (drawings[0] ? [drawingKind(drawings[0], design), drawings[0].text, ...sections.map(({ name }) => name)].filter(Boolean).join(', ') : t('Focal point'));
   const within = new Set(rows.map(({ section }) => section));
   if (within.size !== 1 || others > 0) return summaryOf(picked);
   const count = seats.length === 1 ? t('seat {number}', { number: seats[0].number }) : summaryOf(picked);

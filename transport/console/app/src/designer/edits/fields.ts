@@ -9,11 +9,17 @@ export function setSeatFields(design: Design, selection: Selection, fields: Part
   return mapSeats(design, (seat) => (selection.has(seat.seat_id) ? withFields<Seat>(seat, fields) : seat));
 }
 
-/** Changes the rows that have a selected seat, in all their parts, since these are published as one row. */
+/** Changes the rows that have a selected seat, in all their parts, since these are published as one row. A plain row has no wall or top: buyers would see a table. */
 export function setRowFields(design: Design, selection: Selection, fields: Partial<Pick<Row, 'kind' | 'whole' | 'view'>>): Design {
   const names = new Map<Key, Set<string>>();
   for (const { section, row } of pick(design, selection).rows) names.set(section.key, (names.get(section.key) ?? new Set<string>()).add(row.name));
-  return mapRows(design, (row, section) => (names.get(section.key)?.has(row.name) ? withFields<Row>(row, fields) : row));
+  const plain = new Set<Key | undefined>();
+  const next = mapRows(design, (row, section) => {
+    const changed = names.get(section.key)?.has(row.name) ? withFields<Row>(row, fields) : row;
+    if (row.kind && !changed.kind) plain.add(row.key);
+    return changed;
+  });
+  return mapDrawings(next, (drawing) => (plain.has(drawing.owner) ? undefined : drawing));
 }
 
 /** Renames one part of a row. */

@@ -1,6 +1,7 @@
-// The selected rows in the frames of their blocks, where edits/rows.ts changes them. Tables, and rows that run along no arc, are left alone.
+// The selected rows in the frames of their blocks, where edits/rows.ts changes them. Rows that run along no arc are left alone.
 import { depthOf, flattenRow } from '../geometry/arc';
 import { findBlocks, place, THICKNESS, type Flat, type Frame } from '../geometry/block';
+import { ownersOf } from '../geometry/bounds';
 import { distance } from '../geometry/plane';
 import { mapSections, type Design, type Key, type Row, type Seat, type Section } from '../model/design';
 import { groupBy } from '../model/group';
@@ -24,10 +25,13 @@ export interface FlatBlock {
   rows: FlatRow[];
 }
 
+/** The chairs of a table, and those within a wall, would leave their shape behind. */
+export const canReshape = ({ drawings }: Design, { key, kind }: Row): boolean => kind !== 'table' && !ownersOf(drawings).has(key);
+
 /** Yields the blocks of the rows that have a selected seat. */
 export function* blocksOf(design: Design, selection: Selection): Generator<FlatBlock, undefined> {
   for (const [section, picked] of groupBy(pick(design, selection).rows, (one) => one.section)) {
-    const rows = picked.map(({ row }) => row).filter(({ kind }) => kind !== 'table');
+    const rows = picked.map(({ row }) => row).filter((row) => canReshape(design, row));
     for (const { frame, rows: members, regular } of findBlocks(rows.map(({ seats }) => seats), design.focalPoints[0])) {
       if (regular) yield { section, frame, rows: members.map((i) => flatRow(frame, rows[i])) };
     }

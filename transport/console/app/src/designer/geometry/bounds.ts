@@ -14,7 +14,7 @@ export const outlineOf = (drawing: Drawing): [number, number][] => geometry(draw
 export const boxOfDrawing = (drawing: Drawing): Box => geometry(drawing, 1).box;
 
 const blocksOf = memo((areas: readonly Area[]) => new Map(readChart({ areas }).areas.map(({ id, box }) => [id, box])));
-const ownersOf = memo((drawings: readonly Drawing[]) => new Set<Key | undefined>(drawings.map(({ owner }) => owner)));
+export const ownersOf = memo((drawings: readonly Drawing[]) => new Set<Key | undefined>(drawings.map(({ owner }) => owner)));
 
 /** Returns the block that the map draws for an area without a shape, or undefined if the area has a shape. */
 export const blockOfArea = (design: Design, { area_id }: Area): Box | undefined => (ownersOf(design.drawings).has(area_id) ? undefined : blocksOf(design.areas).get(area_id));

@@ -41,8 +41,8 @@ function rowLabel({ kind, name }: Row): string {
   return name ? t('Row {name}', { name }) : t('Row without a name');
 }
 
-function drawingNode(drawing: Drawing): PartNode {
-  const kind = drawingKind(drawing);
+function drawingNode(drawing: Drawing, design: Design): PartNode {
+  const kind = drawingKind(drawing, design);
   const own = drawing.text || (drawing.icon && iconLabels()[drawing.icon]);
   return { id: drawing.key, kind: 'drawing', label: own || kind, detail: own && own !== kind ? kind : undefined, keys: () => [drawing.key] };
 }
@@ -52,7 +52,7 @@ const groupOf = (children: () => readonly PartNode[]) => ({ children, keys: once
 /** Returns the top level: the floors if there are several, else their contents; then what is on all floors. */
 export function treeOf(design: Design): PartNode[] {
   const owned = groupBy(design.drawings, ({ owner }) => owner);
-  const shapesOf = (owner: Key) => (owned.get(owner) ?? []).map(drawingNode);
+  const shapesOf = (owner: Key) => (owned.get(owner) ?? []).map((drawing) => drawingNode(drawing, design));
   const rowNode = (row: Row): PartNode => ({
     id: row.key, kind: 'row', label: rowLabel(row), detail: seatCount(row.seats.length), keys: once(() => keysOfRow(row)), children: once(() => [...seatsOfRow(row), ...shapesOf(row.key)]),
   });
@@ -70,7 +70,7 @@ export function treeOf(design: Design): PartNode[] {
   }
   function drawingsNode(id: string, label: string, isHere: (drawing: Drawing) => boolean): PartNode[] {
     const here = design.drawings.filter((drawing) => !drawing.owner && isHere(drawing));
-    return here.length > 0 ? [{ id, kind: 'drawings', label, detail: plural('{n} drawing', '{n} drawings', here.length), ...groupOf(once(() => here.map(drawingNode))) }] : [];
+    return here.length > 0 ? [{ id, kind: 'drawings', label, detail: plural('{n} drawing', '{n} drawings', here.length), ...groupOf(once(() => here.map((drawing) => drawingNode(drawing, design)))) }] : [];
   }
   const sold = (floor: string) => [...design.sections.filter((section) => section.floor === floor).map(sectionNode), ...design.areas.filter((area) => area.floor === floor).map(areaNode)];
   function floorNode(floor: string): PartNode {

@@ -49,7 +49,7 @@ export function DrawingFields({ drawings }: { drawings: Drawing[] }) {
   const embedded = url?.startsWith('data:');
 
   return (
-    <Group title={drawings.length > 1 ? t('Drawings') : drawingKind(drawings[0])}>
+    <Group title={drawings.length > 1 ? t('Drawings') : drawingKind(drawings[0], editor.design.value)}>
       {written && <LiveText label={t('Text')} placeholder={drawings.every(({ role }) => role === 'stage') ? t('Stage') : undefined} required={drawings.some(({ kind }) => kind === 'text')} {...text('text')} />}
       {all('icon') && <Choice label={t('Icon')} value={common(drawings, ({ icon }) => icon!)} options={Object.entries(iconLabels()) as [IconName, string][]} edit={(design, _, icon) => set(design, { icon })} />}
       {all('image') && (

@@ -6,6 +6,7 @@ import { SelectField } from '../../ui/fields';
 import { useEditor } from '../editor';
 import { addRow, measureBlocks } from '../edits/blocks';
 import { setRowFields } from '../edits/fields';
+import { canReshape } from '../edits/flat';
 import { measureRows, setAisles, setCurve, setRowCount, setRowSpacing, setSeatCount, setSpacing, type End } from '../edits/rows';
 import { AISLE_FROM } from '../geometry/block';
 import { countSeats, type Design } from '../model/design';
@@ -50,6 +51,7 @@ function Shape({ picked }: { picked: Picked }) {
   const design = editor.design.value;
   const [end, setEnd] = useState<End>('right');
   const plans = useMemo(() => measureBlocks(design, picked.rows), [design, picked]);
+  if (!picked.rows.some(({ row }) => canReshape(design, row))) return <p class="muted">{t('These chairs belong to a shape. To change their number, draw the box again, or duplicate or delete chairs.')}</p>;
   if (plans.length === 0) return <p class="muted">{t('These seats lie along no line or curve, so they can only be moved.')}</p>;
   const limit = (most: number, each: number) => Math.max(1, Math.min(most, Math.floor(MOST.all / each)));
   const seats = common(plans, (plan) => plan.seats);
