@@ -9,6 +9,7 @@ import { setSeatCount } from '../../src/designer/edits/rows';
 import { shift } from '../../src/designer/geometry/plane';
 import { emptyDesign } from '../../src/designer/model/design';
 import { pick } from '../../src/designer/model/selection';
+import { Brush } from '../../src/designer/paint/brush';
 import { mirrorSelected, rotateSelected, toFloor } from '../../src/designer/properties/commands';
 import { drawingKind } from '../../src/designer/properties/names';
 import { toolboxOf } from '../../src/designer/tools/toolbox';
@@ -80,4 +81,18 @@ test('a box keeps its chairs within its wall, and loses the wall when it becomes
   assert.deepEqual(plain.drawings.map(({ key }) => key), ['#stage', '#bar']);
   assert.equal(setSeatCount(plain, box, 5, 'right').selection.size, 5);
   assert.equal(setRowFields(HALL, box, { whole: true }).drawings, HALL.drawings);
+});
+
+test('only a stroke that begins within a wall paints all chairs of the box', () => {
+  function painted(...places) {
+    const editor = new Editor({ ...HALL, categories: [{ name: 'Front' }, { name: 'Rear' }] });
+    const brush = new Brush(editor, { category: 'Rear' });
+    const [first, ...others] = places.map(([x, y, hit]) => /** @type {any} */ ({ unsnapped: { x, y }, hit, view: { scale: 2, seatRadius: 4 } }));
+    brush.down(first);
+    for (const at of others) brush.move(at, true);
+    brush.up(others.at(-1) ?? first);
+    return editor.design.value.sections[1].rows[0].seats.map(({ category }) => category);
+  }
+  assert.deepEqual(painted([100, -20], [100, -7, '#wall'], [100, 0, 'L1']), ['Rear', 'Front', 'Front']);
+  assert.deepEqual(painted([100, -7, '#wall']), ['Rear', 'Rear', 'Rear']);
 });

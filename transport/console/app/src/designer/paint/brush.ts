@@ -46,6 +46,7 @@ export class Brush implements Tool {
     const coat = this.coat.peek();
     this.#stroke = { coat: 'mark' in coat && at.shift ? { ...coat, on: !coat.on } : coat, keys: new Set(), seats: [], last: at.unsnapped };
     this.move(at, true);
+    this.#coverChairs(this.#stroke, at.hit);
   }
 
   move(at: Pointer, pressed: boolean): void {
@@ -63,16 +64,21 @@ export class Brush implements Tool {
       }
     }
     stroke.last = at.unsnapped;
-    this.#coverShape(stroke, at.hit);
+    this.#coverArea(stroke, at.hit);
   }
 
-  /** An area is painted by its shape, and a table also by its top. */
-  #coverShape({ keys, seats }: Stroke, hit: Key | undefined): void {
-    const { areas, drawings, sections } = this.#editor.design.peek();
+  /** An area is painted by its shape. */
+  #coverArea({ keys }: Stroke, hit: Key | undefined): void {
+    const { areas, drawings } = this.#editor.design.peek();
     const shape = drawings.find(({ key }) => key === hit);
     const area = areas.find(({ area_id }) => area_id === (shape?.owner ?? hit));
     if (area) keys.add(area.area_id);
-    // Only a stroke that begins on the top takes all chairs, so that one along some of them may graze it.
+  }
+
+  /** Only a stroke that begins on a table's top or within a box's wall takes all chairs, so that one along some of them may cross the shape. */
+  #coverChairs({ keys, seats }: Stroke, hit: Key | undefined): void {
+    const { drawings, sections } = this.#editor.design.peek();
+    const shape = drawings.find(({ key }) => key === hit);
     if (shape?.role !== 'table' || seats.length > 0) return;
     for (const chair of sections.flatMap(({ rows }) => rows).find(({ key }) => key === shape.owner)?.seats ?? []) {
       keys.add(chair.seat_id);
