@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { Camera } from '../../src/designer/canvas/camera.ts';
 import { dragged, handlesOf, withoutPoint } from '../../src/designer/canvas/handles.ts';
 import { hitAt, keysWithin } from '../../src/designer/canvas/parts.ts';
-import { paste } from '../../src/designer/canvas/paste.ts';
 import { gridStep, snap, targetsOn } from '../../src/designer/canvas/snap.ts';
 import { clicked, narrowed, ROW, SEAT, SECTION, widened } from '../../src/designer/canvas/units.ts';
 import { following, neighbour, stopsOn } from '../../src/designer/canvas/walk.ts';
 import { remove } from '../../src/designer/edits/copy.ts';
 import { withFocalPoints } from '../../src/designer/edits/focus.ts';
+import { paste } from '../../src/designer/edits/paste.ts';
 import { distance, shift } from '../../src/designer/geometry/plane.ts';
 import { emptyDesign, seatsOf } from '../../src/designer/model/design.ts';
 import { pick } from '../../src/designer/model/selection.ts';
@@ -153,7 +153,7 @@ test('points are moved, added and removed', () => {
 
 test('a paste has new ids and free names, also on another floor and after the original has gone', () => {
   const pasted = (design, floor, selected) => {
-    const after = paste(design, floor, pick(HALL, keys(selected)), shift(0, 200));
+    const after = paste(design, floor, { design: HALL, selection: keys(selected) }, shift(0, 200));
     const ids = after.design.sections.flatMap(seatsOf).map(({ seat_id }) => seat_id);
     assert.equal(new Set(ids).size, ids.length);
     assert.equal(after.design.sections[0], design.sections[0]);

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Editor } from '../../src/designer/editor';
 import { addRow, measureBlocks } from '../../src/designer/edits/blocks';
-import { duplicate } from '../../src/designer/edits/copy';
+import { duplicate, remove } from '../../src/designer/edits/copy';
 import { setRowFields } from '../../src/designer/edits/fields';
 import { align, move } from '../../src/designer/edits/move';
+import { paste } from '../../src/designer/edits/paste';
 import { setSeatCount } from '../../src/designer/edits/rows';
 import { shift } from '../../src/designer/geometry/plane';
 import { emptyDesign } from '../../src/designer/model/design';
@@ -95,4 +96,17 @@ test('only a stroke that begins within a wall paints all chairs of the box', () 
   }
   assert.deepEqual(painted([100, -20], [100, -7, '#wall'], [100, 0, 'L1']), ['Rear', 'Front', 'Front']);
   assert.deepEqual(painted([100, -7, '#wall']), ['Rear', 'Rear', 'Rear']);
+});
+
+test('a paste doubles no label, and shows buyers no name that was hidden', () => {
+  const labels = ({ design }) => design.sections.filter(({ key }) => key !== '#boxes').map(({ name, unnamed, rows }) => [name, unnamed, rows.flatMap((one) => one.seats.map(({ number }) => one.name + number)).join(' ')]);
+  const pasted = (design, floor, selected, source = design) => labels(paste(design, floor, { design: source, selection: keys(selected) }, shift(0, 50)));
+  const both = 'A1 A2 A3 B1 B2 B3';
+  assert.deepEqual(pasted(HALL, 'Ground', both), [['Main', true, `${both} C1 C2 C3 D1 D2 D3`]]);
+  assert.deepEqual(pasted(HALL, 'Ground', 'A1'), [['Main', true, `${both} A4`]]);
+  assert.deepEqual(pasted(HALL, 'Upper', 'A2')[1], ['Main 2', true, 'A2']);
+  assert.deepEqual(pasted(remove(HALL, keys('B1 B2 B3')), 'Ground', 'A1 A2 A3 B2', HALL), [['Main', true, 'A1 A2 A3 B1 B2 B3 C2']]);
+  const [a, b] = HALL.sections[0].rows;
+  const doubled = { ...HALL, sections: [{ ...HALL.sections[0], rows: [a, { ...b, name: 'A' }] }] };
+  assert.deepEqual(pasted(doubled, 'Upper', both)[1], ['Main 2', true, 'A1 A2 A3 A4 A5 A6']);
 });

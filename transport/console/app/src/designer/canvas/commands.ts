@@ -2,14 +2,14 @@ import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { t } from '../../text/t';
 import { move, reshape } from '../edits/move';
+import { paste } from '../edits/paste';
 import { shift, type Box } from '../geometry/plane';
-import type { Key, Point } from '../model/design';
-import { keysOnFloor, pick, type Picked, type Selection } from '../model/selection';
+import type { Design, Key, Point } from '../model/design';
+import { keysOnFloor, pick, type Selection } from '../model/selection';
 import { duplicateSelected, removeSelected } from '../properties/commands';
 import { summaryOf } from '../properties/summary';
 import type { Board } from './board';
 import { dragged, type Handle } from './handles';
-import { paste } from './paste';
 import { addPoint, removePoint } from './selecting';
 import { gridStep } from './snap';
 import { levelOf, narrowed, widened } from './units';
@@ -22,7 +22,7 @@ const PASTE_STEP = 2 * SEAT_PITCH;
 
 /** What the keys do to the selection. */
 export class Commands {
-  #copied: { picked: Picked; box: Box; floor: string; pastes: number } | undefined;
+  #copied: { design: Design; selection: Selection; what: string; box: Box; floor: string; pastes: number } | undefined;
   /** What the last walk has added, from where the next one goes on, and the selection that it has made. */
   #head: { keys: Selection; selection: Selection } | undefined;
 
@@ -112,9 +112,9 @@ export class Commands {
 
   copy(): void {
     const { editor, frame } = this.board;
-    const [picked, box] = [editor.picked.peek(), frame.peek()?.box];
-    if (box) this.#copied = { picked, box, floor: editor.floor.peek(), pastes: 0 };
-    editor.status.value = box ? t('Copied {what}.', { what: summaryOf(picked) }) : t('Nothing is selected.');
+    const [what, box] = [summaryOf(editor.picked.peek()), frame.peek()?.box];
+    if (box) this.#copied = { design: editor.design.peek(), selection: editor.selection.peek(), what, box, floor: editor.floor.peek(), pastes: 0 };
+    editor.status.value = box ? t('Copied {what}.', { what }) : t('Nothing is selected.');
   }
 
   /** Pastes under the mouse. Without it, a copy lies beside the original, or in its place on another floor. */
@@ -126,7 +126,7 @@ export class Commands {
     const [floor, middle, step] = [editor.floor.peek(), middleOf(copied.box), gridStep(board.view.scale)];
     const beside = (copied.pastes++ + Number(floor === copied.floor)) * PASTE_STEP;
     const towards = (axis: 'x' | 'y') => (last?.by === 'mouse' ? Math.round((last[axis] - middle[axis]) / step) * step : beside);
-    board.edit(t('Paste'), (design) => paste(design, floor, copied.picked, shift(towards('x'), towards('y'))), t('Pasted {what}.', { what: summaryOf(copied.picked) }));
+    board.edit(t('Paste'), (design) => paste(design, floor, copied, shift(towards('x'), towards('y'))), t('Pasted {what}.', { what: copied.what }));
     board.revealSelection();
   }
 }

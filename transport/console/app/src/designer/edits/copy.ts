@@ -1,9 +1,10 @@
 // Edits that copy and remove what is selected.
+import { ownersOf } from '../geometry/bounds';
 import type { Motion } from '../geometry/plane';
 import { focalKey, hasSeats, mapAreas, mapDrawings, mapSeats, mapSections, mapShared, withFields, type Design, type Drawing, type Key, type Row, type Seat, type Section } from '../model/design';
 import { groupBy } from '../model/group';
 import { newId, newKey } from '../model/ids';
-import { namesOf, numbersForCopies, numbersOf, partsOf, successor } from '../model/names';
+import { namesOf, numbersForCopies, numbersOf, partsOf } from '../model/names';
 import { pick, type PickedRow, type Selection } from '../model/selection';
 import { tidy, type Edited } from './edit';
 import { moveParts } from './move';
@@ -42,24 +43,36 @@ class Copier {
   }
 }
 
+export const duplicate = (design: Design, selection: Selection, motion: Motion): Edited => copyInto(design, design, selection, motion);
+
 /**
- * Copies what is selected, moves the copy and selects it. No label is doubled: a section gets the next free name, a row the next free
- * name in its section, and a seat the next free number in its row. A section without a name for buyers gets more rows instead of a copy.
+ * Copies what is selected in `source`, moves the copy and selects it. No label is doubled: a section gets the next free name, a row the next
+ * free name in its section, and a seat the next free number in its row. A section without a name for buyers gets more rows instead of a copy.
+ * Rows whose section the design does not have on their floor get a new one.
  */
-export function duplicate(design: Design, selection: Selection, motion: Motion): Edited {
-  const shapedAreas = design.drawings.flatMap(({ key, role, owner }) => (role === 'area' && selection.has(key) && owner) || []);
-  const picked = pick(design, shapedAreas.length > 0 ? new Set([...selection, ...shapedAreas]) : selection);
+export function copyInto(design: Design, source: Design, selection: Selection, motion: Motion): Edited {
+  const shapedAreas = source.drawings.flatMap(({ key, role, owner }) => (role === 'area' && selection.has(key) && owner) || []);
+  const picked = pick(source, shapedAreas.length > 0 ? new Set([...selection, ...shapedAreas]) : selection);
   const copier = new Copier();
   const [sectionNames, areaNames] = [namesOf(design.sections), namesOf(design.areas)];
-  const whole = new Set(picked.sections.filter((section) => !hasSeats(section) || !isUnnamed(design, section)));
-  const sections = [...whole].map((section): Section => {
-    const [{ display_name: _, unnamed: __, ...rest }, numberOf] = [section, numbersForCopies(section)];
-    return { ...rest, key: copier.keyFor(section.key), name: sectionNames.take(section.name), rows: section.rows.map((row) => copier.row(row, row.name, numberOf)) };
-  });
-  const [rows, shaped] = [groupBy(picked.rows, ({ section }) => section), new Set(design.drawings.map(({ owner }) => owner))];
-  const grown = mapSections(design, (section) => (rows.has(section) && !whole.has(section) ? withCopies(section, rows.get(section)!, shaped, copier) : section));
+  const [rows, complete, shaped] = [groupBy(picked.rows, ({ section }) => section), new Set(picked.sections), ownersOf(source.drawings)];
+  const [sections, homes] = [[] as Section[], new Map<Section, Section>()];
+  for (const section of source.sections.filter((one) => rows.has(one) || complete.has(one))) {
+    const home = design.sections.find(({ key, floor }) => key === section.key && floor === section.floor);
+    const unnamed = hasSeats(section) && isUnnamed(source, section);
+    if (home && (unnamed || !complete.has(section))) {
+      homes.set(home, withCopies(home, rows.get(section)!, shaped, copier));
+      continue;
+    }
+    const { display_name: _, unnamed: __, anchor, ...rest } = section;
+    const named = { ...rest, name: sectionNames.take(section.name), ...(unnamed && { unnamed }) };
+    const numberOf = numbersForCopies(section);
+    if (complete.has(section)) sections.push({ ...named, ...(anchor && { anchor }), key: copier.keyFor(section.key), rows: section.rows.map((row) => copier.row(row, row.name, numberOf)) });
+    else sections.push(withCopies({ ...named, key: newKey(), rows: [] }, rows.get(section)!, shaped, copier));
+  }
+  const grown = mapSections(design, (section) => homes.get(section) ?? section);
   const areas = picked.areas.map((area) => ({ ...area, area_id: copier.keyFor(area.area_id, newId), name: areaNames.take(area.name) }));
-  const drawings = design.drawings.filter(({ key, owner }) => selection.has(key) || copier.keys.has(owner)).map((drawing) => copier.drawing(drawing));
+  const drawings = source.drawings.filter(({ key, owner }) => selection.has(key) || copier.keys.has(owner)).map((drawing) => copier.drawing(drawing));
 
   const copied = new Set([...selection, ...shapedAreas].flatMap((key) => copier.keys.get(key) ?? []));
   if (copied.size === 0) return { design, selection };
@@ -73,23 +86,26 @@ const joined = <T>(list: readonly T[], more: readonly T[]) => (more.length > 0 ?
 const isUnnamed = ({ sections }: Design, { unnamed, name, display_name }: Section) => unnamed || (name === 'Main' && !display_name && sections.length === 1);
 
 /** Copies of seats are a new part of their row, so that the shape of the first part stays editable. Those of chairs join their table. */
-function withCopies(section: Section, picked: PickedRow[], shaped: ReadonlySet<Key | undefined>, copier: Copier): Section {
-  const [names, numberOf] = [namesOf(section.rows), numbersForCopies(section)];
+function withCopies(home: Section, picked: PickedRow[], shaped: ReadonlySet<Key | undefined>, copier: Copier): Section {
+  const [{ section }] = picked;
+  const [names, numberOf] = [namesOf(home.rows), numbersForCopies(section)];
   const added: Row[] = [];
   const chairs = new Map<Row, Seat[]>();
   for (const [name, parts] of groupBy(picked, ({ row }) => row.name)) {
     const complete = parts.filter((part) => part.complete).map(({ row }) => row);
     const isRow = complete.length === partsOf(section).get(name)!.filter(({ seats }) => seats.length > 0).length || complete.some(({ key }) => shaped.has(key));
-    const [newName, numbers] = [isRow ? names.take(successor(name)) : name, numbersOf(section, parts[0].row)];
+    const known = partsOf(home).get(name);
+    const [newName, numbers] = [isRow || !known ? names.take(name) : name, numbersOf(home, parts[0].row)];
     for (const part of parts) {
-      if (isRow && part.complete) {
-        added.push(copier.row(part.row, newName, numberOf));
-        continue;
+      if (isRow && part.complete) added.push(copier.row(part.row, newName, numberOf));
+      else if (!known) added.push({ ...part.row, key: newKey(), name: newName, seats: part.seats.map((seat) => copier.seat(seat, numberOf(seat))) });
+      else {
+        const row = known.find(({ key }) => key === part.row.key) ?? known[0];
+        const seats = part.seats.map((seat) => copier.seat(seat, numbers.take(seat.number)));
+        if (row.kind === 'table') chairs.set(row, [...(chairs.get(row) ?? []), ...seats]);
+        else added.push({ ...row, key: newKey(), seats });
       }
-      const seats = part.seats.map((seat) => copier.seat(seat, numbers.take(seat.number)));
-      if (part.row.kind === 'table') chairs.set(part.row, seats);
-      else added.push({ ...part.row, key: newKey(), seats });
     }
   }
-  return { ...section, rows: [...section.rows.map((row) => (chairs.has(row) ? { ...row, seats: [...row.seats, ...chairs.get(row)!] } : row)), ...added] };
+  return { ...home, rows: [...home.rows.map((row) => (chairs.has(row) ? { ...row, seats: [...row.seats, ...chairs.get(row)!] } : row)), ...added] };
 }
