@@ -42,6 +42,11 @@ test('the mouse draws a stage, rows, seats, boxes and tables', async (t) => {
   await designer.says('Added 11 rows with 275 seats to Section 1.');
   await inUse('Select');
   assert.equal((await designer.selection()).length, 275);
+  await use('Round table');
+  await person.page.keyboard.press('Delete');
+  assert.equal((await designer.selection()).length, 275);
+  await person.page.getByRole('tab', { name: 'Label' }).click();
+  await inUse('Select');
 
   await use('Rows', { 'Number of rows': 3, 'Seats in a row': 24, 'Curve (°)': 40, 'Aisles after seats': '6, 18', 'More seats per row': 2, Section: MARKUP });
   await designer.hover([0, 80]);

@@ -110,3 +110,9 @@ test('a paste doubles no label, and shows buyers no name that was hidden', () =>
   const doubled = { ...HALL, sections: [{ ...HALL.sections[0], rows: [a, { ...b, name: 'A' }] }] };
   assert.deepEqual(pasted(doubled, 'Upper', both)[1], ['Main 2', true, 'A1 A2 A3 A4 A5 A6']);
 });
+
+test('the tracing tool keeps Delete and Backspace from the selection', () => {
+  const editor = editing('A1');
+  toolboxOf(editor).choose('tracing');
+  assert.deepEqual(['Delete', 'Backspace', 'Escape'].map((key) => editor.tool.value.key?.(/** @type {KeyboardEvent} */ ({ key }))), [true, true, false]);
+});

@@ -74,10 +74,12 @@ export function listenToKeys(board: Board, showHelp: () => void, stop: AbortSign
     if (!hasOwnUndo(target)) run(event, history[nameOf(event)]);
     if (target.matches(`${TEXT_FIELD}, select`)) return;
     const anywhere: Record<string, () => void> = { '?': showHelp, 'Mod+d': () => commands.duplicate() };
+    // A tool decides what these keys mean, and it gets only those of the canvas.
+    const remove = editor.tool.peek() && target !== host ? undefined : () => commands.remove();
     // Elsewhere these keys belong to a list, or copy text.
-    const onMap: Record<string, () => void> = {
-      Delete: () => commands.remove(),
-      Backspace: () => commands.remove(),
+    const onMap: Record<string, (() => void) | undefined> = {
+      Delete: remove,
+      Backspace: remove,
       'Mod+a': () => commands.selectAll(),
       'Mod+c': () => commands.copy(),
       'Mod+v': () => commands.paste(),

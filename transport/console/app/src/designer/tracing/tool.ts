@@ -78,6 +78,14 @@ export class TracingTool implements Tool {
     return marked;
   }
 
+  /** Delete and Backspace drop a point. They seem to mean the picture, so they must not reach the selection. */
+  key({ key }: KeyboardEvent): boolean {
+    if (key !== 'Backspace' && key !== 'Delete') return false;
+    this.#gesture.back();
+    this.#preview(undefined);
+    return true;
+  }
+
   readonly paint: Overlay = (g, view) => {
     const tracing = tracingOn(this.editor.shown.value, this.editor.floor.value);
     const { fixed, points, pointer } = this.#gesture;
