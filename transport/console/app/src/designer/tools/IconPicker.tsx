@@ -12,7 +12,7 @@ export function IconPicker({ value, onChange }: { value: IconName | undefined; o
   return (
     <fieldset>
       <legend>{t('Icon')}</legend>
-      <div class="designer-icons">
+      <div class="designer-icon-picker">
         {(Object.keys(labels) as IconName[]).map((name) => (
           <label key={name} title={labels[name]}>
             <input type="radio" name={id} aria-label={labels[name]} checked={name === value} onChange={() => onChange(name)} />

@@ -9,7 +9,7 @@ import { OPTIONS } from './options';
 import { toolLabels, type ToolName } from './shortcuts';
 import './options.css';
 
-/** The Edit panel while a tool is in use. The tool of another panel has its options there, so it only gets the button that ends it. */
+/** The Edit panel while a tool is in use. */
 export function ToolOptions() {
   const editor = useEditor();
   const tool = editor.tool.value;
@@ -26,7 +26,7 @@ export function ToolOptions() {
     <>
       <div class="designer-group">
         <div class="designer-tool-head">
-          <h2>{toolLabels()[tool.name as ToolName] ?? t('A tool is in use')}</h2>
+          <h2>{toolLabels()[tool.name as ToolName]}</h2>
           <Button onClick={done}>{t('Done')}</Button>
         </div>
         <Hint />
