@@ -5,6 +5,7 @@ import { Button } from '../../ui/Button';
 import { SelectField } from '../../ui/fields';
 import { useId } from '../../ui/id';
 import { useEditor } from '../editor';
+import { showFloor } from '../properties/commands';
 import { Board, ZOOM_STEP } from './board';
 import { describe } from './describe';
 import { Gestures } from './gestures';
@@ -57,14 +58,10 @@ function Controls({ board, onHelp }: { board: Board; onHelp: () => void }) {
   const { editor, level, snapping } = board;
   const { floors } = editor.design.value;
   const levels: [Level, string][] = [[SECTION, t('Sections')], [ROW, t('Rows')], [SEAT, t('Seats')]];
-  function showFloor(floor: string) {
-    editor.select([]);
-    editor.floor.value = floor;
-  }
   return (
     <>
       <div class="designer-above">
-        {floors.length > 1 && <SelectField label={t('Floor shown')} hideLabel value={editor.floor.value} options={floors.map((name) => [name, name])} onChange={showFloor} />}
+        {floors.length > 1 && <SelectField label={t('Floor shown')} hideLabel value={editor.floor.value} options={floors.map((name) => [name, name])} onChange={(floor) => showFloor(editor, floor)} />}
         {!editor.tool.value && !isEmptyFloor(editor.design.value, editor.floor.value) && (
           <div class="designer-cluster" role="group" aria-label={t('What a click selects')}>
             <span aria-hidden>{t('Select')}</span>

@@ -1,9 +1,9 @@
 import { t } from '../../text/t';
+import { inside } from '../geometry/plane';
 import type { Point } from '../model/design';
 import { lengthText } from '../tools/metres';
 import type { Board, Input } from './board';
 import { heldKeys } from './gestures';
-import { inside } from './parts';
 import { gridStep } from './snap';
 
 /** So many lines of the grid make a far step. */

@@ -9,9 +9,10 @@ import { apply, boxAround, degrees, heading, rotation, shift, type Motion } from
 import { focalKey, type Drawing, type Point } from '../model/design';
 import { NOTHING } from '../model/selection';
 import { summaryOf } from '../properties/summary';
-import { lengthText } from '../tools/metres';
+import { paintCaption } from '../tools/ghost';
+import { sizeText } from '../tools/metres';
 import type { Board, Input } from './board';
-import { cornersOf, drawBadge, drawGuides, drawLine, drawSight, FOCAL_RADIUS, tint } from './draw';
+import { cornersOf, drawGuides, drawLine, drawSight, FOCAL_RADIUS, tint } from './draw';
 import type { Frame } from './frame';
 import { Ghost } from './ghost';
 import { dragged, type Handle } from './handles';
@@ -117,7 +118,7 @@ export function turning(board: Board, from: Input, frame: Frame): Drag {
     },
     paint(g, view) {
       carried.paint(g, view, rotation(centre, angle - frame.angle), false);
-      drawBadge(g, view, at, `${angle.toLocaleString()}°`);
+      paintCaption(g, view, at, [`${angle.toLocaleString()}°`]);
     },
   };
 }
@@ -139,7 +140,7 @@ export function reshaping(board: Board, from: Input, shape: Drawing, handle: Han
       drawLine(g, view, points.map(([x, y]) => ({ x, y })), { closed: shape.kind !== 'line', width: 2 });
       if (shape.kind !== 'line') tint(g, view);
       drawGuides(g, view, guides);
-      if (handle.kind === 'size') drawBadge(g, view, at, `${lengthText(width)} × ${lengthText(height)}`);
+      if (handle.kind === 'size') paintCaption(g, view, at, [sizeText(width, height)]);
     },
   };
 }

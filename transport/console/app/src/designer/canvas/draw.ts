@@ -1,5 +1,4 @@
 // The lines and handles that are painted over the map. Points are the design's, and lengths are CSS pixels.
-import { FONT } from '../../../../../web/static/map/drawings/painter.js';
 import type { View } from '../editor';
 import type { Box } from '../geometry/plane';
 import type { Point } from '../model/design';
@@ -64,14 +63,4 @@ export function drawSight(g: Context, view: View, at: Point, colour: string, rin
     g.lineTo(x + 11 * dx, y + 11 * dy);
   }
   for (const [name, lineWidth] of [['surface', 3.5], [colour, 1.5]] as const) Object.assign(g, { strokeStyle: view.colour(name), lineWidth, lineCap: 'round' }).stroke();
-}
-
-/** Writes a measure beside the pointer. */
-export function drawBadge(g: Context, view: View, at: Point, text: string): void {
-  const { x, y } = view.toScreen(at);
-  Object.assign(g, { font: `600 12px ${FONT}`, textAlign: 'left', textBaseline: 'middle', direction: 'ltr', fillStyle: view.colour('ink') });
-  g.beginPath();
-  g.roundRect(x + 14, y + 14, g.measureText(text).width + 12, 20, 5);
-  g.fill();
-  Object.assign(g, { fillStyle: view.colour('surface') }).fillText(text, x + 20, y + 24.5);
 }

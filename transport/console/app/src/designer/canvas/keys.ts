@@ -2,6 +2,7 @@
 import { effect } from '@preact/signals';
 import type { Design, Point } from '../model/design';
 import { rotateSelected } from '../properties/commands';
+import { latinKey } from '../tools/shortcuts';
 import { ZOOM_STEP, type Board } from './board';
 import { Commands } from './commands';
 import { Cursor } from './cursor';
@@ -11,10 +12,10 @@ const ARROWS: Record<string, Point | undefined> = { ArrowLeft: { x: -1, y: 0 }, 
 
 const TEXT_FIELD = 'textarea, input:not([type=checkbox], [type=radio], [type=range], [type=color], [type=file])';
 
-/** Names a key: `Delete`, or `Mod+d` with Ctrl or ⌘. On a layout without Latin letters, a letter's place counts. */
+/** Names a key: `Delete`, or `Mod+d` with Ctrl or ⌘. */
 function nameOf({ key, code, ctrlKey, metaKey, altKey }: KeyboardEvent): string {
   if (!(ctrlKey || metaKey) || altKey) return key; // AltGr reports Ctrl and Alt
-  return `Mod+${(/^(?!\p{sc=Latin})\p{L}$/u.test(key) ? code.replace('Key', '') : key).toLowerCase()}`;
+  return `Mod+${latinKey({ key, code }).toLowerCase()}`;
 }
 
 function run(event: KeyboardEvent, action: (() => void) | undefined): void {

@@ -3,8 +3,8 @@ import { boxAt, overlaps, union } from '../../../../../web/static/event/box.js';
 import { geometry } from '../../../../../web/static/event/drawings.js';
 import { contains, crosses } from '../../../../../web/static/map/layout/polygon.js';
 import { boxOfSeats } from '../geometry/bounds';
-import { boxAround, distance, type Box } from '../geometry/plane';
-import { focalKey, type Design, type Drawing, type Key, type Point, type Seat, type Section } from '../model/design';
+import { boxAround, distance, inside, type Box } from '../geometry/plane';
+import { focalKey, hasSeats, type Design, type Drawing, type Key, type Point, type Seat, type Section } from '../model/design';
 import { memo } from '../model/memo';
 
 /** A floor of a design. */
@@ -26,8 +26,6 @@ export const sectionsOn = ({ design, floor }: Plan): Section[] => design.section
 export const drawingsOn = ({ design, floor }: Plan): Drawing[] => design.drawings.filter((drawing) => drawing.floor === floor || drawing.floor === '');
 
 const sectionsIn = (plan: Plan, box: Box) => sectionsOn(plan).filter((section) => overlaps(boxOfSection(section), box));
-
-export const inside = (box: Box, { x, y }: Point): boolean => x >= box.left && x <= box.right && y >= box.top && y <= box.bottom;
 
 /** An area is selected by its shape. */
 export const keyOf = (drawing: Drawing): Key => (drawing.role === 'area' && drawing.owner) || drawing.key;
@@ -97,7 +95,7 @@ export function keysWithin(plan: Plan, box: Box, wholeRows: boolean): Key[] {
     return wholeRows && within.length > 0 ? row.seats : within;
   });
   // A table's top and a section's outline follow their seats.
-  const seated = new Set<Key | undefined>(sectionsOn(plan).filter(({ rows }) => rows.some((row) => row.seats.length > 0)).map(({ key }) => key));
+  const seated = new Set<Key | undefined>(sectionsOn(plan).filter(hasSeats).map(({ key }) => key));
   const shapes = drawingsOn(plan).filter((drawing) => !(drawing.role === 'table' && drawing.owner) && !seated.has(drawing.owner) && encloses(shapeOf(drawing).box));
   return [
     ...seats.map(({ seat_id }) => seat_id),

@@ -1,5 +1,5 @@
 // What a click selects. Each further click on the selection goes one level down: section, row, seat.
-import { type Design, type Key } from '../model/design';
+import type { Design, Key } from '../model/design';
 import { keysOfRow, keysOfSection, pick, type Picked, type Selection } from '../model/selection';
 
 export const [SECTION, ROW, SEAT] = [0, 1, 2] as const;

@@ -2,6 +2,7 @@
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { distance } from '../geometry/plane';
 import { focalKey, type Key, type Point, type Row } from '../model/design';
+import { least } from '../model/least';
 import { keysOfRow, type Selection } from '../model/selection';
 import { boxOfSection, drawingsOn, keyOf, sectionsOn, shapeOf, type Plan } from './parts';
 import { isSame, ROW, SEAT, SECTION, type Level } from './units';
@@ -35,16 +36,20 @@ export function stopsOn(plan: Plan, level: Level): Stop[] {
   ];
 }
 
-const least = (stops: readonly Stop[], cost: (stop: Stop) => number) => stops.reduce<[Stop | undefined, number]>((best, stop) => (cost(stop) < best[1] ? [stop, cost(stop)] : best), [undefined, Infinity])[0];
+/** A stop whose cost is infinite is out of reach. */
+function cheapest(stops: readonly Stop[], cost: (stop: Stop) => number): Stop | undefined {
+  const reachable = stops.filter((stop) => cost(stop) < Infinity);
+  return reachable.length > 0 ? least(reachable, cost) : undefined;
+}
 
-export const nearestStop = (plan: Plan, at: Point): Stop | undefined => least(stopsOn(plan, SECTION), (stop) => distance(stop.at, at));
+export const nearestStop = (plan: Plan, at: Point): Stop | undefined => cheapest(stopsOn(plan, SECTION), (stop) => distance(stop.at, at));
 
 const isIn = (selection: Selection) => (stop: Stop) => stop.keys.every((key) => selection.has(key));
 
 /** Returns the stop next to the selected ones, in a direction of length 1. */
 export function neighbour(stops: readonly Stop[], selection: Selection, { x, y }: Point): Stop | undefined {
-  const from = least(stops.filter(isIn(selection)), ({ at }) => -(at.x * x + at.y * y))?.at;
-  return from && least(stops, ({ at }) => {
+  const from = cheapest(stops.filter(isIn(selection)), ({ at }) => -(at.x * x + at.y * y))?.at;
+  return from && cheapest(stops, ({ at }) => {
     const [dx, dy] = [at.x - from.x, at.y - from.y];
     const [ahead, aside] = [dx * x + dy * y, Math.abs(dx * y - dy * x)];
     return ahead > 0.5 && ahead > aside / 4 ? ahead + SIDEWAYS * aside : Infinity;

@@ -71,11 +71,19 @@ export function addRows(design: Design, home: Home, points: readonly (readonly P
 
 export const newSeat = ({ x, y }: Point, number: string, category: string): Seat => ({ seat_id: newId(), number, category, x, y });
 
-function sectionAt(design: Design, { floor, section: name }: Home, { x, y }: Point): Section {
-  const outline = design.drawings.findLast((drawing) => drawing.role === 'section' && drawing.floor === floor && contains(outlineOf(drawing), x, y));
-  const free = namesOf(design.sections.filter((section) => section.floor !== floor)).take(name);
-  const known = design.sections.find(({ key }) => key === outline?.owner) ?? design.sections.find((section) => section.name === free);
-  return known ?? { key: newKey(), name: free, floor, rows: [] };
+/** Returns the wanted name of a section or, if another floor has that, the next one that is free or on this floor. */
+export function nameOnFloor({ sections }: Design, floor: string, wanted: string): string {
+  return namesOf(sections.filter((section) => section.floor !== floor)).take(wanted);
+}
+
+export function outlinedAt({ drawings, sections }: Design, floor: string, { x, y }: Point): Section | undefined {
+  const outline = drawings.findLast((drawing) => drawing.role === 'section' && drawing.floor === floor && contains(outlineOf(drawing), x, y));
+  return outline && sections.find(({ key }) => key === outline.owner);
+}
+
+function sectionAt(design: Design, { floor, section: wanted }: Home, at: Point): Section {
+  const name = nameOnFloor(design, floor, wanted);
+  return outlinedAt(design, floor, at) ?? design.sections.find((section) => section.name === name) ?? { key: newKey(), name, floor, rows: [] };
 }
 
 export function addTable(design: Design, home: Home, plan: TablePlan, at: Point): Edited {

@@ -4,6 +4,7 @@ import { outlineOf } from '../geometry/bounds';
 import { mapAreas, mapDrawings, mapSections, mapShared, withFields, type Design, type Drawing } from '../model/design';
 import { pick, type Selection } from '../model/selection';
 import { tidy } from './edit';
+import { isFaced } from './focus';
 
 /** Puts what is on one floor on another, or removes it. `everywhere` says which drawings without a floor stay without one. */
 function carry(design: Design, from: string, to: string | undefined, everywhere: (drawing: Drawing) => boolean): Design {
@@ -20,7 +21,7 @@ export function addFloor(design: Design, name: string, firstName: string): Desig
   const floors = design.floors.map((floor) => floor || firstName);
   if (!name || floors.includes(name) || floors.includes('')) return design;
   if (floors.length > 1) return { ...design, floors: [...floors, name] };
-  const stages = design.drawings.filter(({ role }) => role === 'stage' || role === 'pitch');
+  const stages = design.drawings.filter(isFaced);
   const staged = (drawing: Drawing) => stages.includes(drawing) || (['text', 'icon'].includes(drawing.kind) && stages.some((stage) => contains(outlineOf(stage), drawing.x!, drawing.y!)));
   return { ...carry(design, '', floors[0], staged), floors: [floors[0], name] };
 }

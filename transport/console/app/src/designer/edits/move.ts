@@ -1,7 +1,7 @@
 // Edits that move, turn and mirror what is selected. Labels stay with their seats.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { boxOfBoxes, boxOfDrawing } from '../geometry/bounds';
-import { apply, shift, type Box, type Motion } from '../geometry/plane';
+import { apply, leastAngle, shift, type Box, type Motion } from '../geometry/plane';
 import { focalKey, mapAreas, mapDrawings, mapSeats, mapSections, mapShared, withFields, type Design, type Drawing, type Key, type Point } from '../model/design';
 import { pick, type Selection } from '../model/selection';
 import { focusKept, withFocalPoints } from './focus';
@@ -38,12 +38,9 @@ function moveDrawing(drawing: Drawing, motion: Motion): Drawing {
   if (drawing.points) return { ...drawing, points: drawing.points.map((point) => apply(motion, point)) };
   const { rotation = 0 } = drawing;
   // A mirrored shape looks the same half a turn further, so its text or icon can stay upright.
-  const turned = motion.mirrored ? within(motion.turn - rotation, 180) : motion.turn === 0 ? rotation : within(rotation + motion.turn, 360);
+  const turned = motion.mirrored ? leastAngle(motion.turn - rotation, 180) : motion.turn === 0 ? rotation : leastAngle(rotation + motion.turn, 360);
   return { ...drawing, ...apply(motion, drawing as Point), rotation: turned };
 }
-
-/** Returns the equivalent of an angle that is nearest to 0. */
-const within = (angle: number, period: number) => angle - period * Math.round(angle / period) + 0;
 
 export type Edge = 'left' | 'centre' | 'right' | 'top' | 'middle' | 'bottom';
 

@@ -7,7 +7,7 @@ import { contains, crosses, hull } from '../../../../../web/static/map/layout/po
 import { boxOfDrawing } from '../geometry/bounds';
 import { distance, type Box } from '../geometry/plane';
 import { publishedUnit, toChart } from '../model/chart';
-import { mapDrawings, seatsOf, type Design, type Drawing, type Key, type Point } from '../model/design';
+import { hasSeats, mapDrawings, seatsOf, type Design, type Drawing, type Key, type Point } from '../model/design';
 import { newKey } from '../model/ids';
 import { pick, type Selection } from '../model/selection';
 
@@ -31,7 +31,7 @@ export function removeOutlines(design: Design, selection: Selection): Design {
 
 /** Gives each complete section the outline that the buyers' map would compute, in place of those that it has. Their colours stay. */
 export function drawOutlines(design: Design, selection: Selection): Design {
-  const sections = pick(design, selection).sections.filter(({ rows }) => rows.some(({ seats }) => seats.length > 0));
+  const sections = pick(design, selection).sections.filter(hasSeats);
   if (sections.length === 0) return design;
   const chart = readChart({ sections: toChart(design).sections });
   const computed = new Map(chart.floors.flatMap((_, floor) => [...outlinesOn(chart, floor)].map(([s, { polygons }]) => [chart.sections[s].name, polygons[0]] as const)));

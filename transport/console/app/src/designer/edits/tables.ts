@@ -2,7 +2,7 @@
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { boxOfDrawing } from '../geometry/bounds';
-import { apply, degrees, distance, heading, type Motion } from '../geometry/plane';
+import { apply, degrees, distance, heading, leastAngle, type Motion } from '../geometry/plane';
 import { layTable, type TablePlan } from '../geometry/table';
 import { mapDrawings, mapRows, type Design, type Drawing, type Key, type Point, type Row, type Section } from '../model/design';
 import { newKey } from '../model/ids';
@@ -89,7 +89,7 @@ export function reshapeTables(design: Design, selection: Selection, change: Part
     for (const { seat_id } of seats) selected.add(seat_id);
 
     const { points: _, corner_radius, ...kept }: Omit<Drawing, 'kind'> = top ?? { key: newKey(), role: 'table', owner: row.key, floor: section.floor };
-    const rotation = motion.turn - 180 * Math.round(motion.turn / 180) + 0;
+    const rotation = leastAngle(motion.turn, 180);
     const laid: Drawing = { ...kept, ...(plan.shape === 'round' ? { kind: 'ellipse' } : { kind: 'rect', corner_radius }), x: motion.dx, y: motion.dy, width, height, rotation };
     if (top) tops.set(top.key, laid);
     else added.push(laid);

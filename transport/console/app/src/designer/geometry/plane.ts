@@ -11,6 +11,11 @@ export const distance = (a: Point, b: Point) => Math.hypot(b.x - a.x, b.y - a.y)
 /** Returns the direction from a to b, in radians. */
 export const heading = (a: Point, b: Point) => Math.atan2(b.y - a.y, b.x - a.x);
 
+/** Returns the equivalent of an angle that is nearest to 0. */
+export const leastAngle = (angle: number, period: number) => angle - period * Math.round(angle / period) + 0;
+
+export const inside = (box: Box, { x, y }: Point): boolean => x >= box.left && x <= box.right && y >= box.top && y <= box.bottom;
+
 export function median(values: readonly number[]): number | undefined {
   return values.toSorted((a, b) => a - b)[(values.length - 1) >> 1];
 }

@@ -1,6 +1,7 @@
 // Which way seats face. Left and right are those of the people who sit in them.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
+import { stageOn } from '../edits/focus';
 import { findBlocks, flatten } from '../geometry/block';
 import { boxOfDrawing } from '../geometry/bounds';
 import { boxAround } from '../geometry/plane';
@@ -32,8 +33,7 @@ const CLEARING = 8 * SEAT_PITCH;
  * of the stage: it marks the best seats, or the server has put it in the middle of a chart that had none.
  */
 export function stageOf(design: Design, floor: string): Point | undefined {
-  const stages = design.drawings.filter(({ role }) => role === 'stage' || role === 'pitch');
-  const stage = stages.find((drawing) => drawing.floor === floor) ?? stages[0];
+  const stage = stageOn(design, floor);
   if (stage) return middleOf(boxOfDrawing(stage));
   const [focus] = design.focalPoints;
   if (!focus) return undefined;

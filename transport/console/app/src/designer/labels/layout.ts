@@ -5,9 +5,10 @@ import { boxOfDrawing } from '../geometry/bounds';
 import { boxAround, median } from '../geometry/plane';
 import type { Design, Point, Seat } from '../model/design';
 import { groupBy } from '../model/group';
+import { least } from '../model/least';
 import { pick, type PickedRow, type Selection } from '../model/selection';
 import { faceStage, stageOf } from './facing';
-import { cluster, least } from './groups';
+import { cluster } from './groups';
 import { linesFromFront, type Line, type Part, type Run } from './lines';
 import { clockwise, linesOfBox, singleLine } from './within';
 

@@ -4,8 +4,9 @@ import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { boxAround, distance, type Box } from '../geometry/plane';
 import type { Point, Row, Seat, Section } from '../model/design';
 import { groupBy } from '../model/group';
+import { least } from '../model/least';
 import { behind, direction, dot, LEVEL, rightOf, ROW_REACH, type Faced } from './facing';
-import { cluster, Groups, least } from './groups';
+import { cluster, Groups } from './groups';
 
 export interface Part {
   section: Section;

@@ -2,7 +2,7 @@
 import { AISLE_FROM } from '../geometry/block';
 import { distance, median } from '../geometry/plane';
 import type { Point } from '../model/design';
-import { least } from './groups';
+import { least } from '../model/least';
 
 /** Returns how far along a line each seat is, and the indexes of the seats that follow an aisle. */
 export function measure(seats: readonly Point[]): { way: number[]; aisles: number[] } {

@@ -2,8 +2,9 @@
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { boxAround, distance, heading, median } from '../geometry/plane';
 import type { Point, Seat } from '../model/design';
+import { least } from '../model/least';
 import { behind, direction, dot, faceStage, LEVEL, rightOf } from './facing';
-import { cluster, least } from './groups';
+import { cluster } from './groups';
 
 /** Reports whether a path turns by more than 60° at some seat. */
 function hasCorner(seats: readonly Point[]): boolean {

@@ -2,7 +2,7 @@
 // triangle with an exclamation mark and broken rings.
 import { grown, overlaps } from '../../../../../web/static/event/box.js';
 import type { Overlay, View } from '../editor';
-import { boxAround, type Box } from '../geometry/plane';
+import { boxAround, inside, type Box } from '../geometry/plane';
 import type { Point } from '../model/design';
 import type { DesignProblem } from './finding';
 
@@ -11,7 +11,7 @@ const [SIGN, RINGED_FROM] = [10, 3];
 /** The most rings in a frame. A problem whose rings would exceed that shows only its sign. */
 const RINGS = 1500;
 
-const within = ({ left, top, right, bottom }: Box) => ({ x, y }: Point) => x >= left && x <= right && y >= top && y <= bottom;
+const within = (box: Box) => (point: Point) => inside(box, point);
 
 /** Returns the overlay for some problems, errors first. Each has a sign at its first place in view, and from close up a ring around each seat. */
 export function marksOf(problems: readonly DesignProblem[]): Overlay {

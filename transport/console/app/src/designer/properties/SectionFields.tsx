@@ -4,7 +4,7 @@ import { useId } from '../../ui/id';
 import { useEditor, type Change } from '../editor';
 import { drawOutlines, removeOutlines } from '../edits/outlines';
 import { assignSection, setSectionFields } from '../edits/sections';
-import type { Key, Section } from '../model/design';
+import { hasSeats, type Key, type Section } from '../model/design';
 import { keysOfSection, type Picked } from '../model/selection';
 import { Check } from './controls';
 import { LiveText } from './fields';
@@ -60,7 +60,7 @@ function Whole({ sections }: { sections: Section[] }) {
   const editor = useEditor();
   const owners = new Set<Key | undefined>(sections.map(({ key }) => key));
   const outlines = editor.design.value.drawings.filter(({ owner }) => owners.has(owner)).map(({ key }) => key);
-  const seated = sections.some(({ rows }) => rows.some(({ seats }) => seats.length > 0));
+  const seated = sections.some(hasSeats);
   const unnamed = common(sections, (section) => section.unnamed ?? false);
 
   /** The old outlines go, so the seats are selected in their place. */

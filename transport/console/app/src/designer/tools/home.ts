@@ -1,9 +1,7 @@
 // The section and the category that new seats get.
-import { contains } from '../../../../../web/static/map/layout/polygon.js';
 import { t } from '../../text/t';
-import type { Home } from '../edits/add';
+import { nameOnFloor, outlinedAt, type Home } from '../edits/add';
 import type { Edited } from '../edits/edit';
-import { outlineOf } from '../geometry/bounds';
 import type { Design, Point, Row, Section } from '../model/design';
 import { namesOf } from '../model/names';
 import { addCategory } from '../paint/categories';
@@ -13,22 +11,12 @@ export function categoryFor({ categories }: Design, wanted: string): string {
   return (categories.find(({ name }) => name === wanted) ?? categories[0])?.name ?? t('Standard');
 }
 
-/** Returns the wanted name of a section or, if another floor has that, the next one that is free or on this floor. */
-export function nameOnFloor({ sections }: Design, floor: string, wanted: string): string {
-  return namesOf(sections.filter((section) => section.floor !== floor)).take(wanted);
-}
-
 /** Returns a free name for a section. The first one of a floor is named after it. */
 export function newSectionName(design: Design, floor: string, kind?: Row['kind']): string {
   const names = namesOf(design.sections);
   if (kind) return names.take(kind === 'box' ? t('Boxes') : t('Tables'));
   const isFirst = floor !== '' && !names.has(floor) && !design.sections.some((section) => section.floor === floor);
   return isFirst ? floor : names.take(t('Section {n}', { n: 1 }));
-}
-
-function outlinedAt({ drawings, sections }: Design, floor: string, { x, y }: Point): Section | undefined {
-  const outline = drawings.findLast((drawing) => drawing.role === 'section' && drawing.floor === floor && contains(outlineOf(drawing), x, y));
-  return outline && sections.find(({ key }) => key === outline.owner);
 }
 
 function nearestWith({ sections }: Design, floor: string, kind: Row['kind'], at: Point): Section | undefined {

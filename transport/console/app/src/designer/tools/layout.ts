@@ -2,6 +2,7 @@
 import { boxAt, middleOf, union } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import { layBlock, type BlockPlan, type Shape } from '../edits/add';
+import { stageOn } from '../edits/focus';
 import { flatten, place, type Frame } from '../geometry/block';
 import { boxOfDrawing } from '../geometry/bounds';
 import { boxAround, distance, radians, type Box } from '../geometry/plane';
@@ -21,9 +22,8 @@ export const straight = ({ x, y }: Point, angle: number): Frame => ({ x, y, angl
 /** Returns how many things stand along a length, with one at each end. */
 export const along = (length: number, step: number, most: number) => Math.min(most, Math.round(Math.abs(length) / step) + 1);
 
-function stageOf({ drawings, focalPoints }: Design, floor: string): Box | undefined {
-  const stages = drawings.filter(({ role }) => role === 'stage' || role === 'pitch');
-  const stage = stages.find((drawing) => drawing.floor === floor) ?? stages[0];
+function boxOfStage(design: Design, floor: string): Box | undefined {
+  const [stage, { focalPoints }] = [stageOn(design, floor), design];
   return stage ? boxOfDrawing(stage) : focalPoints[0] && boxAt(focalPoints[0].x, focalPoints[0].y);
 }
 
@@ -32,7 +32,7 @@ const sideways = ({ left, right }: Box, { x }: Point) => (x < left ? ANGLES.righ
 /** Returns the angle of rows at a place. They turn sideways only beside the stage, so the wings of the stalls face as their middle does. */
 export function angleOfRows(design: Design, floor: string, facing: Facing, at: Point): number {
   if (facing !== 'stage') return ANGLES[facing];
-  const stage = stageOf(design, floor);
+  const stage = boxOfStage(design, floor);
   if (!stage || at.y > stage.bottom) return ANGLES.up;
   return at.y < stage.top ? ANGLES.down : (sideways(stage, at) ?? ANGLES.up);
 }
@@ -41,7 +41,7 @@ export function angleOfRows(design: Design, floor: string, facing: Facing, at: P
 export function angleOfBox(design: Design, floor: string, facing: Facing, at: Point): number {
   const rows = design.sections.flatMap((section) => section.rows).filter(({ kind, seats }) => !kind && seats.length > 0);
   const house = boxAround(rows.flatMap(({ seats }) => [seats[0], seats.at(-1)!]));
-  const across = facing === 'stage' && rows.length > 0 ? sideways(union(house, stageOf(design, floor) ?? house), at) : undefined;
+  const across = facing === 'stage' && rows.length > 0 ? sideways(union(house, boxOfStage(design, floor) ?? house), at) : undefined;
   return across ?? angleOfRows(design, floor, facing, at);
 }
 

@@ -1,14 +1,15 @@
 // An outline makes a section of the rows within it.
 import { contains } from '../../../../../web/static/map/layout/polygon.js';
-import type { Shape } from '../edits/add';
+import { nameOnFloor, type Shape } from '../edits/add';
 import type { Edited } from '../edits/edit';
 import { assignSection } from '../edits/sections';
 import { boxOfDrawing, outlineOf } from '../geometry/bounds';
+import { inside } from '../geometry/plane';
 import type { Design, Drawing, Point, Row, Section } from '../model/design';
 import { newKey } from '../model/ids';
 import { keysOfRow, keysOfSection } from '../model/selection';
 import { sunk } from './edits';
-import { nameOnFloor, newSectionName } from './home';
+import { newSectionName } from './home';
 
 export interface OutlinePlan {
   /** Of the section that gets the outline. */
@@ -23,8 +24,8 @@ export interface OutlinePlan {
 
 /** A row lies within a shape if most of its seats do. `named` is the name that the person has given, or ''. */
 export function planOutline(design: Design, floor: string, shape: Shape, named: string): OutlinePlan {
-  const [corners, { left, top, right, bottom }] = [outlineOf(shape as Drawing), boxOfDrawing(shape as Drawing)];
-  const covers = ({ x, y }: Point) => x >= left && x <= right && y >= top && y <= bottom && contains(corners, x, y);
+  const [corners, box] = [outlineOf(shape as Drawing), boxOfDrawing(shape as Drawing)];
+  const covers = (seat: Point) => inside(box, seat) && contains(corners, seat.x, seat.y);
   const found = design.sections.filter((section) => section.floor === floor).map((section) => {
     const rows = section.rows.filter(({ seats }) => 2 * seats.filter(covers).length > seats.length);
     return { section, rows, whole: rows.length === section.rows.filter(({ seats }) => seats.length > 0).length };

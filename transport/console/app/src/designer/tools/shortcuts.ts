@@ -51,8 +51,12 @@ export function toolShortcuts(): [key: string, label: string][] {
   return TOOL_NAMES.map((name) => [TOOL_KEYS[name], labels[name]]);
 }
 
-/** Returns the tool that a key chooses. On a layout without Latin letters, the key's place counts. */
-export function toolForKey({ key, code }: Pick<KeyboardEvent, 'key' | 'code'>): ToolName | undefined {
-  const letter = /^(?!\p{sc=Latin})\p{L}$/u.test(key) ? code.replace('Key', '') : key.toUpperCase();
+type KeyPress = Pick<KeyboardEvent, 'key' | 'code'>;
+
+/** Returns a key's name. On a layout without Latin letters, a letter's place counts. */
+export const latinKey = ({ key, code }: KeyPress): string => (/^(?!\p{sc=Latin})\p{L}$/u.test(key) ? code.replace('Key', '') : key);
+
+export function toolForKey(press: KeyPress): ToolName | undefined {
+  const letter = latinKey(press).toUpperCase();
   return TOOL_NAMES.find((name) => TOOL_KEYS[name] === letter);
 }

@@ -1,7 +1,7 @@
 // Where a traced picture lies, and how two points scale and level it.
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
-import { apply, degrees, distance, heading, rotation as turning, type Box } from '../geometry/plane';
+import { apply, degrees, distance, heading, leastAngle, rotation as turning, type Box } from '../geometry/plane';
 import type { Point, Tracing } from '../model/design';
 import { METRE } from '../tools/metres';
 
@@ -16,9 +16,6 @@ export type Unit = 'seats' | 'metres';
 
 /** Returns a length in the map's units. Seats count from the middle of the first to the middle of the last. */
 export const lengthOf = (amount: number, unit: Unit): number => (unit === 'seats' ? (amount - 1) * SEAT_PITCH : amount * METRE);
-
-/** Returns the equivalent of an angle that is nearest to 0. */
-const within = (angle: number, period: number) => angle - period * Math.round(angle / period) + 0;
 
 /** Places a picture in the middle of a box, with a margin. */
 export function fitted({ width, height }: Size, box: Box): Placement {
@@ -47,7 +44,7 @@ export function cornersOf(placement: Placement): Point[] {
  */
 export function scaledBy(placement: Placement, a: Point, b: Point, length: number, level: boolean): Placement {
   const [factor, pivot] = [length / distance(a, b), { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }];
-  const turn = level ? -within(degrees(heading(a, b)), 180) : 0;
+  const turn = level ? -leastAngle(degrees(heading(a, b)), 180) : 0;
   const centre = { x: pivot.x + factor * (placement.x - pivot.x), y: pivot.y + factor * (placement.y - pivot.y) };
-  return { ...apply(turning(pivot, turn), centre), width: factor * placement.width, height: factor * placement.height, rotation: within(placement.rotation + turn, 360) };
+  return { ...apply(turning(pivot, turn), centre), width: factor * placement.width, height: factor * placement.height, rotation: leastAngle(placement.rotation + turn, 360) };
 }
