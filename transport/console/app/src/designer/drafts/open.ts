@@ -80,8 +80,8 @@ export class OpenChart {
   /** By design, so that an undo of "Load theirs" also brings back what the earlier work began from. Edits share their predecessor's. */
   readonly #origins = new WeakMap<Design, Origin>();
   #origin: Origin;
-  /** The writer of the copies that `saveCopy` makes. */
-  readonly #copier = newKey();
+  /** The writer of the next copy. It stays only until one is confirmed, so that a retry can replace an attempt, but not a finished copy. */
+  #copier = newKey();
 
   constructor({ versions, remote, local, content, outset, current, limit }: Parts) {
     [this.versions, this.#remote, this.#origin, this.limit] = [versions, remote, content.origin, limit];
@@ -156,6 +156,7 @@ export class OpenChart {
     const existing = await remote.read();
     if (existing && existing.stamp?.writer !== this.#copier) return false; // its own is from an attempt whose response was lost
     await remote.save({ ...this.work.peek(), base: undefined, edited: true }, { writer: this.#copier, serial: 0 }, { revision: existing?.revision, withPictures: true });
+    this.#copier = newKey();
     return true;
   }
 

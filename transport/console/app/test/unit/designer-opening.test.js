@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { test } from 'node:test';
+import { UsherError } from '../../src/api/client';
+import { openChart } from '../../src/designer/drafts/open';
+import { fromChart } from '../../src/designer/model/chart';
+import { emptyDesign } from '../../src/designer/model/design';
+import { PLAYHOUSE } from '../support/venue.js';
+
+const rejected = (status, code, more) => new UsherError({ status, code, outcome: 'not_applied', ...more });
+const parsed = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
+
+/** The routes of charts and drafts. `after` runs once a draft is saved, so it can lose the response. */
+class FakeClient {
+  charts = new Map();
+  drafts = new Map();
+  revisions = 0;
+  /** @type {() => unknown} */
+  after = () => {};
+
+  store(id, chart) {
+    const json = JSON.stringify(chart);
+    return this.charts.set(id, { json, sha256: createHash('sha256').update(json).digest('hex') }).get(id);
+  }
+
+  async send(_method, _pattern, { path }) {
+    const version = this.charts.get(path.chart_id);
+    if (!version) throw rejected(404, 'unknown_chart');
+    return new Response(version.json, { headers: { ETag: version.sha256 } });
+  }
+
+  async call(method, pattern, { path: { chart_id }, body }) {
+    if (!pattern.endsWith('/draft')) return this.store(chart_id, parsed(body));
+    const before = this.drafts.get(chart_id);
+    if (method === 'GET') return before ?? Promise.reject(rejected(404, 'unknown_draft'));
+    if (method === 'DELETE') return this.drafts.delete(chart_id);
+    const { if_revision, ...draft } = parsed(body);
+    if (if_revision !== before?.revision) throw rejected(409, 'draft_changed');
+    this.drafts.set(chart_id, { pictures: before?.pictures, ...draft, revision: `r${++this.revisions}` });
+    await this.after();
+    return this.drafts.get(chart_id);
+  }
+}
+
+/** @returns {Promise<any>} */
+async function open(t, client, source = {}) {
+  const chart = /** @type {any} */ (await openChart({ client, server: '', chartId: 'hall', start: () => fromChart(PLAYHOUSE), ...source }, new AbortController().signal));
+  t.after(() => chart.saver?.close());
+  return chart;
+}
+
+const rename = (chart, name) => chart.editor.edit('Rename', (design) => ({ ...design, name }));
+
+test('a copy replaces only the attempt at it whose response was lost', async (t) => {
+  const client = new FakeClient();
+  const chart = await open(t, client, { start: () => emptyDesign('first') });
+  client.after = () => Promise.reject(new UsherError({ code: 'network', outcome: 'unknown' }));
+  await assert.rejects(chart.saveCopy('copy'));
+  client.after = () => {};
+  assert.equal(await chart.saveCopy('copy'), true);
+  rename(chart, 'second');
+  assert.deepEqual([await chart.saveCopy('copy'), client.drafts.get('copy').name], [false, 'first']);
+});
