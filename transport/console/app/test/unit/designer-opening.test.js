@@ -3,9 +3,13 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { UsherError } from '../../src/api/client';
 import { openChart } from '../../src/designer/drafts/open';
-import { fromChart } from '../../src/designer/model/chart';
+import { addFloor } from '../../src/designer/edits/floors';
+import { fromChart, toChart } from '../../src/designer/model/chart';
 import { emptyDesign } from '../../src/designer/model/design';
+import { publish } from '../../src/designer/publish/publication';
 import { PLAYHOUSE } from '../support/venue.js';
+
+const TRACING = { picture: 'plan', floor: '', x: 10, y: 20, width: 300, height: 200, rotation: 0, opacity: 0.5 };
 
 const rejected = (status, code, more) => new UsherError({ status, code, outcome: 'not_applied', ...more });
 const parsed = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
@@ -49,6 +53,12 @@ async function open(t, client, source = {}) {
   return chart;
 }
 
+async function publishAll(chart) {
+  const design = chart.editor.design.value;
+  await publish(chart, /** @type {any} */ ({ design, upload: new TextEncoder().encode(JSON.stringify(toChart(design))) }));
+  await chart.saver.flush();
+}
+
 const rename = (chart, name) => chart.editor.edit('Rename', (design) => ({ ...design, name }));
 
 test('a copy replaces only the attempt at it whose response was lost', async (t) => {
@@ -60,4 +70,20 @@ test('a copy replaces only the attempt at it whose response was lost', async (t)
   assert.equal(await chart.saveCopy('copy'), true);
   rename(chart, 'second');
   assert.deepEqual([await chart.saveCopy('copy'), client.drafts.get('copy').name], [false, 'first']);
+});
+
+test('publishing keeps the draft if the chart cannot hold all of it', async (t) => {
+  const plain = fromChart(PLAYHOUSE);
+  const floored = addFloor(plain, 'Upstairs', 'Ground');
+  const label = { key: '#bar', kind: 'text', floor: 'Upstairs', x: 0, y: 0, text: 'Bar' };
+  const unseated = { ...floored, drawings: [label], tracings: [{ ...TRACING, floor: 'Upstairs' }] };
+  const standingFirst = { ...floored, floors: ['Upstairs', 'Ground'], areas: [{ ...floored.areas[0], floor: 'Upstairs' }] };
+  for (const design of [unseated, standingFirst, plain, { ...standingFirst, floors: floored.floors }]) {
+    const client = new FakeClient();
+    await publishAll(await open(t, client, { start: () => design }));
+    const again = await open(t, client);
+    const { floors, drawings, tracings } = again.editor.design.value;
+    assert.deepEqual([floors, drawings, tracings, again.outdated.value], [design.floors, design.drawings, design.tracings, false]);
+    assert.equal(client.drafts.has('hall'), design === unseated || design === standingFirst);
+  }
 });

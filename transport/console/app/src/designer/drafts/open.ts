@@ -13,7 +13,7 @@ import { chooseOutset, contentOf, workIn, type Content } from './opening';
 import { RemoteDraft } from './remote';
 import { needsUpgrade, precedes, Saver, type Outset } from './saver';
 import { Versions } from './versions';
-import { workOf, type Origin, type Work } from './work';
+import { fitsChart, workOf, type Origin, type Work } from './work';
 
 export interface Source {
   client: Client;
@@ -128,7 +128,7 @@ export class OpenChart {
   published(design: Design, sha256: string): void {
     batch(() => {
       this.current.value = sha256;
-      Object.assign(this.#origins.get(design)!, { base: sha256, design });
+      Object.assign(this.#origins.get(design)!, { base: sha256, design: fitsChart(design) ? design : undefined });
       this.#follow();
     });
     void this.saver.flush();

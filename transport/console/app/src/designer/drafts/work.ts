@@ -1,4 +1,5 @@
 // What a draft holds, and how it follows from the state of an editor.
+import { toChart } from '../model/chart';
 import type { Design, Tracing } from '../model/design';
 
 export type Pictures = Readonly<Record<string, string>>;
@@ -16,7 +17,7 @@ export interface Work {
 /** What a design began from. */
 export interface Origin {
   base?: string;
-  /** The design of that version. It is not known for work that was resumed. */
+  /** The design of that version. It is not known for work that was resumed, or that has more than the version holds. */
   design?: Design;
 }
 
@@ -43,4 +44,11 @@ export function withTracingsOf(design: Design, other: Design): Design {
     return floor === undefined ? [] : [{ ...tracing, floor, x: x * factor, y: y * factor, width: width * factor, height: height * factor }];
   });
   return tracings.length > 0 ? { ...design, tracings } : design;
+}
+
+/** Reports whether publishing keeps all but the tracings. A chart has no empty floors, and those without seats come last. */
+export function fitsChart(design: Design): boolean {
+  const { sections, areas } = toChart(design);
+  const floors = [...new Set([...sections, ...areas].map(({ floor = '' }) => floor))];
+  return design.floors.every((floor, i) => floor === (floors[i] ?? ''));
 }
