@@ -87,3 +87,15 @@ test('publishing keeps the draft if the chart cannot hold all of it', async (t) 
     assert.equal(client.drafts.has('hall'), design === unseated || design === standingFirst);
   }
 });
+
+test('a template replaces an unreadable draft only with the first change', async (t) => {
+  const client = new FakeClient();
+  client.drafts.set('hall', { revision: 'later', edited: true, design: { format: 99 } });
+  assert.equal((await open(t, client)).newer, true);
+  const chart = await open(t, client, { replace: 'later' });
+  await chart.saver.flush();
+  assert.deepEqual([chart.editor.design.value.name, client.drafts.get('hall').revision], ['Playhouse', 'later']);
+  rename(chart, 'changed');
+  await chart.saver.flush();
+  assert.equal(client.drafts.get('hall').name, 'changed');
+});

@@ -44,9 +44,9 @@ export async function openChart({ client, server, chartId, start, replace }: Sou
   const copy = limit === 'forbidden' ? undefined : await local.recover((stamp) => precedes(stamp, draft?.stamp));
   const replaced = !copy && draft !== undefined && draft.revision === replace;
   try {
-    const { content, outset } = await chooseOutset({ version, draft: replaced ? undefined : draft, copy }, start);
+    const { content, outset } = await chooseOutset(replaced ? { version, unread: replace } : { version, draft, copy }, start);
     abort.throwIfAborted();
-    return new OpenChart({ versions, remote, local, content, outset: replaced ? { ...outset, revision: replace } : outset, current: version?.sha256, limit });
+    return new OpenChart({ versions, remote, local, content, outset, current: version?.sha256, limit });
   } catch (error) {
     if (error instanceof UnreadableDesign) return { draft: draft!, newer: error.newer };
     throw error;

@@ -18,6 +18,8 @@ export interface Found {
   version?: Version;
   draft?: Api['DraftWithDesign'] & { stamp?: Stamp };
   copy?: Copy;
+  /** In place of `draft`: the revision of an unreadable one, which the first change replaces. */
+  unread?: string;
 }
 
 /** It throws an `UnreadableDesign`. */
@@ -35,12 +37,13 @@ export function contentOf(work: Work | undefined, version: Version | undefined, 
 const isBlank = ({ sections, areas, drawings }: Design) => sections.length + areas.length + drawings.length === 0;
 
 /** It throws an `UnreadableDesign` if it needs the draft and cannot read it. */
-export async function chooseOutset({ version, draft, copy }: Found, start: () => Design | Promise<Design>): Promise<{ content: Content; outset: Outset }> {
+export async function chooseOutset({ version, draft, copy, unread }: Found, start: () => Design | Promise<Design>): Promise<{ content: Content; outset: Outset }> {
   const stored = copy?.work ?? (draft && workIn(draft));
   const fresh = stored || version ? undefined : await start();
-  const content = fresh ? { design: fresh, pictures: {}, origin: isBlank(fresh) ? { design: fresh } : {} } : contentOf(stored, version, '');
+  const savesAtOnce = fresh !== undefined && !isBlank(fresh) && unread === undefined;
+  const content = fresh ? { design: fresh, pictures: {}, origin: savesAtOnce ? {} : { design: fresh } } : contentOf(stored, version, '');
   const work = workOf(content.design, content.pictures, content.origin);
-  if (!copy) return { content, outset: { work, revision: draft?.revision, saved: !fresh || isBlank(fresh) } };
+  if (!copy) return { content, outset: { work, revision: draft?.revision ?? unread, saved: !savesAtOnce } };
   const overtaken = draft !== undefined && draft.revision !== copy.revision && !precedes(draft.stamp, copy.stamp);
   const outset = { work, revision: overtaken ? copy.revision : draft?.revision, saved: false, continues: copy.stamp };
   return { content, outset: overtaken ? { ...outset, trouble: { is: 'conflict', theirs: draft } } : outset };
