@@ -23,10 +23,10 @@ export interface Copy {
 const copies: UseStore = createStore('usher-designer', 'copies');
 
 export class LocalCopies implements Local {
-  /** The key of a copy is this and its writer. */
+  /** The key of a copy is this, its writer and its serial, so that one request can remove a copy unless it is newer than a stamp. */
   readonly #chart: string[];
-  /** The writers whose copies this editor replaces. */
-  readonly #own = new Set<string>();
+  /** By writer, the latest copy that this editor replaces. A writer whose copy it has recovered may still be at work in another tab. */
+  readonly #own = new Map<string, Stamp>();
 
   constructor(server: string, chartId: string) {
     this.#chart = [server, chartId];
@@ -37,11 +37,11 @@ export class LocalCopies implements Local {
     const read = async () => copies('readonly', (store) => promisifyRequest<Stored[]>(store.getAll(IDBKeyRange.bound(this.#chart, [...this.#chart, []]))));
     const all = await read().catch((): Stored[] => []);
     const saved = all.filter(({ stamp }) => isSaved(stamp));
-    if (saved.length > 0) await this.#replace(saved.map(({ stamp }) => stamp.writer)).catch(() => {});
+    if (saved.length > 0) await this.#replace(saved.map(({ stamp }) => stamp)).catch(() => {});
     for (const { json, stamp, revision, pictures, base, edited } of all.filter((copy) => !saved.includes(copy)).sort((a, b) => b.keptAt - a.keptAt)) {
       try {
         const design = readDesign(JSON.parse(new TextDecoder().decode(json)).design);
-        this.#own.add(stamp.writer);
+        this.#own.set(stamp.writer, stamp);
         return { work: { design, pictures, base, edited }, stamp, revision };
       } catch {
         // It stays for the release that has written it.
@@ -51,17 +51,18 @@ export class LocalCopies implements Local {
   }
 
   keep({ design, ...rest }: Work, stamp: Stamp, revision: string | undefined): Promise<unknown> {
-    return this.#replace(this.#own.add(stamp.writer), { ...rest, json: writeDesign(design, stamp, {}), stamp, revision, keptAt: Date.now() });
+    return this.#replace(this.#own.set(stamp.writer, stamp).values(), { ...rest, json: writeDesign(design, stamp, {}), stamp, revision, keptAt: Date.now() });
   }
 
   drop(): Promise<unknown> {
-    return this.#replace(this.#own);
+    return this.#replace(this.#own.values());
   }
 
-  async #replace(writers: Iterable<string>, copy?: Stored): Promise<unknown> {
+  async #replace([...stamps]: Iterable<Stamp>, copy?: Stored): Promise<unknown> {
+    const keyOf = ({ writer, serial }: Stamp) => [...this.#chart, writer, serial];
     return copies('readwrite', (store) => {
-      for (const writer of writers) store.delete([...this.#chart, writer]);
-      if (copy) store.put(copy, [...this.#chart, copy.stamp.writer]);
+      for (const stamp of stamps) store.delete(IDBKeyRange.bound([...this.#chart, stamp.writer], keyOf(stamp)));
+      if (copy) store.put(copy, keyOf(copy.stamp));
       store.transaction.commit(); // at once, since the page may be closing
       return promisifyRequest(store.transaction);
     });
