@@ -3,8 +3,9 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { UsherError } from '../../src/api/client';
 import { openChart } from '../../src/designer/drafts/open';
+import { withTracingsOf } from '../../src/designer/drafts/work';
 import { addFloor } from '../../src/designer/edits/floors';
-import { fromChart, toChart } from '../../src/designer/model/chart';
+import { fromChart, publishedUnit, toChart } from '../../src/designer/model/chart';
 import { emptyDesign } from '../../src/designer/model/design';
 import { publish } from '../../src/designer/publish/publication';
 import { PLAYHOUSE } from '../support/venue.js';
@@ -98,4 +99,15 @@ test('a template replaces an unreadable draft only with the first change', async
   rename(chart, 'changed');
   await chart.saver.flush();
   assert.equal(client.drafts.get('hall').name, 'changed');
+});
+
+test('a tracing keeps its size when a unit is too coarse to publish', async (t) => {
+  const client = new FakeClient();
+  const design = { ...fromChart(PLAYHOUSE), unit: 300, tracings: [TRACING] };
+  assert.equal(publishedUnit(design), 1);
+  await publishAll(await open(t, client, { start: () => design }));
+  const [{ width }] = (await open(t, client)).editor.design.value.tracings;
+  assert.ok(Math.abs(width - TRACING.width) < 1, `${width} wide`);
+  // A colleague's version that still has the coarse unit.
+  assert.deepEqual(withTracingsOf({ ...design, tracings: [] }, design).tracings, [TRACING]);
 });

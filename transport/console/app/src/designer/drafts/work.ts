@@ -1,5 +1,5 @@
 // What a draft holds, and how it follows from the state of an editor.
-import { toChart } from '../model/chart';
+import { isCoarse, toChart } from '../model/chart';
 import type { Design, Tracing } from '../model/design';
 
 export type Pictures = Readonly<Record<string, string>>;
@@ -36,7 +36,9 @@ export const sameWork = (a: Work, b: Work) => a.design === b.design && a.base ==
 
 /** Gives a design the tracings of another, whose unit and floors may differ. A tracing whose floor is gone goes to a floor that has none. */
 export function withTracingsOf(design: Design, other: Design): Design {
-  const factor = design.unit / other.unit;
+  // A design with a coarse unit is published in that or in 1. The version's own unit is near the one that was used.
+  const published = isCoarse(other.unit) && design.unit < Math.sqrt(other.unit) ? 1 : other.unit;
+  const factor = design.unit / published;
   const free = design.floors.filter((floor) => !other.tracings.some((tracing) => tracing.floor === floor));
   const tracings = other.tracings.flatMap((tracing): Tracing[] => {
     const floor = design.floors.includes(tracing.floor) ? tracing.floor : free.shift();

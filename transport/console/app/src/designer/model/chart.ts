@@ -87,10 +87,13 @@ export function fromChart(chart: Api['Chart']): Design {
  * express every position, and otherwise 1.
  */
 export function publishedUnit({ unit, sections, areas, drawings }: Design): number {
-  if ((unit * STEP) / 2 <= ROUNDING) return unit;
+  if (!isCoarse(unit)) return unit;
   const others = [...areas, ...drawings.flatMap<Partial<Point>>((drawing) => drawing.points ?? [drawing])];
   return sections.every((section) => seatsFit(section, unit)) && others.every((point) => fits(point, unit)) ? unit : 1;
 }
+
+/** Reports whether two decimals of a unit cannot express every position. */
+export const isCoarse = (unit: number) => (unit * STEP) / 2 > ROUNDING;
 
 const fits = ({ x = 0, y = 0 }: Partial<Point>, unit: number) => [x, y].every((length) => Math.abs(round(length / unit) * unit - length) <= ROUNDING);
 
