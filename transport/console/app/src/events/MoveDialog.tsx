@@ -3,6 +3,7 @@ import { call, client } from '../api/client';
 import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
+import { shownMoveError } from '../designer/drafts/upgrade';
 import { Versions } from '../designer/drafts/versions';
 import { Changes } from '../designer/publish/Changes';
 import { NewPrices } from '../designer/publish/NewPrices';
@@ -48,7 +49,7 @@ export function MoveDialog({ event, onChange, onClose }: EventTabProps & { onClo
       return { move, trial: { conflicts: [], areas: [], relabeled: move?.relabeled ?? [] } };
     } catch (error) {
       const trial = trialOf(error);
-      if (!trial) throw error;
+      if (!trial) throw shownMoveError(error);
       setMissing((known) => [...new Set([...known, ...trial.conflicts.slice(0, RENAMED).map((seat) => seat.seat_id)])]);
       return { trial };
     }

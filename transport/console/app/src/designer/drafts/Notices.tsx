@@ -10,9 +10,10 @@ import { Notice, type Tone } from '../../ui/display';
 import { explain } from '../../ui/Problem';
 import { UnreadableDesign } from './format';
 import type { OpenChart } from './open';
-import { needsUpgrade, type Conflict } from './saver';
-import { reasonOf, upgradeText } from './SaveStatus';
+import type { Conflict } from './saver';
+import { reasonOf } from './SaveStatus';
 import { unreadableText } from './UnreadableDraft';
+import { needsUpgrade, upgradeText } from './upgrade';
 
 interface Props {
   chart: OpenChart;

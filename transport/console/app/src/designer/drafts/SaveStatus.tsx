@@ -3,9 +3,7 @@ import { UsherError } from '../../api/connect';
 import { t } from '../../text/t';
 import { explain } from '../../ui/Problem';
 import type { OpenChart } from './open';
-import { needsUpgrade } from './saver';
-
-export const upgradeText = () => t('Drafts can be stored once all nodes are upgraded. You can still publish.');
+import { needsUpgrade, upgradeText } from './upgrade';
 
 /** Returns why a save has failed. */
 export function reasonOf(error: unknown): string {

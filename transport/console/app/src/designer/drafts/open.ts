@@ -11,7 +11,8 @@ import { UnreadableDesign } from './format';
 import { LocalCopies } from './local';
 import { chooseOutset, contentOf, workIn, type Content } from './opening';
 import { RemoteDraft } from './remote';
-import { needsUpgrade, precedes, Saver, type Outset } from './saver';
+import { precedes, Saver, type Outset } from './saver';
+import { needsUpgrade } from './upgrade';
 import { Versions } from './versions';
 import { fitsChart, workOf, type Origin, type Work } from './work';
 

@@ -4,6 +4,7 @@ import { jitter, newKey } from '../../../../../web/static/client/backoff.js';
 import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { prepareDesign, type Stamp } from './format';
+import { needsUpgrade } from './upgrade';
 import { needsDraft, samePictures, sameWork, type Work } from './work';
 
 /** Work is saved once it has not changed for QUIET, but at least every LONGEST. All times are milliseconds. */
@@ -45,9 +46,6 @@ export interface Outset {
   continues?: Stamp;
   trouble?: Trouble;
 }
-
-/** An old node has no such route. A new one waits for the others. */
-export const needsUpgrade = (error: unknown) => error instanceof UsherError && (['not_found', 'method_not_allowed'].includes(error.code) || (error.code === 'starting' && error.detail.includes('not upgraded')));
 
 /** A token may be renewed, so 401 is worth a retry. */
 const mayPass = (error: unknown) => error instanceof UsherError && !needsUpgrade(error) && (error.retryable || error.outcome === 'unknown' || error.status === 401 || error.status >= 500);

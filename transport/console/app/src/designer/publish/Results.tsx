@@ -3,6 +3,7 @@ import { plural, t } from '../../text/t';
 import { Button } from '../../ui/Button';
 import { Badge, Notice } from '../../ui/display';
 import { Problem } from '../../ui/Problem';
+import { shownMoveError } from '../drafts/upgrade';
 import { eventText, RemedyButtons, type Remedies } from './EventChoice';
 import { Obstacles } from './Obstacles';
 import type { Moves } from './publication';
@@ -43,7 +44,7 @@ export function Results({ published: { review, moves }, onClose, ...remedies }: 
                 </div>
                 {outcome.is === 'moved' && outcome.warnings.map(({ where, problem }, i) => <p key={i} class="muted">{where}: {problem}</p>)}
                 {trial && <Obstacles {...{ event, trial }} from={from.chart} to={review.chart} actions={!running && <RemedyButtons version={from} trial={trial} {...remedies} />} />}
-                {outcome.is === 'failed' && !trial && <Problem error={outcome.error} />}
+                {outcome.is === 'failed' && !trial && <Problem error={shownMoveError(outcome.error)} />}
               </li>
             );
           })}

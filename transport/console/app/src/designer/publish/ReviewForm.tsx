@@ -7,6 +7,7 @@ import { CheckField } from '../../ui/fields';
 import { Form } from '../../ui/Form';
 import { Problem } from '../../ui/Problem';
 import type { OpenChart } from '../drafts/open';
+import { shownError } from '../drafts/upgrade';
 import type { Design } from '../model/design';
 import type { DesignProblem } from '../problems/problem';
 import { Changes, type Show } from './Changes';
@@ -47,7 +48,7 @@ export function ReviewForm({ chart, design, warnings, entries, onEntries, onStor
   const staying = (found?.groups.flatMap(({ candidates }) => candidates).filter(({ event }) => event.status === 'open').length ?? 0) - chosen.filter(({ event }) => event.status === 'open').length;
 
   async function submit() {
-    const sha256 = found!.unchanged ? found!.current!.sha256 : await publish(chart, found!);
+    const sha256 = found!.unchanged ? found!.current!.sha256 : await publish(chart, found!).catch((error: unknown) => Promise.reject(shownError(error)));
     if (sha256) onStored(found!, sha256, chosen.map(({ event, from, needs }) => ({ event, from, prices: pricesFor(needs, entries.prices) })));
     else setOvertaken(overtaken + 1);
   }
@@ -78,7 +79,7 @@ export function ReviewForm({ chart, design, warnings, entries, onEntries, onStor
 }
 
 function Failure({ error, onRetry }: { error: unknown; onRetry: () => void }) {
-  if (!(error instanceof UsherError) || !error.problems?.length) return <Problem error={error} onRetry={onRetry} />;
+  if (!(error instanceof UsherError) || !error.problems?.length) return <Problem error={shownError(error)} onRetry={onRetry} />;
   return <Notice tone="bad">{t('The server does not accept this chart.')}<Remarks remarks={error.problems} /></Notice>;
 }
 

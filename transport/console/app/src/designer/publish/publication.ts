@@ -5,20 +5,15 @@ import { isFinal } from '../../api/action';
 import { UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
 import type { OpenChart } from '../drafts/open';
-import { needsUpgrade } from '../drafts/saver';
+import { unless } from '../drafts/remote';
 import type { Version } from '../drafts/versions';
 import { UPLOAD, type Review } from './review';
 
 /** Stores the chart and returns its sha256. It resolves to undefined if the current version is no longer the one that was reviewed. */
 export async function publish(open: OpenChart, { design, upload, current }: Review): Promise<string | undefined> {
   // One attempt, because a cluster with old nodes takes seconds to reject each.
-  const store = (if_sha256?: string) => open.client.call('PUT', '/v1/charts/{chart_id}', { ...UPLOAD, path: { chart_id: open.chartId }, query: { if_sha256 }, body: upload, attempts: 1 });
-  const report = await store(current?.sha256 ?? 'none').catch(async (error: unknown) => {
-    if (error instanceof UsherError && error.code === 'chart_replaced') return undefined;
-    if (!needsUpgrade(error)) throw error;
-    // Until all nodes are upgraded, the comparison and the upload cannot be one step.
-    return (await open.readCurrent())?.sha256 === current?.sha256 ? store() : undefined;
-  });
+  const request = { ...UPLOAD, path: { chart_id: open.chartId }, query: { if_sha256: current?.sha256 ?? 'none' }, body: upload, attempts: 1 };
+  const report = await open.client.call('PUT', '/v1/charts/{chart_id}', request).catch(unless('chart_replaced'));
   if (report) open.published(design, report.sha256);
   return report?.sha256;
 }
