@@ -126,6 +126,22 @@ test('a seat that is taken after the dry run is reported, and the move can be tr
   assert.equal((await eventOf(server)).seats.total, 95);
 });
 
+test('an event that a colleague has moved since the dry run moves only after another review', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server);
+  await server.call('PUT', '/v1/charts/other', { ...PLAYHOUSE, name: 'Other' });
+  const { person, designer } = await arriveAtDesigner(t, server);
+  await deleteSeats(designer, 'A-1');
+  await person.press('Publish…');
+  await person.sees('Removed: 1 seat');
+  await server.call('POST', `/v1/events/${HAMLET}/chart`, { chart_id: 'other' });
+  await person.press('Publish and move 1 event');
+  await person.sees('A colleague has changed this event since it was checked.');
+  await person.press('Check again');
+  await person.sees('There is no event to move.');
+  assert.equal((await eventOf(server)).chart_id, 'other');
+});
+
 test('a version that was published meanwhile is replaced only on request', async (t) => {
   const server = await Server.start(t);
   await server.call('PUT', '/v1/charts/playhouse', PLAYHOUSE);

@@ -145,6 +145,9 @@ test('a move to another chart is tried first', async (t) => {
   await shop.fill({ 'Stalls, row A, seat 1': 'box-1', Box: '80', Reason: 'The balcony is closed' });
   await shop.sees('84 (0 added, 12 removed)');
   await shop.inspect('events-move');
+  await server.call('PATCH', PATH, { name: 'Changed meanwhile' });
+  await shop.press('Move the event');
+  await shop.sees('The event was not moved, because a colleague has just changed it.');
   const event = await save(shop, 'Move the event');
   assert.deepEqual([event.chart_id, event.prices.Box], ['rebuilt', euros(80)]);
   assert.deepEqual((await server.call('GET', `/v1/bookings/${booking_id}`)).seat_ids, ['box-1']);

@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
+import type { Attempt } from '../api/action';
 import { call, client } from '../api/client';
 import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
@@ -10,6 +11,7 @@ import { NewPrices } from '../designer/publish/NewPrices';
 import { Obstacles } from '../designer/publish/Obstacles';
 import { labelOf, placesOf } from '../designer/publish/places';
 import { needsOf, newCategories, pricesFor, type Entered } from '../designer/publish/prices';
+import { isChanged } from '../designer/publish/publication';
 import { trialOf, type Trial } from '../designer/publish/trial';
 import type { EventTabProps } from '../shell/screens';
 import { formatNumber } from '../text/format';
@@ -24,7 +26,8 @@ import type { ChosenChart } from './plan';
 const RENAMED = 20;
 
 /** Moves an event to another chart, once a dry run has shown that its sold seats have a place there. */
-export function MoveDialog({ event, onChange, onClose }: EventTabProps & { onClose: () => void }) {
+export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps & { onClose: () => void }) {
+  const [event, setEvent] = useState(latest); // as it is reviewed, so that a retry repeats the same request
   const [target, setTarget] = useState<ChosenChart>();
   const [entered, setEntered] = useState<Entered>({});
   const [renamed, setRenamed] = useState<Record<string, string>>({});
@@ -53,7 +56,7 @@ export function MoveDialog({ event, onChange, onClose }: EventTabProps & { onClo
       setMissing((known) => [...new Set([...known, ...trial.conflicts.slice(0, RENAMED).map((seat) => seat.seat_id)])]);
       return { trial };
     }
-  }, [version, tried]);
+  }, [version, tried, event.settings_version]);
 
   function choose(chart: ChosenChart | undefined) {
     setTarget(chart);
@@ -61,14 +64,21 @@ export function MoveDialog({ event, onChange, onClose }: EventTabProps & { onClo
     setRenamed({});
     setMissing([]);
   }
+  async function reviewAgain(): Promise<never> {
+    const fresh = await call('GET', '/v1/events/{event_id}', { path, query: { consistency: 'leader' } });
+    if (fresh.chart_sha256 !== event.chart_sha256) choose(target); // the renamed ids are those of the chart that it has left
+    setEvent(fresh);
+    onChange(fresh);
+    throw new Error(t('The event was not moved, because a colleague has just changed it. Check the changes again.'));
+  }
+  async function confirm(attempt: Attempt) {
+    const if_version = event.settings_version;
+    const request = { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body: { ...version!, renamed, prices: pricesFor(needs, entered), if_version } };
+    onChange(await call('POST', '/v1/events/{event_id}/chart', request).catch((error: unknown) => (isChanged(error) ? reviewAgain() : Promise.reject(shownMoveError(error)))));
+    toast(t('The event has its new chart.'));
+  }
   return (
-    <Confirm
-      title={t('Move to another chart')} confirm={t('Move the event')} disabled={!dryRun.value?.move || tried !== renamed || !both} onClose={onClose}
-      onConfirm={async (attempt) => {
-        onChange(await call('POST', '/v1/events/{event_id}/chart', { ...attempt, path, body: { ...version!, renamed, prices: pricesFor(needs, entered) } }));
-        toast(t('The event has its new chart.'));
-      }}
-    >
+    <Confirm title={t('Move to another chart')} confirm={t('Move the event')} disabled={!dryRun.value?.move || tried !== renamed || !both} onClose={onClose} onConfirm={confirm}>
       <ChartPicker label={t('New chart')} name="chart_id" hint={t('Sold seats keep their tickets and prices. Choose the same chart for its latest version.')} required value={target} onChange={choose} />
       {target && <Loaded load={charts}>{(pair) => pair && <Changes {...pair} renamedIds={tried} />}</Loaded>}
       {both && <Loaded load={dryRun}>{(result) => result && <>{result.move && <Totals {...result.move} />}<Obstacles event={event} trial={result.trial} {...both} renamedIds={tried} /></>}</Loaded>}

@@ -127,3 +127,16 @@ test('a move keeps its idempotency key until its outcome is known', async () => 
   assert.deepEqual(outcomes(), ['moved', 'moved', 'moved']);
   assert.deepEqual(Object.values(keys).map((used) => [used.length, new Set(used).size]), [[1, 1], [2, 1], [2, 2]]);
 });
+
+test('an event moves only with the settings that were reviewed', async () => {
+  const errors = [new UsherError({ code: 'settings_changed', status: 409, outcome: 'not_applied' }), new UsherError({ code: 'http_504', status: 504, outcome: 'unknown' })];
+  const sent = [];
+  const call = async (_method, _pattern, { body, idempotencyKey }) => {
+    sent.push([body.if_version, idempotencyKey]);
+    throw errors.pop();
+  };
+  const moves = new Moves(/** @type {any} */ ({ call }), { chart_id: 'hall', chart_sha256: 'v2' }, /** @type {any} */ ([{ event: { event_id: 'a', settings_version: 3 } }]));
+  for (let i = 0; i < 3; i++) await moves.run(); // the third finds nothing that a retry could move
+  assert.deepEqual(sent, [[3, sent[0][1]], [3, sent[0][1]]]);
+  assert.deepEqual([...moves.outcomes.value.values()], [{ is: 'changed' }]);
+});

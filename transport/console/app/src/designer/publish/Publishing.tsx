@@ -33,7 +33,7 @@ export function Publishing({ chart, open, onOpen, onGone, onPublished }: Props) 
 
   useEffect(() => {
     if (open || !published || running) return;
-    if ([...published.moves.outcomes.peek().values()].some(({ is }) => is === 'failed')) onOpen(true);
+    if ([...published.moves.outcomes.peek().values()].some(({ is }) => is !== 'moved')) onOpen(true);
     else setPublished(undefined);
   }, [open, published, running, onOpen]);
 
@@ -49,7 +49,8 @@ export function Publishing({ chart, open, onOpen, onGone, onPublished }: Props) 
     onGone(undefined);
     if (!review.unchanged) editor.status.value = t('The chart is published.');
     await finished;
-    // An event that has failed is now on an earlier version, and would not be chosen again by default.
+    // An event that has failed is now on an earlier version, and would not be chosen again by default. One that a colleague has changed
+    // may be on its version on purpose.
     const failed = [...moves.outcomes.peek()].filter(([, { is }]) => is === 'failed');
     setEntries((before) => ({ ...before, choices: new Map(failed.map(([{ event }]) => [event.event_id, true])) }));
     if (!review.unchanged) onPublished?.({ chart_id, sha256 });
@@ -74,7 +75,7 @@ export function Publishing({ chart, open, onOpen, onGone, onPublished }: Props) 
   return (
     <Dialog wide title={t('Publish the chart')} onClose={close}>
       {restorations > 0 && !published && <Notice tone="good">{t('They are back, with their ids. You can undo that in the designer.')}</Notice>}
-      {published ? <Results published={published} onClose={close} {...remedies} /> : errors.length > 0 ? (
+      {published ? <Results published={published} onReview={() => setPublished(undefined)} onClose={close} {...remedies} /> : errors.length > 0 ? (
         <>
           <Notice tone="bad">
             <strong>{plural('{n} error prevents publishing.', '{n} errors prevent publishing.', errors.length)}</strong>

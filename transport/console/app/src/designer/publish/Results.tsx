@@ -16,21 +16,22 @@ export interface Published {
 }
 
 /** Reports that a chart is published, and how the move of each event has ended. */
-export function Results({ published: { review, moves }, onClose, ...remedies }: Remedies & { published: Published; onClose: () => void }) {
+export function Results({ published: { review, moves }, onReview, onClose, ...remedies }: Remedies & { published: Published; onReview: () => void; onClose: () => void }) {
   const running = moves.running.value;
   const outcomes = [...moves.outcomes.value];
-  const [moved, failed] = (['moved', 'failed'] as const).map((is) => outcomes.filter(([, outcome]) => outcome.is === is));
-  const ordered = running ? outcomes : [...failed, ...moved];
+  const [moved, failed, changed] = (['moved', 'failed', 'changed'] as const).map((is) => outcomes.filter(([, outcome]) => outcome.is === is));
+  const left = [...failed, ...changed];
+  const ordered = running ? outcomes : [...left, ...moved];
   const actions = useRef<HTMLDivElement>(null);
   useEffect(() => actions.current!.querySelector('button')!.focus({ preventScroll: true }), []); // the button that had the focus is gone
   return (
     <>
-      <Notice tone={running ? 'info' : failed.length > 0 ? 'warn' : 'good'}>
+      <Notice tone={running ? 'info' : left.length > 0 ? 'warn' : 'good'}>
         {!review.unchanged && <strong>{t('The chart is published.')} </strong>}
         {outcomes.length === 0 && t('New events get this version.')}
-        {running && t('Moving events: {done} of {all}…', { done: moved.length + failed.length, all: outcomes.length })}
+        {running && t('Moving events: {done} of {all}…', { done: moved.length + left.length, all: outcomes.length })}
         {!running && moved.length > 0 && `${plural('{n} event has moved to it.', '{n} events have moved to it.', moved.length)} `}
-        {!running && failed.length > 0 && plural('{n} event has not moved, and goes on selling its earlier version.', '{n} events have not moved, and go on selling their earlier versions.', failed.length)}
+        {!running && left.length > 0 && plural('{n} event has not moved, and goes on selling its earlier version.', '{n} events have not moved, and go on selling their earlier versions.', left.length)}
       </Notice>
       {outcomes.length > 0 && (
         <ul class="publish-events">
@@ -40,9 +41,10 @@ export function Results({ published: { review, moves }, onClose, ...remedies }: 
               <li key={event.event_id}>
                 <div class="publish-event">
                   {eventText(event)}
-                  {outcome.is === 'moved' ? <Badge tone="good">{t('Moved')}</Badge> : outcome.is === 'failed' ? <Badge tone="bad">{t('Not moved')}</Badge> : <Badge>{t('Waiting')}</Badge>}
+                  {outcome.is === 'moved' ? <Badge tone="good">{t('Moved')}</Badge> : outcome.is !== 'waiting' ? <Badge tone="bad">{t('Not moved')}</Badge> : <Badge>{t('Waiting')}</Badge>}
                 </div>
                 {outcome.is === 'moved' && outcome.warnings.map(({ where, problem }, i) => <p key={i} class="muted">{where}: {problem}</p>)}
+                {outcome.is === 'changed' && <p>{t('A colleague has changed this event since it was checked.')}</p>}
                 {trial && <Obstacles {...{ event, trial }} from={from.chart} to={review.chart} actions={!running && <RemedyButtons version={from} trial={trial} {...remedies} />} />}
                 {outcome.is === 'failed' && !trial && <Problem error={shownMoveError(outcome.error)} />}
               </li>
@@ -51,7 +53,8 @@ export function Results({ published: { review, moves }, onClose, ...remedies }: 
         </ul>
       )}
       <div ref={actions} class="row form-actions">
-        <Button kind={failed.length > 0 ? 'plain' : 'primary'} onClick={onClose}>{t('Done')}</Button>
+        <Button kind={left.length > 0 ? 'plain' : 'primary'} onClick={onClose}>{t('Done')}</Button>
+        {changed.length > 0 && <Button kind={failed.length > 0 ? 'plain' : 'primary'} busy={running} onClick={onReview}>{t('Check again')}</Button>}
         {failed.length > 0 && <Button kind="primary" busy={running} onClick={() => moves.run()}>{t('Try again')}</Button>}
       </div>
     </>

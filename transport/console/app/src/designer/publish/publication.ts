@@ -19,13 +19,17 @@ export async function publish(open: OpenChart, { design, upload, current }: Revi
 }
 
 export interface Move {
+  /** As it was reviewed. */
   event: Api['Event'];
   /** The version that it leaves. */
   from: Version;
   prices: Api['Prices'];
 }
 
-export type Outcome = { is: 'waiting' } | { is: 'moved'; warnings: Api['Warning'][] } | { is: 'failed'; error: unknown };
+/** `changed`: the event's settings or chart are no longer those that were reviewed, so it needs another review. */
+export type Outcome = { is: 'waiting' | 'changed' } | { is: 'moved'; warnings: Api['Warning'][] } | { is: 'failed'; error: unknown };
+
+export const isChanged = (error: unknown) => error instanceof UsherError && error.code === 'settings_changed';
 
 export class Moves {
   readonly outcomes;
@@ -41,11 +45,11 @@ export class Moves {
     this.outcomes = signal<ReadonlyMap<Move, Outcome>>(new Map(moves.map((move) => [move, { is: 'waiting' }])));
   }
 
-  /** Moves the events that have not moved yet, one at a time. It never rejects. */
+  /** Moves the events that are waiting or have failed, one at a time. It never rejects. */
   async run(): Promise<void> {
     if (this.running.peek()) return;
     this.running.value = true;
-    const left = [...this.outcomes.peek()].filter(([, { is }]) => is !== 'moved').map(([move]) => move);
+    const left = [...this.outcomes.peek()].filter(([, { is }]) => is === 'waiting' || is === 'failed').map(([move]) => move);
     this.#note(left, { is: 'waiting' });
     for (const [i, move] of left.entries()) {
       const outcome = await this.#move(move);
@@ -60,12 +64,13 @@ export class Moves {
   async #move(move: Move): Promise<Outcome> {
     if (!this.#keys.has(move)) this.#keys.set(move, newKey());
     try {
-      const request = { path: { event_id: move.event.event_id }, body: { ...this.#target, prices: move.prices }, idempotencyKey: this.#keys.get(move) };
+      const { event_id, settings_version: if_version } = move.event;
+      const request = { path: { event_id }, body: { ...this.#target, prices: move.prices, if_version }, idempotencyKey: this.#keys.get(move) };
       const { warnings = [] } = await this.#client.call('POST', '/v1/events/{event_id}/chart', request);
       return { is: 'moved', warnings };
     } catch (error) {
       if (isFinal(error)) this.#keys.delete(move);
-      return { is: 'failed', error };
+      return isChanged(error) ? { is: 'changed' } : { is: 'failed', error };
     }
   }
 
