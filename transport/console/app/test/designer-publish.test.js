@@ -80,6 +80,24 @@ test('a row is added during the sale, with a price for its category', async (t) 
   assert.deepEqual([draft.seats, draft.edited, draft.base_sha256, (await eventOf(server, stays.event_id)).chart_sha256], [96, true, event.chart_sha256, event.chart_sha256]);
 });
 
+test('a renamed category keeps its prices for ticket types and channels', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, {
+    ticket_types: { child: { Balcony: euros(12) } }, channels: { fans: { key: 'open sesame', seat_ids: ['F-1'] } }, channel_prices: { fans: { prices: { Balcony: euros(20) } } },
+  });
+  const { person, designer } = await arriveAtDesigner(t, server);
+  await edit(designer, ({ categories, sections: [, balcony] }) => {
+    categories.find(({ name }) => name === 'Balcony').name = 'Circle';
+    for (const seat of balcony.rows.flatMap(({ seats }) => seats)) seat.category = 'Circle';
+  });
+  await person.press('Publish…');
+  await person.sees('Empty: the price of Balcony.');
+  await person.press('Publish and move 1 event');
+  await person.sees('1 event has moved to it.');
+  const { prices, ticket_types, channel_prices } = await eventOf(server);
+  assert.deepEqual([prices.Circle, ticket_types.child, channel_prices.fans.prices], [euros(25), { Circle: euros(12) }, { Circle: euros(20) }]);
+});
+
 test('a sold seat cannot be removed, nor an area shrunk below what is sold, and both are put back', async (t) => {
   const server = await Server.start(t);
   await createEvent(server);

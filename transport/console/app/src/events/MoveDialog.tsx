@@ -10,7 +10,7 @@ import { Changes } from '../designer/publish/Changes';
 import { NewPrices } from '../designer/publish/NewPrices';
 import { Obstacles } from '../designer/publish/Obstacles';
 import { labelOf, placesOf } from '../designer/publish/places';
-import { needsOf, newCategories, pricesFor, type Entered } from '../designer/publish/prices';
+import { needsOf, newCategories, pricesFor, renamedCategories, type Entered } from '../designer/publish/prices';
 import { isChanged } from '../designer/publish/publication';
 import { trialOf, type Trial } from '../designer/publish/trial';
 import type { EventTabProps } from '../shell/screens';
@@ -73,7 +73,8 @@ export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps &
   }
   async function confirm(attempt: Attempt) {
     const if_version = event.settings_version;
-    const request = { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body: { ...version!, renamed, prices: pricesFor(needs, entered), if_version } };
+    const body = { ...version!, renamed, renamed_categories: renamedCategories(event, categories), prices: pricesFor(needs, entered), if_version };
+    const request = { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body };
     onChange(await call('POST', '/v1/events/{event_id}/chart', request).catch((error: unknown) => (isChanged(error) ? reviewAgain() : Promise.reject(shownMoveError(error)))));
     toast(t('The event has its new chart.'));
   }

@@ -8,7 +8,7 @@ import { rotation } from '../../src/designer/geometry/plane';
 import { fromChart, toChart } from '../../src/designer/model/chart';
 import { diffCharts, KINDS, sameJson } from '../../src/designer/publish/diff';
 import { labelOf, placesOf } from '../../src/designer/publish/places';
-import { needsOf, newCategories, pricesFor } from '../../src/designer/publish/prices';
+import { needsOf, newCategories, pricesFor, renamedCategories } from '../../src/designer/publish/prices';
 import { Moves } from '../../src/designer/publish/publication';
 import { restore } from '../../src/designer/publish/restore';
 import { numberRanges, summarise } from '../../src/designer/publish/summary';
@@ -106,8 +106,15 @@ test('a new category needs a price, and a renamed one keeps each event’s', () 
   }));
   assert.deepEqual(categories, [{ name: 'Box', label: 'Box' }, { name: 'Circle', label: 'Circle', formerly: 'Balcony' }]);
   const needs = needsOf({ prices: { Stalls: euros(40), Balcony: euros(25) } }, categories);
-  assert.deepEqual(pricesFor(needs, { 'EUR Box': 8000, 'USD Circle': 1 }), { Box: euros(80), Circle: euros(25) });
+  assert.deepEqual(pricesFor(needs, { 'EUR Box': 8000, 'USD Circle': 1 }), { Box: euros(80) }); // the server carries over the others
+  assert.deepEqual(pricesFor(needs, { 'EUR Box': 8000, 'EUR Circle': 3000 }), { Box: euros(80), Circle: euros(30) });
+  assert.deepEqual([renamedCategories({ prices: { Balcony: euros(25) } }, categories), renamedCategories({ prices: { Circle: euros(1) } }, categories)], [{ Balcony: 'Circle' }, undefined]);
   assert.deepEqual([needsOf({}, categories), needsOf({ prices: { Box: euros(1), Circle: euros(1) } }, categories)], [[], []]);
+});
+
+test('a category that is divided is not renamed', () => {
+  const divided = changed(({ sections: [, balcony] }) => balcony.rows.forEach(({ seats }, i) => seats.forEach((seat) => (seat.category = i === 0 ? 'Front' : 'Rear'))));
+  assert.deepEqual(newCategories(VERSION, divided), [{ name: 'Front', label: 'Front' }, { name: 'Rear', label: 'Rear' }]);
 });
 
 test('a move keeps its idempotency key until its outcome is known', async () => {

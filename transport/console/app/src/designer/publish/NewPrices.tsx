@@ -6,15 +6,15 @@ import { keyOf, type Entered, type Need } from './prices';
 /** Asks once for each category and currency, however many events need it. */
 export function NewPrices({ needs, value, onChange }: { needs: readonly Need[]; value: Entered; onChange: (value: Entered) => void }) {
   const fields = new Map<string, Need>();
-  for (const need of needs) if (!fields.has(keyOf(need)) || !need.fallback) fields.set(keyOf(need), need);
+  for (const need of needs) if (!fields.has(keyOf(need)) || !need.carried) fields.set(keyOf(need), need);
   if (fields.size === 0) return null;
   return (
     <fieldset>
       <legend>{t('Prices of the new categories')}</legend>
       <div class="fields publish-prices">
-        {Array.from(fields, ([key, { name, label, currency, formerly, fallback }]) => (
+        {Array.from(fields, ([key, { name, label, currency, formerly, carried }]) => (
           <AmountField
-            key={key} label={label} name={`prices.${name}`} currency={currency} required={!fallback} hint={fallback && t('Empty: the price of {category}.', { category: formerly! })}
+            key={key} label={label} name={`prices.${name}`} currency={currency} required={!carried} hint={carried ? t('Empty: the price of {category}.', { category: formerly! }) : undefined}
             value={entry(value, key)} onChange={(amount) => onChange(withEntry(value, key, amount))}
           />
         ))}

@@ -13,7 +13,7 @@ import type { DesignProblem } from '../problems/problem';
 import { Changes, type Show } from './Changes';
 import { EventChoice, isChosen, type Choices, type Remedies } from './EventChoice';
 import { NewPrices } from './NewPrices';
-import { needsOf, pricesFor, type Entered } from './prices';
+import { needsOf, pricesFor, renamedCategories, type Entered } from './prices';
 import { ProblemList } from './ProblemList';
 import { publish, type Move } from './publication';
 import { review, type Review } from './review';
@@ -44,12 +44,12 @@ export function ReviewForm({ chart, design, warnings, entries, onEntries, onStor
   const load = useLoad((signal) => review(chart, design, { past: entries.past, signal, onProgress: (tried, of) => setProgress({ tried, of }) }), [entries.past, overtaken]);
   const found = load.value;
   const chosen = found?.groups.flatMap(({ version, categories, candidates }) =>
-    candidates.filter((one) => isChosen(one, found, entries.choices)).map(({ event }) => ({ event, from: version, needs: needsOf(event, categories) }))) ?? [];
+    candidates.filter((one) => isChosen(one, found, entries.choices)).map(({ event }) => ({ event, from: version, needs: needsOf(event, categories), renamedCategories: renamedCategories(event, categories) }))) ?? [];
   const staying = (found?.groups.flatMap(({ candidates }) => candidates).filter(({ event }) => event.status === 'open').length ?? 0) - chosen.filter(({ event }) => event.status === 'open').length;
 
   async function submit() {
     const sha256 = found!.unchanged ? found!.current!.sha256 : await publish(chart, found!).catch((error: unknown) => Promise.reject(shownError(error)));
-    if (sha256) onStored(found!, sha256, chosen.map(({ event, from, needs }) => ({ event, from, prices: pricesFor(needs, entries.prices) })));
+    if (sha256) onStored(found!, sha256, chosen.map(({ needs, ...move }) => ({ ...move, prices: pricesFor(needs, entries.prices) })));
     else setOvertaken(overtaken + 1);
   }
   const alone = staying > 0 && !found?.unchanged ? t('Publish without moving events') : t('Publish');

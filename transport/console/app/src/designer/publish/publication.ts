@@ -24,6 +24,7 @@ export interface Move {
   /** The version that it leaves. */
   from: Version;
   prices: Api['Prices'];
+  renamedCategories?: Record<string, string>;
 }
 
 /** `changed`: the event's settings or chart are no longer those that were reviewed, so it needs another review. */
@@ -65,7 +66,7 @@ export class Moves {
     if (!this.#keys.has(move)) this.#keys.set(move, newKey());
     try {
       const { event_id, settings_version: if_version } = move.event;
-      const request = { path: { event_id }, body: { ...this.#target, prices: move.prices, if_version }, idempotencyKey: this.#keys.get(move) };
+      const request = { path: { event_id }, body: { ...this.#target, prices: move.prices, renamed_categories: move.renamedCategories, if_version }, idempotencyKey: this.#keys.get(move) };
       const { warnings = [] } = await this.#client.call('POST', '/v1/events/{event_id}/chart', request);
       return { is: 'moved', warnings };
     } catch (error) {
