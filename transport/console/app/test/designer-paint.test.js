@@ -72,7 +72,7 @@ test('a category is renamed, coloured, moved and deleted', async (t) => {
   await person.press('Delete');
   assert.deepEqual((await designer.design()).categories.map(({ name }) => name), ['Stalls', 'Standing']);
   assert.match(await seatsWith(({ category }) => category === 'Standing'), /^F-1 .* H-12$/);
-  await designer.says('Click to select');
+  await designer.says('Tap to select');
 });
 
 test('the order of sale follows the focal point', async (t) => {
