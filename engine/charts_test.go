@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // moveTo gives the event a chart.
@@ -172,6 +175,56 @@ func TestChartChangesThatMakeNoSense(t *testing.T) {
 	change.IfVersion = 0
 	_, err = e.ChangeChart(ctx, change)
 	wantRefusal(t, "another change with the key", err, engine.ErrIdempotencyMismatch)
+}
+
+func TestRenamedCategoriesKeepTheirPrices(t *testing.T) {
+	t.Parallel()
+	type table = map[string]engine.Money
+	e, id := open(t, engine.Config{Groups: 1})
+	mustChange(t, e, id, func(s *engine.EventSpec) {
+		s.Prices["circle"] = euros(3000)
+		s.TicketTypes = map[string]table{"child": {"stalls": euros(2500)}}
+		s.Channels = map[string]engine.Channel{"club": {Key: "club-secret", SeatIDs: []string{"A-10"}}}
+		s.ChannelPrices = map[string]pricing.ChannelPrices{"club": {Prices: table{"stalls": euros(4000)}, TicketTypes: map[string]table{"child": {"stalls": euros(2000)}}}}
+	})
+	early := hold(t, e, id, "A-1")
+	store := func(front, rear string) {
+		putChart(t, e, "small", enginetest.Chart(enginetest.Layout{Seats: 30, Seat: func(i int, s *chart.Seat) {
+			if s.Category = rear; i < 10 {
+				s.Category = front
+			}
+		}}))
+	}
+	move := func(key string, renamed map[string]string, prices table) (engine.Event, error) {
+		return e.ChangeChart(t.Context(), engine.ChartChange{EventID: id, ChartID: "small", RenamedCategories: renamed, Prices: prices, IdempotencyKey: key})
+	}
+	want := func(ev engine.Event, front, rear string, base int64) {
+		t.Helper()
+		club := ev.ChannelPrices["club"]
+		got := []table{ev.Prices, ev.TicketTypes["child"], club.Prices, club.TicketTypes["child"]}
+		if !reflect.DeepEqual(got, []table{{front: euros(base), rear: euros(3000)}, {front: euros(2500)}, {front: euros(4000)}, {front: euros(2000)}}) {
+			t.Errorf("with %s in front, the prices are %v", front, got)
+		}
+	}
+
+	store("circle", "stalls")
+	swap := map[string]string{"stalls": "circle", "circle": "stalls"}
+	for range 2 { // the retry does not swap them back
+		want(must(move("swap", swap, nil))(t), "circle", "stalls", 5000)
+	}
+	wantRefusal(t, "the key without the names", errOf(move("swap", nil, nil)), engine.ErrIdempotencyMismatch)
+
+	store("front", "stalls")
+	for what, renamed := range map[string]map[string]string{
+		"an unknown old name": {"box": "front"}, "an unknown new name": {"circle": "box"}, "no new name": {"circle": ""},
+		"one name for two": {"circle": "front", "stalls": "front"},
+	} {
+		wantInvalid(t, what, errOf(move("", renamed, nil)), "renamed_categories")
+	}
+	want(must(move("", map[string]string{"circle": "front"}, table{"front": euros(6000)}))(t), "front", "stalls", 6000)
+	if before, after := book(t, e, early), book(t, e, hold(t, e, id, "A-2")); before.Amount.Amount != 5000 || after.Amount.Amount != 6000 {
+		t.Errorf("a hold from before the moves costs %v, and a later one %v", before.Amount, after.Amount)
+	}
 }
 
 // TestChartGrowsWhilePeopleBuy: the chart changes again and again while callers buy. No seat is sold twice or lost.

@@ -137,10 +137,23 @@ type ChartChange struct {
 	IfVersion      uint32 // the Event.SettingsVersion that the change is for; 0: any
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
 	ChartSHA256    string // one of the chart's versions, in hex; empty: the current one
+	// RenamedCategories maps names of the event's categories to different ones of the new chart. A new name gets the old one's
+	// price and its prices for ticket types and channels, in place of its own. Prices then overrides the first of these.
+	RenamedCategories map[string]string
+}
+
+// fingerprint returns the fields that a retry must repeat. Those that are not set add nothing to the first four.
+func (r *ChartChange) fingerprint() (string, error) {
+	fields := []any{r.ChartID, r.Renamed, r.Prices, r.IfVersion}
+	if len(r.RenamedCategories) > 0 {
+		fields = append(fields, r.RenamedCategories)
+	}
+	text, err := json.Marshal(fields)
+	return string(text) + r.ChartSHA256, err
 }
 
 func (r *ChartChange) move() events.Move {
-	return events.Move{ChartID: r.ChartID, SHA256: r.ChartSHA256, Renamed: r.Renamed, Prices: r.Prices}
+	return events.Move{ChartID: r.ChartID, SHA256: r.ChartSHA256, Renamed: r.Renamed, RenamedCategories: r.RenamedCategories, Prices: r.Prices}
 }
 
 // ChangeChart moves an event to another chart, even during a sale. Holds and bookings keep their seats and prices. The
@@ -150,14 +163,14 @@ func (r *ChartChange) move() events.Move {
 // that lists them, and nothing has changed. It also lists the areas that would be smaller than what is held and booked
 // there, with how many places are left.
 func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
-	request, err := json.Marshal([]any{r.ChartID, r.Renamed, r.Prices, r.IfVersion})
+	request, err := r.fingerprint()
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, input.CheckOptionalSum("chart_sha256", r.ChartSHA256))
 	if err != nil {
 		return Event{}, err
 	}
 	var warnings []chart.Problem
 	return commit(ctx, txn.Op[Event]{
-		Event: ref, Key: idempotencyKey(ctx, "chart", r.IdempotencyKey), Fields: []string{string(request) + r.ChartSHA256},
+		Event: ref, Key: idempotencyKey(ctx, "chart", r.IdempotencyKey), Fields: []string{request},
 		Optimistic: true, IfVersion: r.IfVersion,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd, found, err := e.events.PlanChart(ctx, ref, r.move())

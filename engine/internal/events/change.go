@@ -136,9 +136,9 @@ func checkCurrency(ctx context.Context, ref *catalog.Event, currency string) err
 
 // Move says which chart an event moves to. Its fields are as in engine.ChartChange.
 type Move struct {
-	ChartID, SHA256 string
-	Renamed         map[string]string
-	Prices          map[string]payment.Money
+	ChartID, SHA256            string
+	Renamed, RenamedCategories map[string]string
+	Prices                     map[string]payment.Money
 	// Upload is a chart that is not stored, in place of that with ChartID. Only a preview can have it.
 	Upload *chart.Index
 }
@@ -197,6 +197,9 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err != nil {
 		return nil, err
 	}
+	if err := settings.CheckRenamedCategories(to.RenamedCategories, ref.Chart.Shown().Chart(), shown.Chart()); err != nil {
+		return nil, err
+	}
 	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed)
 	switch {
 	case errors.Is(err, chart.ErrBadRename):
@@ -208,7 +211,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	case x == nil:
 		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
 	}
-	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.Prices)
+	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.RenamedCategories, to.Prices)
 	if err := next.CheckPrices(x.Shown()); err != nil {
 		return nil, err
 	}

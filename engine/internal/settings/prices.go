@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -99,15 +98,50 @@ func countText(n int, what string) string {
 	return fmt.Sprintf("%d %s", n, what)
 }
 
+// CheckRenamedCategories rejects a map that is not from categories of one chart to different categories of the next.
+func CheckRenamedCategories(renamed map[string]string, from, to *chart.Chart) error {
+	if len(renamed) == 0 {
+		return nil
+	}
+	old, next, by := categoryNames(from), categoryNames(to), make(map[string]string)
+	for _, was := range input.SortedKeys(renamed) {
+		is := renamed[was]
+		switch other, twice := by[is]; {
+		case !old[was]:
+			return input.Invalid("renamed_categories", "the event's chart has no category %q", was)
+		case !next[is]:
+			return input.Invalid("renamed_categories", "the new chart has no category %q", is)
+		case twice:
+			return input.Invalid("renamed_categories", "both %q and %q are renamed to %q", other, was, is)
+		}
+		by[is] = was
+	}
+	return nil
+}
+
+func categoryNames(c *chart.Chart) map[string]bool {
+	names := make(map[string]bool, len(c.Categories))
+	for _, category := range c.Categories {
+		names[category.Name] = true
+	}
+	return names
+}
+
 // OnChart returns the settings for an event that moves to a chart, given by number. Prices of what the chart lacks are left out.
-func (s *Settings) OnChart(chartID string, x *chart.Index, renamed map[string]string, newPrices map[string]payment.Money) *Settings {
+// renamed has the new ids of seats, and categories the new names of categories.
+func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories map[string]string, newPrices map[string]payment.Money) *Settings {
 	next := *s
 	next.ChartID, next.PriceSettings = chartID, ClonePrices(&s.PriceSettings)
-	fit := func(prices map[string]payment.Money) map[string]payment.Money {
-		prices = maps.Clone(prices)
-		maps.DeleteFunc(prices, func(category string, _ payment.Money) bool {
-			return !slices.ContainsFunc(x.Shown().Chart().Categories, func(c chart.Category) bool { return c.Name == category })
-		})
+	has := categoryNames(x.Shown().Chart())
+	fit := func(old map[string]payment.Money) map[string]payment.Money {
+		prices := maps.Clone(old)
+		maps.DeleteFunc(prices, func(category string, _ payment.Money) bool { return !has[category] || categories[category] != "" })
+		for was, is := range categories { // reads from old, because categories may swap names
+			delete(prices, is)
+			if price, ok := old[was]; ok {
+				prices[is] = price
+			}
+		}
 		return prices
 	}
 	fitTypes := func(types map[string]map[string]payment.Money) map[string]map[string]payment.Money {

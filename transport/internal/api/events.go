@@ -132,14 +132,18 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 		EventID: c.Path("event_id"), ChartID: body.Text("chart_id"), ChartSHA256: body.OptionalText("chart_sha256"),
 		IfVersion: uint32(body.OptionalInteger("if_version", 1, math.MaxUint32)), IdempotencyKey: c.IdempotencyKey(),
 	}
-	if body.Has("renamed") {
-		renamed := body.Object("renamed")
-		r.Renamed = make(map[string]string)
-		for _, id := range renamed.Names() {
-			r.Renamed[id] = renamed.Text(id)
+	renames := func(field string) map[string]string {
+		if !body.Has(field) {
+			return nil
 		}
-		_ = renamed.Done() // the whole body's Done returns this error too
+		object, renamed := body.Object(field), make(map[string]string)
+		for _, was := range object.Names() {
+			renamed[was] = object.Text(was)
+		}
+		_ = object.Done() // the whole body's Done returns this error too
+		return renamed
 	}
+	r.Renamed, r.RenamedCategories = renames("renamed"), renames("renamed_categories")
 	if body.Has("prices") {
 		r.Prices = bodies.Prices(body.Object("prices"))
 	}
