@@ -304,6 +304,39 @@ func TestFeedHasRelabeledSeats(t *testing.T) {
 	}
 }
 
+// TestFeedHasOnlyChangedSeatsOfMany changes more seats than a command can list, and no two of them are neighbours.
+func TestFeedHasOnlyChangedSeatsOfMany(t *testing.T) {
+	o := open(t)
+	move := func(prefix, pit string) {
+		_, _, err := o.PutChart(t.Context(), "large", enginetest.Chart(enginetest.Layout{
+			Seats: 8400, PerRow: 100, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: pit, Capacity: 100}},
+			Seat: func(i int, s *chart.Seat) {
+				if i%2 == 0 {
+					s.Number = prefix + s.Number
+				}
+			},
+		}))
+		o.ok(nil, err)
+		o.ok(o.ChangeChart(t.Context(), engine.ChartChange{EventID: o.event, ChartID: "large"}))
+	}
+	move("", "standing")
+	want := []string{o.sell("sandbox", "A-1"), o.sell("sandbox", "Z-99"), o.sell("sandbox")}
+	o.sell("sandbox", "A-2")
+	o.sell("sandbox", "Z-100")
+	before, err := o.Feed(t.Context(), engine.FeedQuery{})
+	o.ok(before, err)
+	move("N", "seated")
+	page, err := o.Feed(t.Context(), engine.FeedQuery{After: before.Next})
+	o.ok(page, err)
+	var got []string
+	for _, item := range page.Items {
+		got = append(got, item.Booking.BookingID)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the feed has %v, want %v", got, want)
+	}
+}
+
 func TestFeedHasRenamedSeats(t *testing.T) {
 	o := open(t)
 	id := o.sell("sandbox", "A-1")

@@ -29,10 +29,50 @@ type ChangeChart struct {
 	// ascending. With RenamedMany there are more than MaxRenamed, and it is empty. The feed shows their bookings again.
 	Renamed     []uint32
 	RenamedMany bool
+	// RenamedBits has the seats if Renamed cannot list them, which then has only the areas. Bit n%8 of byte n/8 stands for the
+	// seats whose numbers, shifted right by RenamedShift, are n.
+	RenamedBits  []byte
+	RenamedShift uint8
 }
 
 // MaxRenamed is the maximum length of ChangeChart.Renamed.
 const MaxRenamed = 4096
+
+// maxRenamedBits is the maximum length of ChangeChart.RenamedBits in bytes, which fits in MaxCommand beside the longest settings
+// and all areas. Up to 163,840 seats, each has its own bit. In the largest plan, eight share one.
+const (
+	maxRenamedBits  = 20 << 10
+	maxRenamedShift = 3
+)
+
+// SetRenamed sets the renamed seats and areas, given as in Renamed but of any length.
+func (c *ChangeChart) SetRenamed(codes []uint32) {
+	if len(codes) <= MaxRenamed {
+		c.Renamed = codes
+		return
+	}
+	n, _ := slices.BinarySearch(codes, inventory.AreaCode(0, 1)) // not 0, since a plan has fewer areas than MaxRenamed
+	last := codes[n-1]
+	for last>>c.RenamedShift/8 >= maxRenamedBits {
+		c.RenamedShift++
+	}
+	c.Renamed, c.RenamedBits = codes[n:], make([]byte, last>>c.RenamedShift/8+1)
+	for _, seat := range codes[:n] {
+		bit := seat >> c.RenamedShift
+		c.RenamedBits[bit/8] |= 1 << (bit % 8)
+	}
+}
+
+// renames reports whether the command renames an element of a booking's seats.
+func (c *ChangeChart) renames(code uint32) bool {
+	if area, _, inArea := inventory.SplitCode(code); inArea {
+		code = inventory.AreaCode(area, 1)
+	} else if bit := code >> c.RenamedShift; int(bit/8) < len(c.RenamedBits) {
+		return c.RenamedBits[bit/8]&(1<<(bit%8)) != 0
+	}
+	_, found := slices.BinarySearch(c.Renamed, code)
+	return found || c.RenamedMany
+}
 
 var opChangeChart = opcode.Define[ChangeChart](opcode.Op{Number: 15, Since: 8, Office: true})
 
@@ -50,10 +90,15 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 	f.U32s(&c.Renamed, MaxRenamed)
 	f.Bool(&c.RenamedMany)
+	f.Bytes(&c.RenamedBits, maxRenamedBits)
+	fields.Enum(f, &c.RenamedShift, maxRenamedShift)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeChart) MinVersion() uint32 {
+	if len(c.RenamedBits) > 0 || c.RenamedShift > 0 {
+		return shard.DesignerVersion
+	}
 	if len(c.Renamed) > 0 || c.RenamedMany {
 		return shard.TicketsVersion
 	}
@@ -62,15 +107,8 @@ func (c *ChangeChart) MinVersion() uint32 {
 
 // noteRenamed moves the bookings of renamed seats to the end of the feed.
 func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
-	renamed := func(code uint32) bool {
-		if area, _, inArea := inventory.SplitCode(code); inArea {
-			code = inventory.AreaCode(area, 1)
-		}
-		_, found := slices.BinarySearch(c.Renamed, code)
-		return found || c.RenamedMany
-	}
 	for n := uint32(1); n <= e.Bookings() && c.MinVersion() > 0; n++ {
-		if !slices.ContainsFunc(e.BookingSeats(n), renamed) {
+		if !slices.ContainsFunc(e.BookingSeats(n), c.renames) {
 			continue
 		}
 		event, shown := c.Event, n

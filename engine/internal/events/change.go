@@ -168,8 +168,12 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 		return nil, nil, err
 	}
 	cmd.Plan = plan.Sum
-	if m.Replicas.Supports(raftfsm.TicketsVersion) {
-		setRenamed(cmd, ref.Chart, x)
+	if m.Replicas.Supports(raftfsm.DesignerVersion) {
+		cmd.SetRenamed(renamedPlaces(ref.Chart, x, true))
+	} else if m.Replicas.Supports(raftfsm.TicketsVersion) {
+		if cmd.Renamed = renamedPlaces(ref.Chart, x, false); len(cmd.Renamed) > boxoffice.MaxRenamed {
+			cmd.Renamed, cmd.RenamedMany = nil, true
+		}
 	}
 	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
@@ -242,22 +246,20 @@ func sameLabel(was, next *chart.Index, seat uint32) bool {
 	return was.Seat(seat).Number == next.Seat(seat).Number && was.Row(seat) == next.Row(seat) && was.Section(seat) == next.Section(seat)
 }
 
-// setRenamed lists the seats and areas whose tickets differ in the chart next, which continues the numbers of the chart was: in their
-// ids, labels or categories.
-func setRenamed(cmd *boxoffice.ChangeChart, was, next *chart.Index) {
+// renamedPlaces lists the seats and areas that have other ids in the chart next, which continues the numbers of the chart was. With
+// labels, it also lists those that have other labels or categories.
+func renamedPlaces(was, next *chart.Index, labels bool) (codes []uint32) {
 	for seat := range uint32(was.Len()) {
-		if was.ID(seat) != next.ID(seat) || was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat) {
-			cmd.Renamed = append(cmd.Renamed, seat)
+		if was.ID(seat) != next.ID(seat) || labels && (was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat)) {
+			codes = append(codes, seat)
 		}
 	}
 	for i, a := range was.Areas() {
-		if b := next.Areas()[i]; a.AreaID != b.AreaID || a.Category != b.Category {
-			cmd.Renamed = append(cmd.Renamed, inventory.AreaCode(uint32(i), 1))
+		if b := next.Areas()[i]; a.AreaID != b.AreaID || labels && a.Category != b.Category {
+			codes = append(codes, inventory.AreaCode(uint32(i), 1))
 		}
 	}
-	if len(cmd.Renamed) > boxoffice.MaxRenamed {
-		cmd.Renamed, cmd.RenamedMany = nil, true
-	}
+	return codes
 }
 
 // planAlone waits until no other chart change of the caller's organizer is being planned. A new plan takes as much memory as its
