@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"encoding/hex"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -32,24 +33,12 @@ type ChartInfo struct {
 // Before that it adds a layout if the chart has none, and sorts the seats of each row by position (chart.Arrange); both
 // change c. created is false if chartID already has an identical chart. The error for an invalid chart is a
 // *chart.BadChart with every problem. Other errors: ErrForbidden if chartID belongs to a venue that the caller lacks,
-// *quota.Error, and consensus errors.
+// ErrChartReplaced (see WithChartCondition), *quota.Error, and consensus errors.
 func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
-	return e.PutChartIf(ctx, chartID, c, "")
-}
-
-// NoChart is the condition of PutChartIf for an id that must not have a chart yet.
-const NoChart = "none"
-
-// ErrChartReplaced means that a chart's current version is not the one that PutChartIf was to replace.
-var ErrChartReplaced = directory.ErrChartReplaced
-
-// PutChartIf is PutChart with a condition: the SHA-256 of the current version in hex, or NoChart, or empty for none. If it does
-// not hold, the error is ErrChartReplaced, unless c is the current version already. The log decides, so of concurrent calls with one
-// condition only one changes the chart.
-func (e *Engine) PutChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (info ChartInfo, created bool, err error) {
 	if err := e.check(ctx); err != nil {
 		return ChartInfo{}, false, err
 	}
+	ifSHA256 := takeChartCondition(ctx)
 	cmd := &directory.NameChart{ChartID: chartID, Conditional: ifSHA256 != ""}
 	if ifSHA256 != NoChart {
 		if err := input.CheckOptionalSum("if_sha256", ifSHA256); err != nil {
@@ -87,6 +76,38 @@ func (e *Engine) PutChartIf(ctx context.Context, chartID string, c *chart.Chart,
 	cmd.Sum, cmd.Dated = sum, e.replicas.Supports(raftfsm.DesignerVersion)
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
+}
+
+// NoChart is the condition for an id that must not have a chart yet.
+const NoChart = "none"
+
+// ErrChartReplaced means that a chart's current version is not the one that PutChart was to replace.
+var ErrChartReplaced = directory.ErrChartReplaced
+
+type chartConditionKey struct{}
+
+type chartCondition struct {
+	ifSHA256 string
+	arrived  atomic.Bool
+}
+
+// WithChartCondition gives the calls of PutChart with the context a condition: the SHA-256 of the current version in hex, or NoChart,
+// or empty for none. If it does not hold, the error is ErrChartReplaced, unless the chart is the current version already. The log
+// decides, so of concurrent calls with one condition only one changes the chart.
+//
+// arrived reports whether PutChart has got the condition. It is for callers of a wrapper, which may not pass the context on.
+func WithChartCondition(ctx context.Context, ifSHA256 string) (_ context.Context, arrived func() bool) {
+	c := &chartCondition{ifSHA256: ifSHA256}
+	return context.WithValue(ctx, chartConditionKey{}, c), c.arrived.Load
+}
+
+func takeChartCondition(ctx context.Context) (ifSHA256 string) {
+	c, ok := ctx.Value(chartConditionKey{}).(*chartCondition)
+	if !ok {
+		return ""
+	}
+	c.arrived.Store(true)
+	return c.ifSHA256
 }
 
 // ErrChartInUse means that a chart cannot be deleted, because an event is on it.

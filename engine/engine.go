@@ -29,7 +29,7 @@
 //     [Engine.CancelBooking]. [Config.Payments] has the payment providers; pass their webhooks to [Engine.PaymentNotice].
 //   - Change what is on sale: [Engine.ChangeEvent], [Engine.ChangeChart], [Engine.CancelEvent]. Package pricing has ticket
 //     types, fees and vouchers.
-//   - Edit charts: [Engine.Drafts], [Engine.PreviewUpload], [Engine.PutChartIf], [Engine.ChartVersions].
+//   - Edit charts: [Engine.Drafts], [Engine.PreviewUpload], [WithChartCondition], [Engine.ChartVersions].
 //   - Clean up: [Engine.DeleteEvent], [Engine.DeleteChart], and [Engine.Erase] for personal data. [Engine.Quotas] limits what
 //     one organizer can store.
 //   - Serve buyers: [Engine.MoveBooking], [Engine.ChangeBooking], [Engine.ImportBookings], [Engine.JoinWaitlist],

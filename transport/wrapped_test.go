@@ -17,6 +17,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/apidocs"
@@ -237,6 +238,41 @@ func TestWrapperSeesCallsOfEveryTransport(t *testing.T) {
 	if holds, vouchers := wrapper.holds.Load(), wrapper.vouchers.Load(); holds != 3 || vouchers != 3 {
 		t.Errorf("the wrapper saw %d of 3 holds, and %d of 3 requests for vouchers", holds, vouchers)
 	}
+}
+
+// chartKeeper counts uploads. If it is detached, it does not pass their contexts on.
+type chartKeeper struct {
+	transport.Engine
+	detached bool
+	puts     int
+}
+
+func (k *chartKeeper) PutChart(ctx context.Context, chartID string, c *chart.Chart) (engine.ChartInfo, bool, error) {
+	if k.puts++; k.detached {
+		ctx = context.Background()
+	}
+	return k.Engine.PutChart(ctx, chartID, c)
+}
+
+func TestWrapperSeesConditionalUploads(t *testing.T) {
+	e := enginetest.Open(t)
+	admin, wrapper := adminKey(t, e), &chartKeeper{Engine: transport.View(e)}
+	h := serverFor(t, transport.Config{Engine: wrapper}).Handler()
+	put := func(seats, want, wantPuts int) {
+		t.Helper()
+		res := sendTo(h, "PUT /v1/charts/dome?if_sha256=none", string(enginetest.Chart(enginetest.Layout{Seats: seats}).Encode()), admin)
+		if res.Code != want || wrapper.puts != wantPuts {
+			t.Errorf("%d seats: %d after %d calls of the wrapper, want %d after %d: %s", seats, res.Code, wrapper.puts, want, wantPuts, res.Body)
+		}
+	}
+	put(1, 201, 1)
+	put(2, 409, 2)
+	wrapper.detached = true
+	put(3, 500, 3)
+
+	// Without Unwrap, this wrapper may be an implementation that knows no conditions.
+	h = serverFor(t, transport.Config{Engine: wrapper, Callers: func(*http.Request) (engine.Caller, error) { return engine.Caller{Name: "ops"}, nil }}).Handler()
+	put(4, 400, 3)
 }
 
 // twoEngines stands for an application that spreads its events over several engines.

@@ -214,13 +214,7 @@ func firstListed[T any](list []T) []T { return answer.NeverNull(list[:min(len(li
 // that plain chart, or if the cluster cannot store drawings yet.
 func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, bool, error) {
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
-		if r.ifSHA256 == "" {
-			return a.Engine.PutChart(ctx, r.chartID, c)
-		}
-		if putIf := backend.Method(a.Engine, "PutChartIf", a.Engine.Core.PutChartIf); putIf != nil {
-			return putIf(ctx, r.chartID, c, r.ifSHA256)
-		}
-		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")
+		return a.putChartIf(ctx, r.chartID, c, r.ifSHA256)
 	}
 	if r.drawings != nil || r.Format == "usher" || !r.Chart.HasPresentation() {
 		return put(r.Chart)
@@ -245,6 +239,21 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 	r.Chart = plain
 	r.Warnings = slices.Insert(r.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it with --drawings, or ?drawings=true"})
 	return put(plain)
+}
+
+var errConditionLost = errors.New("usher: the chart was stored without checking if_sha256, because the PutChart of Config.Engine does not pass its context on")
+
+// putChartIf calls the PutChart of the application's engine or wrapper, with a condition unless that is empty.
+func (a *API) putChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (engine.ChartInfo, bool, error) {
+	if ifSHA256 != "" && a.Engine.Core == nil && !a.Engine.Owns("ChartVersions") { // nothing shows that Usher's engine is behind it
+		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")
+	}
+	ctx, arrived := engine.WithChartCondition(ctx, ifSHA256)
+	info, created, err := a.Engine.PutChart(ctx, chartID, c)
+	if err == nil && ifSHA256 != "" && !arrived() {
+		err = errConditionLost
+	}
+	return info, created, err
 }
 
 // chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
