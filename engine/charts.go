@@ -124,7 +124,7 @@ type ChartDeletion struct {
 
 // DeleteChart deletes a chart with all its versions and its draft, which frees its memory, its share of the quota and its id. Events
 // outside the caller's venues do not prevent that: they keep their version. Errors: ErrUnknownChart, ErrChartInUse, ErrForbidden if the
-// chart is of a venue that the caller lacks, *InvalidError, and consensus errors.
+// chart is of a venue that the caller lacks or has a draft that the caller may not delete, *InvalidError, and consensus errors.
 func (e *Engine) DeleteChart(ctx context.Context, r ChartDeletion) error {
 	if err := e.checkReady(ctx, input.CheckID("chart_id", r.ChartID), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err

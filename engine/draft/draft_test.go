@@ -208,6 +208,7 @@ func TestOrganizersHaveTheirOwnDrafts(t *testing.T) {
 		x.want(who+" reads", c.tryGet(c.chartID), engine.ErrForbidden)
 		x.want(who+" saves", c.trySave(design(c.chartID, theirs.Revision, 2)), engine.ErrForbidden)
 		x.want(who+" deletes", c.delete(draft.Deletion{ChartID: c.chartID}), engine.ErrForbidden)
+		x.want(who+" deletes the chart", x.e.DeleteChart(c.ctx, engine.ChartDeletion{ChartID: c.chartID}), engine.ErrForbidden)
 	}
 	arena.wantList(draft.Filter{}, "arena club>")
 	berlin.wantList(draft.Filter{}, "arena.berlin.seated>")
@@ -215,6 +216,8 @@ func TestOrganizersHaveTheirOwnDrafts(t *testing.T) {
 	x.wantList(draft.Filter{Limit: 2}, "arena arena.berlin.seated>arena.berlin.seated")
 	x.wantList(draft.Filter{Limit: 1, After: "arena.berlin.seated"}, "club>")
 	x.wantList(draft.Filter{Query: "buhne"}, "arena.berlin.seated>")
+	x.want("a page deletes a chart of its venue", x.e.DeleteChart(page.ctx, engine.ChartDeletion{ChartID: "club"}), nil)
+	arena.wantList(draft.Filter{}, "arena>")
 }
 
 func TestDraftsCountAgainstQuotas(t *testing.T) {

@@ -65,12 +65,28 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 			return err
 		}
 	}
+	if !oldVersions {
+		if err := m.checkDraftOwner(ctx, chartID); err != nil {
+			return err
+		}
+	}
 	cmd := &directory.DeleteChart{ChartID: chartID, By: m.Venues(ctx), OldVersions: oldVersions}
 	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
 	if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
 		return err
 	}
 	return replicas.Applied(m.forget(ctx, "", 0))
+}
+
+// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The log knows only the venues that
+// share the caller's quotas, and a page's origin or a limit to some events can leave the caller fewer.
+func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
+	var draft *directory.Draft
+	err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })
+	if err != nil || draft == nil {
+		return err
+	}
+	return m.Catalog.CheckChartOwner(ctx, chartID)
 }
 
 // forget frees what this process has cached of an event that has changed in a group, and of deleted charts. Other nodes do that

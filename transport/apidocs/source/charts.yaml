@@ -203,7 +203,7 @@ paths:
       description: |
         Deletes all versions of a chart and its [draft](/docs/api/drafts), which frees its id and its share of the
         [quota](/docs/operations/organizers#quotas). This fails while one of the caller's events is on the chart. Events of other venues
-        keep their version, which then counts for them.
+        keep their version, which then counts for them. A caller that may not delete the draft gets 403 while there is one.
       parameters:
       - {name: chart_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: hall}
       - {name: old_versions, in: query, description: 'Keep the chart and its draft, and delete only the earlier versions that none of the caller''s events is on.', schema: {type: boolean, default: false}}
