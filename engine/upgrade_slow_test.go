@@ -382,6 +382,7 @@ func TestDesignerWaitsForNewNodes(t *testing.T) {
 		"a deletion": func() error {
 			return e.Drafts().Delete(ctx, draft.Deletion{ChartID: "x", IfRevision: "0123456789abcdef"})
 		},
+		"a wait for drafts":    func() error { return e.Drafts().AwaitWritable(ctx, "small") },
 		"a conditional upload": func() error { return errOf(storeIf(ctx, e, 2, old)) },
 	}
 	var all sync.WaitGroup

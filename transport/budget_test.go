@@ -470,6 +470,24 @@ func TestCostlyWritesTakeTurns(t *testing.T) {
 	})
 }
 
+func TestOnlyLargeDraftsWaitForUploads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t).unchecked()
+		key := h.keyOf(access.Shop, "hall")
+		party := budget.Of(engine.Caller{Identity: &access.Identity{Role: access.Shop, Organizer: "hall"}})
+		for _, pool := range []*budget.Pool{h.budget().Uploads, h.budget().Writes} {
+			for err := error(nil); err == nil; {
+				_, err = pool.Take(party, 1)
+			}
+		}
+		padded := func(kib int) string { return draftWith(strings.Repeat(" ", kib<<10)) }
+		h.put(hallDraft, padded(200), key).is(200)
+		h.put("/v1/charts/hall.gala/draft", padded(300), key).fails(503, "overloaded").has("uploads")
+		// The call that waits for the cluster version also checks the id, so this shows that it comes before the slot.
+		h.put("/v1/charts/hall.a!b/draft", padded(300), key).fails(400, "bad_request").field("field", "chart_id")
+	})
+}
+
 // TestAWriteGivesUpItsTurnAtTheLog: a batch that creates a season's events must not wait for one commit after the other.
 func TestAWriteGivesUpItsTurnAtTheLog(t *testing.T) {
 	h := newServer(t, withFaults).unchecked()

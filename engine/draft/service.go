@@ -78,6 +78,12 @@ func (s *Service) Delete(ctx context.Context, r Deletion) error {
 	return catalog.ForeignChart(err)
 }
 
+// AwaitWritable waits as Save does until all nodes support drafts, and returns the errors of Save that do not depend on the draft. It
+// is for a server that should not hold a scarce resource during that wait.
+func (s *Service) AwaitWritable(ctx context.Context, chartID string) error {
+	return s.beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
+}
+
 // beginWrite returns why a write cannot be proposed. The log knows only the venues that share the caller's quotas, and the origin of
 // a page can leave the caller fewer.
 func (s *Service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {

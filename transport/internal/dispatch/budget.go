@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -156,19 +157,40 @@ func tooSlow(timeout time.Duration, cause error) error {
 // Upload is RawBody for a file that can take far more memory than its size to parse. It then waits for a slot, which it
 // holds until the call has ended. So an upload that is slow to arrive blocks no other.
 func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
-	r.upload, r.costlyWrite = true, true
+	r.upload = true
 	if body, ok = r.RawBody(limit, timeout); ok {
-		wait := r.Times.Begin(timing.Queue)
-		r.held.slot, r.err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.Party(), 1, uploadTimeout)
-		wait.End()
-	}
-	if ok && r.err == nil {
-		r.err = r.takeWriteTurn()
+		r.err = r.takeUploadSlot()
 	}
 	return body, ok && r.err == nil
 }
 
-// IsUpload reports whether the body is read by Upload.
+// UploadJSON is Upload for JSON that is sent often, and is mostly small. Up to largeBody it counts as other JSON does, and needs
+// neither a slot nor a turn. A larger body calls ready first, so that it holds neither while it waits for that.
+func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(context.Context) error) (body []byte, ok bool) {
+	r.upload = true
+	if body, ok = r.RawBody(limit, timeout); !ok || len(body) <= budget.Small {
+		return body, ok
+	}
+	if len(body) <= largeBody {
+		r.err = r.reserve((bodyFactor - 1) * len(body)) // RawBody has counted it once
+	} else if r.err = ready(r.Context()); r.err == nil {
+		r.err = r.takeUploadSlot()
+	}
+	return body, r.err == nil
+}
+
+// takeUploadSlot waits for a slot, and then for the turn of a costly write.
+func (r *Request) takeUploadSlot() (err error) {
+	r.costlyWrite = true
+	wait := r.Times.Begin(timing.Queue)
+	r.held.slot, err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.Party(), 1, uploadTimeout)
+	if wait.End(); err != nil {
+		return err
+	}
+	return r.takeWriteTurn()
+}
+
+// IsUpload reports whether the body is read by Upload or UploadJSON.
 func (r *Request) IsUpload() bool { return r.upload }
 
 // WaitsForFeed takes a slot for waiting for the feed, or rejects the request. It does nothing for an invalid request.

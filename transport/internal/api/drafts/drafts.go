@@ -2,6 +2,7 @@
 package drafts
 
 import (
+	"context"
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
@@ -26,9 +27,10 @@ func Routes(e *backend.Backend) []dispatch.Route {
 	}
 	const path = "/v1/charts/{chart_id}/draft"
 	s := service()
+	read := func(c *dispatch.Request) draft.Save { return readSave(c, s) }
 	return []dispatch.Route{
 		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readFilter, s.List, parts.OK).Costly(),
-		dispatch.Define("PUT", path, access.Make, scope.Chart, readSave, s.Save, parts.OK).Long(),
+		dispatch.Define("PUT", path, access.Make, scope.Chart, read, s.Save, parts.OK).Long(),
 		dispatch.Define("GET", path, access.Make, scope.Chart, readChartID, s.Get, parts.OK).Long().Costly(),
 		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDeletion, parts.WithoutResult(s.Delete), parts.NoContent),
 	}
@@ -46,11 +48,11 @@ func readDeletion(c *dispatch.Request) draft.Deletion {
 	return draft.Deletion{ChartID: c.Path("chart_id"), IfRevision: c.Query().Text("if_revision"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-func readSave(c *dispatch.Request) draft.Save {
+func readSave(c *dispatch.Request, s *draft.Service) draft.Save {
 	r := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
 	c.Deny(scope.Chart(c, r))
 	c.Reject(request.CheckContentType(c.Header, "application/json"))
-	text, ok := c.Upload(maxSave, saveTimeout)
+	text, ok := c.UploadJSON(maxSave, saveTimeout, func(ctx context.Context) error { return s.AwaitWritable(ctx, r.ChartID) })
 	if !ok {
 		return r
 	}
