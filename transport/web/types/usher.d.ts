@@ -349,6 +349,10 @@ export interface components {
 			renamed?: {
 				[key: string]: string;
 			};
+			/** Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names. An entry in `prices` overrides only the base price. */
+			renamed_categories?: {
+				[key: string]: string;
+			};
 			/** Prices for categories of the new chart. Other categories keep their prices. */
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
