@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -127,6 +128,16 @@ func TestEventsMoveToAnotherChart(t *testing.T) {
 	} {
 		h.post(path, body).invalid(field)
 	}
+}
+
+func TestRenamedCategoriesKeepTheirPrices(t *testing.T) {
+	h := newServer(t)
+	const path = testEvent + "/chart"
+	h.putChart("hall", enginetest.Chart(enginetest.Layout{Seats: 20, PerSection: 100, Seat: func(i int, s *chart.Seat) {
+		s.SeatID, s.Category = fmt.Sprint("s", i), []string{"front", "grey"}[i%2]
+	}}))
+	h.post(path, `{"chart_id":"hall","renamed_categories":["gold"]}`).invalid("renamed_categories")
+	h.post(path, `{"chart_id":"hall","renamed_categories":{"gold":"front"}}`).is(200).field("prices", "map[front:map[amount:5000 currency:EUR]]")
 }
 
 func TestEventsCanBeChanged(t *testing.T) {
