@@ -187,19 +187,21 @@ test('a draft of a newer release is replaced only on request', async (t) => {
 
 test('a second organiser sees no draft of the first, and can only make a copy of the chart', async (t) => {
   const server = await startWithChart(t);
-  const owner = await arriveAtDesigner(t, server, { venues: ['playhouse'] });
+  const STUDIO = 'playhouse.studio'; // a venue of its own, although the console cannot tell that from a chart of the playhouse
+  await server.call('PUT', `/v1/charts/${STUDIO}`, await server.call('GET', '/v1/charts/playhouse'));
+  const owner = await arriveAtDesigner(t, server, { venues: [STUDIO] }, STUDIO);
   await deleteSeats(owner.designer, 'A-1');
   await saveStatus(owner.person, 'Saved');
-  const { person, designer } = await arriveAtDesigner(t, server, { venues: ['club'] });
+  const { person, designer } = await arriveAtDesigner(t, server, { venues: ['playhouse'] }, STUDIO);
   await person.sees('You are not allowed to change this chart.');
   assert.deepEqual([missingIn(await designer.design()), await person.page.getByRole('button', { name: 'Publish…' }).isDisabled()], [[], true]);
   await deleteSeats(designer, 'B-1');
   await saveStatus(person, 'Not saved');
   await person.press('Save as a copy…');
-  await person.fill({ 'Short name': 'club.hall' });
+  await person.fill({ 'Short name': 'playhouse.hall' });
   await person.press('Save the copy');
-  await person.sees('Your work is saved as the draft of club.hall.');
-  assert.deepEqual([missingIn((await server.call('GET', DRAFT)).design), missingIn((await server.call('GET', '/v1/charts/club.hall/draft')).design)], [['A-1'], ['B-1']]);
+  await person.sees('Your work is saved as the draft of playhouse.hall.');
+  assert.deepEqual([missingIn((await server.call('GET', `/v1/charts/${STUDIO}/draft`)).design), missingIn((await server.call('GET', '/v1/charts/playhouse.hall/draft')).design)], [['A-1'], ['B-1']]);
 });
 
 test('while a cluster has old nodes, work stays in the browser and is not published', async (t) => {
