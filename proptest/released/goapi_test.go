@@ -3,6 +3,7 @@
 package released
 
 import (
+	"cmp"
 	"fmt"
 	"go/importer"
 	"go/token"
@@ -24,7 +25,11 @@ var nowOptional = []string{
 
 // onlyForEngine lists functions that are exported for package engine. No other program can call them, because an argument needs
 // types of internal packages. Their signatures lead into raftfsm and shard, which may change at any time.
-var onlyForEngine = []string{"engine/access.New"}
+var onlyForEngine = []string{"engine/access.New", "engine/draft.New", "engine/integration.New", "engine/report.New"}
+
+// maxLines is far above the size of the API. A type without a public name is described once for each way that leads to it, so a
+// signature that leads into raftfsm would use up all memory.
+const maxLines = 500_000
 
 // lostOfGoAPI compares what the packages under engine and transport export, except internal ones.
 func lostOfGoAPI(old, now string) (lost []string, err error) {
@@ -55,6 +60,7 @@ type exports struct {
 	names  map[types.Object]string // the name of each type, e.g. engine.Hold
 	lines  map[string]bool         // "engine.Hold.HoldID string"
 	inside map[types.Object]bool   // types without such a name that are being described
+	err    error
 }
 
 // exportsOf reads the compiled packages of a module's directory. With before, only the names count that the released binary
@@ -101,7 +107,7 @@ func exportsOf(tree string, before map[types.Object]string) (*exports, error) {
 		}
 	})
 	e.each(packages, e.describe)
-	return e, nil
+	return e, e.err
 }
 
 func golist(tree string, args ...string) (string, error) {
@@ -199,6 +205,8 @@ func (e *exports) text(at string, t types.Type) string {
 			name = o.Name()
 		case !strings.HasPrefix(o.Pkg().Path(), e.module):
 			name = o.Pkg().Path() + "." + o.Name()
+		case len(e.lines) > maxLines:
+			e.err = cmp.Or(e.err, fmt.Errorf("%.120s leads into too many internal types: see onlyForEngine", at))
 		case e.inside[o]:
 			return "itself"
 		default:
