@@ -77,6 +77,8 @@ func (s *server) listen(protocol string, run int) (all []frame, err error) {
 		{frame: `{"id":1,"unsubscribe":{"event_id":"{event_id}"}}`},
 		{frame: `{"id":2,"subscribe":{"hold_id":"{hold_id}"}}`},
 		{call: &call{method: "DELETE", path: "/v1/reservations/{hold_id}"}},
+		// An open room would admit the place sometimes before its subscription, and sometimes after.
+		{call: &call{method: "PATCH", path: "/v1/events/{gated}/room", body: `{"state":"paused"}`, until: `"paused"`}},
 		{call: &call{method: "POST", path: "/v1/events/{gated}/queue", body: fmt.Sprintf(`{"holder_id":"eve-%d"}`, run), keep: map[string]string{"ticket": "ticket"}}},
 		{frame: `{"id":3,"subscribe":{"ticket":"{ticket}"}}`},
 		{frame: `{"id":4,"subscribe":{"event_id":"none:2099-01-01"}}`},
@@ -88,7 +90,7 @@ func (s *server) listen(protocol string, run int) (all []frame, err error) {
 		} else if err := ws.WriteMessage(websocket.TextMessage, []byte(s.fill(step.frame))); err != nil {
 			return nil, err
 		}
-		if step.call != nil && strings.HasSuffix(step.call.path, "/queue") {
+		if step.call != nil && strings.Contains(step.call.path, "{gated}") {
 			continue // nobody listens to it yet
 		}
 		if err := read(); err != nil {
