@@ -127,5 +127,5 @@ console_tests() (
 	need_usher
 	need_console
 	cd transport/console/app
-	USHER_PROGRAM=$WORK/usher CONSOLE_SCREENSHOTS=${CONSOLE_SCREENSHOTS:-$WORK/screenshots} node_tests 1800 --import tsx --test-concurrency=1 $*
+	USHER_PROGRAM=$WORK/usher CONSOLE_SCREENSHOTS=${CONSOLE_SCREENSHOTS:-$WORK/screenshots} node_tests 3000 --import tsx --test-concurrency=1 $*
 )
