@@ -20,7 +20,7 @@ export function DiscardDialog({ chart, onClose }: Props) {
   return (
     <Dialog title={t('Discard the draft?')} onClose={onClose}>
       <Form danger submit={t('Discard draft')} onSubmit={discard} onCancel={onClose}>
-        <p>{chart.current.value ? t('The chart goes back to its published version, without the pictures that you have traced.') : t('This chart has never been published, so nothing of it remains.')}</p>
+        <p>{chart.current.value ? t('The chart reverts to its published version, without the pictures that you have traced.') : t('This chart has never been published, so nothing of it remains.')}</p>
         <p class="muted">{t('You can undo this until you leave the designer.')}</p>
       </Form>
     </Dialog>

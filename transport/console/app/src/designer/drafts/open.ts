@@ -142,7 +142,7 @@ export class OpenChart {
     this.saver.adopt(draft?.revision);
   }
 
-  /** Goes back to the current version. It can be undone. */
+  /** Reverts to the current version. It can be undone. */
   async discard({ keepTracings = false } = {}): Promise<void> {
     const version = await this.readCurrent();
     const work = this.work.peek();
