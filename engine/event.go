@@ -376,10 +376,11 @@ func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded str
 	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) && !containsFolded(s.FoldedName, folded) {
 		return false
 	}
-	if f.Unpublished && !s.Unpublished || f.ChartID != "" && f.ChartID != s.ChartID {
+	chartID, chartSum := s.Chart()
+	if f.Unpublished && !s.Unpublished || f.ChartID != "" && f.ChartID != chartID {
 		return false
 	}
-	if f.ChartSHA256 != "" && f.ChartSHA256 != hex.EncodeToString(s.ChartSum[:]) {
+	if f.ChartSHA256 != "" && f.ChartSHA256 != hex.EncodeToString(chartSum[:]) {
 		return false
 	}
 	if l.Cancelled {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unique"
 
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -47,17 +48,28 @@ type Listing struct {
 	summary     atomic.Pointer[Summary]
 }
 
-// Summary has the settings that lists need. The JSON names are those of settings.Settings.
+// Summary has the settings that lists need. There is one for every event that has ever ended, so each byte counts.
 type Summary struct {
-	EventDate   string    `json:"event_date"`
-	ShowTime    string    `json:"show_time"`
-	StartsAt    time.Time `json:"starts_at"`
-	ChartID     string    `json:"chart_id"`
-	ChartSum    [32]byte  `json:"-"`
-	LowerName   string    `json:"name"` // in lower case, for searches
-	FoldedName  string    `json:"-"`    // likewise: see spelling.Fold
-	Unpublished bool      `json:"unpublished"`
-	Corrupt     bool      `json:"-"` // the settings cannot be decoded
+	EventDate   string
+	ShowTime    string
+	StartsAt    time.Time
+	LowerName   string // in lower case, for searches
+	FoldedName  string // likewise: see spelling.Fold
+	Unpublished bool
+	Corrupt     bool // the settings cannot be decoded
+
+	chart unique.Handle[chartVersion] // many events share one
+}
+
+type chartVersion struct {
+	id  string
+	sum [32]byte
+}
+
+// Chart returns the id and the SHA-256 of the event's chart.
+func (s *Summary) Chart() (id string, sum [32]byte) {
+	v := s.chart.Value()
+	return v.id, v.sum
 }
 
 // Summary returns an event's summary. Its settings are decoded once for each version, and an archived event stays on disk.
@@ -66,10 +78,10 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 		return s, nil
 	}
 	var meta []byte
-	s := new(Summary)
+	var chart [32]byte
 	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(l.ID); found {
-			meta, s.ChartSum = o.Seats().Meta(no), o.Seats().ChartsOf(no)[0]
+			meta, chart = o.Seats().Meta(no), o.Seats().ChartsOf(no)[0]
 		}
 	}); err != nil {
 		return nil, err
@@ -79,12 +91,37 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 		if err != nil {
 			return nil, err
 		}
-		meta, s.ChartSum = p.Create.Meta, p.Create.Chart
+		meta, chart = p.Create.Meta, p.Create.Chart
 	}
-	s.Corrupt = json.Unmarshal(meta, s) != nil
-	s.LowerName, s.FoldedName = strings.ToLower(s.LowerName), spelling.Fold(s.LowerName)
+	s := summarize(l, meta, chart)
 	l.summary.Store(s)
 	return s, nil
+}
+
+// summarize decodes only those fields of settings.Settings that a summary has.
+func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
+	var set struct {
+		EventDate   string    `json:"event_date"`
+		ShowTime    string    `json:"show_time"`
+		StartsAt    time.Time `json:"starts_at"`
+		ChartID     string    `json:"chart_id"`
+		Name        string    `json:"name"`
+		Unpublished bool      `json:"unpublished"`
+	}
+	err := json.Unmarshal(meta, &set)
+	return &Summary{
+		EventDate: sliceOf(l.ID, set.EventDate), ShowTime: sliceOf(l.ID, set.ShowTime), StartsAt: set.StartsAt,
+		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
+		chart: unique.Make(chartVersion{set.ChartID, chart}),
+	}
+}
+
+// sliceOf returns part as a slice of whole if that contains it, so that it needs no memory of its own.
+func sliceOf(whole, part string) string {
+	if at := strings.Index(whole, part); at >= 0 {
+		return whole[at : at+len(part)]
+	}
+	return part
 }
 
 // index returns the index of what this process's replicas have now.

@@ -73,8 +73,8 @@ func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte
 		if err != nil {
 			return nil, err
 		}
-		if s.ChartID == chartID {
-			events[s.ChartSum]++
+		if id, sum := s.Chart(); id == chartID {
+			events[sum]++
 		}
 	}
 	return events, nil

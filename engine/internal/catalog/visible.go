@@ -113,7 +113,7 @@ func (c *Catalog) hiddenUsers(chartID string) (ids []string, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if s.ChartID != chartID {
+		if id, _ := s.Chart(); id != chartID {
 			continue
 		}
 		if !s.Unpublished {
