@@ -117,3 +117,30 @@ test('a large photo that is dropped is turned upright and shrunk, and a plan is 
   await designer.says('The plan is now');
   near((await tracing()).width, (second.width * 250) / apart, 1e-6);
 });
+
+test('the Snap button is pressed only while points snap', async (t) => {
+  const { person, designer, choose } = await begin(t);
+  const button = person.page.getByRole('button', { name: 'Snap', exact: true });
+  const shows = (pressed, disabled) => person.page.getByRole('button', { name: 'Snap', exact: true, pressed, disabled }).waitFor();
+  const isOnGrid = async () => Math.abs((await designer.seats()).at(-1).x % 10) < 1e-6;
+
+  await person.press('Trace a plan');
+  await choose('Choose a picture…', 'plan.svg', PLAN);
+  await designer.says('Added the plan.');
+  await shows(false, true);
+  await designer.press('s');
+  await designer.click([34, 24]);
+  assert.equal(await isOnGrid(), false);
+  await shows(false, true);
+  assert.equal(await button.getAttribute('title'), 'Tools do not snap over a plan');
+
+  await designer.press('v');
+  await shows(true, false);
+  await designer.drag([34, 24], [-63, 57]);
+  assert.equal(await isOnGrid(), true);
+
+  await designer.press('s', 'Control+z', 'Control+z', 'Control+z');
+  await shows(true, false);
+  await designer.click([34, 24]);
+  assert.equal(await isOnGrid(), true);
+});

@@ -6,6 +6,7 @@ import { SelectField } from '../../ui/fields';
 import { useId } from '../../ui/id';
 import { useEditor } from '../editor';
 import { showFloor } from '../properties/commands';
+import { tracingOn } from '../tracing/edits';
 import { Board, ZOOM_STEP } from './board';
 import { describe } from './describe';
 import { Gestures } from './gestures';
@@ -55,7 +56,7 @@ export function Canvas() {
 }
 
 function Controls({ board, onHelp }: { board: Board; onHelp: () => void }) {
-  const { editor, level, snapping } = board;
+  const { editor, level } = board;
   const { floors } = editor.design.value;
   const levels: [Level, string][] = [[SECTION, t('Sections')], [ROW, t('Rows')], [SEAT, t('Seats')]];
   return (
@@ -70,13 +71,25 @@ function Controls({ board, onHelp }: { board: Board; onHelp: () => void }) {
         )}
       </div>
       <div class="designer-cluster designer-below">
-        <Button kind="quiet" icon={Magnet} aria-label={t('Snap')} title={t('Snap to the grid and to other parts')} aria-pressed={snapping.value} onClick={() => (snapping.value = !snapping.value)} />
+        <Snap board={board} />
         <Button kind="quiet" icon={Plus} aria-label={t('Zoom in')} title={t('Zoom in')} onClick={() => board.zoom(ZOOM_STEP)} />
         <Button kind="quiet" icon={Minus} aria-label={t('Zoom out')} title={t('Zoom out')} onClick={() => board.zoom(1 / ZOOM_STEP)} />
         <Button kind="quiet" icon={Maximize} aria-label={t('Show all')} title={t('Show all')} onClick={() => board.showAll()} />
         <Button kind="quiet" icon={Keyboard} aria-label={t('Shortcuts')} title={t('Shortcuts')} onClick={onHelp} />
       </div>
     </>
+  );
+}
+
+/** While a tool does not snap, the button is off and cannot be pressed. The person's choice returns with the next tool. */
+function Snap({ board: { editor, snapping } }: { board: Board }) {
+  const barred = editor.tool.value?.unsnapped ?? false;
+  const reason = tracingOn(editor.design.value, editor.floor.value) ? t('Tools do not snap over a plan') : t('This tool does not snap');
+  return (
+    <Button
+      kind="quiet" icon={Magnet} aria-label={t('Snap')} title={barred ? reason : t('Snap to the grid and to other parts')}
+      aria-pressed={snapping.value && !barred} disabled={barred} onClick={() => (snapping.value = !snapping.value)}
+    />
   );
 }
 
