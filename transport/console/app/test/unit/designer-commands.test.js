@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Editor } from '../../src/designer/editor';
 import { addRow, measureBlocks } from '../../src/designer/edits/blocks';
 import { duplicate, remove } from '../../src/designer/edits/copy';
-import { setRowFields } from '../../src/designer/edits/fields';
+import { setDrawingFields, setRowFields, setSize } from '../../src/designer/edits/fields';
 import { align, move } from '../../src/designer/edits/move';
 import { paste } from '../../src/designer/edits/paste';
 import { setSeatCount } from '../../src/designer/edits/rows';
@@ -51,6 +51,14 @@ test('a stage carries its focal point however it moves, and its copy does not', 
   rotateSelected(editor, 90);
   assert.deepEqual(focus(editor.design.value), [70, -60]);
   assert.deepEqual(focus(duplicate(HALL, keys('#stage'), shift(5, 0)).design), [60, -50]);
+});
+
+test('the fields of a stage keep its focal point at its front', () => {
+  const focus = (design) => [design.focalPoints[0].x, design.focalPoints[0].y].map((at) => Math.round(at) + 0);
+  const turned = (rotation) => setDrawingFields(HALL, keys('#stage'), { rotation });
+  assert.deepEqual([90, 180].map(turned).map(focus), [[50, -60], [60, -70]]);
+  assert.deepEqual(focus(setSize(turned(30), keys('#stage'), 'height', 60)), [50, -43]);
+  assert.equal(setDrawingFields(turned(30), keys('#stage'), { fill: '#000000' }).focalPoints[0].x, turned(30).focalPoints[0].x);
 });
 
 test('what goes to another floor is shown there, also after a redo, and nothing hidden stays selected', () => {

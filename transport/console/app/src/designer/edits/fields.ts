@@ -35,7 +35,7 @@ export type Look = Partial<Omit<Drawing, 'key' | 'owner' | 'kind' | 'x' | 'y' | 
 
 /** Changes drawings. A stage or a pitch gets the focal point if there is none, as when it is drawn. */
 export function setDrawingFields(design: Design, keys: Selection, fields: Look): Design {
-  const next = mapDrawings(design, (drawing) => (keys.has(drawing.key) ? withFields<Drawing>(drawing, fields) : drawing));
+  const next = focusKept(design, mapDrawings(design, (drawing) => (keys.has(drawing.key) ? withFields<Drawing>(drawing, fields) : drawing)));
   const cast = fields.role && next.drawings.find(({ key }) => keys.has(key));
   return cast ? focusedOn(next, cast) : next;
 }

@@ -2,7 +2,7 @@
 import { middleOf } from '../../../../../web/static/event/box.js';
 import { contains } from '../../../../../web/static/map/layout/polygon.js';
 import { boxOfDrawing, outlineOf } from '../geometry/bounds';
-import { boxAround } from '../geometry/plane';
+import { apply, boxAround, rotation } from '../geometry/plane';
 import { focalKey, mapShared, seatsOf, withFields, type Design, type Drawing, type Key, type Point } from '../model/design';
 import type { Selection } from '../model/selection';
 
@@ -35,16 +35,23 @@ export function focusedOn(design: Design, drawing: Drawing): Design {
   return design.focalPoints.length === 0 && isFaced(drawing) ? { ...design, focalPoints: [frontOf(design, drawing)] } : design;
 }
 
-/** Keeps focal points in their places on the stages and pitches that an edit has resized. The edit keeps the order of the drawings. */
+/** Returns the rectangle that a drawing fills. That of a polygon is along the map's axes. */
+function rectangleOf(drawing: Drawing) {
+  if (!drawing.points) return { x: drawing.x!, y: drawing.y!, width: drawing.width!, height: drawing.height!, turn: drawing.rotation ?? 0 };
+  const box = boxOfDrawing(drawing);
+  return { ...middleOf(box), width: box.right - box.left, height: box.bottom - box.top, turn: 0 };
+}
+
+/** Keeps focal points in their places on the stages and pitches that an edit has resized or turned. The edit keeps the order of the drawings. */
 export function focusKept(before: Design, after: Design): Design {
   const focalPoints = mapShared(after.focalPoints, (point) => {
     const at = before.drawings.findIndex((drawing, i) => drawing !== after.drawings[i] && isFaced(drawing) && contains(outlineOf(drawing), point.x, point.y));
     if (at < 0) return point;
-    const [from, to] = [boxOfDrawing(before.drawings[at]), boxOfDrawing(after.drawings[at])];
-    return withFields(point, {
-      x: to.left + ((point.x - from.left) * (to.right - to.left)) / (from.right - from.left),
-      y: to.top + ((point.y - from.top) * (to.bottom - to.top)) / (from.bottom - from.top),
-    });
+    const [from, to] = [rectangleOf(before.drawings[at]), rectangleOf(after.drawings[at])];
+    if (withFields(from, to) === from) return point;
+    const upright = apply(rotation(from, -from.turn), point);
+    const stretched = { x: to.x + ((upright.x - from.x) * to.width) / from.width, y: to.y + ((upright.y - from.y) * to.height) / from.height };
+    return withFields(point, apply(rotation(to, to.turn), stretched));
   });
   return withFields(after, { focalPoints });
 }
