@@ -7,7 +7,7 @@ import { radians } from '../geometry/plane';
 import { layTable, type TablePlan } from '../geometry/table';
 import { mapSections, type Design, type Drawing, type Point, type Row, type Seat, type Section } from '../model/design';
 import { newId, newKey } from '../model/ids';
-import { namesOf, successor } from '../model/names';
+import { namesOf, namesOfRows } from '../model/names';
 import { keysOfRow, NOTHING } from '../model/selection';
 import type { Edited } from './edit';
 import { focusedOn } from './focus';
@@ -55,9 +55,9 @@ export function addRows(design: Design, home: Home, points: readonly (readonly P
   const rows = points.filter((row) => row.length > 0);
   if (rows.length === 0) return { design, selection: NOTHING };
   const section = sectionAt(design, home, rows[0][rows[0].length >> 1]);
-  const names = namesOf(section.rows);
+  const names = namesOfRows(section.rows);
   const previous = section.rows.findLast((row) => row.kind === kind)?.name;
-  let wanted = previous === undefined ? (kind ? '1' : 'A') : successor(previous);
+  let wanted = previous === undefined ? (kind ? '1' : 'A') : names.after(previous);
   const added = rows.map((row): Row => {
     wanted = names.take(wanted);
     return { key: newKey(), name: wanted, ...(kind && { kind }), seats: row.map((point, i) => newSeat(point, String(i + 1), home.category)) };

@@ -4,7 +4,7 @@ import type { Motion } from '../geometry/plane';
 import { focalKey, hasSeats, mapAreas, mapDrawings, mapSeats, mapSections, mapShared, withFields, type Design, type Drawing, type Key, type Row, type Seat, type Section } from '../model/design';
 import { groupBy } from '../model/group';
 import { newId, newKey } from '../model/ids';
-import { namesOf, numbersForCopies, numbersOf, partsOf } from '../model/names';
+import { namesOf, namesOfRows, numbersForCopies, numbersOf, partsOf } from '../model/names';
 import { pick, type PickedRow, type Selection } from '../model/selection';
 import { tidy, type Edited } from './edit';
 import { moveParts } from './move';
@@ -88,7 +88,7 @@ const isUnnamed = ({ sections }: Design, { unnamed, name, display_name }: Sectio
 /** Copies of seats are a new part of their row, so that the shape of the first part stays editable. Those of chairs join their table. */
 function withCopies(home: Section, picked: PickedRow[], shaped: ReadonlySet<Key | undefined>, copier: Copier): Section {
   const [{ section }] = picked;
-  const [names, numberOf] = [namesOf(home.rows), numbersForCopies(section)];
+  const [names, numberOf] = [namesOfRows(home.rows), numbersForCopies(section)];
   const added: Row[] = [];
   const chairs = new Map<Row, Seat[]>();
   for (const [name, parts] of groupBy(picked, ({ row }) => row.name)) {

@@ -7,7 +7,7 @@ import { degrees, radians } from '../geometry/plane';
 import type { Design, Row, Section } from '../model/design';
 import { newKey } from '../model/ids';
 import { memo } from '../model/memo';
-import { continueNumbers, namesOf, numbersForCopies, sharedNumbers, successor } from '../model/names';
+import { continueNumbers, namesOfRows, numbersForCopies, sharedNumbers } from '../model/names';
 import type { Selection } from '../model/selection';
 import { newSeat, type BlockPlan } from './add';
 import type { Edited } from './edit';
@@ -146,11 +146,10 @@ export function setRowCount(design: Design, selection: Selection, count: number)
 
 /** The parts of a row are followed by parts of one row, also if they are in different blocks. */
 function labelsOfNewRows(section: Section) {
-  const [names, given] = [namesOf(section.rows), new Map<string, string>()];
-  if (names.has('H') && names.has('J') && !names.has('I') && !names.has('O')) names.take('O'); // a venue that skips I skips O too
+  const [names, given] = [namesOfRows(section.rows), new Map<string, string>()];
   const nameOf = ({ name }: Row, behind: number) => {
     const key = `${behind} ${name}`;
-    return given.get(key) ?? given.set(key, names.take(successor(name))).get(key)!;
+    return given.get(key) ?? given.set(key, names.take(names.after(name))).get(key)!;
   };
   return { nameOf, numberOf: numbersForCopies(section) };
 }

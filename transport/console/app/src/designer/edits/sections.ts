@@ -1,7 +1,7 @@
 // Edits that name sections, and move seats between them. Seats keep their ids, numbers and places.
 import { mapDrawings, mapSections, withFields, type Design, type Key, type Row, type Section } from '../model/design';
 import { newKey } from '../model/ids';
-import { namesOf } from '../model/names';
+import { namesOfRows } from '../model/names';
 import { pick, type PickedRow, type Selection } from '../model/selection';
 import { tidy } from './edit';
 
@@ -34,7 +34,7 @@ export function assignSection(design: Design, selection: Selection, name: string
 
 /** Returns rows as a section gets them. One whose name is taken there joins that row if no label is doubled, or else gets the next free name. */
 function arrivals(target: Section, leaving: PickedRow[]): Row[] {
-  const names = namesOf(target.rows);
+  const names = namesOfRows(target.rows);
   /** The rows that may be joined, by name. */
   const joinable = new Map<string, Row[]>();
   const offer = (row: Row) => joinable.set(row.name, [...(joinable.get(row.name) ?? []), row]);

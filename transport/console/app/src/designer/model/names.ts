@@ -30,7 +30,8 @@ export class Names {
   /** Where an earlier search that passed a name has ended. All names between the two are taken. */
   readonly #ends = new Map<string, string>();
 
-  constructor(taken: Iterable<string>) {
+  /** @param after  returns the name that follows another */
+  constructor(taken: Iterable<string>, readonly after = successor) {
     this.#taken = new Set(taken);
   }
 
@@ -42,7 +43,7 @@ export class Names {
   take(wanted: string): string {
     const passed = [];
     let name = wanted;
-    for (; this.#taken.has(name); name = this.#ends.get(name) ?? successor(name)) passed.push(name);
+    for (; this.#taken.has(name); name = this.#ends.get(name) ?? this.after(name)) passed.push(name);
     for (const other of passed) this.#ends.set(other, name);
     this.#taken.add(name);
     return name;
@@ -50,6 +51,13 @@ export class Names {
 }
 
 export const namesOf = (parts: readonly { name: string }[]) => new Names(parts.map(({ name }) => name));
+
+/** Returns the names of a section's rows. If these skip I, no name is followed by I or by O. */
+export function namesOfRows(rows: readonly Row[]): Names {
+  const names = new Set(rows.map(({ name }) => name));
+  const skips = names.has('H') && names.has('J') && !names.has('I') && !names.has('O');
+  return new Names(names, (name) => successor(skips && (name === 'H' || name === 'N') ? successor(name) : name));
+}
 
 /** Returns the parts of each row of a section, by the row's name. */
 export const partsOf = memo((section: Section): ReadonlyMap<string, readonly Row[]> => groupBy(section.rows, ({ name }) => name));
