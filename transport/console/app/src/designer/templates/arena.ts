@@ -39,6 +39,7 @@ export function arena(name: string): Design {
   sketch.draw({ kind: 'rect', role: 'stage', x: -190, y: 0, width: 76, height: 150, corner_radius: 6 });
   sketch.area(t('Front of stage'), pit, 400, { kind: 'rect', x: -82, y: 0, width: 112, height: 200, corner_radius: 10 });
   sketch.area(t('Floor'), standing, 1200, { kind: 'rect', x: 104, y: 0, width: 244, height: 200, corner_radius: 28 });
+  sketch.focus({ x: -22, y: 0 }); // on the stage, it would sell the seats behind that first
 
   const tiers = [{ first: 101, category: lower, radius: 68, rows: 8 }, { first: 201, category: upper, radius: 190, rows: 6 }];
   const seats = tiers.flatMap(({ first, category, radius, rows }) => SLOTS.flatMap((slot, i) => {

@@ -3,9 +3,11 @@ import type { Edited } from '../edits/edit';
 import { drawOutlines } from '../edits/outlines';
 import type { TablePlan } from '../geometry/table';
 import { label, type Schemes } from '../labels/label';
-import { emptyDesign, type Design, type Key, type Point, type Row } from '../model/design';
+import { emptyDesign, type Design, type Key, type Point } from '../model/design';
 import { addCategory } from '../paint/categories';
 import { paint, type Coat } from '../paint/coat';
+import { addBox } from '../tools/edits';
+import type { LaidBox } from '../tools/layout';
 
 const FLOOR = '';
 const WALL = '#b8c0cc';
@@ -30,9 +32,14 @@ export class Sketch {
   }
 
   /** Returns the ids of the new seats, row by row. */
-  rows(section: string, category: string, rows: readonly (readonly Point[])[], kind?: Row['kind']): Key[][] {
-    const ids = this.#add(addRows(this.design, { floor: FLOOR, section, category }, rows, kind));
+  rows(section: string, category: string, rows: readonly (readonly Point[])[]): Key[][] {
+    const ids = this.#add(addRows(this.design, { floor: FLOOR, section, category }, rows));
     return rows.map(({ length }) => ids.splice(0, length));
+  }
+
+  /** Adds a box that is sold whole. */
+  box(section: string, category: string, laid: LaidBox): void {
+    this.#add(addBox(this.design, { floor: FLOOR, section, category }, laid, true));
   }
 
   /** Returns the ids of its chairs, clockwise. */
@@ -46,6 +53,10 @@ export class Sketch {
 
   draw(shape: Shape): void {
     this.#add(addDrawing(this.design, FLOOR, shape));
+  }
+
+  focus(at: Point): void {
+    this.design = { ...this.design, focalPoints: [at] };
   }
 
   walls(points: readonly Point[]): void {

@@ -19,14 +19,12 @@ export function theatre(name: string): Design {
   sketch.wheelchairs(...bothEnds(stalls[0]), ...bothEnds(stalls.at(-1)!));
 
   for (const [side, section] of [[-1, t('Left boxes')], [1, t('Right boxes')]] as const) {
-    const boxes = [0, 1, 2].flatMap((i) => {
+    for (const i of [0, 1, 2]) {
       const [at, angle] = [{ x: side * (170 + 17 * i), y: -22 + 46 * i }, -side * 110];
       const lines = layBlock({ ...SPACING, rows: 2, seats: 3, widen: 0, curve: 0, aisles: [] }, at, angle);
       const [front, back] = lines.map((line) => line[1]);
-      sketch.draw({ kind: 'rect', x: (front.x + back.x) / 2, y: (front.y + back.y) / 2, width: 38, height: 31, rotation: angle, corner_radius: 6 });
-      return sketch.rows(section, box, [lines.flat()], 'box').flat();
-    });
-    sketch.paint(boxes, { mark: 'whole', on: true });
+      sketch.box(section, box, { lines, wall: { kind: 'rect', role: 'table', x: (front.x + back.x) / 2, y: (front.y + back.y) / 2, width: 38, height: 31, rotation: angle, corner_radius: 6 } });
+    }
   }
   sketch.icons(['exit', -152, -58], ['exit', 152, -58], ['entrance', -250, 150], ['entrance', 250, 150], ['stairs', -250, 210], ['stairs', 250, 210]);
   return sketch.design;
