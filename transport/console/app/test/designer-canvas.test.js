@@ -313,6 +313,18 @@ test('the canvas shows previews, overlays, tracings and empty floors, in both th
   await designer.says('Selected: Section outline, Circle');
 });
 
+test('from afar, only the selected seats are darkened', async (t) => {
+  const { designer } = await openHall(t);
+  await designer.show([-800, -600], [800, 600]);
+  const colours = async () => [await colourAt(designer, [20, 12]), await colourAt(designer, [20, 92])];
+  const plain = await colours();
+  const darkened = async () => (await colours()).map((colour, i) => Math.max(...colour) < 0.6 * Math.max(...plain[i]));
+  await designer.select(rows('ABC').split(' '));
+  assert.deepEqual(await darkened(), [true, false]);
+  await designer.select(rows('DE').split(' '));
+  assert.deepEqual(await darkened(), [false, true]);
+});
+
 test('fingers select, drag, pan and zoom on a phone', async (t) => {
   const { person, designer, selected, page } = await openHall(t, { device: PHONE });
   const session = await page.context().newCDPSession(page);

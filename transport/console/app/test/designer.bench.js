@@ -1,6 +1,7 @@
 // Measures the designer on the stadium of 39,616 seats. The goals are 16 ms for a frame of a drag, and 200 ms for an edit or an undo.
 // It fails only if an action has no effect. "wall" runs from the input event to the end of the frame that shows its result. "CPU" is
-// the main thread's own time, which other load on the machine hardly changes.
+// the main thread's own time, which other load on the machine changes less. It also counts what follows that frame at once: the
+// next few frames, in which the place that a drag has left pales, and after a slow edit the search for problems.
 //
 //   USHER_PROGRAM=/path/to/usher node --test test/designer.bench.js
 import assert from 'node:assert/strict';
@@ -100,9 +101,12 @@ test('dragging a section of the stadium, and undoing it', async (t) => {
 
   await watch.measure('whole stadium: select all', () => person.page.keyboard.press('Control+a'));
   assert.ok((await designer.selection()).length >= 39_616);
-  await watch.measure('whole stadium: move all', () => person.page.keyboard.press('Shift+ArrowRight'));
-  await sleep(PAUSE);
-  await watch.measure('whole stadium: undo moving all', () => person.page.keyboard.press('Control+z'));
+  for (let run = 0; run < RUNS; run++) {
+    await watch.measure('whole stadium: move all', () => person.page.keyboard.press('Shift+ArrowRight'));
+    await sleep(PAUSE);
+    await watch.measure('whole stadium: undo moving all', () => person.page.keyboard.press('Control+z'));
+    await sleep(PAUSE);
+  }
 
   const [x, y] = await designer.placeOf(SEAT);
   await designer.show([x - 400, y - 300], [x + 400, y + 300]);

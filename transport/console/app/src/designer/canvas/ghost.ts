@@ -54,7 +54,7 @@ export class Ghost {
     layout.grid.runs(view.visible(), (items: Int32Array, from: number, to: number) => {
       for (let k = from; k < to; k++) if (selection.has(chart.ids[items[k]])) seats.push(items[k]);
     });
-    if (seats.length > 0) new SeatLayer(sale, new Grid(chart.x, chart.y, layout.box, seats)).draw(g, view, dpr, look);
+    if (seats.length > 0) new SeatLayer(sale, new Grid(chart.x, chart.y, view.visible(), seats)).draw(g, view, dpr, look);
   }
 
   place(motion: Motion): void {

@@ -9,9 +9,12 @@ import type { Drawing } from '../model/design';
 import type { Picked, Selection } from '../model/selection';
 import { shapeOf } from './parts';
 import type { Scene } from './scene';
+import { paintSquares } from './squares';
 
 /** Below this radius a ring would hide its seat, and a square is painted instead, CSS pixels. */
 const RING_FROM = 3;
+/** The least side of that square, CSS pixels. */
+const LEAST_SQUARE = 2;
 /** How much of what is being dragged away is covered. */
 const PALE = 0.7;
 
@@ -61,22 +64,21 @@ export function paintSelection(g: Context, view: Viewport, theme: Theme, scene: 
 /** A ring leaves a seat's colour and number visible, which is what the panels change. */
 function paintSeats(g: Context, view: Viewport, theme: Theme, { chart, floor }: Scene, selection: Selection, lifted: boolean): void {
   const r = SEAT_RADIUS * view.scale;
-  const half = Math.max(0.75, view.pitch / 2);
-  Object.assign(g, { strokeStyle: css(theme.selected), lineWidth: Math.max(2, r * 0.2) });
-  if (r < RING_FROM) g.globalAlpha = PALE;
-  floor.layout.grid.runs(view.visible(), (items: Int32Array, from: number, to: number) => {
+  const eachSeat = (paint: (x: number, y: number) => void) => floor.layout.grid.runs(view.visible(), (items: Int32Array, from: number, to: number) => {
     for (let k = from; k < to; k++) {
       const seat = items[k];
-      if (!selection.has(chart.ids[seat])) continue;
-      const [x, y] = [chart.x[seat] * view.scale + view.tx, chart.y[seat] * view.scale + view.ty];
-      if (r < RING_FROM) {
-        g.fillRect(x - half, y - half, 2 * half, 2 * half);
-        continue;
-      }
-      g.beginPath();
-      g.arc(x, y, lifted ? r + 1.2 : r * 1.17 - g.lineWidth / 2, 0, 2 * Math.PI);
-      if (lifted) g.fill();
-      else g.stroke();
+      if (selection.has(chart.ids[seat])) paint(chart.x[seat] * view.scale + view.tx, chart.y[seat] * view.scale + view.ty);
     }
+  });
+  if (r < RING_FROM) {
+    g.globalAlpha = PALE;
+    return paintSquares(g, lifted ? theme.ground : theme.selected, Math.max(LEAST_SQUARE, view.pitch), eachSeat);
+  }
+  Object.assign(g, { strokeStyle: css(theme.selected), lineWidth: Math.max(2, r * 0.2) });
+  eachSeat((x, y) => {
+    g.beginPath();
+    g.arc(x, y, lifted ? r + 1.2 : r * 1.17 - g.lineWidth / 2, 0, 2 * Math.PI);
+    if (lifted) g.fill();
+    else g.stroke();
   });
 }

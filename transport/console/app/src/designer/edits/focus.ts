@@ -63,6 +63,6 @@ export function focalPointsOn({ focalPoints }: Design, drawing: Drawing): Key[] 
 
 /** Adds the focal points on a selected stage or pitch. */
 export function withFocalPoints(design: Design, selection: Selection): Selection {
-  const carried = design.drawings.flatMap((drawing) => (selection.has(drawing.key) ? focalPointsOn(design, drawing) : []));
+  const carried = design.drawings.flatMap((drawing) => (selection.has(drawing.key) ? focalPointsOn(design, drawing) : [])).filter((key) => !selection.has(key));
   return carried.length > 0 ? new Set([...selection, ...carried]) : selection;
 }

@@ -25,7 +25,9 @@ export function moveParts(design: Design, selection: Selection, motion: Motion):
 function moveEach(design: Design, motionOf: (key: Key) => Motion | undefined): Design {
   const moved = <T extends Point>(part: T, key: Key): T => {
     const motion = motionOf(key);
-    return motion ? { ...part, ...apply(motion, part) } : part;
+    if (!motion) return part;
+    const { x, y } = apply(motion, part);
+    return { ...part, x, y }; // a second spread takes several times as long
   };
   let next = mapSeats(design, (seat) => moved(seat, seat.seat_id));
   next = mapSections(next, (section) => (section.anchor ? withFields(section, { anchor: moved(section.anchor, section.key) }) : section));

@@ -1,6 +1,8 @@
 // A selection has the keys of seats, areas, drawings and focal points. A row or a section counts as selected when all its seats are.
-import { focalKey, seatsOf, type Area, type Design, type Drawing, type Key, type Row, type Seat, type Section } from './design';
+import { focalKey, hasSeats, seatsOf, type Area, type Design, type Drawing, type Key, type Row, type Seat, type Section } from './design';
+import { memo } from './memo';
 
+/** It must not change once it has been picked. */
 export type Selection = ReadonlySet<Key>;
 
 export const NOTHING: Selection = new Set();
@@ -33,16 +35,18 @@ export interface Picked {
 export function pick(design: Design, selection: Selection): Picked {
   const drawings = design.drawings.filter(({ key }) => selection.has(key));
   const areas = design.areas.filter(({ area_id }) => selection.has(area_id));
-  const rows: PickedRow[] = [];
+  const [rows, seats] = [[] as PickedRow[], [] as Seat[]];
   const sections = selection.size === 0 ? [] : design.sections.filter((section) => {
-    const seated = section.rows.filter((row) => row.seats.length > 0);
-    const here = seated.map((row) => pickRow(section, row, selection)).filter(({ seats }) => seats.length > 0);
-    for (const row of here) rows.push(row);
-    return seated.length === 0 ? drawings.some(({ owner }) => owner === section.key) : here.length === seated.length && here.every(({ complete }) => complete);
+    const here = pickRows(section, selection);
+    for (const row of here.rows) {
+      rows.push(row);
+      for (const seat of row.seats) seats.push(seat); // flatMap takes many times as long
+    }
+    return hasSeats(section) ? here.complete : drawings.some(({ owner }) => owner === section.key);
   });
   const owners = new Set<Key | undefined>([...sections.map(({ key }) => key), ...rows.filter(({ complete }) => complete).map(({ row }) => row.key), ...areas.map(({ area_id }) => area_id)]);
   return {
-    seats: rows.flatMap(({ seats }) => seats),
+    seats,
     rows,
     sections,
     areas,
@@ -52,10 +56,15 @@ export function pick(design: Design, selection: Selection): Picked {
   };
 }
 
-function pickRow(section: Section, row: Row, selection: Selection): PickedRow {
-  const seats = row.seats.filter(({ seat_id }) => selection.has(seat_id));
-  return { section, row, seats, complete: seats.length === row.seats.length };
-}
+/** It is remembered, because the canvas, the panels and an edit all ask about the same selection. */
+const pickRows = memo((section: Section, selection: Selection) => {
+  const all = section.rows.map((row): PickedRow => {
+    const seats = row.seats.filter(({ seat_id }) => selection.has(seat_id));
+    const complete = seats.length === row.seats.length;
+    return { section, row, seats: complete ? row.seats : seats, complete };
+  });
+  return { rows: all.filter(({ seats }) => seats.length > 0), complete: all.every(({ complete }) => complete) };
+});
 
 export const keysOfRow = (row: Row): Key[] => row.seats.map(({ seat_id }) => seat_id);
 
