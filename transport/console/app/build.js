@@ -3,7 +3,7 @@
 //   node build.js [DIR]    DIR replaces ../dist
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import esbuild from 'esbuild';
 import openapiTS, { astToString } from 'openapi-typescript';
@@ -22,6 +22,14 @@ const stylesAsText = {
       const { outputFiles } = await esbuild.build({ ...BUNDLE, entryPoints: [path], write: false });
       return { contents: outputFiles[0].text, loader: 'text' };
     });
+  },
+};
+
+/** The preview is in English, so nothing loads the buyers' other languages. esbuild would still give each a chunk. @type {esbuild.Plugin} */
+const withoutBuyersLanguages = {
+  name: "without the buyers' languages",
+  setup(build) {
+    build.onResolve({ filter: /^\.\/\w+\.js$/ }, ({ kind, resolveDir }) => (kind === 'dynamic-import' && /[\\/]web[\\/]static[\\/]texts$/.test(resolveDir) ? { external: true } : undefined));
   },
 };
 
@@ -75,6 +83,40 @@ async function buildDecoder() {
   return { inputs: [...Object.keys(built.metafile.inputs), WASM], urls: { script: `/console/decoder.js?v=${version}`, wasm: `/console/decoder.wasm?v=${version}` } };
 }
 
+/**
+ * Makes a chunk take its imports from the console that is running. A static import cannot, since the server puts a version into the
+ * console's URL, and another URL would start another console. The values are copied, so the console must not use `export let`.
+ *
+ * @param {string} script @param {string} chunk  the name that esbuild has given the console
+ */
+function linkToConsole(script, chunk) {
+  const [statement, names] = new RegExp(String.raw`^import\{([^}]*)\}from"\./${chunk}";`).exec(script) ?? [];
+  if (!statement || script.includes(chunk, statement.length)) throw new Error(`expected one import of ${chunk}, at the start of its sibling`);
+  return `const{${names.replaceAll(' as ', ':')}}=await import(document.querySelector('script[src^="/console/console.js"]').src);${script.slice(statement.length)}`;
+}
+
+/**
+ * Builds console.js, console.css with the styles of all screens, and drawing-HASH.js, which is loaded on demand. The hash covers both
+ * scripts, so a console never gets another release's. console.js alone starts the console, and has no hash in its name, so that any
+ * node can serve it during a rolling upgrade.
+ *
+ * @param {string[]} languages @param {{script: string, wasm: string}} decoder
+ */
+async function buildConsole(languages, decoder) {
+  const define = { LANGUAGES: JSON.stringify(languages), DECODER: JSON.stringify(decoder) };
+  const { outputFiles, metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { console: 'src/main.tsx' }, format: 'esm', splitting: true, outdir: out, write: false, metafile: true, plugins: [stylesAsText, withoutBuyersLanguages], define });
+  const files = new Map(outputFiles.map(({ path, text }) => [basename(path), text]));
+  const [shared, entry, drawing, ...others] = [...files.keys()].filter((name) => name.endsWith('.js')).sort();
+  if (others.length > 0 || !drawing?.startsWith('drawing-') || files.get(entry).trim() !== `import"./${shared}";`) throw new Error(`only src/charts/drawing.ts may be split off, and it must import src/main.tsx: ${[...files.keys()].join(' ')}`);
+  const inputs = Object.keys(metafile.inputs);
+  const mutable = inputs.filter((input) => /\.[jt]sx?$/.test(input) && !input.includes('node_modules') && /^export (let|var) /m.test(readFileSync(join(app, input), 'utf8')));
+  if (mutable.length > 0) throw new Error(`the designer would not see an exported variable change. Export a signal or a function in ${mutable.join(', ')}`);
+  writeFileSync(join(out, 'console.js'), files.get(shared));
+  writeFileSync(join(out, 'console.css'), files.get('console.css'));
+  writeFileSync(join(out, drawing), linkToConsole(files.get(drawing), shared));
+  return inputs;
+}
+
 /** Modules that change the page, or use the console's session or storage. Loading the designer must leave other sites' pages alone. */
 const CONSOLE_ONLY = /node_modules\/wouter|^src\/(session|shell)\/|^src\/api\/(client|credentials|usher)\.ts$|^src\/ui\/(theme\.ts|Page\.tsx|Toasts\.tsx)$/;
 
@@ -115,16 +157,7 @@ rmSync(out, { recursive: true, force: true });
 cpSync(join(app, 'public'), out, { recursive: true });
 const languages = readdirSync(join(app, 'texts')).filter((name) => name.endsWith('.json')).map((name) => name.replace('.json', ''));
 const decoder = await buildDecoder();
-const { metafile } = await esbuild.build({
-  ...BUNDLE,
-  entryPoints: { console: 'src/main.tsx' },
-  format: 'esm',
-  outdir: out,
-  metafile: true,
-  plugins: [stylesAsText],
-  define: { LANGUAGES: JSON.stringify(languages), DECODER: JSON.stringify(decoder.urls) },
-});
-const inputs = [...new Set([...Object.keys(metafile.inputs), ...(await buildDesigner(languages))])];
+const inputs = [...new Set([...(await buildConsole(languages, decoder.urls)), ...(await buildDesigner(languages))])];
 writeFileSync(join(out, 'licenses.txt'), [licences([...inputs, ...decoder.inputs]), WASM_LICENCE].join('\n----\n\n'));
 mkdirSync(join(out, 'texts'));
 writeFileSync(join(out, 'texts/en.json'), `${JSON.stringify(englishTexts(inputs), null, 1)}\n`);

@@ -50,7 +50,7 @@ export class Person {
   static async arrive(t, server, { role = 'admin', name = role, venues, device = DESKTOP, browser } = {}) {
     const context = await (browser ?? (await (shared ??= startBrowser()))).newContext({ locale: 'en-GB', timezoneId: 'Europe/Berlin', reducedMotion: 'reduce', ...device });
     context.setDefaultTimeout(TIMEOUT);
-    if (FRESH_BUILD) await context.route(/\/console\/\w+\.(js|css)(\?|$)/, (route) => route.fulfill({ path: join(FRESH_BUILD, basename(new URL(route.request().url()).pathname)), headers: { 'Access-Control-Allow-Origin': '*' } }));
+    if (FRESH_BUILD) await context.route(/\/console\/[\w-]+\.(js|css)(\?|$)/, (route) => route.fulfill({ path: join(FRESH_BUILD, basename(new URL(route.request().url()).pathname)), headers: { 'Access-Control-Allow-Origin': '*' } }));
     const person = new Person(await context.newPage(), server);
     t.after(async () => {
       await context.close();
