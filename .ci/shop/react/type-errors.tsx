@@ -1,10 +1,13 @@
 // Errors that the package's types must catch. tsc fails if one of these lines compiles.
 import { Usher } from '@usherhq/usher';
 import { Backend } from '@usherhq/usher/backend';
+import '@usherhq/usher/designer';
 import '@usherhq/usher/elements';
 import { Checkout, Queue, SeatMap } from '@usherhq/usher/react';
 
 export const typeErrors = [
+  // @ts-expect-error: a draft that is saved has no hash
+  () => document.createElement('usher-chart-designer').addEventListener('usher-save', ({ detail }) => detail.sha256),
   // @ts-expect-error: the event is missing
   <SeatMap server="https://tickets.example.com" />,
   // @ts-expect-error: there is no such theme

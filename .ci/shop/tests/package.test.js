@@ -9,7 +9,7 @@ import { renderToString } from 'react-dom/server';
 import { newFolder } from './support/programs.js';
 
 /** A name that each entry exports. */
-const ENTRIES = { '': 'Usher', '/elements': 'UsherSeatMap', '/backend': 'Backend', '/react': 'SeatMap' };
+const ENTRIES = { '': 'Usher', '/elements': 'UsherSeatMap', '/backend': 'Backend', '/react': 'SeatMap', '/designer': 'loadDesigner' };
 
 function importAll(project, entries) {
   const program = entries.map((entry) => `import { ${ENTRIES[entry]} } from '@usherhq/usher${entry}';`).join('');
@@ -32,14 +32,19 @@ test('Node imports every entry of the packed package', () => importAll('.', Obje
 test('the types compile with lib ES2020, and without skipLibCheck', () => {
   const types = ['usher', 'elements', 'texts'].map((name) => `node_modules/@usherhq/usher/types/${name}.d.ts`);
   const options = ['--noEmit', '--strict', '--lib', 'es2020,dom', '--target', 'es2020', '--module', 'esnext', '--moduleResolution', 'bundler', '--typeRoots', 'none'];
-  const { status, stdout } = spawnSync('node_modules/.bin/tsc', [...options, ...types], { encoding: 'utf8' });
+  const { status, stdout } = spawnSync('node_modules/.bin/tsc', [...options, ...types, 'node_modules/@usherhq/usher/designer/index.d.ts'], { encoding: 'utf8' });
   assert.equal(status, 0, stdout);
 });
 
 test('the folder installs as a copy', () => importAll(installFolder('--install-links'), Object.keys(ENTRIES)));
 
 // Node looks for React from the place that a link leads to, so that entry needs a copy.
-test('the folder installs as a link', () => importAll(installFolder(), ['', '/elements', '/backend']));
+test('the folder installs as a link', () => importAll(installFolder(), ['', '/elements', '/backend', '/designer']));
+
+test('on a server, loading the designer does nothing', async () => {
+  const { loadDesigner } = await import('@usherhq/usher/designer');
+  assert.equal(await loadDesigner('http://127.0.0.1'), undefined);
+});
 
 test('a server renders the React components, without the token', async () => {
   const { SeatMap, Queue, Checkout, Tickets } = await import('@usherhq/usher/react');

@@ -141,7 +141,7 @@ async function buildDesigner(languages) {
   if (strays.length > 0) throw new Error(`designer.js must not contain the console's own modules. Import controls from their files, and calls from api/connect.\n${strays.join('\n')}`);
   const text = (/** @type {string} */ extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text;
   writeFileSync(join(out, 'designer.js'), `const STYLES=${JSON.stringify(forShadowRoot(text('.css')))};${text('.js')}`);
-  cpSync(join(app, 'src/designer/element/types.d.ts'), join(out, 'designer.d.ts'));
+  cpSync(join(app, '../../web/designer/element.d.ts'), join(out, 'designer.d.ts'));
   return Object.keys(metafile.inputs);
 }
 

@@ -1,7 +1,7 @@
 import { Token } from '../../../../../web/static/client/token.js';
 import { connect, UsherError, type Client } from '../../api/connect';
 import type { Api } from '../../api/types';
-import type { DesignerDetails, DesignerSettings } from './types';
+import type { DesignerDetails, DesignerSettings } from '../../../../../web/designer/element';
 
 export type Emit = <Name extends keyof DesignerDetails>(name: Name, detail: DesignerDetails[Name]) => void;
 

@@ -7,7 +7,7 @@ import { Designer } from '../Designer';
 import { startFrom } from '../templates/templates';
 import { clientFor, Credentials, type Emit } from './calls';
 import { Theme } from './theme';
-import type { DesignerSettings } from './types';
+import type { DesignerSettings } from '../../../../../web/designer/element';
 
 /** All styles of the bundle. build.js defines it. */
 declare const STYLES: string;
