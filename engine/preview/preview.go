@@ -28,7 +28,7 @@ type ChartChange struct {
 	Standing     int `json:"standing"` // places in its areas
 	AddedSeats   int `json:"added_seats"`
 	RemovedSeats int `json:"removed_seats"`
-	// Relabeled has the present ids of the held and booked seats whose section, row or number would change.
+	// Relabeled has the present ids of the held, booked and listed seats whose section, row or number would change.
 	Relabeled []string `json:"relabeled,omitempty"`
 	// Warnings are those that the move would return.
 	Warnings []chart.Problem `json:"-"`

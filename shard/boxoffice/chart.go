@@ -156,5 +156,10 @@ func (o *Office) RefuseChart(event uint32, plan *seating.Plan, out *shard.Result
 	if o.IsCancelled(event) {
 		return ErrEventCancelled
 	}
-	return o.seats.RefuseChart(event, plan, o.read(event).resale.unsold(o.seats.Event(event)), out)
+	return o.seats.RefuseChart(event, plan, o.ForResale(event), out)
+}
+
+// ForResale returns the seats and places of an event that are listed for resale and not yet sold, ascending. Read-only.
+func (o *Office) ForResale(event uint32) []uint32 {
+	return o.read(event).resale.unsold(o.seats.Event(event))
 }

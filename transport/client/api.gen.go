@@ -1686,7 +1686,7 @@ type ChartMove struct {
 type ChartMovePreview struct {
 	AddedSeats int64 `json:"added_seats"`
 
-	// Relabeled The present ids of held and booked seats whose section, row or number would change. Absent if there are none.
+	// Relabeled The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none.
 	Relabeled    []string `json:"relabeled,omitzero"`
 	RemovedSeats int64    `json:"removed_seats"`
 
@@ -2630,7 +2630,7 @@ type EventMovePreview struct {
 	// Problem The error that the move would get. With `conflicts` or `areas`, its code is `seats_unavailable`.
 	Problem *EventMovePreviewProblem `json:"problem,omitempty"`
 
-	// Relabeled The ids of held and booked seats whose section, row or number would change. Tickets that are already printed show the old ones.
+	// Relabeled The ids of held, booked and listed seats whose section, row or number would change. Tickets that are already printed show the old ones.
 	Relabeled    []string `json:"relabeled"`
 	RemovedSeats int64    `json:"removed_seats"`
 

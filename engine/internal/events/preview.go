@@ -186,8 +186,11 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 			return nil
 		}
 		res.Err = v.Office.RefuseChart(v.No, plan, &res)
+		res.Version = v.Inventory().Version()
+		forResale := v.Office.ForResale(v.No) // their tickets can be taken back
 		for _, seat := range relabeled {
-			if status := v.Inventory().Status(seat); status == inventory.Held || status == inventory.Booked {
+			_, listed := slices.BinarySearch(forResale, seat)
+			if status := v.Inventory().Status(seat); listed || status == inventory.Held || status == inventory.Booked {
 				p.Relabeled = append(p.Relabeled, ref.Chart.ID(seat))
 			}
 		}

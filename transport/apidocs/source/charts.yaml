@@ -355,7 +355,7 @@ components:
             properties:
               area_id: {type: string}
               left: {type: integer, format: int64, description: 'How many places are free now.'}
-        relabeled: {type: array, items: {type: string}, description: 'The ids of held and booked seats whose section, row or number would change. Tickets that are already printed show the old ones.'}
+        relabeled: {type: array, items: {type: string}, description: 'The ids of held, booked and listed seats whose section, row or number would change. Tickets that are already printed show the old ones.'}
         warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Those of the move, such as a category without a price.'}
         problem:
           type: object
@@ -373,7 +373,7 @@ components:
         standing: {type: integer, format: int64, description: Places in its areas.}
         added_seats: {type: integer, format: int64}
         removed_seats: {type: integer, format: int64}
-        relabeled: {type: array, items: {type: string}, description: 'The present ids of held and booked seats whose section, row or number would change. Absent if there are none.'}
+        relabeled: {type: array, items: {type: string}, description: 'The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none.'}
     ChartMove:
       type: object
       required: [chart_id]

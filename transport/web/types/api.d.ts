@@ -2131,7 +2131,7 @@ export interface components {
                 /** How many places are free now. */
                 left: number;
             }[];
-            /** The ids of held and booked seats whose section, row or number would change. Tickets that are already printed show the old ones. */
+            /** The ids of held, booked and listed seats whose section, row or number would change. Tickets that are already printed show the old ones. */
             relabeled: string[];
             /** Those of the move, such as a category without a price. */
             warnings: components["schemas"]["Warning"][];
@@ -2149,7 +2149,7 @@ export interface components {
             standing: number;
             added_seats: number;
             removed_seats: number;
-            /** The present ids of held and booked seats whose section, row or number would change. Absent if there are none. */
+            /** The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none. */
             relabeled?: string[];
         };
         ChartMove: {

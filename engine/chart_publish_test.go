@@ -1,0 +1,241 @@
+package engine_test
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/preview"
+)
+
+// publish takes the designer's steps from a draft of the chart "small" to a moved event. It checks that the previews predict the
+// move, and returns the first of them.
+func publish(t *testing.T, e *engine.Engine, event string, c *chart.Chart, categories map[string]string) preview.Move {
+	t.Helper()
+	ctx := t.Context()
+	base := must(e.FindChart(ctx, "small", ""))(t).SHA256
+	saved := must(e.Drafts().Save(ctx, draft.Save{ChartID: "small", BaseSHA256: base, Design: []byte("{}")}))(t)
+	predicted := must(e.PreviewUpload(ctx, "small", c, []string{event}))(t)[0]
+	conditional, _ := engine.WithChartCondition(ctx, base)
+	stored, _, err := e.PutChart(conditional, "small", c)
+	noError(t, err)
+	noError(t, e.Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: saved.Revision}))
+
+	before := readCounts(t, e, event)
+	move := engine.ChartChange{EventID: event, ChartID: "small", ChartSHA256: stored.SHA256, RenamedCategories: categories, IfVersion: before.SettingsVersion}
+	dryRun := errOf(e.PreviewChartChange(ctx, move))
+	err = errOf(e.ChangeChart(ctx, move))
+	if !reflect.DeepEqual(err, predicted.Err) || !reflect.DeepEqual(err, dryRun) {
+		t.Fatalf("the move: %v; the preview of the upload: %v; that of the move: %v", err, predicted.Err, dryRun)
+	}
+	if moved := readCounts(t, e, event).ChartSHA256 == stored.SHA256; moved != (err == nil) {
+		t.Fatalf("the event has moved: %t, with the error %v", moved, err)
+	}
+	return predicted
+}
+
+// rowsIn returns a chart with a row of ten seats for each category: A-1 … A-10 in the first, and so on.
+func rowsIn(categories ...string) *chart.Chart {
+	c := enginetest.Chart(enginetest.Layout{Seats: 10 * len(categories), Seat: func(i int, s *chart.Seat) { s.Category = categories[i/10] }})
+	c.Sections[0].Name = "main"
+	return c
+}
+
+// redesigned returns smallChart(3) with another name for row A and for its category, and with a row D.
+func redesigned() (c *chart.Chart, categories map[string]string) {
+	c = rowsIn("orchestra", "circle", "circle", "orchestra")
+	c.Sections[0].Rows[0].Name = "Front"
+	return c, map[string]string{"stalls": "orchestra"}
+}
+
+func publishRedesigned(t *testing.T, e *engine.Engine, event string) preview.Move {
+	t.Helper()
+	c, categories := redesigned()
+	p := publish(t, e, event, c, categories)
+	noError(t, p.Err)
+	return p
+}
+
+// onSmall opens an engine with one event on smallChart(3), whose row A costs 50.00 EUR.
+func onSmall(t *testing.T, spec engine.EventSpec) (*engine.Engine, string) {
+	t.Helper()
+	e := enginetest.Open(t)
+	putChart(t, e, "small", smallChart(3))
+	spec.VenueID, spec.EventDate, spec.ChartID, spec.Prices = "hall", "2099-05-01", "small", map[string]engine.Money{"stalls": euros(5000)}
+	return e, must(e.CreateEvent(t.Context(), spec))(t).EventID
+}
+
+func TestPublishingKeepsTheCountOfAHolder(t *testing.T) {
+	t.Parallel()
+	e, id := onSmall(t, engine.EventSpec{Limits: &engine.Limits{PerHolder: 4}})
+	booked, held := book(t, e, hold(t, e, id, "A-1", "A-2")), hold(t, e, id, "A-3")
+	publishRedesigned(t, e, id)
+	wantCount := func(has int, r engine.HoldRequest) {
+		t.Helper()
+		r.EventID, r.HolderID = id, "ada"
+		if limit, _ := errors.AsType[*engine.LimitError](refused(t, e, r, engine.ErrLimitExceeded)); limit.Has != has || limit.Limit != 4 {
+			t.Errorf("%+v, want a count of %d", limit, has)
+		}
+	}
+	wantCount(3, engine.HoldRequest{SeatIDs: []string{"D-1", "D-2"}})
+	hold(t, e, id, "D-1")
+	wantCount(4, engine.HoldRequest{Best: &engine.BestRequest{Quantity: 1, Category: "orchestra"}})
+	noError(t, e.Release(t.Context(), engine.ReleaseRequest{HoldID: held.HoldID}))
+	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: booked.BookingID}))(t)
+	wantCount(1, engine.HoldRequest{SeatIDs: seatsOf("D", 2, 5)})
+	hold(t, e, id, seatsOf("D", 2, 4)...)
+}
+
+func TestPublishingKeepsThePlacesInAWaitingRoom(t *testing.T) {
+	t.Parallel()
+	e, id := onSmall(t, engine.EventSpec{WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })})
+	ann := admittedTo(t, e, id, "ann")
+	ben, cat := join(t, e, id, "ben"), join(t, e, id, "cat")
+	publishRedesigned(t, e, id)
+	wantPlace(t, place(t, e, ann.Ticket), engine.QueueAdmitted, 0)
+	wantPlace(t, place(t, e, ben.Ticket), engine.QueueWaiting, 1)
+	wantPlace(t, place(t, e, cat.Ticket), engine.QueueWaiting, 2)
+	refused(t, e, engine.HoldRequest{EventID: id, HolderID: "ben", SeatIDs: []string{"D-2"}}, engine.ErrAdmissionRequired)
+	buy := func(holder, token, seat string) {
+		t.Helper()
+		b := book(t, e, claim(t, e, engine.HoldRequest{EventID: id, HolderID: holder, SeatIDs: []string{seat}, AdmissionToken: token}))
+		if b.Amount.Amount != 5000 {
+			t.Errorf("%s pays %v in the new row", holder, b.Amount)
+		}
+	}
+	buy("ann", ann.AdmissionToken, "D-1")
+	setRoom(t, e, id, engine.RoomChange{MaxActive: new(3)})
+	ben = await(t, "ben is admitted", ben.Ticket, e.QueuePlace, func(p engine.Place) bool { return p.State == engine.QueueAdmitted })
+	buy("ben", ben.AdmissionToken, "D-2")
+}
+
+func TestPublishingKeepsSeatsForResale(t *testing.T) {
+	t.Parallel()
+	e, id := onSmall(t, engine.EventSpec{})
+	ctx, b := t.Context(), book(t, e, hold(t, e, id, "A-1", "A-2", "A-3"))
+	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1", "A-2"}}))(t)
+	// The seller can take them back, so their labels matter as those of booked seats do.
+	if p := publishRedesigned(t, e, id); !slices.Equal(p.Relabeled, seatsOf("A", 1, 3)) {
+		t.Errorf("the preview has %q as relabelled", p.Relabeled)
+	}
+	if sold := bookFor(t, e, "bob", id, "A-1"); sold.Amount.Amount != 5000 {
+		t.Errorf("the listed seat is sold for %v", sold.Amount)
+	}
+	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
+	var got []string
+	for _, it := range must(e.Resale(ctx, b.BookingID))(t).Items {
+		got = append(got, fmt.Sprint(it.SeatID, " ", it.Status, " ", it.Amount.Amount))
+	}
+	for _, ticket := range must(e.BookingByID(ctx, b.BookingID))(t).Tickets {
+		got = append(got, ticket.Row+" "+ticket.Category)
+	}
+	if want := []string{"A-1 sold 5000", "A-2 taken_back 5000", "Front orchestra", "Front orchestra"}; !slices.Equal(got, want) {
+		t.Errorf("the seller has %q, want %q", got, want)
+	}
+}
+
+func TestPublishingDoesNotRemoveASeatForResale(t *testing.T) {
+	t.Parallel()
+	e, id := onSmall(t, engine.EventSpec{})
+	ctx, listed, kept := t.Context(), book(t, e, hold(t, e, id, "C-1")), book(t, e, hold(t, e, id, "C-2"))
+	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: listed.BookingID}))(t)
+	wantConflicts := func(want ...string) {
+		t.Helper()
+		var got []string
+		if taken, ok := errors.AsType[*engine.SeatsUnavailableError](publish(t, e, id, rowsIn("orchestra", "circle"), map[string]string{"stalls": "orchestra"}).Err); ok {
+			for _, c := range taken.Conflicts {
+				got = append(got, c.SeatID)
+			}
+		}
+		if slices.Sort(got); !slices.Equal(got, want) {
+			t.Errorf("%q are in the way, want %q", got, want)
+		}
+	}
+	wantConflicts("C-2") // the log names the seats for resale once no other is in the way
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: kept.BookingID}))(t)
+	wantConflicts("C-1")
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: listed.BookingID}))(t)
+	wantConflicts()
+	if seats := readCounts(t, e, id).Seats.Total; seats != 20 {
+		t.Errorf("the event has %d seats", seats)
+	}
+}
+
+// TestPublishingThroughALaggingNode: the node's directory has neither the latest draft nor the latest version when the calls arrive.
+func TestPublishingThroughALaggingNode(t *testing.T) {
+	t.Parallel()
+	nodes, ctx := openCluster(t, 1), t.Context()
+	id := newEvent(t, nodes[0], "2099-05-01")
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
+	save := func(e *engine.Engine, chartID, ifRevision string, n int) (draft.Draft, error) {
+		return e.Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})
+	}
+	stale, base := must(save(lagging, "small", "", 1))(t), must(lagging.FindChart(ctx, "small", ""))(t).SHA256
+	must(lagging.Drafts().Get(ctx, "small"))(t)
+	hold(t, lagging, id, "A-1")
+
+	resume := sync.OnceFunc(lagging.StallReplica(0))
+	defer resume()
+	latest, unseen := must(save(other, "small", stale.Revision, 2))(t), must(save(other, "annex", "", 1))(t)
+	next, categories := redesigned()
+	conditional, _ := engine.WithChartCondition(ctx, base)
+	version, _, err := other.PutChart(conditional, "small", next)
+	noError(t, err)
+
+	calls := []func(){
+		func() {
+			if got, err := lagging.Drafts().Get(ctx, "small"); err != nil || got.Draft != latest || string(got.Design) != `{"n":2}` {
+				t.Errorf("the draft is %+v: %v", got, err)
+			}
+		},
+		func() {
+			wantIs(t, "a save over a stale revision", errOf(save(lagging, "small", stale.Revision, 3)), draft.ErrChanged)
+		},
+		func() {
+			wantIs(t, "a deletion of it", lagging.Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: stale.Revision}), draft.ErrChanged)
+		},
+		func() {
+			wantIs(t, "a save over a revision that the node lacks", errOf(save(lagging, "annex", unseen.Revision, 2)), nil)
+		},
+		func() {
+			wantIs(t, "an upload over a stale version", errOf(storeIf(ctx, lagging, 5, base)), engine.ErrChartReplaced)
+		},
+		func() { wantIs(t, "reading the version", errOf(lagging.FindChart(ctx, "small", version.SHA256)), nil) },
+		func() {
+			move := engine.ChartChange{EventID: id, ChartID: "small", ChartSHA256: version.SHA256, RenamedCategories: categories}
+			if p, err := lagging.PreviewChartChange(ctx, move); err != nil || p.AddedSeats != 10 || !slices.Equal(p.Relabeled, []string{"A-1"}) {
+				t.Errorf("the preview is %+v: %v", p, err)
+			}
+		},
+	}
+	second := newEvent(t, other, "2099-05-02")
+	calls = append(calls, func() {
+		move := engine.ChartChange{EventID: second, ChartID: "small", ChartSHA256: base, RenamedCategories: map[string]string{"orchestra": "stalls"}}
+		if ev, err := lagging.ChangeChart(ctx, move); err != nil || ev.ChartSHA256 != base {
+			t.Errorf("an event on the version has moved back to %s: %v", ev.ChartSHA256, err)
+		}
+	})
+	var started, done sync.WaitGroup
+	for _, call := range calls {
+		started.Add(1)
+		done.Go(func() {
+			started.Done()
+			call()
+		})
+	}
+	started.Wait()
+	must(save(other, "foyer", "", 1))(t) // the calls get as far as they can meanwhile
+	resume()
+	done.Wait()
+	if got := must(other.Drafts().Get(ctx, "small"))(t); got.Draft != latest || versionsOf(t, other)[0].SHA256 != version.SHA256 {
+		t.Errorf("the draft is %+v, and the versions are %+v", got, versionsOf(t, other))
+	}
+}
