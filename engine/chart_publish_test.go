@@ -168,6 +168,71 @@ func TestPublishingDoesNotRemoveASeatForResale(t *testing.T) {
 	}
 }
 
+func TestWaitingPartiesFollowARenamedCategory(t *testing.T) {
+	t.Parallel()
+	type names = map[string]string
+	for name, c := range map[string]struct {
+		rows    []string
+		renamed names
+	}{
+		"a new name":               {[]string{"front", "circle", "box"}, names{"stalls": "front"}},
+		"a swap":                   {[]string{"circle", "stalls", "box"}, names{"stalls": "circle", "circle": "stalls"}},
+		"a chain":                  {[]string{"circle", "rear", "box"}, names{"stalls": "circle", "circle": "rear"}},
+		"the old name is reused":   {[]string{"front", "circle", "stalls"}, names{"stalls": "front"}},
+		"a name of the past":       {[]string{"gallery", "circle", "box"}, names{"stalls": "gallery"}},
+		"a merge":                  {[]string{"circle", "circle", "box"}, names{"stalls": "circle"}},
+		"a chain with a merge":     {[]string{"circle", "box", "box"}, names{"stalls": "circle", "circle": "box"}},
+		"a name that is unchanged": {[]string{"stalls", "circle", "box"}, names{"stalls": "stalls"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			ctx, e := t.Context(), enginetest.Open(t)
+			putChart(t, e, "small", rowsIn("stalls", "circle", "gallery"))
+			id := newEvent(t, e, "2099-05-01")
+			moveTo(t, e, id, rowsIn("stalls", "circle", "box"), nil)
+			best := engine.HoldRequest{EventID: id, HolderID: "ada", Best: &engine.BestRequest{Quantity: 10, Category: "stalls"}, IdempotencyKey: "best"}
+			rows := []engine.Hold{claim(t, e, best), hold(t, e, id, seatsOf("B", 1, 10)...)}
+			hold(t, e, id, seatsOf("C", 1, 10)...)
+			requests := []engine.WaitRequest{
+				{EventID: id, HolderID: "ann", Quantity: 10, Category: "stalls", IdempotencyKey: "ann"},
+				{EventID: id, HolderID: "ben", Quantity: 10, Category: "circle", IdempotencyKey: "ben"},
+			}
+			parties := []engine.WaitlistEntry{wait(t, e, requests[0]), wait(t, e, requests[1])}
+
+			noError(t, publish(t, e, id, rowsIn(c.rows...), c.renamed).Err)
+			if again := claim(t, e, best); again.HoldID != rows[0].HoldID {
+				t.Errorf("the retry of a claim has the hold %s", again.HoldID)
+			}
+			for i, p := range parties {
+				if again := wait(t, e, requests[i]); again.EntryID != p.EntryID || again.Category != c.rows[i] || again.Ahead == nil || *again.Ahead != i {
+					t.Fatalf("%s's retry returns %+v", p.HolderID, again)
+				}
+			}
+			for i, p := range parties {
+				noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: rows[i].HoldID}))
+				if p = entry(t, e, p.EntryID); p.Status != engine.WaitOffered || !slices.Equal(readHold(t, e, p.HoldID).SeatIDs, rows[i].SeatIDs) {
+					t.Errorf("%q are free, and the entry is %+v", rows[i].SeatIDs, p)
+				}
+			}
+		})
+	}
+}
+
+// TestNewRowGoesToThoseWhoWaitedForItsCategory, in the order in which they joined, under whichever name.
+func TestNewRowGoesToThoseWhoWaitedForItsCategory(t *testing.T) {
+	t.Parallel()
+	e, id := onSmall(t, engine.EventSpec{})
+	hold(t, e, id, seatIDs(3, 10)...)
+	var parties []engine.WaitlistEntry
+	for i, category := range []string{"circle", "stalls", "circle", "stalls"} {
+		parties = append(parties, wait(t, e, engine.WaitRequest{EventID: id, HolderID: fmt.Sprint("party-", i), Quantity: 10, Category: category}))
+	}
+	noError(t, publish(t, e, id, rowsIn(slices.Repeat([]string{"circle"}, 5)...), map[string]string{"stalls": "circle"}).Err)
+	for i, want := range []engine.WaitStatus{engine.WaitOffered, engine.WaitOffered, engine.WaitWaiting, engine.WaitWaiting} {
+		wantEntry(t, e, "two new rows", parties[i], want)
+	}
+}
+
 // TestPublishingThroughALaggingNode: the node's directory has neither the latest draft nor the latest version when the calls arrive.
 func TestPublishingThroughALaggingNode(t *testing.T) {
 	t.Parallel()

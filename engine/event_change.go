@@ -138,7 +138,8 @@ type ChartChange struct {
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
 	ChartSHA256    string // one of the chart's versions, in hex; empty: the current one
 	// RenamedCategories maps names of the event's categories to different ones of the new chart. A new name gets the old one's
-	// price and its prices for ticket types and channels, in place of its own. Prices then overrides the first of these.
+	// price and its prices for ticket types and channels, in place of its own. Prices then overrides the first of these. Parties
+	// who wait for the old name then wait for the new one.
 	RenamedCategories map[string]string
 }
 

@@ -367,6 +367,22 @@ func TestConsoleWaitsForNewNodes(t *testing.T) {
 	}
 }
 
+// TestRenamedCategoriesBesideOldNodes: parties follow a new name at once, and a merge leaves them alone and does not wait.
+func TestRenamedCategoriesBesideOldNodes(t *testing.T) {
+	t.Parallel()
+	e := start(t, newMembers(t, "a").old(raftfsm.MergedCategoriesVersion-1))
+	putChart(t, e, "small", smallChart(2))
+	event := newEvent(t, e, "2099-01-01")
+	hold(t, e, event, seatsOf("A", 1, 10)...)
+	ann := wait(t, e, engine.WaitRequest{EventID: event, HolderID: "ann", Quantity: 1, Category: "stalls"})
+	for _, step := range [][2]string{{"stalls", "front"}, {"front", "circle"}} {
+		noError(t, publish(t, e, event, rowsIn(step[1], "circle"), map[string]string{step[0]: step[1]}).Err)
+		if ann = entry(t, e, ann.EntryID); ann.Category != "front" {
+			t.Errorf("after %s has become %s, the entry is %+v", step[0], step[1], ann)
+		}
+	}
+}
+
 // TestDesignerWaitsForNewNodes: an older node could not apply these commands. Plain uploads work at once, but have no time.
 func TestDesignerWaitsForNewNodes(t *testing.T) {
 	t.Parallel()

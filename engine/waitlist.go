@@ -169,11 +169,9 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 	}
 	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000}
 	w := &cmd.Wish
-	if err := txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) { // a category keeps its number, even if it is removed
-		*w, err = waitCriteria(ref, &r)
-		return err
-	}); err != nil {
-		return WaitlistEntry{}, err
+	fields := func(category string) []string {
+		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
+		return append([]string{holder, wish}, r.Tickets.fingerprint()...)
 	}
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
 	if err != nil {
@@ -181,7 +179,11 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 	}
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
-		Fields: append([]string{holder, fmt.Sprintf("{%d %d %d %d %t}", w.Quantity, w.Category, w.Accessible, w.Companion, w.Apart)}, r.Tickets.fingerprint()...),
+		Fields: fields(strconv.Quote(r.Category)), // a retry may come after the category was renamed
+		NumberedFields: func(ref *catalog.Event) (_ []string, err error) {
+			*w, err = waitCriteria(ref, &r)
+			return fields(fmt.Sprint(w.Category)), err
+		},
 		// A wrong code costs no log entry, and a retry gets its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {

@@ -47,6 +47,8 @@ const (
 	ConsoleVersion = shard.ConsoleVersion
 	// DesignerVersion has drafts, conditional uploads of charts, and the times of their versions.
 	DesignerVersion = shard.DesignerVersion
+	// MergedCategoriesVersion has waiting parties who follow a category that is merged into another.
+	MergedCategoriesVersion = shard.MergedCategoriesVersion
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

@@ -25,6 +25,9 @@ const ConsoleVersion = 14
 // DesignerVersion is the cluster version of drafts, conditional uploads of charts, and the times of their versions.
 const DesignerVersion = 15
 
+// MergedCategoriesVersion is the cluster version from which waiting parties follow a category that is merged into another.
+const MergedCategoriesVersion = 16
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -77,9 +78,16 @@ var (
 // Grow returns the new chart, keeping the numbers of the seats and areas that remain. They are matched by id, after
 // mapping former ids through renamed. A seat that was removed and is added back gets its former number.
 func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
+	return g.GrowRenaming(x, renamed, nil)
+}
+
+// GrowRenaming is Grow for a chart in which categories have other names. categories maps former names to new ones, each to a different
+// one. Such a category keeps its number, unless its new name is still that of another number, which it then gets.
+func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*Grown, error) {
 	old, to := g.Index(), NewGrown(x)
 	next := &Grown{shown: x, memory: memory{
-		Seats: g.Seats, Areas: g.Areas, Categories: withNew(g.Categories, to.Categories), Sections: withNew(g.Sections, to.Sections),
+		Seats: g.Seats, Areas: g.Areas, Sections: withNew(g.Sections, to.Sections),
+		Categories: withNew(withRenamed(g.Categories, categories), to.Categories),
 	}}
 	seats, areas := g.known(old)
 	if err := rename(old, x, renamed, seats, areas); err != nil {
@@ -105,7 +113,37 @@ func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 		}
 	}
 	next.growAreas(old, areas)
+	for i := range next.GoneSeats {
+		s := &next.GoneSeats[i]
+		s.Category = cmp.Or(categories[s.Category], s.Category)
+	}
+	for i := range next.GoneAreas {
+		a := &next.GoneAreas[i]
+		a.Category = cmp.Or(categories[a.Category], a.Category)
+	}
 	return next, nil
+}
+
+// withRenamed returns a copy of names with the new names, except for those that would then be there twice.
+func withRenamed(names []string, renamed map[string]string) []string {
+	formerly := make(map[string]string, len(renamed))
+	for was, is := range renamed {
+		formerly[is] = was
+	}
+	stays := make(map[string]bool, len(names))
+	for _, name := range names {
+		// A name that stays is not free for the one that wants it, which therefore stays too.
+		for ok := renamed[name] == ""; ok && !stays[name]; name, ok = formerly[name] {
+			stays[name] = true
+		}
+	}
+	names = slices.Clone(names)
+	for i, name := range names {
+		if !stays[name] {
+			names[i] = renamed[name]
+		}
+	}
+	return names
 }
 
 func (next *Grown) growAreas(old *Index, known map[string]uint32) {

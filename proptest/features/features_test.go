@@ -66,7 +66,7 @@ func TestFeaturesNearSellOut(t *testing.T) {
 func reach() chance.Tally {
 	cases := chance.Once(
 		"restart", "restore", "recover", "a day passes", "offer", "offer changed", "sale ends while a party waits",
-		"offline scan of a moved ticket", "ticket named by its type", "override",
+		"offline scan of a moved ticket", "ticket named by its type", "override", "category renamed while a party waits",
 	)
 	for what, with := range map[string][]string{
 		"sale":              {"area", "table", "channel", "type", "voucher", "fees", "two nights", "waiting room", "offer"},

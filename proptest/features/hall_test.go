@@ -1,6 +1,7 @@
 package features
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -38,6 +39,11 @@ var hall = slices.Concat(
 
 var categories = []string{"stalls", "circle", "table", "pit", "lawn"}
 
+// names has what a night's chart calls the categories that were renamed.
+type names map[string]string
+
+func (n names) of(category string) string { return cmp.Or(n[category], category) }
+
 func seats(like place, n int) (row []*place) {
 	for i := range n {
 		p := like
@@ -74,22 +80,22 @@ func (l layout) find(id string) *place {
 }
 
 // chart lists the rows from the last to the first, if lateRow is among them: adding it gives every seat another position.
-func (l layout) chart() *chart.Chart {
+func (l layout) chart(called names) *chart.Chart {
 	c := &chart.Chart{Name: "Hall"}
 	for _, name := range categories {
-		c.Categories = append(c.Categories, chart.Category{Name: name})
+		c.Categories = append(c.Categories, chart.Category{Name: called.of(name)})
 	}
 	var rows []chart.Row
 	for _, p := range l.places() {
 		if p.isArea() {
-			c.Areas = append(c.Areas, chart.Area{AreaID: l[p], Name: p.name, Category: p.category, Capacity: p.capacity})
+			c.Areas = append(c.Areas, chart.Area{AreaID: l[p], Name: p.name, Category: called.of(p.category), Capacity: p.capacity})
 			continue
 		}
 		if len(rows) == 0 || rows[len(rows)-1].Name != p.row {
 			rows = append(rows, chart.Row{Name: p.row, Whole: p.whole})
 		}
 		row := &rows[len(rows)-1]
-		row.Seats = append(row.Seats, chart.Seat{SeatID: l[p], Number: p.name[2:], Category: p.category})
+		row.Seats = append(row.Seats, chart.Seat{SeatID: l[p], Number: p.name[2:], Category: called.of(p.category)})
 	}
 	if rows[len(rows)-1].Name == lateRow {
 		slices.Reverse(rows)

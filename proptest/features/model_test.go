@@ -11,6 +11,7 @@ import (
 type night struct {
 	id        string
 	layout    layout
+	names     names
 	prices    *priceList
 	limit     int  // per holder; 0: none
 	childRule bool // a child needs company

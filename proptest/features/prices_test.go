@@ -55,12 +55,12 @@ func (l *priceList) general(t *ticket) int64 {
 }
 
 // apply writes the list into an event's settings.
-func (l *priceList) apply(s *engine.EventSpec) {
+func (l *priceList) apply(s *engine.EventSpec, called names) {
 	s.Prices, s.Fees = make(map[string]engine.Money), make(map[string]engine.Fee)
-	s.TicketTypes = map[string]map[string]engine.Money{child: {}, senior: {"stalls": euros(1500)}}
-	s.ChannelPrices = map[string]engine.ChannelPrices{fanClub: {Prices: map[string]engine.Money{"stalls": euros(1800)}}}
+	s.TicketTypes = map[string]map[string]engine.Money{child: {}, senior: {called.of("stalls"): euros(1500)}}
+	s.ChannelPrices = map[string]engine.ChannelPrices{fanClub: {Prices: map[string]engine.Money{called.of("stalls"): euros(1800)}}}
 	for category, amount := range l.usual {
-		s.Prices[category], s.TicketTypes[child][category] = euros(amount), euros(500)
+		s.Prices[called.of(category)], s.TicketTypes[child][called.of(category)] = euros(amount), euros(500)
 	}
 	if l.ticketFee > 0 {
 		s.Fees["printing"] = engine.Fee{Per: engine.PerTicket, Amount: new(euros(l.ticketFee))}

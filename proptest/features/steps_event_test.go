@@ -36,10 +36,12 @@ func (w *world) changeSettings() {
 	w.changeEvent(n, n.apply)
 }
 
-// changeChart renames a place, lets two seats swap their ids, adds a row, or removes a seat.
+// changeChart renames a place, lets two seats swap their ids, adds a row, or removes a seat. With the first, all categories get new
+// names, and with the second, two swap theirs.
 func (w *world) changeChart() {
 	n := w.pickNight()
-	next := maps.Clone(n.layout)
+	next, called := maps.Clone(n.layout), names{}
+	maps.Copy(called, n.names)
 	stalls := where(next.places(), func(p *place) bool { return p.row == "A" })
 	a, b := chance.Pick(w, stalls...), chance.Pick(w, stalls...)
 	var why reasons
@@ -48,8 +50,12 @@ func (w *world) changeChart() {
 	case 0:
 		p := chance.Pick(w, next.places()...)
 		next[p] = w.unique(p.name)
+		for _, category := range categories {
+			called[category] = category + " since " + next[p]
+		}
 	case 1:
 		next[a], next[b] = next[b], next[a]
+		called["circle"], called["pit"] = called.of("pit"), called.of("circle")
 	case 2:
 		for _, p := range where(hall, func(p *place) bool { return p.row == lateRow && next[p] == "" }) {
 			next[p] = p.name
@@ -63,14 +69,23 @@ func (w *world) changeChart() {
 	if maps.Equal(next, n.layout) {
 		return
 	}
-	r := engine.ChartChange{EventID: n.id, ChartID: w.store(next), Renamed: make(map[string]string), IdempotencyKey: w.unique("key")}
+	r := engine.ChartChange{EventID: n.id, ChartID: w.store(next, called), Renamed: make(map[string]string), IdempotencyKey: w.unique("key")}
 	for p, id := range n.layout {
 		if next[p] != "" && next[p] != id {
 			r.Renamed[id] = next[p]
 		}
 	}
+	r.RenamedCategories = make(map[string]string)
+	for _, category := range categories {
+		if was, is := n.names.of(category), called.of(category); was != is {
+			r.RenamedCategories[was] = is
+		}
+	}
 	if _, ok := send(staff, w, "change of chart", (*engine.Engine).ChangeChart, r, why); ok {
-		n.layout = next
+		w.seen["category renamed while a party waits"] += len(where(w.active(n), func(p *party) bool {
+			return p.offer == nil && called.of(p.category) != n.names.of(p.category)
+		}))
+		n.layout, n.names = next, called
 	}
 }
 

@@ -40,7 +40,7 @@ func (w *world) joinWaitlist() {
 	p := &party{holder: chance.Pick(w, holders...), category: chance.Pick(w, scarcest, scarcest, "circle", "pit")}
 	free := left[p.category]
 	p.quantity = min(free+1, 3)
-	r := engine.WaitRequest{EventID: n.id, HolderID: p.holder, Category: p.category, Quantity: p.quantity, Apart: true, IdempotencyKey: w.unique("key")}
+	r := engine.WaitRequest{EventID: n.id, HolderID: p.holder, Category: n.names.of(p.category), Quantity: p.quantity, Apart: true, IdempotencyKey: w.unique("key")}
 	usedBefore := n.room != nil && n.room.used[p.holder]
 	if n.room != nil && n.room.invited != nil {
 		r.Invitation, n.room.used[p.holder] = invitationOf(p.holder), true
@@ -105,6 +105,7 @@ func (w *world) noteOffers(n *night) {
 	for _, p := range where(n.parties, func(p *party) bool { return p.offer == nil && p.leftAt.IsZero() }) {
 		entry, err := w.e.WaitlistEntry(staff, p.id)
 		need(err == nil, "entry %s: %w", p.id, err)
+		same(entry.Category, n.names.of(p.category), "the category of an entry")
 		if entry.HoldID == "" {
 			continue
 		}

@@ -96,7 +96,7 @@ func (w *world) open() {
 func invitationOf(holder string) string { return "GUEST-" + holder }
 
 func (w *world) create(n *night, s engine.EventSpec) {
-	s.ChartID = w.store(n.layout)
+	s.ChartID = w.store(n.layout, n.names)
 	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
 	s.Vouchers = make(map[string]engine.Voucher)
 	for _, v := range vouchers {
@@ -114,7 +114,7 @@ func (w *world) create(n *night, s engine.EventSpec) {
 
 // apply writes the settings that can change.
 func (n *night) apply(s *engine.EventSpec) {
-	n.prices.apply(s)
+	n.prices.apply(s, n.names)
 	s.Limits, s.TicketRules = nil, nil
 	if n.limit > 0 {
 		s.Limits = &engine.Limits{PerHolder: n.limit}
@@ -124,9 +124,9 @@ func (n *night) apply(s *engine.EventSpec) {
 	}
 }
 
-func (w *world) store(l layout) (chartID string) {
+func (w *world) store(l layout, called names) (chartID string) {
 	chartID = w.unique("chart")
-	_, _, err := w.e.PutChart(staff, chartID, l.chart())
+	_, _, err := w.e.PutChart(staff, chartID, l.chart(called))
 	check(err)
 	return chartID
 }

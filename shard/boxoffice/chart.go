@@ -33,7 +33,15 @@ type ChangeChart struct {
 	// seats whose numbers, shifted right by RenamedShift, are n.
 	RenamedBits  []byte
 	RenamedShift uint8
+	// Merged has the renamed categories that could not keep their numbers. Parties who wait for one then wait for the other.
+	Merged []MergedCategory
 }
+
+// MergedCategory has the numbers of a category before and after a chart change, as in Wish.
+type MergedCategory struct{ From, Into uint32 }
+
+// MaxMerged is the maximum length of ChangeChart.Merged, which fits in MaxCommand beside the longest of the other fields.
+const MaxMerged = 256
 
 // MaxRenamed is the maximum length of ChangeChart.Renamed.
 const MaxRenamed = 4096
@@ -92,10 +100,17 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.Bool(&c.RenamedMany)
 	f.Bytes(&c.RenamedBits, maxRenamedBits)
 	fields.Enum(f, &c.RenamedShift, maxRenamedShift)
+	fields.List(f, &c.Merged, MaxMerged, func(f *fields.Fields, m *MergedCategory) {
+		f.U32(&m.From)
+		f.U32(&m.Into)
+	})
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeChart) MinVersion() uint32 {
+	if len(c.Merged) > 0 {
+		return shard.MergedCategoriesVersion
+	}
 	if len(c.RenamedBits) > 0 || c.RenamedShift > 0 {
 		return shard.DesignerVersion
 	}
@@ -148,6 +163,9 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, r)
 		c.noteRenamed(o, now, e)
+		if len(c.Merged) > 0 {
+			o.write(c.Event).waitlist.merge(o.gen, c.Merged, e.Plan())
+		}
 	})
 }
 

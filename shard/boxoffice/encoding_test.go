@@ -26,6 +26,7 @@ var encodings = []struct {
 	{&ChangeEvent{Event: 1, IfVersion: 2, Meta: []byte("{}"), OnsaleAt: 3, OffsaleAt: 4, Rules: inventory.Rules{PerHolder: 5, Orphans: seating.OrphansForbid, Gated: true}, Priced: true, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102027b7d06080502010106000000000000000000000000000000" + "07"},
 	{&ChangeChart{Event: 1, IfVersion: 2, From: [32]byte{3}, Chart: [32]byte{4}, Plan: [32]byte{5}, Epoch: [16]byte{6}, Meta: []byte("{}"), Priced: true, Key: inventory.Key{Hash: [16]byte{7}}}, "010203000000000000000000000000000000000000000000000000000000000000000400000000000000000000000000000000000000000000000000000000000000050000000000000000000000000000000000000000000000000000000000000006000000000000000000000000000000027b7d0107"},
 	{&ChangeChart{RenamedBits: []byte{5, 1}, RenamedShift: 2}, strings.Repeat("00", 166) + "02050102"},
+	{&ChangeChart{Merged: []MergedCategory{{3, 1}}}, strings.Repeat("00", 168) + "010301"},
 	{&MoveBooking{
 		Event: 1, Booking: 2, Hold: 3, Settings: 4, Exchange: Exchange{[]Pair{{5, 6}}, []Place{{Seat: 6, Type: "child", Amount: 800, Off: 1}}}, Refund: 7,
 		Key: inventory.Key{Hash: [16]byte{8}, Print: [32]byte{9}}, Payment: Payment{Amount: 10, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), Options: []byte("{}"), Grace: 11, TTL: 12},

@@ -2,6 +2,7 @@ package boxoffice
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/usherhq/usher/shard"
@@ -24,6 +25,10 @@ func TestManyRenamedSeatsFitInACommand(t *testing.T) {
 		data := fields.Append(nil, sent)
 		if err := fields.Read(data, c); err != nil || len(data) > MaxCommand || c.MinVersion() != shard.DesignerVersion {
 			t.Fatalf("%d seats take %d bytes, and need version %d: %v", seats, len(data), c.MinVersion(), err)
+		}
+		sent.Merged = slices.Repeat([]MergedCategory{{seating.MaxPlanGroups, seating.MaxPlanGroups}}, MaxMerged)
+		if size := len(fields.Append(nil, sent)); size > MaxCommand || sent.MinVersion() != shard.MergedCategoriesVersion {
+			t.Fatalf("with merged categories, %d seats take %d bytes, and need version %d", seats, size, sent.MinVersion())
 		}
 		for seat := range seats {
 			if want := seat%16 < perBit; c.renames(seat) != want {

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // The waiting list of an event has parties who want seats of a sold-out event. Seats that come back are offered to them
@@ -300,6 +301,27 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 		delete(w.byHolder, string(r.Holder))
 	}
 	delete(w.byHold, r.Hold)
+}
+
+// merge gives the waiting parties of some categories other ones, all at once. They keep their turns, which follow from their numbers.
+// It ignores a category that the plan lacks.
+func (w *waitlist) merge(gen uint64, merged []MergedCategory, plan *seating.Plan) {
+	into := make(map[uint32]uint32, len(merged))
+	for _, m := range merged {
+		if m.From > 0 && m.Into > 0 && m.Into <= 0xffff && (&Wish{Quantity: 1, Category: m.Into}).best().Fits(plan) {
+			into[m.From] = m.Into
+		}
+	}
+	clear(w.lines) // filling them in order is faster than inserting into them
+	for _, n := range w.waiting {
+		p := *w.get(n)
+		if category := into[p.Wish.Category]; category == 0 {
+			addTo(w.lines, p.Wish, n)
+		} else {
+			p.Wish.Category = category
+			w.put(gen, n, p)
+		}
+	}
 }
 
 // noteSale stores which booking an offered hold has become, because the hold is forgotten before the booking.

@@ -1678,7 +1678,7 @@ type ChartMove struct {
 	// Renamed Maps old seat and area ids to new ones.
 	Renamed map[string]string `json:"renamed,omitzero"`
 
-	// RenamedCategories Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names. An entry in `prices` overrides only the base price.
+	// RenamedCategories Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names. An entry in `prices` overrides only the base price. At most 256 categories can be merged into others at a time.
 	RenamedCategories map[string]string `json:"renamed_categories,omitzero"`
 }
 

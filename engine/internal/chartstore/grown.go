@@ -76,13 +76,13 @@ func (s *Store) numbersOf(group int, plan Sum) (*seating.Numbers, error) {
 
 // Grow prepares the move of an event on the chart from, with the plan fromPlan, to the chart next. It returns the plan that the event's
 // group needs beside the chart, and the new chart by number. Both are nil if the chart is too large to have a plan. See
-// [chart.Grown.Grow] for renamed and for errors.
-func (s *Store) Grow(group int, from, fromPlan Sum, next *chart.Index, renamed map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
+// [chart.Grown.GrowRenaming] for renamed, categories and errors.
+func (s *Store) Grow(group int, from, fromPlan Sum, next *chart.Index, renamed, categories map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
 	old, err := s.grown(group, from, fromPlan)
 	if err != nil {
 		return nil, nil, err
 	}
-	g, err := old.Grow(next, renamed)
+	g, err := old.GrowRenaming(next, renamed, categories)
 	if err != nil {
 		return nil, nil, err
 	}

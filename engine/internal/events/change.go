@@ -175,6 +175,9 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 			cmd.Renamed, cmd.RenamedMany = nil, true
 		}
 	}
+	if m.Replicas.Supports(raftfsm.MergedCategoriesVersion) {
+		cmd.Merged = move.merged
+	}
 	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
 		return nil, nil, err
@@ -189,10 +192,11 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 
 // chartMove is an event on another chart.
 type chartMove struct {
-	sum   [32]byte // zero for an upload
-	plan  *shard.Chart
-	index *chart.Index // continues the numbers of the event's chart
-	next  *settings.Settings
+	sum    [32]byte // zero for an upload
+	plan   *shard.Chart
+	index  *chart.Index // continues the numbers of the event's chart
+	next   *settings.Settings
+	merged []boxoffice.MergedCategory
 }
 
 // checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
@@ -204,7 +208,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := settings.CheckRenamedCategories(to.RenamedCategories, ref.Chart.Shown().Chart(), shown.Chart()); err != nil {
 		return nil, err
 	}
-	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed)
+	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed, to.RenamedCategories)
 	switch {
 	case errors.Is(err, chart.ErrBadRename):
 		return nil, input.Invalid("renamed", "%v", err)
@@ -214,6 +218,10 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, err
 	case x == nil:
 		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
+	}
+	merged := mergedCategories(ref.Chart, x, to.RenamedCategories)
+	if len(merged) > boxoffice.MaxMerged {
+		return nil, input.Invalid("renamed_categories", "has %d new names that the event has or once had, at most %d are allowed", len(merged), boxoffice.MaxMerged)
 	}
 	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.RenamedCategories, to.Prices)
 	if err := next.CheckPrices(x.Shown()); err != nil {
@@ -227,7 +235,21 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 			return nil, err
 		}
 	}
-	return &chartMove{sum, plan, x, next}, nil
+	return &chartMove{sum, plan, x, next, merged}, nil
+}
+
+// mergedCategories lists the renamed categories that have other numbers in the chart next, which continues the numbers of the chart was.
+func mergedCategories(was, next *chart.Index, renamed map[string]string) (merged []boxoffice.MergedCategory) {
+	numbers := make(map[string]uint32)
+	for i, c := range next.Chart().Categories {
+		numbers[c.Name] = uint32(i + 1)
+	}
+	for i, c := range was.Chart().Categories {
+		if is, ok := renamed[c.Name]; ok && numbers[is] != uint32(i+1) {
+			merged = append(merged, boxoffice.MergedCategory{From: uint32(i + 1), Into: numbers[is]})
+		}
+	}
+	return merged
 }
 
 // destination returns the chart of a move.

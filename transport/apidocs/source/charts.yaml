@@ -252,7 +252,8 @@ paths:
         - A sold seat can get another section, row, number or category. Its ticket stays valid and keeps its price. Bookings, door lists
           and reports then show the new values, and the [feed](/docs/reference/feed) reports the booking again, so that you can reprint it.
         - Categories are matched by name. List any changed names in `renamed_categories`, or their prices are lost. Parties on the
-          waiting list keep waiting for the name that they asked for.
+          waiting list then wait for the new name, and keep their turn. A party whose category is removed, or renamed without an entry
+          there, gets no offer until a chart has that name again.
         - A new category is free until `prices` gives it a price. Check `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.
@@ -390,7 +391,7 @@ components:
           description: >-
             Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old
             one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names.
-            An entry in `prices` overrides only the base price.
+            An entry in `prices` overrides only the base price. At most 256 categories can be merged into others at a time.
           additionalProperties: {type: string}
         prices:
           type: object

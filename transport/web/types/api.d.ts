@@ -2161,7 +2161,7 @@ export interface components {
             renamed?: {
                 [key: string]: string;
             };
-            /** Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names. An entry in `prices` overrides only the base price. */
+            /** Maps names of categories of the event's chart to names in the new chart, each to a different one. The new name gets the old one's price and its prices for ticket types and channels, in place of any that it had. Two categories can swap names. An entry in `prices` overrides only the base price. At most 256 categories can be merged into others at a time. */
             renamed_categories?: {
                 [key: string]: string;
             };
