@@ -8,7 +8,7 @@ const SPACING = { spacing: 10, rowSpacing: 13, aisleWidth: 13 };
 export function theatre(name: string): Design {
   const [premium, standard, upper, box] = [t('Premium'), t('Stalls'), t('Balcony'), t('Box')];
   const sketch = new Sketch(name, [premium, standard, upper, box]);
-  sketch.walls(symmetric([...pointsOf([135, -128], [135, -78], [205, -66], [272, 110], [272, 232]), ...halfCurve({ x: 236, y: 276 }, 42)]));
+  sketch.walls(symmetric([...pointsOf([135, -128], [135, -78], [250, -66], [302, -10], [302, 190]), ...halfCurve({ x: 236, y: 276 }, 42)]));
   sketch.draw({ kind: 'polygon', role: 'stage', points: symmetric([{ x: 112, y: -114 }, ...halfCurve({ x: 112, y: -58 }, 22)]) });
 
   const stalls = sketch.rows(t('Stalls'), standard, layBlock({ ...SPACING, rows: 15, seats: 22, widen: 0.5, curve: 34, aisles: [4, 18] }, { x: 0, y: 0 }));
