@@ -43,6 +43,9 @@ type key struct {
 
 const rowLength = 200
 
+// concertRows keeps the concert from selling out on a busy machine: its seats last for the 15 minutes that a test may take.
+const concertRows = int(15*time.Minute/arrival) / rowLength
+
 func newWorld(t testing.TB) *world {
 	t.Setenv("GOMEMLIMIT", memoryLimit)
 	w := &world{TB: t, apiPort: process.FreeAddress(t)}
@@ -50,7 +53,7 @@ func newWorld(t testing.TB) *world {
 	flags := []string{"--api-listen", w.apiPort, "--trusted-proxy", "127.0.0.0/8", "--payments", "sandbox"}
 	w.node = process.Start(t, process.Config{Alone: true, Shards: 1, Flags: flags}).Nodes[0]
 	w.quiet, w.loud = w.newKey("quiet"), w.newKey("loud")
-	w.newEvent(w.quiet, concert, 100, "")
+	w.newEvent(w.quiet, concert, concertRows, "")
 	w.newEvent(w.loud, stadium, 200, `,"vouchers":{"SUMMER-7Q4K":{"percent":100}}`)
 	w.newEvent(w.loud, soldOut, 50, "")
 	return w
