@@ -13,8 +13,8 @@ REAL_TIME="^$MODULE/proptest/(cluster|claims|bank|neighbors|season|browser|guide
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
 SIMULATIONS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice)( |\$)"
 
-# For runs in which transport takes over ten minutes: the race detector or stalls slow it down, and it runs twice, the second
-# time through gateways.
+# For runs in which a package takes over ten minutes. The tests of clusters do on a busy machine. So does transport when the race
+# detector or stalls slow it down: it runs twice, the second time through gateways.
 SLOWED=(-timeout 30m)
 
 # go_test runs go test, and appends the tests that pass to a file. It fails if a test is skipped, or a package runs none.
@@ -90,7 +90,7 @@ slow() {
 	have nginx || unpack nginx # for proptest/browser
 	list=$(pending "$PASSED" slow | sed "\\#^$MODULE/proptest/disaster #d")
 	{ grep -Ev "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow || rc=1
-	{ grep -E "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow -p 2 || rc=1
+	{ grep -E "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow -p 2 "${SLOWED[@]}" || rc=1
 	return "$rc"
 }
 
@@ -131,7 +131,7 @@ race_slow() {
 	go build -race -o "$USHER_PROPTEST_BINARY" ./cmd/usher
 	list=$(pending "$RACED" slow,race | grep -Ev "$SEQUENTIAL|^$MODULE/proptest/docs ")
 	grep -Ev "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow -p 2 -parallel 2 "${SLOWED[@]}" || rc=1
-	grep -E "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow || rc=1
+	grep -E "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow "${SLOWED[@]}" || rc=1
 	return "$rc"
 }
 

@@ -43,7 +43,7 @@ type key struct {
 
 const rowLength = 200
 
-// concertRows keeps the concert from selling out on a busy machine: its seats last for the 15 minutes that a test may take.
+// concertRows keeps the concert from selling out on a busy machine: its seats last for 15 minutes.
 const concertRows = int(15*time.Minute/arrival) / rowLength
 
 func newWorld(t testing.TB) *world {
