@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -171,11 +172,28 @@ func checkOneEncoding(t *testing.T, data []byte) {
 		}
 		return
 	}
+	data = withoutCauses(t, data)
 	again := commandtest.Entry(stamp, cmds)
 	copy(again[10:26], data[10:26]) // origin and sequence
 	if again = resum(again); !bytes.Equal(again, data) && !isShorterForm(again, data, cmds) {
 		t.Fatalf("%x\nreads as %+v, which is written\n%x", data, cmds, again)
 	}
+}
+
+// withoutCauses returns a valid entry without its vector clock, which is no part of its commands.
+func withoutCauses(t *testing.T, data []byte) []byte {
+	t.Helper()
+	const header, flagCauses = 30, 1
+	if data[1]&flagCauses == 0 {
+		return data
+	}
+	commands, _, err := causal.Split(data[header : len(data)-command.EntryTrailer])
+	if err != nil {
+		t.Fatalf("%x was accepted, but its vector clock is corrupt: %v", data, err)
+	}
+	plain := bytes.Clone(data[:header+len(commands)+command.EntryTrailer])
+	plain[1] &^= flagCauses
+	return resum(plain)
 }
 
 // isShorterForm reports whether again has the commands that were read from data, and differs first at an op with a shorter form.
