@@ -177,3 +177,6 @@ func (c *Config) voteHold() time.Duration {
 	}
 	return c.Heartbeat * 3 / 10
 }
+
+// measuredVoteHold returns how long a replica must wait by this machine's clock, so that voteHold has certainly passed.
+func (c *Config) measuredVoteHold() time.Duration { return c.voteHold() + clock.Tick }

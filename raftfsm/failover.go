@@ -25,7 +25,7 @@ func (n *Node) startFailover() {
 func (g *Group) newWatcher() *failover.Watcher {
 	n := g.node
 	return &failover.Watcher{
-		Node: n.cfg.NodeID, Group: g.no, Raft: g.raft, Transport: g.trans, VoteHold: n.cfg.voteHold(), Timeout: n.cfg.Heartbeat,
+		Node: n.cfg.NodeID, Group: g.no, Raft: g.raft, Transport: g.trans, VoteHold: n.cfg.measuredVoteHold(), Timeout: n.cfg.Heartbeat,
 		Enabled: n.leasesAreShort,
 		Ask: func(ctx context.Context, node string) (r failover.Report, err error) {
 			err = n.ask(ctx, node, callFailover, g.no, &r)

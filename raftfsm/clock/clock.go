@@ -1,12 +1,8 @@
 package clock
 
 import (
-	"os"
-	"strings"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // Clock provides the machine's time. An embedder can replace it. Its methods must be safe for concurrent use.
@@ -30,32 +26,6 @@ type Clock interface {
 	// Boot returns an id of this boot of the machine and the time since it, sleep included. An empty id means
 	// that it is unknown.
 	Boot() (bootID string, since time.Duration)
-}
-
-// System returns the machine's own clock.
-func System() Clock {
-	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	if err != nil {
-		id = nil // without this file, restarts use the wall clock
-	}
-	return &systemClock{start: time.Now(), bootID: strings.TrimSpace(string(id))}
-}
-
-type systemClock struct {
-	start  time.Time
-	bootID string
-}
-
-func (c *systemClock) Wall() time.Time { return time.Now().Round(0) }
-
-func (c *systemClock) Monotonic() time.Duration { return time.Since(c.start) }
-
-func (c *systemClock) Boot() (string, time.Duration) {
-	var ts unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
-		return "", 0
-	}
-	return c.bootID, time.Duration(ts.Nano())
 }
 
 const (

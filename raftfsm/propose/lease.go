@@ -14,7 +14,7 @@ import (
 // node, or to itself, for the vote hold after that (raftnet.TransportConfig.VoteHold). So no
 // other leader can have been elected before t + hold, and until then only this
 // replica can have committed entries. One tenth of that time is a margin for clocks that run
-// at different speeds.
+// at different speeds. Where clocks advance in steps (clock.Tick), the lease is one step shorter and the hold one step longer.
 //
 // It holds provided that
 //
@@ -36,13 +36,14 @@ import (
 // sent before it was called.
 type lease struct {
 	span         time.Duration // how long an entry proves leadership
+	tick         time.Duration // how far the clock may be behind
 	provedAt     atomic.Int64  // when the newest such entry was proposed, boot clock; 0: none
 	ignoreBefore atomic.Int64  // entries proposed before this do not count
 	suspensions  atomic.Int32  // suspends that have not been resumed; above 0 the lease is invalid
 }
 
-func newLease(voteHold time.Duration) *lease {
-	return &lease{span: voteHold * 9 / 10}
+func newLease(voteHold, tick time.Duration) *lease {
+	return &lease{span: voteHold*9/10 - tick, tick: tick}
 }
 
 // confirm notes that an entry proposed at t has been committed and applied here.
@@ -70,7 +71,7 @@ func (e *lease) resume(now time.Duration) {
 
 // forget drops the lease that entries proposed before now have established.
 func (e *lease) forget(now time.Duration) {
-	e.ignoreBefore.Store(int64(now))
+	e.ignoreBefore.Store(int64(now + e.tick))
 	e.provedAt.Store(0)
 }
 

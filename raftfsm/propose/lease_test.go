@@ -19,7 +19,7 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 		dice := rand.New(rand.NewPCG(seed, 19))
 		c := clocktest.New()
 		c.Since = 10000 * time.Hour // so that the clock can be set back
-		b, e := clock.NewBoot(c), newLease(time.Second)
+		b, e := clock.NewBoot(c), newLease(time.Second, 0)
 		var real, proposed time.Duration // real is the true time
 		for range steps {
 			switch dice.IntN(4) {
@@ -53,5 +53,23 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 	}
 	if believed < runs*steps/10 {
 		t.Errorf("evidence was believed %d times: this test looks at next to nothing", believed)
+	}
+}
+
+// Windows advances its clocks 64 times a second.
+func TestLeaseWithACoarseClock(t *testing.T) {
+	const hold, tick, step = 100 * time.Millisecond, time.Second / 64, time.Millisecond
+	read := func(real time.Duration) time.Duration { return real.Truncate(tick) }
+	for proposed := time.Hour; proposed < time.Hour+tick; proposed += step {
+		e := newLease(hold, tick)
+		e.confirm(read(proposed))
+		if !e.valid(read(proposed+hold/2)) || e.valid(read(proposed+hold*9/10)) {
+			t.Errorf("proposed at %v: the lease must last half of the hold, and end within nine tenths", proposed)
+		}
+		e.suspend()
+		e.resume(read(proposed + step))
+		if e.confirm(read(proposed)); e.valid(read(proposed + step)) {
+			t.Errorf("proposed at %v: an entry from before the end of a transfer has renewed the lease", proposed)
+		}
 	}
 }

@@ -113,7 +113,7 @@ type Proposer struct {
 func New(c Config) *Proposer {
 	p := &Proposer{
 		raft: c.Raft, leads: func() bool { return c.Raft.State() == raft.Leader }, term: c.Raft.CurrentTerm, committed: c.Raft.CommitIndex,
-		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.VoteHold),
+		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.VoteHold, clock.Tick),
 		entries: c.Results, causes: c.Causes, limit: c.Limit, observer: c.Observer,
 		wake: make(chan struct{}, 1), submitted: make(chan *entry, entriesInFlight), answered: make(chan *entry, entriesInFlight),
 		stop: make(chan struct{}), failed: make(chan error, 1), claimed: make(map[uint32]*claims), runEnded: make(chan struct{}),
