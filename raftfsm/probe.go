@@ -236,7 +236,7 @@ func (n *Node) resume() {
 	if n.otherClusters.precedes.Swap(nil) != nil {
 		n.cfg.Logger.Info("usher: no other cluster takes precedence any more: this node serves requests again")
 	}
-	if err := os.Remove(filepath.Join(n.cfg.Dir, otherClusterFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := disk.Remove(filepath.Join(n.cfg.Dir, otherClusterFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		n.cfg.Logger.Warn("usher: could not remove a file in the data directory: after a restart this node may briefly refuse requests", "err", err)
 	}
 }

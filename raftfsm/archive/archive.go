@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"os"
@@ -68,20 +67,11 @@ func In(dir string) *Archive {
 // ForgetParsed clears the cache of parsed values.
 func (a *Archive) ForgetParsed() { a.recent.forget() }
 
-func (a *Archive) open() error {
-	if a.file != nil {
-		return nil
+func (a *Archive) open() (err error) {
+	if a.file == nil {
+		a.file, err = disk.CreateUnlinked(filepath.Join(a.dir, fileName))
 	}
-	path := filepath.Join(a.dir, fileName)
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	if err := os.Remove(path); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	a.file = f
-	return nil
+	return err
 }
 
 // Store stores data, compressed.

@@ -175,7 +175,7 @@ func (f *NewFolder) write(groups int, all func() error) (err error) {
 			return err
 		}
 	}
-	if err := os.Remove(mark); err != nil {
+	if err := disk.Remove(mark); err != nil {
 		return err
 	}
 	return disk.SyncDir(f.Dir)

@@ -22,7 +22,7 @@ func CreateAtomically(path string, create func(tmp string) error) error {
 	if err := create(tmp); err != nil {
 		return err
 	}
-	if err := os.Rename(tmp, path); err != nil {
+	if err := Rename(tmp, path); err != nil {
 		return err
 	}
 	return SyncDir(filepath.Dir(path))
@@ -48,15 +48,6 @@ func MakeDir(dir string) error {
 	return SyncDir(parent)
 }
 
-// SyncDir makes the file names in a directory survive a power loss.
-func SyncDir(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
-}
-
 // Exists reports whether there is anything at path.
 func Exists(path string) (bool, error) {
 	_, err := os.Stat(path)
@@ -80,7 +71,7 @@ func ReplaceFile(path string, data []byte, durable bool) error {
 	if err := errors.Join(err, tmp.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(tmp.Name(), path); err != nil || !durable {
+	if err := Rename(tmp.Name(), path); err != nil || !durable {
 		return err
 	}
 	return SyncDir(filepath.Dir(path))

@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-
-	"golang.org/x/sys/unix"
 )
 
 // LockFile is the file in a data directory that LockDir locks.
@@ -31,23 +29,21 @@ func (e *DirInUseError) Error() string {
 // remain.
 type DirLock struct{ f *os.File }
 
-// LockDir creates dir, 0700, if it is missing, and locks it. It never waits: a directory in use is an *DirInUseError.
+// LockDir creates dir for this user only, if it is missing, and locks it. It never waits: a directory in use is a
+// *DirInUseError.
 func LockDir(dir string) (*DirLock, error) {
-	if err := MakeDir(dir); err != nil {
-		return nil, err
-	}
-	if err := os.Chmod(dir, 0o700); err != nil {
+	if err := makePrivateDir(dir); err != nil {
 		return nil, err
 	}
 	f, err := os.OpenFile(filepath.Join(dir, LockFile), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	// flock, not fcntl: a flock belongs to the open file, so it also excludes a second node in this process.
-	if err := flock(f); err != nil {
-		if errors.Is(err, unix.EWOULDBLOCK) {
-			err = &DirInUseError{Dir: dir, PID: readPID(f)}
-		}
+	locked, err := tryLock(f)
+	if err == nil && !locked {
+		err = &DirInUseError{Dir: dir, PID: readPID(f)}
+	}
+	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	if err := writePID(f); err != nil {
@@ -56,21 +52,12 @@ func LockDir(dir string) (*DirLock, error) {
 	return &DirLock{f}, nil
 }
 
-func flock(f *os.File) error {
-	for {
-		err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
-		if !errors.Is(err, unix.EINTR) {
-			return err
-		}
-	}
-}
-
 // Close releases the lock. The file stays: if it were removed, two processes could each lock a file of this
 // name.
 func (l *DirLock) Close() error {
-	// Closing alone is not enough: a child process shares the lock from fork until exec. If unlocking fails, closing
-	// still releases it.
-	_ = unix.Flock(int(l.f.Fd()), unix.LOCK_UN)
+	// Closing alone is not enough: a child process shares the lock from fork until exec, and Windows may release it late.
+	// If unlocking fails, closing still releases it.
+	_ = unlock(l.f)
 	return l.f.Close()
 }
 

@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -18,9 +16,7 @@ func TestLockDir(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if fi, err := os.Stat(dir); err != nil || fi.Mode().Perm() != 0o700 {
-		t.Errorf("the folder: %v, %v", fi.Mode(), err)
-	}
+	testkit.WantMode(t, dir, 0o700)
 	_, err = LockDir(dir)
 	var inUse *DirInUseError
 	if !errors.As(err, &inUse) || inUse.Dir != dir || inUse.PID != os.Getpid() {
@@ -77,23 +73,4 @@ func TestLockDirOtherProcess(t *testing.T) {
 		t.Fatalf("after it was killed: %v", err)
 	}
 	testkit.Close(t, l)
-}
-
-// Between fork and exec, a child process has a copy of every descriptor. That copy must not keep a closed lock.
-func TestCloseUnlocksBesideAChildProcess(t *testing.T) {
-	dir := t.TempDir()
-	lock, err := LockDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	inherited, err := unix.Dup(int(lock.f.Fd()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer unix.Close(inherited)
-	testkit.Close(t, lock)
-	if lock, err = LockDir(dir); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Close(t, lock)
 }

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // Load finds faulty files before a node starts, and its error names the file.
@@ -143,11 +145,8 @@ func TestWriteKeepsWhatIsThere(t *testing.T) {
 	if err := pair.Write(cert, key, false); err != nil {
 		t.Fatal(err)
 	}
-	for path, mode := range map[string]os.FileMode{cert: 0o644, key: 0o600} {
-		if info, err := os.Stat(path); err != nil || info.Mode() != mode {
-			t.Errorf("%s: %v, %v", path, info.Mode(), err)
-		}
-	}
+	testkit.WantMode(t, cert, 0o644)
+	testkit.WantMode(t, key, 0o600)
 	loaded, err := LoadCA(cert, key)
 	if err != nil || !bytes.Equal(loaded.Cert(), ca.Cert()) {
 		t.Fatalf("read back: %v", err)

@@ -106,6 +106,7 @@ func (f Files) stat(now time.Time) fileStats {
 	l := fileStats{at: now}
 	for i, path := range f.paths() {
 		if info, err := os.Stat(path); err == nil {
+			os.SameFile(info, info) // Windows reads a file's identity at the first comparison, from whatever has the path by then
 			l.infos[i] = info
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
@@ -93,9 +94,11 @@ func TestBrokenFilesKeepTheOld(t *testing.T) {
 		t.Fatal(err)
 	}
 	good := serial(s)
+	_, err := os.Stat(filepath.Join(dir, "missing"))
+	missing := errors.Unwrap(err).Error() // in the system's words
 	breaks := map[string]func(){
 		"cert.pem: no certificate": func() { write(t, f.Cert, "garbage") },
-		"cert.pem: no such file":   func() { remove(f.Cert) },
+		"cert.pem: " + missing:     func() { remove(f.Cert) },
 		"key.pem: the private key": func() { write(t, f.Key, "garbage") },
 		"ca.pem: no certificate":   func() { write(t, f.CA, "") },
 		"not signed by the CA":     func() { write(t, f.CA, string(other.Cert())) },
@@ -134,6 +137,9 @@ func write(t *testing.T, path, text string) {
 // Kubernetes shows a Secret as links into a directory. That directory is itself behind a link, which Kubernetes
 // replaces.
 func TestSwappedLink(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot rename a link to a directory over another")
+	}
 	ca := newTestCA(t, "cluster")
 	dir := t.TempDir()
 	version := func(name string) {

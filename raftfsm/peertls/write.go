@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 // Permissions of the files: only its owner may read a key.
@@ -67,14 +69,14 @@ func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("%s: %w", path, err), remove(f.Name()))
 	}
-	return syncDir(filepath.Dir(path))
+	return disk.SyncDir(filepath.Dir(path))
 }
 
 // place gives a complete file its name. Without force it uses a link, because only a link fails when the name
 // is taken.
 func place(from, to string, force bool) error {
 	if force {
-		return os.Rename(from, to)
+		return disk.Rename(from, to)
 	}
 	if err := os.Link(from, to); err != nil {
 		if errors.Is(err, fs.ErrExist) {
@@ -82,20 +84,12 @@ func place(from, to string, force bool) error {
 		}
 		return err
 	}
-	return os.Remove(from)
+	return disk.Remove(from)
 }
 
 func remove(path string) error {
-	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+	if err := disk.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -102,19 +102,29 @@ func (l *boltLog) Purge(uint64) error {
 	if err != nil {
 		return err
 	}
-	if err = copyLog(next, l.db); err == nil {
-		err = os.Rename(path, l.path)
+	if err := errors.Join(copyLog(next, l.db), next.Close()); err != nil {
+		return errors.Join(err, disk.Remove(path))
+	}
+	return l.replaceWith(path)
+}
+
+// replaceWith renames a closed file over the log's. Windows replaces no open file, so the log is closed meanwhile. If it cannot be
+// opened again it stays closed, and appends fail. The caller holds l.mu.
+func (l *boltLog) replaceWith(path string) error {
+	err := l.db.Close()
+	if err == nil {
+		err = disk.Rename(path, l.path)
 	}
 	if err != nil {
-		return errors.Join(err, next.Close(), os.Remove(path))
+		err = errors.Join(err, disk.Remove(path)) // and go on with the old file
+	} else if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
+		return err // a crash could bring the old file back, without later entries
 	}
-	old := l.db
-	l.db = next
-	if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
-		// A crash could bring the old file back, without later entries. So appends must fail.
-		return errors.Join(err, old.Close(), next.Close())
+	db, openErr := raftboltdb.New(raftboltdb.Options{Path: l.path, BoltOptions: boltOptions(false)})
+	if openErr == nil {
+		l.db = db
 	}
-	return old.Close()
+	return errors.Join(err, boltOpenError(l.path, openErr))
 }
 
 // copyBytes is how much data copyLog writes in one transaction, unless an entry is larger.
@@ -194,12 +204,20 @@ func (s *SnapshotStore) Newest() (index uint64, err error) {
 // RemoveBefore removes the snapshots that end before an entry. It also finds those that List leaves out: ones with a corrupt
 // description, and ones beyond SnapshotsKept after a crash.
 func (s *SnapshotStore) RemoveBefore(index uint64) error {
+	return errors.Join(s.removeBefore(index, true), disk.SyncDir(s.dir))
+}
+
+// removeBefore leaves snapshots that are still being written, unless unfinishedToo is set.
+func (s *SnapshotStore) removeBefore(index uint64, unfinishedToo bool) error {
 	all, err := os.ReadDir(s.dir)
 	for _, d := range all {
+		if !unfinishedToo && filepath.Ext(d.Name()) == unfinishedSnapshot {
+			continue
+		}
 		var term, last uint64
 		if _, bad := fmt.Sscanf(d.Name(), "%d-%d-", &term, &last); bad == nil && last < index {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, d.Name())))
 		}
 	}
-	return errors.Join(err, disk.SyncDir(s.dir))
+	return err
 }

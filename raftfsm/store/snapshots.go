@@ -8,6 +8,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 // SnapshotsKept is how many snapshots of a group are kept.
@@ -20,9 +23,9 @@ const (
 	snapshotDataName   = "state.bin"
 )
 
-// SnapshotStore is raft's file store, with two additions. It removes unfinished snapshots, which raft never cleans up
+// SnapshotStore is raft's file store, with these additions. It removes unfinished snapshots, which raft never cleans up
 // after a full disk or a crash, so that each attempt would fill the disk further. And it passes the result of each
-// snapshot to wrote, because raft only logs it.
+// snapshot to wrote, because raft only logs it. On Windows, a reader of an old snapshot does not fail a new one.
 type SnapshotStore struct {
 	*raft.FileSnapshotStore
 	dir   string // the directory of the snapshots
@@ -80,11 +83,35 @@ func (s *snapshotSink) Write(b []byte) (int, error) {
 // Close makes the snapshot durable, or removes it if that fails.
 func (s *snapshotSink) Close() error {
 	err := s.SnapshotSink.Close()
+	if syserr.FileInUse(err) && s.inPlace() {
+		err = nil // raft could not remove an old snapshot that is being read; see removeStale
+	}
+	if err == nil {
+		err = disk.SyncDir(s.store.dir) // raft does not on Windows, and cuts the log next
+	}
 	if err != nil {
 		err = errors.Join(err, s.store.remove(s.ID()))
+	} else {
+		s.store.removeStale()
 	}
 	s.store.wrote(err)
 	return err
+}
+
+// inPlace reports whether the snapshot is complete and has its final name.
+func (s *snapshotSink) inPlace() bool {
+	ok, _ := disk.Exists(filepath.Join(s.store.dir, s.ID()))
+	return ok
+}
+
+// removeStale removes what is older than the snapshots that are kept. Windows removes no open file, so raft may have removed only
+// the description of a snapshot that was being sent or backed up, and then never sees the rest again.
+func (s *SnapshotStore) removeStale() {
+	kept, _ := s.List()
+	if len(kept) < SnapshotsKept {
+		return
+	}
+	_ = s.removeBefore(min(kept[0].Index, kept[SnapshotsKept-1].Index), false) // the next snapshot tries again
 }
 
 // Cancel removes the unfinished snapshot. Raft's own Cancel stops at its first error, which on a full disk is the very

@@ -92,9 +92,7 @@ func TestStoresPermissions(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "group")
 	testkit.Close(t, mustOpen(t, dir, WAL))
 	for _, d := range []string{filepath.Dir(dir), dir, filepath.Join(dir, walDirName)} {
-		if fi, err := os.Stat(d); err != nil || fi.Mode().Perm() != 0o700 {
-			t.Errorf("%s: %v, %v", d, fi.Mode(), err)
-		}
+		testkit.WantMode(t, d, 0o700)
 	}
 }
 

@@ -1,11 +1,9 @@
 package store
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,13 +29,16 @@ var errNoStable = errors.New("raft-wal's stable store is not used")
 // openWAL opens raft-wal in dir.
 func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hclog.Logger) error {
 	meta := &walMeta{segmentBytes: segmentBytes, readOnly: readOnly}
-	filer := &walFiler{Filer: segment.NewFiler(dir, fs.New())}
+	files := &trackingFS{VFS: segmentFS{fs.New()}}
 	if readOnly {
-		filer.Filer = segment.NewFiler(dir, readOnlyFS{fs.New()})
+		files.VFS = readOnlyFS{fs.New()}
 	} else if err := disk.MakeDir(dir); err != nil {
 		return err
 	}
+	meta.files = files
+	filer := &walFiler{Filer: segment.NewFiler(dir, files)}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(logger))
+	files.endTracking(err != nil)
 	if err != nil {
 		return errors.Join(err, meta.Close())
 	}
@@ -54,6 +55,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 type walMeta struct {
 	segmentBytes int
 	readOnly     bool
+	files        types.VFS
 	db           *bbolt.DB
 	failed       lastError                           // the last result of CommitState
 	segments     atomic.Pointer[[]types.SegmentInfo] // as last loaded or committed, oldest first
@@ -132,7 +134,7 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	if err := dropTornSeal(filepath.Join(dir, segment.FileName(*tail))); err != nil {
 		return state, err
 	}
-	w, err := segment.NewFiler(dir, fs.New()).RecoverTail(*tail)
+	w, err := segment.NewFiler(dir, m.files).RecoverTail(*tail)
 	if errors.Is(err, os.ErrNotExist) {
 		return state, nil // raft-wal creates it
 	}
@@ -240,44 +242,4 @@ func (e *lastError) get() error {
 		return *p
 	}
 	return nil
-}
-
-var errReadOnly = errors.New("the store is read-only")
-
-// readOnlyFS lets raft-wal, which has no read-only mode, open a log without changing a byte of it: `usher
-// check` must not repair the damage that it reports.
-type readOnlyFS struct{ types.VFS }
-
-// Create returns an empty file in memory. raft-wal creates an empty tail segment if a crash lost the log's
-// own before anything in it was acknowledged.
-func (readOnlyFS) Create(string, string, uint64) (types.WritableFile, error) {
-	return &readOnlyFile{ReaderAt: bytes.NewReader(nil)}, nil
-}
-
-// Delete always fails; raft-wal ignores that.
-func (readOnlyFS) Delete(string, string) error { return errReadOnly }
-
-// OpenWriter opens the tail segment for reading only: raft-wal reads it to find its end.
-func (readOnlyFS) OpenWriter(dir, name string) (types.WritableFile, error) {
-	f, err := os.Open(filepath.Join(dir, name))
-	if err != nil {
-		return nil, err
-	}
-	return &readOnlyFile{ReaderAt: f, Closer: f}, nil
-}
-
-type readOnlyFile struct {
-	io.ReaderAt
-	io.Closer // nil for a file in memory
-}
-
-func (*readOnlyFile) WriteAt([]byte, int64) (int, error) { return 0, errReadOnly }
-
-func (*readOnlyFile) Sync() error { return errReadOnly }
-
-func (f *readOnlyFile) Close() error {
-	if f.Closer == nil {
-		return nil
-	}
-	return f.Closer.Close()
 }

@@ -17,4 +17,5 @@ var (
 	nativeDiskFull     = []syscall.Errno{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL}
 	nativeOverQuota    = []syscall.Errno{windows.ERROR_DISK_QUOTA_EXCEEDED}
 	nativeReadOnly     = []syscall.Errno{windows.ERROR_WRITE_PROTECT}
+	nativeFileInUse    = []syscall.Errno{windows.ERROR_SHARING_VIOLATION}
 )

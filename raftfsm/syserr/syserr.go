@@ -28,6 +28,7 @@ var (
 	diskFull     = kind{[]syscall.Errno{syscall.ENOSPC}, nativeDiskFull}
 	overQuota    = kind{[]syscall.Errno{syscall.EDQUOT}, nativeOverQuota}
 	readOnly     = kind{[]syscall.Errno{syscall.EROFS}, nativeReadOnly}
+	fileInUse    = kind{nil, nativeFileInUse}
 )
 
 // ConnRefused reports whether nothing listens at the address that was dialed.
@@ -57,6 +58,9 @@ func OverQuota(err error) bool { return overQuota.wrappedBy(err) || overQuota.qu
 
 // ReadOnly reports whether a write went to a read-only file system.
 func ReadOnly(err error) bool { return readOnly.wrappedBy(err) || readOnly.quotedBy(err) }
+
+// FileInUse reports whether a file could not be opened, renamed or removed because it is open elsewhere. Only Windows has this error.
+func FileInUse(err error) bool { return fileInUse.wrappedBy(err) }
 
 func (k kind) wrappedBy(err error) bool {
 	return err != nil && k.any(func(errno syscall.Errno) bool { return errors.Is(err, errno) })

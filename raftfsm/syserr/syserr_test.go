@@ -63,6 +63,7 @@ func TestEachNumberHasOneMeaning(t *testing.T) {
 	}{
 		{connRefused, ConnRefused, false}, {connReset, ConnReset, false}, {addrInUse, AddrInUse, false},
 		{accessDenied, AccessDenied, false}, {tooManyFiles, TooManyFiles, false}, {badSocket, BadSocket, false},
+		{fileInUse, FileInUse, false},
 		{diskFull, DiskFull, true}, {overQuota, OverQuota, true}, {readOnly, ReadOnly, true},
 	}
 	for i, of := range kinds {

@@ -93,7 +93,7 @@ func (r *Record) Applied(index uint64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.path != "" {
-		if err := os.Remove(r.path); err != nil && !errors.Is(err, os.ErrNotExist) {
+		if err := disk.Remove(r.path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 		if err := disk.SyncDir(filepath.Dir(r.path)); err != nil {

@@ -1,7 +1,7 @@
 // Package filestore keeps a continuous backup in a directory, such as on another disk or a network file system.
 //
-// An object is a file that only its owner can read. It is written under a temporary name, synced, and renamed, so that
-// a crash leaves either the old content or the new one.
+// An object is a file that only its owner can read; on Windows it inherits its permissions from the directory. It is written
+// under a temporary name, synced, and renamed, so that a crash leaves either the old content or the new one.
 package filestore
 
 import (
@@ -20,6 +20,7 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/objectstore"
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 // maxCalls bounds the calls in flight, and so the threads that a hung file system can block.
@@ -49,13 +50,19 @@ func (s *Store) Put(ctx context.Context, name string, data []byte) error {
 
 // Get implements objectstore.Store.
 func (s *Store) Get(ctx context.Context, name string) ([]byte, error) {
-	return call(ctx, s, name, os.ReadFile)
+	return call(ctx, s, name, func(file string) (data []byte, err error) {
+		err = disk.RetryBusy(func() (err error) {
+			data, err = os.ReadFile(file)
+			return err
+		})
+		return data, err
+	})
 }
 
 // Delete implements objectstore.Store. It also removes the directories that become empty.
 func (s *Store) Delete(ctx context.Context, name string) error {
 	_, err := call(ctx, s, name, func(file string) (none struct{}, err error) {
-		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := disk.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return none, err
 		}
 		for dir := path.Dir(name); dir != "." && os.Remove(s.file(dir)) == nil; {

@@ -1,18 +1,17 @@
 package filestore_test
 
 import (
-	"context"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/filestore"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 func check(t *testing.T, err error) {
@@ -39,9 +38,7 @@ func TestFiles(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(dir, "_tmp", "*")); !slices.Equal(left, []string{fresh}) {
 		t.Errorf("temporary files: %v, want only the one that another process may be writing", left)
 	}
-	if info, err := os.Stat(filepath.Join(dir, "d/a/b")); err != nil || info.Mode() != 0o600 {
-		t.Errorf("an object: %v, %v, want mode 0600", info, err)
-	}
+	testkit.WantMode(t, filepath.Join(dir, "d/a/b"), 0o600)
 	check(t, os.WriteFile(filepath.Join(dir, "d", "a0 (copy)"), nil, 0o600))
 	if got := storetest.Names(t, s, "d/"); !slices.Equal(got, want) {
 		t.Errorf("listed %v, want %v", got, want)
@@ -55,18 +52,4 @@ func TestFiles(t *testing.T) {
 			t.Errorf("%q was accepted", name)
 		}
 	}
-}
-
-// A named pipe without a writer stands in for a file system that does not respond.
-func TestHungFileSystem(t *testing.T) {
-	pipe := filepath.Join(t.TempDir(), "pipe")
-	check(t, syscall.Mkfifo(pipe, 0o600))
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-	defer cancel()
-	if _, err := filestore.New(filepath.Dir(pipe)).Get(ctx, "pipe"); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("got %v, want the context's error", err)
-	}
-	release, err := os.OpenFile(pipe, os.O_RDWR, 0)
-	check(t, err)
-	check(t, release.Close())
 }

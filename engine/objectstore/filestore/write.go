@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 const (
@@ -31,7 +33,7 @@ func (s *Store) write(ctx context.Context, file string, data []byte) error {
 			err = s.makeDir(filepath.Dir(file))
 		}
 		if err == nil {
-			err = os.Rename(temp, file)
+			err = disk.Rename(temp, file)
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			break
@@ -40,7 +42,7 @@ func (s *Store) write(ctx context.Context, file string, data []byte) error {
 	if err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}
-	return syncDir(filepath.Dir(file))
+	return disk.SyncDir(filepath.Dir(file))
 }
 
 // writeTemp returns the path of a new file whose content is on disk.
@@ -65,30 +67,7 @@ func (s *Store) writeTemp(data []byte) (string, error) {
 func (s *Store) makeDir(dir string) error {
 	s.mkdir.Lock()
 	defer s.mkdir.Unlock()
-	return mkdirAllSynced(dir)
-}
-
-// mkdirAllSynced is os.MkdirAll, but each new directory survives a power failure.
-func mkdirAllSynced(dir string) error {
-	parent := filepath.Dir(dir)
-	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) || parent == dir {
-		return err
-	}
-	if err := mkdirAllSynced(parent); err != nil {
-		return err
-	}
-	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return syncDir(parent)
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return disk.MakeDir(dir)
 }
 
 // sweep removes abandoned temporary files, at most once per abandonedAfter. What it cannot remove waits for the next time.

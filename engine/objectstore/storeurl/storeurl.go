@@ -1,6 +1,7 @@
 // Package storeurl opens the store that a URL names, as usher serve --backup-to and usher restore --from do:
 //
 //	file:///mnt/backups/usher
+//	file:///D:/backups/usher (on Windows)
 //	s3://bucket/prefix?region=eu-central-1
 //	s3://bucket/prefix?endpoint=https://s3.example.com&path-style=false
 //
@@ -14,6 +15,7 @@ import (
 	"maps"
 	"net/url"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -77,13 +79,17 @@ func Parse(rawURL string) (Location, error) {
 }
 
 func parseFile(u *url.URL) (Location, error) {
+	dir, example := u.Path, "file:///mnt/backups/usher"
+	if runtime.GOOS == "windows" {
+		dir, example = strings.TrimPrefix(dir, "/"), "file:///D:/backups/usher" // the drive follows the third slash (RFC 8089, E.2)
+	}
 	switch {
-	case u.Host != "" && !strings.EqualFold(u.Host, "localhost"), !filepath.IsAbs(u.Path):
-		return Location{}, errors.New("a file URL needs three slashes and an absolute path, such as file:///mnt/backups/usher")
+	case u.Host != "" && !strings.EqualFold(u.Host, "localhost"), !filepath.IsAbs(dir):
+		return Location{}, errors.New("a file URL needs three slashes and an absolute path, such as " + example)
 	case u.RawQuery != "":
 		return Location{}, errors.New("a file URL has no parameters: write a ? in the path as %3F")
 	}
-	return Location{Dir: filepath.Clean(u.Path)}, nil
+	return Location{Dir: filepath.Clean(dir)}, nil
 }
 
 func parseS3(u *url.URL) (Location, error) {

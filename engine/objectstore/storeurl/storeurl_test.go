@@ -1,7 +1,9 @@
 package storeurl_test
 
 import (
+	"path/filepath"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -10,11 +12,15 @@ import (
 )
 
 func TestParse(t *testing.T) {
+	url, dir := "/mnt", "/mnt"
+	if runtime.GOOS == "windows" {
+		url, dir = "/D:/mnt", `D:\mnt`
+	}
 	for text, want := range map[string]storeurl.Location{
-		"file:///mnt/a%20b/":     {Dir: "/mnt/a b"},
-		" FILE://localhost/mnt ": {Dir: "/mnt"},
-		"/mnt/100%":              {Dir: "/mnt/100%"},
-		"s3://b":                 {S3: &s3store.Config{Bucket: "b"}},
+		"file://" + url + "/a%20b/":     {Dir: filepath.Join(dir, "a b")},
+		" FILE://localhost" + url + " ": {Dir: dir},
+		dir + "/100%":                   {Dir: filepath.Join(dir, "100%")},
+		"s3://b":                        {S3: &s3store.Config{Bucket: "b"}},
 		"S3://b/Usher/1/?Region=EU-West-1&endpoint=http://127.0.0.1:8333&forcePathStyle=false": {S3: &s3store.Config{
 			Bucket: "b", Prefix: "Usher/1", Region: "eu-west-1", Endpoint: "http://127.0.0.1:8333", PathStyle: new(false),
 		}},
@@ -25,7 +31,7 @@ func TestParse(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"": "want file", "backups": "want file", "gs://b": "want file", "file://mnt/b": "three slashes", "file:b": "three slashes",
-		"file:///a?b": "%3F", "file:///a#b": "%23", "file:///100%": "%25", "s3:///p": "no bucket", "s3://127.0.0.1:9000/b": "endpoint=",
+		"file://" + url + "?b": "%3F", "file:///a#b": "%23", "file:///100%": "%25", "s3:///p": "no bucket", "s3://127.0.0.1:9000/b": "endpoint=",
 		"https://s3.example/b": "endpoint=https", "s3://key:hunter2@b": "credentials", "s3://key:hunter2/x@b": "credentials",
 		"s3://b?secret=hunter2": "unknown parameter", "s3://b?region=a&region=b": "twice", "s3://b?path-style=maybe": "true or false",
 	} {

@@ -1,0 +1,29 @@
+package disk
+
+import (
+	"os"
+	"time"
+)
+
+// busyFor is how long RetryBusy waits for a file, in total.
+const busyFor = 2 * time.Second
+
+// RetryBusy calls op, which opens, renames or removes a file. Windows refuses that while the file is open elsewhere, be it in a
+// reader, a virus scanner or the search indexer. There, RetryBusy repeats op for up to two seconds.
+func RetryBusy(op func() error) error { return retry(op, isBusy) }
+
+func retry(op func() error, busy func(error) bool) error {
+	err := op()
+	for waited, backoff := time.Duration(0), time.Millisecond; busy(err) && waited < busyFor; backoff = min(2*backoff, 50*time.Millisecond) {
+		time.Sleep(backoff)
+		waited += backoff
+		err = op()
+	}
+	return err
+}
+
+// Rename is os.Rename with RetryBusy. The caller must have closed both files.
+func Rename(from, to string) error { return RetryBusy(func() error { return os.Rename(from, to) }) }
+
+// Remove is os.Remove with RetryBusy. The caller must have closed the file.
+func Remove(path string) error { return RetryBusy(func() error { return os.Remove(path) }) }

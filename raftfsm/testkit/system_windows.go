@@ -1,0 +1,29 @@
+package testkit
+
+import (
+	"io/fs"
+	"os"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/windows"
+)
+
+// WantMode checks the only permission bit that Windows has: whether the owner may write.
+func WantMode(t testing.TB, path string, want fs.FileMode) {
+	t.Helper()
+	if info, err := os.Stat(path); err != nil {
+		t.Error(err)
+	} else if got := info.Mode().Perm(); got&0o200 != want&0o200 {
+		t.Errorf("%s has mode %v, want %v", path, got, want)
+	}
+}
+
+// CPUTime returns the CPU time that the process has used. It is steadier than the time that passes on a shared machine.
+func CPUTime(t testing.TB) time.Duration {
+	var created, exited, kernel, user windows.Filetime
+	if err := windows.GetProcessTimes(windows.CurrentProcess(), &created, &exited, &kernel, &user); err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(kernel.Nanoseconds() + user.Nanoseconds() - 2*new(windows.Filetime).Nanoseconds()) // without the epoch of dates
+}
