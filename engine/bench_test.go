@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/charts/sample"
 )
@@ -72,7 +73,7 @@ func BenchmarkHoldMany(b *testing.B) {
 		events = append(events, must(e.CreateEvent(b.Context(), engine.EventSpec{VenueID: fmt.Sprint("v", i), EventDate: "2099-01-01", ChartID: "bench"}))(b).EventID)
 	}
 	b.ReportAllocs()
-	used := cpuTime(b)
+	used := testkit.CPUTime(b).Seconds()
 	b.ResetTimer()
 	for n := 0; n < b.N; n += len(rs) {
 		for i := range rs {
@@ -84,7 +85,7 @@ func BenchmarkHoldMany(b *testing.B) {
 			}
 		}
 	}
-	b.ReportMetric((cpuTime(b)-used)*1e9/float64(b.N), "cpu-ns")
+	b.ReportMetric((testkit.CPUTime(b).Seconds()-used)*1e9/float64(b.N), "cpu-ns")
 }
 
 // BenchmarkCheckout measures a sale from the hold to the booking, with all steps of the checkout. The
@@ -168,7 +169,7 @@ func BenchmarkRefused(b *testing.B) {
 		var next atomic.Int64
 		var wg sync.WaitGroup
 		b.ReportAllocs()
-		used := cpuTime(b)
+		used := testkit.CPUTime(b).Seconds()
 		b.ResetTimer()
 		for i := range callers {
 			wg.Go(func() {
@@ -186,7 +187,7 @@ func BenchmarkRefused(b *testing.B) {
 			})
 		}
 		wg.Wait()
-		b.ReportMetric((cpuTime(b)-used)*1e9/float64(b.N), "cpu-ns")
+		b.ReportMetric((testkit.CPUTime(b).Seconds()-used)*1e9/float64(b.N), "cpu-ns")
 	}
 	for _, callers := range []int{16, 4096} {
 		b.Run(fmt.Sprintf("callers=%d", callers), func(b *testing.B) {

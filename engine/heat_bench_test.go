@@ -7,12 +7,12 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // BenchmarkHeat measures what counting contention costs a claim. It makes the same claims on one engine, in
@@ -57,9 +57,9 @@ func benchHeat(b *testing.B, claim func(h *heatHouse, n int) error) {
 			i := (round + turn) % 2 // change which kind goes first
 			h.open()
 			h.e.SetHeatOff(i == 0)
-			used := cpuTime(b)
+			used := testkit.CPUTime(b).Seconds()
 			took[i] = append(took[i], h.run(claim).Seconds())
-			cpu[i] = append(cpu[i], cpuTime(b)-used)
+			cpu[i] = append(cpu[i], testkit.CPUTime(b).Seconds()-used)
 		}
 	}
 	without, with := median(took[0]), median(took[1])
@@ -68,13 +68,6 @@ func benchHeat(b *testing.B, claim func(h *heatHouse, n int) error) {
 	b.ReportMetric(median(cpu[1])/median(cpu[0]), "cpu-ratio")
 	b.ReportMetric(heatRound/without, "without/s")
 	b.ReportMetric(heatRound/with, "with/s")
-}
-
-// cpuTime returns the CPU time that the process has used, in seconds.
-func cpuTime(b *testing.B) float64 {
-	var u syscall.Rusage
-	noError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano()).Seconds()
 }
 
 func median(all []float64) float64 {

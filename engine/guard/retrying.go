@@ -6,6 +6,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 // Retrying returns a listener whose Accept retries, with backoff, after a system error that does not mean that the listener is
@@ -25,8 +27,7 @@ type retrying struct {
 func (l *retrying) Accept() (net.Conn, error) {
 	for backoff := 5 * time.Millisecond; ; backoff = min(2*backoff, time.Second) {
 		c, err := l.Listener.Accept()
-		errno, ok := errors.AsType[syscall.Errno](err)
-		if !ok || errno == syscall.EBADF || errno == syscall.EINVAL || errno == syscall.ENOTSOCK {
+		if _, ok := errors.AsType[syscall.Errno](err); !ok || syserr.BadSocket(err) {
 			return c, err
 		}
 		l.failed(err)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // stadium creates an event with so many seats, and sells each to a booking of its own.
@@ -139,21 +139,14 @@ func BenchmarkReports(b *testing.B) {
 		read func()
 	}{{"event/first", anew(ofEvent)}, {"event/changed", afterChange}, {"venue/first", anew(ofVenue)}, {"venue/unchanged", ofVenue}} {
 		b.Run(c.name, func(b *testing.B) {
-			before := cpuTime()
+			before := testkit.CPUTime(b)
 			for b.Loop() {
 				c.read()
 			}
-			b.ReportMetric((cpuTime()-before).Seconds()*1000/float64(b.N), "cpu-ms/op")
+			b.ReportMetric((testkit.CPUTime(b)-before).Seconds()*1000/float64(b.N), "cpu-ms/op")
 		})
 	}
 	b.Run("claims", func(b *testing.B) { s.compareClaims(b, anew(ofEvent)) })
-}
-
-// cpuTime returns what this process has used, which other work on the machine changes less than the time on the clock.
-func cpuTime() time.Duration {
-	var used syscall.Rusage
-	must(0, syscall.Getrusage(syscall.RUSAGE_SELF, &used))
-	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
 // compareClaims measures claims of the event alone and beside reports. Both take turns, so that a busy machine slows both alike.

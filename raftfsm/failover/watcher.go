@@ -3,7 +3,6 @@ package failover
 import (
 	"context"
 	"errors"
-	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -11,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/raftnet"
+	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 // retryEvery is the interval between polls. Voters heard the leader's last message at different times, so the first to
@@ -79,7 +79,7 @@ func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 			return ""
 		case err == nil, errors.Is(err, peer.ErrUnknownCall): // a node that has restarted may not have its handlers yet
 			return SteppedDown
-		case errors.Is(err, syscall.ECONNREFUSED):
+		case syserr.ConnRefused(err):
 			return Unreachable
 		}
 		// Unless the time is up, one connection broke, which says nothing about the node.

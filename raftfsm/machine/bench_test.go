@@ -3,7 +3,6 @@ package machine
 import (
 	"crypto/sha256"
 	"fmt"
-	"syscall"
 	"testing"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -37,7 +37,7 @@ func BenchmarkApply(b *testing.B) {
 			next = 0
 			b.StartTimer()
 		}
-		began := cpuTime(b)
+		began := testkit.CPUTime(b)
 		l := &raft.Log{Index: uint64(next + 1), Type: raft.LogCommand, Data: entries[next]}
 		for i, f := range fsms {
 			if i == 0 {
@@ -52,19 +52,10 @@ func BenchmarkApply(b *testing.B) {
 				b.Fatal(results[i].Err)
 			}
 		}
-		busy += cpuTime(b) - began
+		busy += testkit.CPUTime(b) - began
 		next++
 	}
 	b.ReportMetric(float64(busy)/float64(b.N), "cpu-ns/op")
-}
-
-// cpuTime returns the CPU time that the process has used. It is steadier than the time that passes on a shared machine.
-func cpuTime(b *testing.B) time.Duration {
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // claimEntries returns the entries that sell all seats of all events.

@@ -1,9 +1,10 @@
 package peertest
 
 import (
+	"errors"
 	"fmt"
-	"os"
-	"syscall"
+	"math/rand/v2"
+	"net"
 	"testing"
 )
 
@@ -19,26 +20,21 @@ func Reserve(t testing.TB) string {
 	return addr
 }
 
-// reserve binds a port and never listens on it. Linux does not give such a port to a process that asks for any free
-// one. A process that names it can still listen on it, if both sockets reuse addresses, as those of package net do.
-func reserve() (addr string, free func(), err error) {
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return "", nil, os.NewSyscallError("socket", err)
+// reserveLow is reserve for systems that let no two sockets have one port. It picks a port below those that any system gives to
+// a process that asks for a free one, and holds the UDP port of that number, which keeps other tests from picking it.
+func reserveLow() (addr string, free func(), err error) {
+	const first, end = 20000, 32768
+	for range 100 {
+		addr = fmt.Sprintf("127.0.0.1:%d", first+rand.IntN(end-first))
+		var token net.PacketConn
+		if token, err = net.ListenPacket("udp", addr); err != nil {
+			continue
+		}
+		var ln net.Listener
+		if ln, err = net.Listen("tcp", addr); err == nil {
+			return addr, func() { _ = token.Close() }, ln.Close() // nothing was ever sent over the token
+		}
+		err = errors.Join(err, token.Close())
 	}
-	free = func() { _ = syscall.Close(fd) } // nothing was ever sent over it
-	err = os.NewSyscallError("setsockopt", syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1))
-	if err == nil {
-		err = os.NewSyscallError("bind", syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}))
-	}
-	if err != nil {
-		free()
-		return "", nil, err
-	}
-	at, err := syscall.Getsockname(fd)
-	if err != nil {
-		free()
-		return "", nil, os.NewSyscallError("getsockname", err)
-	}
-	return fmt.Sprintf("127.0.0.1:%d", at.(*syscall.SockaddrInet4).Port), free, nil
+	return "", nil, err
 }

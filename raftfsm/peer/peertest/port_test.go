@@ -8,7 +8,16 @@ import (
 // TestReserved: a program that names the reserved port can listen on it repeatedly. Otherwise nothing listens
 // there.
 func TestReserved(t *testing.T) {
-	addr := Reserve(t)
+	checkReserved(t, Reserve(t))
+	addr, free, err := reserveLow()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer free()
+	checkReserved(t, addr)
+}
+
+func checkReserved(t *testing.T, addr string) {
 	for range 2 {
 		ln, err := net.Listen("tcp", addr)
 		if err != nil {
