@@ -5,7 +5,7 @@ info:
   version: v1
   license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0'}
   description: |
-    A single websocket at `/v1/live`, on any node, streams changes to seats, an event's settings, a holder's tickets, holds and
+    A single websocket at `/v1/live`, on any node or gateway, streams changes to seats, an event's settings, a holder's tickets, holds and
     waiting room places. It also accepts [API calls](#calls). [The JavaScript client](/docs/reference/javascript-client#live-updates) implements everything on this page,
     so read on only if you are writing your own client. The protocol is also described in [AsyncAPI 3](/asyncapi.json).
 
@@ -118,7 +118,7 @@ info:
     | subscriptions per websocket; events in focus per websocket | 64 each; more are rejected with `too_many_subscriptions` |
     | frames to the server | text only, 20 per second with a burst of 100, excluding [calls](#calls). Additional frames are delayed |
     | idle connections | the server pings every 54 s, so a proxy needs an idle timeout of at least 60 s |
-    | other origins | rejected with 403 `origin_not_allowed` unless listed in [`--allowed-origin`](/docs/operations/server#flags) |
+    | other origins | rejected with 403 `origin_not_allowed` unless listed in `--allowed-origin` or [by a venue](/docs/operations/security#origins-of-a-venue) |
 
     [Calls](#calls) have their own limits.
 defaultContentType: application/json

@@ -92,6 +92,7 @@ tags:
     | `paying` | `pending` | the provider has not responded, or is waiting for the buyer. `expires_at` is extended by up to [`--payment-grace`](/docs/operations/payments#payment-providers) (30 s) |
     | `booked` | `succeeded` | `booking_id` identifies the booking |
     | `released` | `declined` | `reason` is the human-readable cause and `decline_code` the machine-readable one. The seats are back on sale |
+    | `held` | `declined` | the same, but the decline was temporary, or the event has `keep_after_decline`. The buyer can [pay again](/docs/operations/payments#retry-after-a-decline) |
     | `held` | `failed` | `reason` is the human-readable cause. Nothing was charged. Pay again, with the same `Idempotency-Key` or a new one |
     | `expired`, `released` | `late` | the hold ended before the payment did. Usher is determining the payment's result, or whether a multi-event hold's seats can be claimed again |
     | `expired`, `released` | `succeeded`, with `"late":true` | the payment arrived while all seats were still free, so they are booked as `booking_id` |
@@ -248,7 +249,8 @@ tags:
 
     A request that names a holder, in the `Usher-Holder` header or as `holder_id`, can read and cancel only that holder's bookings.
     Other bookings return 404 [`unknown_booking`](/docs/api/errors#unknown_booking). If both are given, they must match. A request
-    that names no holder is treated as an operator's and sees all bookings.
+    that names no holder is treated as an operator's, and sees all bookings of its key's venues. A
+    [buyer's token](/docs/api/keys#buyer-tokens) always names its holder, and cannot cancel.
 paths:
   /v1/bookings:
     post:

@@ -1,7 +1,7 @@
 tags:
 - name: Charts
   description: |
-    A chart is a venue's seat map, and can be shared by many events. [Charts from files](/docs/reference/chart-files) describes how
+    A chart is a venue's seat map, and can be shared by many events. [Chart files](/docs/reference/chart-files) describes how
     spreadsheets, seats.io charts and pretix plans are imported.
 paths:
   /v1/charts:

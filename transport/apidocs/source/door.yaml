@@ -20,8 +20,7 @@ tags:
 
     A scan with `"exit": true` records that the holder has left, and lets the ticket in once more. The next check-in has
     `reentry`. [The counts](#count-check-ins) tell who has come (`checked_in`) from who is there now (`inside`). A ticket's
-    `checked_in_at` stays the time of its first entry. [Undo](#undo-a-check-in) takes back an entry or an exit. Exits need
-    [cluster version](/docs/operations/upgrade) 14.
+    `checked_in_at` stays the time of its first entry. [Undo](#undo-a-check-in) takes back an entry or an exit.
 
     The scans of a ticket are ordered by when they were made, not by when they arrive. In whatever order offline doors send theirs,
     the ticket is inside if its newest scan was at an entrance.
@@ -64,9 +63,8 @@ tags:
 
     ## A key for scanners
 
-    A [key](/docs/api/keys) with the `door` role can call the operations on this page, and no others that require a key. Scope it to
-    the venue. The ticket list contains every `ticket_id`, and an id is enough to get in, so protect the list as you would the
-    tickets.
+    A [key](/docs/api/keys) with the `door` role can call the operations on this page, except the one that gets a booking's signed
+    tickets. Give each scanner its own, scoped to the venue, and [protect its list of tickets](/docs/operations/security#keys).
 paths:
   /v1/bookings/{booking_id}/tickets:
     get:

@@ -61,7 +61,7 @@ body_timeout:
   group: Requests
   retryable: true
   of: body
-  cause: 'The body took longer than 15 s to arrive (2 min for a chart or a list of invitations), or paused for 15 s.'
+  cause: 'The body took longer than 15 s to arrive (2 min for an uploaded file or a draft), or paused for 15 s.'
   do: 'Retry over a better connection.'
 not_acceptable:
   status: 406
@@ -85,7 +85,7 @@ http_only:
   status: 400
   title: This operation needs its own HTTP request
   group: Requests
-  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, importing a file of bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either.'
+  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, saving or reading a draft, signing in or out, creating a sign-in link, backups, importing a file of bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either.'
   do: 'Send it as a separate HTTP request.'
 upgrade_required:
   status: 426
@@ -97,8 +97,8 @@ origin_not_allowed:
   status: 403
   title: The origin is not allowed
   group: Requests
-  cause: 'A page on another website tried to open the websocket.'
-  do: 'Add the website''s origin to the server''s [`--allowed-origin`](/docs/operations/server#flags).'
+  cause: 'A page on another website tried to open the websocket, or to sign in or out.'
+  do: 'Allow the website''s origin, with `--allowed-origin` or [for its venue](/docs/operations/security#origins-of-a-venue). Signing in works only on the server''s own pages.'
 too_many_subscriptions:
   status: 429
   title: Too many subscriptions
@@ -158,7 +158,7 @@ too_many_sessions:
   status: 409
   title: There are too many sessions
   group: Callers
-  cause: 'One key or person has started 500 sessions, or there are 20,000 in all. A session counts until an hour after the time at which it expires, even if it was ended early.'
+  cause: 'One key or person has started 500 sessions, or there are 18,000 in all. One-time links have room up to 20,000. A session counts until an hour after the time at which it expires, even if it was ended early.'
   do: 'Sign in with a one-time link, or with another key.'
 identity_provider_failed:
   status: 502
@@ -190,7 +190,7 @@ unknown_event:
   status: 404
   title: No such event
   group: Events and charts
-  cause: 'There is no event with this id.'
+  cause: 'There is no event with this id, or the caller may not see it: it is unpublished, or outside the scope of the key or token.'
   do: 'Look it up with [`GET /v1/events`](/docs/api/events#list-events). An id includes the date, and the time if the event has one: `metalist:2030-05-01:19:30`.'
 event_exists:
   status: 409
@@ -246,7 +246,7 @@ event_cancelled:
   title: The event was cancelled
   group: Events and charts
   cause: 'The event will not take place. `reason` says why.'
-  do: 'Tell the buyer. The event''s bookings are refunded automatically.'
+  do: 'Tell the buyer. The event''s bookings are refunded, unless it was cancelled without refunds.'
   fields: {sale_over: true, event_id: 'metalist:2030-05-01:19:30', reason: The singer is ill}
 settings_changed:
   status: 409
@@ -502,8 +502,8 @@ booking_changed:
   status: 409
   title: The booking changed during the move
   group: Holds and bookings
-  cause: 'The booking is cancelled, or some of its seats were cancelled while the move was being paid for. The booking was not moved, and a payment that had begun is refunded automatically.'
-  do: 'Read the booking, and retry the move if the buyer still wants it.'
+  cause: 'The booking is not at [`if_revision`](/docs/api/bookings#conditional-changes), or owes another amount than a payout names. Or, for a move, it is cancelled, or some of its seats were cancelled while the move was being paid for. Nothing was changed, and a payment that had begun is refunded automatically.'
+  do: 'Read the booking, and send the change again if it still applies.'
 till_closed:
   status: 409
   title: The till has been closed meanwhile
@@ -710,14 +710,14 @@ damaged:
   group: Servers
   of: every
   cause: 'Stored data failed a checksum.'
-  do: 'Report this to the server''s operator. [`usher check`](/docs/operations/server) shows what is corrupt.'
+  do: 'Report this to the server''s operator. [`usher check`](/docs/operations/server#data-directory) shows what is corrupt.'
 no_quorum:
   status: 503
   title: The request timed out
   group: Servers
   retryable: true
   of: every
-  cause: 'The event''s group has no leader, or the leader did not respond in time.'
+  cause: 'The event''s group has no leader, the leader did not respond in time, or a gateway has [lost its upstream](/docs/operations/gateways#failures).'
   do: 'Retry the request. If `outcome` is `unknown`, a write must reuse its `Idempotency-Key`.'
 starting:
   status: 503
@@ -725,8 +725,8 @@ starting:
   group: Servers
   retryable: true
   of: every
-  cause: 'The node is still catching up with the cluster.'
-  do: 'Use another node, or wait. The node is ready once `GET /v1/events` returns 200.'
+  cause: 'The node is still catching up with the cluster, or the request needs a [cluster version](/docs/operations/upgrade#cluster-versions) that not all nodes support.'
+  do: 'Use another node, or wait. The node is ready once `GET /v1/events` returns 200. A cluster version rises when the last node is upgraded.'
 closing:
   status: 503
   title: This node is shutting down

@@ -2,7 +2,7 @@ tags:
 - name: Feed and webhooks
   description: |
     The feed tells a shop what was sold. The shop can [poll](#follow-the-feed) for changes since its last request, or have Usher
-    [post each change](#receive-a-webhook) to a webhook endpoint. [Bookings in your own books](/docs/reference/feed) describes the
+    [post each change](#receive-a-webhook) to a webhook endpoint. [Feed and webhook delivery](/docs/reference/feed) describes the
     [delivery guarantees](/docs/reference/feed#guarantees) and how to write the changes to a database.
 
     | `type` | the booking's latest change |
@@ -15,8 +15,8 @@ tags:
     | `booking.refunded` | a refund was made; `refunded` is the total so far |
     | `booking.uncollected` | the capture failed, and the booking is cancelled |
     | `booking.disputed` | a [chargeback](/docs/operations/payments#chargebacks) has opened, has closed, or has replaced a refund. It may have cancelled the booking |
-    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated |
-    | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type |
+    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, or tickets were reissued or got other types or labels |
+    | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type [by default](/docs/reference/feed#imported-bookings) |
     | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
     | `booking.checked_in` | one of its [tickets](/docs/api/door) was checked in, or a check-in was undone; see each ticket's `checked_in_at` |
 

@@ -9,7 +9,8 @@ info:
   description: |
     A shop [stores a chart](/docs/api/charts#store-a-chart) of the venue and [creates an event](/docs/api/events#create-an-event)
     from it. It then [holds seats](/docs/api/reservations#hold-seats) for each buyer and
-    [pays for the hold](/docs/api/bookings#pay-for-a-hold). Any node can serve any request under `/v1`.
+    [pays for the hold](/docs/api/bookings#pay-for-a-hold). Any node can serve any request under `/v1`, and so can a
+    [gateway](/docs/operations/gateways), except those of sessions.
 
     A running server hosts this reference at `/docs`, where you can edit and send the examples. They use the event that
     [the first guide](/docs/guides/first-seat) puts on sale. There is a client
@@ -31,8 +32,9 @@ info:
     **Money** is written as `{"amount":2500,"currency":"EUR"}` for 25.00 EUR. Amounts are in the currency's ISO 4217 minor unit: the
     yen has none, and the dinar has a thousand.
 
-    **Authentication** uses [an API key, or a token](/docs/api/keys) that a shop signs for its buyer. Until the first key is
-    created, anyone who can reach the server is trusted. A proxy that authenticates its callers can pass the holder in the
+    **Authentication** uses [an API key, or a token](/docs/api/keys) that a shop signs for its buyer. The console uses
+    [sessions](/docs/api/sessions). Until the first key is created, anyone who can reach the server is trusted.
+    A proxy that authenticates its callers can pass the holder in the
     `Usher-Holder` header; the request can then read and cancel only that holder's [bookings](/docs/api/bookings#booking-ownership).
     Operators can give the reason for a change in the `Usher-Reason` header, which is recorded in
     [the audit log](/docs/api/keys#read-the-audit-log).
@@ -156,9 +158,6 @@ info:
     ```text
     Usher-Holder: UTF-8''%C3%85sa%20%C3%96str%C3%B6m
     ```
-
-    During an upgrade from a release that accepted only ASCII, old nodes reject other ids but return those that upgraded nodes have
-    accepted. An id longer than 128 bytes of UTF-8 gets 503 `starting` until all nodes are upgraded.
 
 tags:
 - {name: Live updates, description: "[A websocket](/docs/api/live)"}

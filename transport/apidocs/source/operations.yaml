@@ -2,8 +2,8 @@ tags:
 - name: Administration
   description: |
     Every node has a separate operations listener, [`--admin-listen`](/docs/operations/monitoring#listeners). The commands
-    `usher cluster`, `usher payments`, `usher hooks`, `usher backup`, `usher key` and `usher audit` wrap these operations and are
-    easier to use.
+    `usher cluster`, `usher doctor`, `usher payments`, `usher hooks` and `usher backup` wrap these operations and are easier to use.
+    The listener also manages [keys](/docs/api/keys) and [sessions](/docs/api/sessions), and serves the audit log.
 
     Clients on the same machine have full access. Once keys exist, remote clients need [an admin key](/docs/api/keys), except for
     `/livez`, `/readyz` and `/metrics`. Until then, anyone who can reach the listener can read all bookings.
