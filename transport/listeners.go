@@ -7,10 +7,10 @@ import (
 	"net"
 	"net/http"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/raftfsm/syserr"
 	"github.com/usherhq/usher/transport/internal/conns"
 	"github.com/usherhq/usher/transport/internal/front"
 )
@@ -106,7 +106,7 @@ func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
 func (s *Server) accepting(name string, l net.Listener) net.Listener {
 	return guard.Retrying(s.guard.Listener(name, l), func(err error) {
 		s.log.Error("a connection could not be accepted; retrying", "listener", name, "error", err)
-		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+		if syserr.TooManyFiles(err) {
 			s.conns.Shed()
 		}
 	})

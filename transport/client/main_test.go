@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 	dir := must(os.MkdirTemp("", "usher-client-"))
 	defer os.RemoveAll(dir)
 	if *program == "" {
-		*program = filepath.Join(dir, "usher")
+		*program = filepath.Join(dir, "usher.exe") // Windows needs the extension, and others ignore it
 		if out, err := exec.Command("go", "-C", "../..", "build", "-o", *program, "./cmd/usher").CombinedOutput(); err != nil {
 			log.Panicf("%v: %s", err, out)
 		}

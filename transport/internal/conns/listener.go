@@ -2,7 +2,6 @@ package conns
 
 import (
 	"net"
-	"os"
 	"sync"
 	"time"
 )
@@ -31,20 +30,6 @@ func (f *Files) take() bool {
 	}
 	f.upTo++
 	return true
-}
-
-// CountFiles returns how many files this process has open, 0 if the kernel does not tell.
-func CountFiles() int {
-	dir, err := os.Open("/proc/self/fd")
-	if err != nil {
-		return 0
-	}
-	defer dir.Close()
-	if info, err := dir.Stat(); err == nil && info.Size() > 0 { // since Linux 6.2
-		return int(info.Size())
-	}
-	names, _ := dir.Readdirnames(0)
-	return len(names)
 }
 
 // pollInterval is how long callers wait between two polls for room.

@@ -69,8 +69,10 @@ func TestBoundedListener(t *testing.T) {
 	})
 }
 
-func TestCountFiles(t *testing.T) {
-	before := CountFiles()
+func TestCountFiles(t *testing.T) { testCount(t, CountFiles) }
+
+func testCount(t *testing.T, count func() int) {
+	before := count()
 	var files []*os.File
 	for range 100 {
 		f, err := os.Open(os.DevNull)
@@ -79,7 +81,7 @@ func TestCountFiles(t *testing.T) {
 		}
 		files = append(files, f)
 	}
-	if n := CountFiles() - before; n < 90 || n > 110 { // other tests open files too
+	if n := count() - before; n < 90 || n > 110 { // other tests open files too
 		t.Errorf("100 more files count as %d", n)
 	}
 	for _, f := range files {

@@ -2,6 +2,7 @@
 //
 //	listener  lets callers in while there are files for them
 //	tracker   knows the open connections, closes idle ones to make room, and notices clients that have gone
+//	system    asks the operating system for open files and for hang-ups, with a file for each system
 package conns
 
 import (
@@ -13,10 +14,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/usherhq/usher/transport/internal/sender"
 )
@@ -196,23 +194,4 @@ func Below(c net.Conn) net.Conn {
 		}
 		c = wrapper.NetConn()
 	}
-}
-
-// pollRDHUP is POLLRDHUP of Linux, which package unix does not have for other systems.
-const pollRDHUP = 0x2000
-
-// hungUp reports whether the peer has closed its side, even if there are bytes to read before that.
-func hungUp(c net.Conn) (gone bool) {
-	socket, ok := c.(syscall.Conn)
-	if !ok {
-		return false
-	}
-	raw, err := socket.SyscallConn()
-	if err == nil {
-		err = raw.Control(func(fd uintptr) {
-			n, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: pollRDHUP}}, 0)
-			gone = n > 0
-		})
-	}
-	return gone || err != nil
 }

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	_ "embed" // for the icon
 	"encoding/base64"
-	"mime"
 	"net/http"
 	"path"
 	"strconv"
@@ -37,12 +36,13 @@ const (
 )
 
 // types are the content types by extension. They are set here because the table of package mime depends on what the
-// host has installed.
+// host has installed, and on Windows on its registry.
 var types = map[string]string{
 	".html": "text/html; charset=utf-8",
 	".css":  "text/css; charset=utf-8",
 	".js":   "text/javascript; charset=utf-8",
 	".json": "application/json",
+	".png":  "image/png",
 	".svg":  "image/svg+xml",
 	".txt":  "text/plain; charset=utf-8",
 	".wasm": "application/wasm",
@@ -137,9 +137,6 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func typeOf(name string) string {
 	if kind, ok := types[path.Ext(name)]; ok {
-		return kind
-	}
-	if kind := mime.TypeByExtension(path.Ext(name)); kind != "" {
 		return kind
 	}
 	return "application/octet-stream"

@@ -262,10 +262,26 @@ func TestUnreadResponseTimesOut(t *testing.T) {
 }
 
 // TestLongResponsesOverTCP has a response that the socket takes at once, and one that it does not.
+// hidingListener's connections are no *net.TCPConn, so they are read and written as on macOS and Windows.
+type hidingListener struct{ net.Listener }
+
+func (l hidingListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	return struct{ net.Conn }{c}, err
+}
+
 func TestLongResponsesOverTCP(t *testing.T) {
+	t.Run("native", func(t *testing.T) { testLongResponses(t, false) })
+	t.Run("portable", func(t *testing.T) { testLongResponses(t, true) })
+}
+
+func testLongResponses(t *testing.T, hidden bool) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
+	}
+	if hidden {
+		l = hidingListener{l}
 	}
 	body := make([]byte, 1<<20)
 	rand.Read(body)
@@ -283,7 +299,7 @@ func TestLongResponsesOverTCP(t *testing.T) {
 		}
 		got, err := io.ReadAll(res.Body)
 		res.Body.Close()
-		if long := waited.Swap(false); err != nil || !slices.Equal(got, body[:n]) || long != (n == len(body) || runtime.GOOS != "linux") {
+		if long := waited.Swap(false); err != nil || !slices.Equal(got, body[:n]) || long != (n == len(body) || hidden || runtime.GOOS != "linux") {
 			t.Errorf("%d bytes: got %d, %v; waited: %v", n, len(got), err, long)
 		}
 	}

@@ -24,7 +24,7 @@ type parked struct {
 }
 
 // Takes reports whether the socket is of a kind that can be parked: one with a file descriptor, on Linux.
-func (p *Poller) Takes(s *Socket) bool { return canPoll && s.raw != nil }
+func (p *Poller) Takes(s *Socket) bool { return s.raw != nil }
 
 // Park calls resume on a new goroutine, once: when the socket has input or its peer has gone, at the deadline, or on
 // Wake. Until then nobody may read. If Park returns false, the caller must wait in a read instead.

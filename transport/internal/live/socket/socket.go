@@ -4,14 +4,13 @@
 //	socket  takes a connection over from net/http, and reads
 //	batch   writes
 //	poller  waits for the input of all idle sockets
+//	sys     the system calls of Linux. Elsewhere, each socket keeps a goroutine, and package net reads and writes
 package socket
 
 import (
 	"bufio"
-	"io"
 	"net"
 	"net/http"
-	"os"
 	"sync"
 	"syscall"
 	"time"
@@ -26,7 +25,7 @@ import (
 // written with a [Batch].
 type Socket struct {
 	net.Conn
-	raw   syscall.RawConn // below TLS; nil if the connection has no file descriptor
+	raw   syscall.RawConn // below TLS; nil unless the connection is a socket of Linux
 	plain bool            // nothing is between Conn and raw
 	id    uint64          // guarded by Poller.mu; 0 until it is first parked
 
@@ -54,12 +53,9 @@ var buffers = sync.Pool{New: func() any { return new(buffer) }}
 const inputSize = 288
 
 func newSocket(c net.Conn) *Socket {
-	s := &Socket{Conn: c}
-	switch below := conns.Below(c); below.(type) { // not any syscall.Conn: its own Read may do more
-	case *net.TCPConn, *net.UnixConn:
-		s.raw, _ = below.(syscall.Conn).SyscallConn()
-		s.plain = s.raw != nil && below == c
-	}
+	below := conns.Below(c)
+	s := &Socket{Conn: c, raw: rawOf(below)}
+	s.plain = s.raw != nil && below == c
 	s.makeInput()
 	return s
 }
@@ -120,40 +116,4 @@ func (s *Socket) Read(to []byte) (int, error) {
 		s.read, s.unread = nil, nil
 	}
 	return n, nil
-}
-
-// fill waits until there is something to read. It takes a buffer only then.
-func (s *Socket) fill() error {
-	var n int
-	var err error
-	failed := s.raw.Read(func(fd uintptr) bool {
-		s.read = buffers.Get().(*buffer)
-		for {
-			if n, err = syscall.Read(int(fd), s.read[:]); err != syscall.EINTR {
-				break
-			}
-		}
-		if n > 0 {
-			return true
-		}
-		buffers.Put(s.read)
-		s.read = nil
-		if err != syscall.EAGAIN {
-			return true
-		}
-		if s.BeforeWait != nil {
-			s.BeforeWait()
-		}
-		return false // waits, and calls this function again
-	})
-	switch {
-	case failed != nil:
-		return failed
-	case err != nil:
-		return os.NewSyscallError("read", err)
-	case n <= 0:
-		return io.EOF
-	}
-	s.unread = s.read[:n]
-	return nil
 }

@@ -1,6 +1,8 @@
 package socket
 
 import (
+	"io"
+	"net"
 	"os"
 	"syscall"
 	"time"
@@ -9,7 +11,50 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const canPoll = true
+// rawOf returns the file descriptor of a connection, or nil if it must be used through its methods.
+func rawOf(c net.Conn) (raw syscall.RawConn) {
+	switch c.(type) { // not any syscall.Conn: its own Read may do more
+	case *net.TCPConn, *net.UnixConn:
+		raw, _ = c.(syscall.Conn).SyscallConn()
+	}
+	return raw
+}
+
+// fill waits until there is something to read. It takes a buffer only then.
+func (s *Socket) fill() error {
+	var n int
+	var err error
+	failed := s.raw.Read(func(fd uintptr) bool {
+		s.read = buffers.Get().(*buffer)
+		for {
+			if n, err = syscall.Read(int(fd), s.read[:]); err != syscall.EINTR {
+				break
+			}
+		}
+		if n > 0 {
+			return true
+		}
+		buffers.Put(s.read)
+		s.read = nil
+		if err != syscall.EAGAIN {
+			return true
+		}
+		if s.BeforeWait != nil {
+			s.BeforeWait()
+		}
+		return false // waits, and calls this function again
+	})
+	switch {
+	case failed != nil:
+		return failed
+	case err != nil:
+		return os.NewSyscallError("read", err)
+	case n <= 0:
+		return io.EOF
+	}
+	s.unread = s.read[:n]
+	return nil
+}
 
 // events is an epoll instance. Go's own poller waits for it, so it takes no thread.
 type events struct {

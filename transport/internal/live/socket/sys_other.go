@@ -2,10 +2,20 @@
 
 package socket
 
-import "errors"
+import (
+	"errors"
+	"net"
+	"syscall"
+)
 
-// On other systems, each socket's reader waits in a read, and all writes go through package net.
-const canPoll = false
+// rawOf returns nil, so that a socket is never parked, and uses only the methods of its connection. Linux does the same with a
+// connection of an unknown type, which is how tests reach this path there.
+func rawOf(net.Conn) syscall.RawConn { return nil }
+
+// The rest is used only with a file descriptor.
+
+func (*Socket) fill() error       { return errors.ErrUnsupported }
+func sendNow(uintptr, []byte) int { return 0 }
 
 type events struct{}
 
@@ -13,5 +23,3 @@ func newEvents() (*events, error)               { return nil, errors.ErrUnsuppor
 func (*events) arm(uintptr, uint64, bool) error { return errors.ErrUnsupported }
 func (*events) run(func(uint64))                {}
 func (*events) close()                          {}
-
-func sendNow(uintptr, []byte) int { return 0 }

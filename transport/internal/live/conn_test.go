@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"runtime"
@@ -24,19 +25,47 @@ type listening struct {
 	*testing.T
 	server *Server
 	web    *httptest.Server
+	link   link
 }
 
-func withAndWithoutTLS(t *testing.T, test func(l listening)) {
-	for name, start := range map[string]func(http.Handler) *httptest.Server{"plain": httptest.NewServer, "TLS": httptest.NewTLSServer} {
-		t.Run(name, func(t *testing.T) {
+// link is a kind of connection.
+type link struct {
+	name        string
+	tls, hidden bool
+}
+
+// parks reports whether idle sockets are parked. The others take the path that all sockets have on macOS and Windows.
+func (k link) parks() bool { return runtime.GOOS == "linux" && !k.hidden }
+
+var links = []link{{"plain", false, false}, {"TLS", true, false}, {"portable", false, true}}
+
+// hidingListener's connections have a type that package socket does not know, so that it uses only their methods.
+type hidingListener struct{ *net.TCPListener }
+
+func (l hidingListener) Accept() (net.Conn, error) {
+	c, err := l.AcceptTCP()
+	return struct{ *net.TCPConn }{c}, err
+}
+
+func overEachLink(t *testing.T, test func(l listening)) {
+	for _, k := range links {
+		t.Run(k.name, func(t *testing.T) {
 			l := serve(t, enginetest.Open(t), 1<<30)
-			web := start(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			web := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if err := l.Open(w, r, func(*http.Request) bool { return true }); err != nil {
 					t.Error(err)
 				}
 			}))
+			if k.hidden {
+				web.Listener = hidingListener{web.Listener.(*net.TCPListener)}
+			}
+			if k.tls {
+				web.StartTLS()
+			} else {
+				web.Start()
+			}
 			t.Cleanup(web.Close)
-			test(listening{t, l, web})
+			test(listening{t, l, web, k})
 		})
 	}
 }
@@ -50,8 +79,13 @@ func (l listening) await(what string, ok func() bool) {
 	}
 }
 
+// awaitParked waits until n sockets are open, and parked if they can be.
 func (l listening) awaitParked(n int) {
 	l.Helper()
+	if !l.link.parks() {
+		l.await(fmt.Sprint(n, " sockets are open, and none is parked"), func() bool { return len(l.server.Queues()) == n && l.server.poller.Len() == 0 })
+		return
+	}
 	l.await(fmt.Sprint(n, " sockets are parked"), func() bool { return l.server.poller.Len() == n })
 }
 
@@ -100,7 +134,7 @@ var (
 )
 
 func TestIdleWebsocketsHaveNoGoroutines(t *testing.T) {
-	withAndWithoutTLS(t, func(l listening) {
+	overEachLink(t, func(l listening) {
 		before, all := runtime.NumGoroutine(), make([]*websocket.Conn, 30)
 		for i := range all {
 			all[i] = l.dial()
@@ -114,12 +148,16 @@ func TestIdleWebsocketsHaveNoGoroutines(t *testing.T) {
 				}
 			}
 		}
-		l.await("the goroutines have ended", func() bool { return runtime.NumGoroutine() < before+len(all)/2 })
+		most := before + len(all)/2
+		if !l.link.parks() {
+			most += len(all) // each keeps its reader
+		}
+		l.await("the goroutines have ended", func() bool { return runtime.NumGoroutine() < most })
 	})
 }
 
 func TestFramesMayPauseAnywhere(t *testing.T) {
-	withAndWithoutTLS(t, func(l listening) {
+	overEachLink(t, func(l listening) {
 		ws, stream := l.dial(), slices.Concat(aPong, aRequest)
 		for _, at := range []int{1, 3, len(aPong), len(aPong) + 1, len(stream) - 1} {
 			must(ws.NetConn().Write(stream[:at]))
@@ -132,7 +170,7 @@ func TestFramesMayPauseAnywhere(t *testing.T) {
 }
 
 func TestParkedWebsocketsEnd(t *testing.T) {
-	withAndWithoutTLS(t, func(l listening) {
+	overEachLink(t, func(l listening) {
 		l.server.Timing.Ping, l.server.Timing.Pong, l.server.Timing.Farewell = time.Hour, time.Hour, time.Millisecond
 		for name, end := range map[string]func(*websocket.Conn){
 			"hung up": func(ws *websocket.Conn) { ws.Close() },
@@ -148,7 +186,7 @@ func TestParkedWebsocketsEnd(t *testing.T) {
 }
 
 func TestSilentParkedWebsocketIsClosed(t *testing.T) {
-	withAndWithoutTLS(t, func(l listening) {
+	overEachLink(t, func(l listening) {
 		l.server.Timing.Pong = 10 * linger
 		if _, _, err := l.dial().ReadMessage(); !websocket.IsCloseError(err, websocket.CloseAbnormalClosure) {
 			l.Errorf("ended with %v", err)
@@ -166,7 +204,7 @@ func TestBlockedWritesDelayNobodyElse(t *testing.T) {
 	for _, size := range []int{0, 125, 126, socket.BufferSize - 4, socket.BufferSize - 3, 1<<16 - 1, 1 << 16, len(noise), 1} {
 		frames = append(frames, binaryFrame("ok", noise[:size]))
 	}
-	withAndWithoutTLS(t, func(l listening) {
+	overEachLink(t, func(l listening) {
 		l.server.Timing.Write = time.Hour
 		slow := []*websocket.Conn{l.dial(), l.dial(), l.dial()}
 		for _, ws := range slow {
@@ -188,7 +226,7 @@ func TestBlockedWritesDelayNobodyElse(t *testing.T) {
 
 // TestAdmissionsDoNotWaitForBroadcasts keeps the shared writers from running, as a broadcast to many others would.
 func TestAdmissionsDoNotWaitForBroadcasts(t *testing.T) {
-	withAndWithoutTLS(t, func(l listening) {
+	overEachLink(t, func(l listening) {
 		ws, w := l.dial(), &l.server.writers
 		l.await("the writers have ended", func() bool {
 			w.mu.Lock()
