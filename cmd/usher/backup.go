@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 // backupCmd saves the response of GET /backup on the operations listener.
@@ -113,15 +114,7 @@ func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 	if err := os.Rename(f.Name(), c.Out); err != nil {
 		return nil, err
 	}
-	return rep, syncDir(dir)
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return rep, disk.SyncDir(dir)
 }
 
 func (c *backupCmd) report(t *term.Term, rep *backupReport) error {

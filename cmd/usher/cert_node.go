@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
@@ -93,14 +94,14 @@ func (c *certNodeCmd) findCA() {
 // plan lists the files to write. It fails, before anything is written, if one of them exists or two nodes would share one.
 func (c *certNodeCmd) plan() (*certNodes, error) {
 	report := &certNodes{CA: filepath.Join(c.Dir, "ca.pem")}
-	taken := map[string]string{report.CA: "the CA", filepath.Join(c.Dir, "ca-key.pem"): "the CA"}
+	taken := map[string]string{system.FileKey(report.CA): "the CA", system.FileKey(filepath.Join(c.Dir, "ca-key.pem")): "the CA"}
 	for _, id := range c.NodeID {
 		m := &issuedCert{NodeID: id, Certificate: filepath.Join(c.Dir, id+".pem"), Key: filepath.Join(c.Dir, id+"-key.pem")}
 		for _, path := range []string{m.Certificate, m.Key} {
-			if whose, ok := taken[path]; ok {
+			if whose, ok := taken[system.FileKey(path)]; ok {
 				return nil, fmt.Errorf("node id %q: its file %s would overwrite that of %s", id, path, whose)
 			}
-			taken[path] = "node " + id
+			taken[system.FileKey(path)] = "node " + id
 		}
 		var err error
 		if m.Kept, err = c.keptPair(m.Certificate, m.Key); err != nil {

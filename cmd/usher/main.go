@@ -19,6 +19,7 @@
 //	internal/buyers    which seats simulated buyers like
 //	internal/drawlist  replays the draw of a waiting room
 //	internal/scanner   checks tickets at a door without a network
+//	internal/system    what differs between Linux, macOS and Windows
 //	internal/version   identifies the running build
 package main
 

@@ -7,7 +7,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
 const (
@@ -35,9 +35,8 @@ func tuneMemory(ctx context.Context, slack uint64) {
 		debug.SetGCPercent(gcPercent)
 		go followHeap(ctx, slack)
 	}
-	var info unix.Sysinfo_t
-	if os.Getenv("GOMEMLIMIT") == "" && unix.Sysinfo(&info) == nil {
-		debug.SetMemoryLimit(int64(float64(info.Totalram) * float64(info.Unit) * memoryShare))
+	if size, err := system.Memory(); err == nil && os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(int64(float64(size) * memoryShare))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
@@ -113,7 +114,7 @@ const undone = `Changes that this data lacks are undone. Before buyers can reach
   - have shops read the feed from the beginning
 `
 
-// open returns the backup as a file. It copies a backup from a pipe to an unlinked file first, because the backup is read
+// open returns the backup as a file. It copies a backup from a pipe to a scratch file first, because the backup is read
 // twice.
 func (c *restoreCmd) open(pipe io.Reader) (*os.File, error) {
 	if c.File != "-" {
@@ -126,13 +127,13 @@ func (c *restoreCmd) open(pipe io.Reader) (*os.File, error) {
 			return nil, err
 		}
 	}
-	f, err := os.CreateTemp(dir, ".usher-backup-*")
+	f, err := system.ScratchFile(dir, ".usher-backup-")
 	if err != nil {
 		return nil, err
 	}
 	_, err = io.Copy(f, pipe)
 	_, back := f.Seek(0, io.SeekStart)
-	if err = errors.Join(err, back, os.Remove(f.Name())); err != nil {
+	if err = errors.Join(err, back); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil

@@ -76,12 +76,12 @@ func (c *restoreCmd) source(ctx context.Context, stdin io.Reader) (engine.Backup
 	switch c.IdentityFile {
 	case "":
 	case "-":
-		source.Decrypt, err = agecrypt.Decrypter(stdin)
+		source.Decrypt, err = agecrypt.Decrypter(term.Decoded(stdin))
 	default:
 		var f *os.File
 		if f, err = os.Open(c.IdentityFile); err == nil {
 			defer f.Close()
-			source.Decrypt, err = agecrypt.Decrypter(f)
+			source.Decrypt, err = agecrypt.Decrypter(term.Decoded(f))
 		}
 	}
 	if err != nil {

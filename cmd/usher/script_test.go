@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -14,11 +15,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
@@ -41,7 +42,7 @@ func (w moreInParallel) Run() int {
 //	                     address, $NAME_ADDR without http://, $NAME_PID its process, $NAME_OPS the operators' address, $NAME_MONITOR that of --monitor-listen
 //	                     (with $ULIMIT_F set its files may have so many blocks of 512 bytes)
 //	ended NAME           wait until it ends by itself with a failure; its error output is in stderr
-//	interrupt NAME       send SIGINT, wait, want exit status 0; its error output is in stderr
+//	interrupt NAME       send SIGINT (Windows: Ctrl-Break), wait, want exit status 0; its error output is in stderr
 //	kill9 NAME           send SIGKILL and wait
 //	[!] http METHOD URL [BODY]   the response is in stdout; ! wants a status of 400 or more
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
@@ -49,11 +50,16 @@ func (w moreInParallel) Run() int {
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
 //	nodowntime DIR…      let the groups of data directories go on from the time at which they were stopped
 //	eventually COMMAND   run a shell command until it succeeds
+//	await REGEXP PROGRAM ARG…   run a program until its output matches, whatever its exit status
 //	fields REGEXP…       want each of these in stdout, in any order
 //	keep NAME REGEXP     set $NAME to the first match in stdout
+//	powershell FILE TEXT write a line as Windows PowerShell does: UTF-16 with a byte order mark and CRLF
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
 //	flip FILE            flip a bit in the middle of the text "somebody" in it
+//
+// $WORK_URL is $WORK as a file URL, and $NOT_FOUND matches the system's words for a missing file. A script that needs a Unix shell
+// begins with [windows] skip. In the others, \W stands for the separator of a path in the output.
 func TestScripts(t *testing.T) {
 	runScripts(t, "testdata/script", "GOMAXPROCS=1") // hundreds of short commands cost less with one thread; servers do not inherit it
 }
@@ -67,6 +73,8 @@ func runScripts(t *testing.T, dir string, vars ...string) {
 				return err
 			}
 			env.Setenv("RELEASED", released)
+			env.Setenv("WORK_URL", "file:///"+strings.TrimPrefix(filepath.ToSlash(env.WorkDir), "/"))
+			env.Setenv("NOT_FOUND", notFound)
 			env.Vars = append(env.Vars, vars...)
 			p := &processes{running: map[string]*process{}}
 			env.Values["processes"] = p
@@ -76,7 +84,7 @@ func runScripts(t *testing.T, dir string, vars ...string) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
-			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually, "fields": fields,
+			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually, "await": await, "powershell": powershell, "fields": fields,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
@@ -128,8 +136,9 @@ func startServer(ts *testscript.TestScript, neg bool, args []string) {
 	if limit := ts.Getenv("ULIMIT_F"); limit != "" {
 		cmd = exec.Command("sh", append([]string{"-c", "ulimit -f " + limit + `; exec "$0" "$@"`, path}, args[1:]...)...)
 	}
+	makeInterruptible(cmd)
 	cmd.Dir = ts.MkAbs(".")
-	cmd.Env = append(os.Environ(), "TMPDIR="+ts.Getenv("WORK"))
+	cmd.Env = append(os.Environ(), "TMPDIR="+ts.Getenv("WORK"), "TMP="+ts.Getenv("WORK")) // the second is that of Windows
 	out, err := cmd.StdoutPipe()
 	ts.Check(err)
 	s := &process{cmd: cmd, ended: make(chan error, 1), stderr: &testkit.Text{}}
@@ -171,12 +180,12 @@ func (s *process) follow(out io.Reader, first chan<- string) {
 		}
 	}
 	close(first)
-	s.ended <- s.cmd.Wait()
+	s.ended <- errors.Join(in.Err(), s.cmd.Wait())
 }
 
 func interrupt(ts *testscript.TestScript, neg bool, args []string) {
 	s := ts.Value("processes").(*processes).take(ts, args[0])
-	ts.Check(s.cmd.Process.Signal(syscall.SIGINT))
+	ts.Check(sendInterrupt(s.cmd.Process))
 	select {
 	case err := <-s.ended:
 		if (err != nil) != neg {
@@ -221,12 +230,31 @@ func eventually(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
+func await(ts *testscript.TestScript, neg bool, args []string) {
+	want := regexp.MustCompile("(?m)" + args[0])
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		_ = ts.Exec(args[1], args[2:]...)
+		if want.MatchString(ts.ReadFile("stdout")) {
+			return
+		}
+		if time.Now().After(deadline) {
+			ts.Fatalf("stdout has no match for %s after a minute", args[0])
+		}
+	}
+}
+
 func fields(ts *testscript.TestScript, neg bool, args []string) {
 	for _, want := range args {
 		if !regexp.MustCompile(want).MatchString(ts.ReadFile("stdout")) {
 			ts.Fatalf("stdout has no match for %s", want)
 		}
 	}
+}
+
+func powershell(ts *testscript.TestScript, neg bool, args []string) {
+	text, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(args[1] + "\r\n")
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o600))
 }
 
 func truncate(ts *testscript.TestScript, neg bool, args []string) {

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
@@ -93,13 +94,13 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	r := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
 	l := &checkoutLoad{Stage: stage, orders: r.Orders}
 	err = c.Profiled(func() error {
-		before, start, used := entries(e), time.Now(), term.CPUTime()
+		before, start, used := entries(e), time.Now(), system.CPUTime()
 		l.Run(ctx, c.Callers, c.Duration, l.caller)
 		sales := l.Totals()
 		captured, err := awaitCaptures(ctx, reg, sales.Wins)
 		r.Bookings, r.BookingsPerSecond, r.Latency, r.Seconds = sales.Wins, sales.WinsPerSecond, sales.Won, sales.Seconds
 		r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
-		r.CPU = harness.MicrosEach(term.CPUTime()-used, captured)
+		r.CPU = harness.MicrosEach(system.CPUTime()-used, captured)
 		r.Entries = math.Round(1e4*float64(entries(e)-before)/float64(max(r.Bookings, 1))) / 1e4
 		return err
 	})

@@ -7,10 +7,8 @@ import (
 	"os"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
 const (
@@ -39,19 +37,19 @@ func limitMeans(nodes int) string {
 	return "two writes to this disk, one after the other, and a round trip"
 }
 
-// newDiskLimit creates the files in dir, or in the directory for temporary files. They have no names, and end with close.
+// newDiskLimit creates the files in dir, or in the directory for temporary files. They end with close.
 func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	l := &diskLimit{latency: harness.NewHistogram()}
 	for i := range l.buf {
 		l.buf[i] = 1
 	}
 	for i := range l.logs[:min(nodes, len(l.logs))] {
-		f, err := os.CreateTemp(dir, "usher-bench-limit-")
+		f, err := system.ScratchFile(dir, "usher-bench-limit-")
 		if err != nil {
 			return nil, errors.Join(err, l.close())
 		}
 		l.logs[i] = f
-		if err := errors.Join(os.Remove(f.Name()), unix.Fallocate(int(f.Fd()), 0, 0, limitFile), f.Sync()); err != nil {
+		if err := errors.Join(system.Preallocate(f, limitFile), f.Sync()); err != nil {
 			return nil, errors.Join(err, l.close())
 		}
 	}
@@ -93,13 +91,13 @@ func (l *diskLimit) follow(c net.Conn) {
 
 // measure takes the limit limitTurn times.
 func (l *diskLimit) measure() (err error) {
-	begin, used := time.Now(), term.CPUTime()
+	begin, used := time.Now(), system.CPUTime()
 	for i := 0; i < limitTurn && err == nil; i++ {
 		start := time.Now()
 		err = l.once()
 		l.latency.Add(time.Since(start), 1)
 	}
-	l.spent, l.cpu = l.spent+time.Since(begin), l.cpu+term.CPUTime()-used
+	l.spent, l.cpu = l.spent+time.Since(begin), l.cpu+system.CPUTime()-used
 	return err
 }
 

@@ -18,11 +18,11 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 const (
@@ -212,7 +212,7 @@ func (a *API) retryFor(err error) time.Duration {
 	switch {
 	case isStarting(err):
 		return startTimeout
-	case here && errors.Is(err, syscall.ECONNREFUSED):
+	case here && syserr.ConnRefused(err):
 		return listenTimeout
 	}
 	return -1
@@ -228,7 +228,7 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	res, err := a.client.Do(req)
 	if err != nil {
 		hint := ""
-		if errors.Is(err, syscall.ECONNREFUSED) {
+		if syserr.ConnRefused(err) {
 			hint = "no server is listening there (usher serve starts one): "
 		}
 		if errors.As(err, new(x509.UnknownAuthorityError)) {

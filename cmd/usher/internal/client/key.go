@@ -9,9 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/access"
 )
 
@@ -54,8 +52,7 @@ func ReadKey(path string) (string, error) {
 	if info, err := file.Stat(); err == nil && info.IsDir() {
 		return "", fmt.Errorf("%s is a directory", path)
 	}
-	// The decoder obeys a byte order mark. Some shells write UTF-16 when they redirect output.
-	raw, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(unicode.UTF8.NewDecoder())), maxKeyFile))
+	raw, err := io.ReadAll(io.LimitReader(term.Decoded(file), maxKeyFile))
 	if err != nil {
 		return "", err
 	}

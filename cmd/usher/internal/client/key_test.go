@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"unicode/utf16"
 
@@ -58,7 +59,7 @@ func TestKeyFileAsPeopleSaveIt(t *testing.T) {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}
-	for path, want := range map[string]string{dir: "is a directory", filepath.Join(dir, "none"): "no such file", secret: "not the secret itself"} {
+	for path, want := range map[string]string{dir: "is a directory", filepath.Join(dir, "none"): syscall.ENOENT.Error(), secret: "not the secret itself"} {
 		if _, err := ReadKey(path); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "ABC") {
 			t.Errorf("%s: %v, want %s", path, err, want)
 		}

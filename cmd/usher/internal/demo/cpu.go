@@ -3,7 +3,7 @@ package demo
 import (
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
 // The demo leaves the machine usable: fewer buyers come when the process, with all its
@@ -24,14 +24,14 @@ type cpuUse struct {
 }
 
 func (b *cpuUse) start() {
-	b.begun, b.used, b.pace = time.Now(), term.CPUTime(), 1
+	b.begun, b.used, b.pace = time.Now(), system.CPUTime(), 1
 	b.last, b.lastCPU = b.begun, b.used
 }
 
 // measure returns the pace for the next second. Call it about once a second.
 func (b *cpuUse) measure() float64 {
-	now, cpu := time.Now(), term.CPUTime()
-	cores := (cpu - b.lastCPU).Seconds() / now.Sub(b.last).Seconds()
+	now, cpu := time.Now(), system.CPUTime()
+	cores := (cpu - b.lastCPU).Seconds() / max(now.Sub(b.last), time.Millisecond).Seconds() // the clock of Windows may not have moved
 	b.last, b.lastCPU = now, cpu
 	b.cores += 0.3 * (cores - b.cores)
 	if b.cores > maxCores {
@@ -48,5 +48,5 @@ func (b *cpuUse) total() (seconds, cores float64) {
 		return 0, 0
 	}
 	seconds = time.Since(b.begun).Seconds()
-	return seconds, (term.CPUTime() - b.used).Seconds() / seconds
+	return seconds, (system.CPUTime() - b.used).Seconds() / seconds
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/buyers"
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
@@ -145,7 +145,7 @@ func TestPaceFollowsCPU(t *testing.T) {
 	}
 	for range 200 {
 		b.cores = 0
-		b.last, b.lastCPU = time.Now().Add(-time.Second), term.CPUTime()
+		b.last, b.lastCPU = time.Now().Add(-time.Second), system.CPUTime()
 		slow = b.measure()
 	}
 	if slow != 1 {

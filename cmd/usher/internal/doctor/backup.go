@@ -3,10 +3,7 @@ package doctor
 import (
 	"fmt"
 	"math"
-	"path/filepath"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/usherhq/usher/transport"
 )
@@ -59,6 +56,8 @@ func backupLocation(f *Facts) transport.Finding {
 	switch {
 	case f.BackupDir == "":
 		return none
+	case f.Unknown[id] != nil:
+		return cannotTell(id, fmt.Sprintf("The file system of the continuous backup could not be read: %v", f.Unknown[id]), "Check that it is not that of the data.")
 	case f.BackupOnDataDisk:
 		return should(id, "The continuous backup is on the same file system as the data, and would be lost with it.", "Give --backup-to a bucket, or a directory on another machine.")
 	case f.Cluster != nil && len(f.voters()) > 1:
@@ -76,21 +75,4 @@ func backupEncryption(f *Facts) transport.Finding {
 		return should(id, "The continuous backup is not encrypted: whoever can read the store has all bookings and signing keys.", "Start every node with --backup-public-key, from age-keygen.")
 	}
 	return done(id, "The continuous backup is encrypted.")
-}
-
-// sameFileSystem reports whether two paths are on one device. A path that does not exist counts as its parent.
-func sameFileSystem(a, b string) bool {
-	device := func(path string) (dev uint64, ok bool) {
-		var st unix.Stat_t
-		for unix.Stat(path, &st) != nil {
-			if path == filepath.Dir(path) {
-				return 0, false
-			}
-			path = filepath.Dir(path)
-		}
-		return uint64(st.Dev), true
-	}
-	x, okX := device(a)
-	y, okY := device(b)
-	return okX && okY && x == y
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport"
@@ -58,9 +59,9 @@ type Facts struct {
 	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
 
 	Files uint64 // how many may be open; 0: unknown
-	Clock Clock
+	Clock system.Clock
 
-	// Unknown has why something could not be read, by its name: keys, cluster, backup.
+	// Unknown has why something could not be read, by its name: keys, cluster, backup, backup_location, clock, root_certificates.
 	Unknown map[string]error
 }
 

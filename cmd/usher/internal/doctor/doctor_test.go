@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"maps"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -44,7 +47,7 @@ func fit() *Facts {
 			Cluster: engine.ClusterID{1}, Voters: 3, Nodes: []engine.ClusterNode{voter("a", "x"), voter("b", "y"), voter("c", "z")},
 			Groups: []engine.ClusterGroup{{Voters: []string{"a", "b", "c"}}},
 		},
-		Files: 1 << 20, Clock: Clock{Kept: true}, Unknown: map[string]error{},
+		Files: 1 << 20, Clock: system.Clock{Kept: true}, Unknown: map[string]error{},
 	}
 }
 
@@ -125,6 +128,7 @@ func TestWhatIsOpen(t *testing.T) {
 		"a foreign backup":         {shipping(func(f *Facts) { f.Backup.Conflict = true }), "backup", mustNot, "another cluster"},
 		"a readable backup":        {shipping(func(f *Facts) { f.BackupEncrypted = false }), "backup_encryption", open, "--backup-public-key"},
 		"a backup beside the data": {shipping(func(f *Facts) { f.BackupDir, f.BackupOnDataDisk = "/b", true }), "backup_location", open, "same file system"},
+		"an unknown file system":   {shipping(func(f *Facts) { f.BackupDir, f.Unknown["backup_location"] = "/b", broken }), "backup_location", unknown, "broken"},
 		"a directory in a cluster": {shipping(func(f *Facts) { f.BackupDir = "/b" }), "backup_location", unknown, "shared"},
 		"a node is silent":         {func(f *Facts) { f.Cluster.Nodes[1].Health = "silent" }, "cluster", open, "Node b is not ready: silent"},
 		"one voter a group":        {func(f *Facts) { f.Cluster.Voters = 1 }, "cluster", open, "If one node fails"},
@@ -138,9 +142,11 @@ func TestWhatIsOpen(t *testing.T) {
 		"no disk is known": {func(f *Facts) {
 			f.Cluster.Nodes = []engine.ClusterNode{{NodeID: "a", State: "active", Health: "ready", Zone: "x"}, {NodeID: "b", State: "active", Health: "ready", Zone: "y"}, {NodeID: "c", State: "active", Health: "ready", Zone: "z"}}
 		}, "disk", unknown, "could not be read"},
-		"a free clock":        {func(f *Facts) { f.Clock = Clock{} }, "clock", open, "not synchronized"},
+		"a free clock":        {func(f *Facts) { f.Clock = system.Clock{} }, "clock", open, "not synchronized"},
 		"a clock that is off": {func(f *Facts) { f.Clock.Error = time.Minute }, "clock", open, "1m0s"},
-		"an unknown clock":    {func(f *Facts) { f.Clock = Clock{err: broken} }, "clock", unknown, "broken"},
+		"an unknown clock":    {func(f *Facts) { f.Unknown["clock"] = broken }, "clock", unknown, "broken"},
+		"a clock of macOS":    {func(f *Facts) { f.Unknown["clock"] = errors.ErrUnsupported }, "clock", unknown, "Linux"},
+		"roots of macOS":      {func(f *Facts) { f.Unknown["root_certificates"] = errors.ErrUnsupported }, "root_certificates", unknown, "does not know"},
 		"few files":           {func(f *Facts) { f.Files = 1024 }, "open_files", open, "1024"},
 		"unknown files":       {func(f *Facts) { f.Files = 0 }, "open_files", unknown, "could not be read"},
 		"a warning":           {func(f *Facts) { f.Warnings = []string{"Fix it."} }, "warnings", open, "Fix it."},
@@ -193,7 +199,11 @@ func TestLook(t *testing.T) {
 		t.Fatal(err)
 	}
 	f := n.look(t.Context())
-	if len(f.Unknown) > 0 || len(f.Keys) != 1 || f.Keyless != 3 || f.Cluster == nil || f.Files == 0 || !f.LastBackup.IsZero() {
+	var unknown []string
+	if runtime.GOOS != "linux" {
+		unknown = []string{"clock", "root_certificates"}
+	}
+	if !slices.Equal(slices.Sorted(maps.Keys(f.Unknown)), unknown) || len(f.Keys) != 1 || f.Keyless != 3 || f.Cluster == nil || f.Files == 0 || !f.LastBackup.IsZero() {
 		t.Errorf("%+v", f)
 	}
 	for _, status := range []int{200, 503} {

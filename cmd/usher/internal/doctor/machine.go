@@ -2,15 +2,15 @@ package doctor
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/usherhq/usher/cmd/usher/internal/node"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
@@ -122,23 +122,9 @@ func files(f *Facts) transport.Finding {
 	case f.Files == 0:
 		return cannotTell(id, "The limit on open files could not be read.", "")
 	case f.Files < node.FilesWanted:
-		return should(id, fmt.Sprintf("The node may open %d files, so fewer than 50000 callers can be connected.", f.Files), fmt.Sprintf("Raise the limit to %d: systemd LimitNOFILE=, containers ulimits, shell ulimit -n.", node.FilesWanted))
+		return should(id, fmt.Sprintf("The node may open %d files, so fewer than 50000 callers can be connected.", f.Files), fmt.Sprintf("Raise the limit to %d (%s).", node.FilesWanted, system.FileLimitSettings))
 	}
 	return done(id, fmt.Sprintf("The node may open %d files.", f.Files))
-}
-
-// Clock says whether the system clock is synchronized.
-type Clock struct {
-	Kept  bool
-	Error time.Duration // the greatest error that the kernel expects
-	err   error
-}
-
-// readClock asks the kernel, which a time service such as chrony keeps informed.
-func readClock() Clock {
-	var t unix.Timex // without modes it only reads
-	state, err := unix.Adjtimex(&t)
-	return Clock{Kept: state != unix.TIME_ERROR && t.Status&unix.STA_UNSYNC == 0, Error: time.Duration(t.Maxerror) * time.Microsecond, err: err}
 }
 
 // clockMayBeOff is the greatest error at which tokens and provider webhooks, which are valid for minutes, are still judged correctly.
@@ -147,8 +133,10 @@ const clockMayBeOff = 10 * time.Second
 func clock(f *Facts) transport.Finding {
 	const id, keep = "clock", "Run a time service, such as chrony. The start of sales, provider webhooks and buyers' tokens depend on this clock."
 	switch {
-	case f.Clock.err != nil:
-		return cannotTell(id, fmt.Sprintf("The system does not report whether its clock is synchronized: %v.", f.Clock.err), keep)
+	case errors.Is(f.Unknown[id], errors.ErrUnsupported):
+		return cannotTell(id, "Only on Linux does the node know whether the system clock is synchronized.", "Check that the system sets its time automatically.")
+	case f.Unknown[id] != nil:
+		return cannotTell(id, fmt.Sprintf("The system does not report whether its clock is synchronized: %v.", f.Unknown[id]), keep)
 	case !f.Clock.Kept:
 		return should(id, "The system clock is not synchronized.", keep)
 	case f.Clock.Error > clockMayBeOff:

@@ -3,12 +3,13 @@ package doctor
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sys/unix"
 
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport"
@@ -27,7 +28,7 @@ type Node struct {
 func (n *Node) Examine(ctx context.Context) transport.Checkup { return Examine(n.look(ctx)) }
 
 func (n *Node) look(ctx context.Context) *Facts {
-	f := &Facts{Settings: n.Settings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Warnings(), Clock: readClock(), Unknown: map[string]error{}}
+	f := &Facts{Settings: n.Settings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Warnings(), Unknown: map[string]error{}}
 	note := func(what string, err error) {
 		if err != nil {
 			f.Unknown[what] = err
@@ -40,20 +41,33 @@ func (n *Node) look(ctx context.Context) *Facts {
 		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
 		note("backup", err)
 	}
-	f.BackupOnDataDisk = n.BackupDir != "" && sameFileSystem(n.BackupDir, n.DataDir)
+	if n.BackupDir != "" {
+		f.BackupOnDataDisk, err = system.SameFileSystem(n.BackupDir, n.DataDir)
+		note("backup_location", err)
+	}
 	f.Cluster, err = n.Engine.ClusterStatus(ctx)
 	note("cluster", err)
 	if n.Certificate != nil {
 		f.Certificate = n.Certificate()
 	}
-	pool, err := x509.SystemCertPool()
-	f.NoRoots = err != nil || pool.Equal(x509.NewCertPool())
+	f.NoRoots, err = noRoots()
+	note("root_certificates", err)
+	f.Clock, err = system.ReadClock()
+	note("clock", err)
 	f.Keyless = n.keyless()
-	var limit unix.Rlimit
-	if unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) == nil {
-		f.Files = limit.Cur
+	if limit, err := system.FileLimit(); err == nil {
+		f.Files = limit
 	}
 	return f
+}
+
+// noRoots reports whether the system lacks root certificates.
+func noRoots() (bool, error) {
+	if !system.ListsRoots {
+		return false, errors.ErrUnsupported
+	}
+	pool, err := x509.SystemCertPool()
+	return err != nil || pool.Equal(x509.NewCertPool()), nil
 }
 
 // lastBackup returns when the last backup was made that arrived whole, zero if the audit has none.

@@ -45,6 +45,8 @@ func certificate(f *Facts) transport.Finding {
 func roots(f *Facts) transport.Finding {
 	const id, install = "root_certificates", "Install the package ca-certificates, or name a bundle in SSL_CERT_FILE, and restart the node."
 	switch {
+	case f.Unknown[id] != nil:
+		return cannotTell(id, "This system verifies certificates itself, so the node does not know whether it has root certificates.", "")
 	case !f.NoRoots:
 		return done(id, "The system has root certificates for outgoing HTTPS.")
 	case len(f.CallsOut) > 0:

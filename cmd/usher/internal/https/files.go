@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
 // Files has a certificate and its private key in two files, and takes new ones when the files change.
@@ -31,7 +33,7 @@ func OpenFiles(cert, key string, log *slog.Logger) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	if info, err := os.Stat(key); err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o004 != 0 {
+	if info, err := os.Stat(key); err == nil && system.AnybodyReads(info.Mode()) {
 		log.Warn("anybody on this machine can read a secret", "flag", "--tls-key", "file", key, "mode", fmt.Sprintf("%04o", info.Mode().Perm()))
 	}
 	f.use(text, pair)

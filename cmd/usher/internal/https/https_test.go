@@ -13,6 +13,7 @@ import (
 	"math/big"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -162,6 +163,9 @@ func TestFaults(t *testing.T) {
 
 // TestFilesChange replaces the files in the ways in which programs do that.
 func TestFilesChange(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot rename over a link to a directory, as Kubernetes does")
+	}
 	ca := issue(t, "ca", nil)
 	dir := t.TempDir()
 	first := issue(t, "first.example", ca)

@@ -14,8 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
 const maxFile = 1 << 20 // bytes
@@ -27,13 +26,12 @@ func readFile(flag, path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	defer f.Close()
-	raw, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	text, err := io.ReadAll(io.LimitReader(term.Decoded(f), maxFile+1))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
-	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
 	switch {
-	case err != nil || len(raw) > maxFile:
+	case len(text) > maxFile:
 		return nil, fmt.Errorf("%s: %s is not a PEM file", flag, path)
 	case !bytes.Contains(text, []byte("-----BEGIN ")):
 		return nil, fmt.Errorf("%s: %s is not a PEM file, which would have a line -----BEGIN …-----. OpenSSL converts others: openssl x509 -inform DER for a certificate, openssl pkcs12 -nodes for a .pfx or .p12", flag, path)

@@ -4,8 +4,7 @@ import (
 	"log/slog"
 	"net"
 
-	"golang.org/x/sys/unix"
-
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport"
 )
@@ -23,15 +22,16 @@ const (
 	addressSockets = 5000
 )
 
-// boundConnections fits the limits to the files that the process may open, and warns if these are few. Go has already raised
-// the soft limit to the hard one.
+// boundConnections fits the limits to the files that the process may open, and warns if these are few.
 func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
-	limit := unix.Rlimit{Cur: FilesWanted}
-	_ = unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) // fails only for invalid arguments
-	l = limitsWithin(int(min(limit.Cur, maxCallers+filesKept)), l)
-	if limit.Cur < FilesWanted {
-		log.Warn("usher: the limit on open files is low, so fewer callers can be connected at once: raise it (systemd: LimitNOFILE=, containers: ulimits, shell: ulimit -n)",
-			"limit", limit.Cur, "wanted", FilesWanted, "callers", l.OpenFiles)
+	limit, err := system.FileLimit()
+	if err != nil {
+		limit = FilesWanted
+	}
+	l = limitsWithin(int(min(limit, maxCallers+filesKept)), l)
+	if limit < FilesWanted {
+		log.Warn("usher: the limit on open files is low, so fewer callers can be connected at once: raise it ("+system.FileLimitSettings+")",
+			"limit", limit, "wanted", FilesWanted, "callers", l.OpenFiles)
 	}
 	return l
 }

@@ -1,11 +1,12 @@
 package node
 
 import (
-	"errors"
 	"fmt"
 	"net"
-	"syscall"
 	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 // IsLoopback reports whether only this machine can reach an address. A name other than
@@ -32,15 +33,15 @@ func listen(what, addr string, timeout time.Duration) (net.Listener, error) {
 		return nil, fmt.Errorf("%s: address %q: want HOST:PORT", what, addr)
 	}
 	ln, err := net.Listen("tcp", addr)
-	for end := time.Now().Add(timeout); errors.Is(err, syscall.EADDRINUSE) && time.Now().Before(end); {
+	for end := time.Now().Add(timeout); syserr.AddrInUse(err) && time.Now().Before(end); {
 		time.Sleep(10 * time.Millisecond)
 		ln, err = net.Listen("tcp", addr)
 	}
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if syserr.AddrInUse(err) {
 		return nil, fmt.Errorf("%s: %s is in use by another process", what, addr)
 	}
-	if errors.Is(err, syscall.EACCES) {
-		return nil, fmt.Errorf("%s: this user may not open the port of %s: docs/operations/server.md explains how to allow it, under HTTPS", what, addr)
+	if syserr.AccessDenied(err) {
+		return nil, fmt.Errorf("%s: this user may not open the port of %s: %s", what, addr, system.PortDenied)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)

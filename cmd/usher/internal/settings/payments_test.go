@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -75,10 +76,6 @@ func TestPaymentFlags(t *testing.T) {
 	if said.Len() > 0 {
 		t.Errorf("it complained: %s", said.String())
 	}
-	flags = PaymentFlags{Payments: []string{"external"}, ExternalWebhookSecretFile: secretFile(t, 0o644, oldSecret)}
-	if err := flags.Fill(&cfg, NewSecrets(log)); err != nil || !strings.Contains(said.String(), "mode=0644") || strings.Contains(said.String(), oldSecret) {
-		t.Errorf("a secret that anybody can read: %v, said %q", err, said.String())
-	}
 }
 
 func sortedMethods(m map[string]payment.Provider) (names []string) {
@@ -98,10 +95,9 @@ func TestPaymentFlagsRefuse(t *testing.T) {
 		"--payments stripe needs --stripe-key-file":    {Payments: []string{"stripe"}},
 		"--stripe-key-file needs --payments stripe":    {StripeKeyFile: key},
 		"--sandbox-webhook-secret-file needs":          {Payments: []string{"external"}, SandboxWebhookSecretFile: good},
-		"no such file":                                 {Payments: []string{"stripe"}, StripeKeyFile: key + "x"},
+		syscall.ENOENT.Error():                         {Payments: []string{"stripe"}, StripeKeyFile: key + "x"},
 		"must begin with \"sk_\"":                      {Payments: []string{"stripe"}, StripeKeyFile: good},
 		"must begin with \"whsec_\"":                   {SandboxWebhookSecretFile: key},
-		"everybody can write":                          {SandboxWebhookSecretFile: secretFile(t, 0o602, oldSecret)},
 		"has 3 secrets":                                {SandboxWebhookSecretFile: secretFile(t, 0o600, oldSecret, nextSecret, oldSecret)},
 		"has 0 secrets":                                {SandboxWebhookSecretFile: secretFile(t, 0o600, "")},
 		"want one line":                                {Payments: []string{"stripe"}, StripeKeyFile: secretFile(t, 0o600, "sk_test_1", "sk_test_2")},

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -47,10 +49,10 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	switch {
 	case mode.IsDir():
 		return nil, 0, fmt.Errorf("%s: %s is a directory", f.flag, f.path)
-	case mode.IsRegular() && mode.Perm()&0o002 != 0:
+	case system.AnybodyWrites(mode):
 		return nil, 0, fmt.Errorf("%s: everybody can write to %s (mode %04o)", f.flag, f.path, mode.Perm())
 	}
-	raw, err := io.ReadAll(io.LimitReader(file, maxSecretFile+1))
+	raw, err := io.ReadAll(io.LimitReader(term.Decoded(file), maxSecretFile+1))
 	if err != nil {
 		return nil, 0, fmt.Errorf("%s: %w", f.flag, err)
 	}
@@ -58,7 +60,7 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 		return nil, 0, fmt.Errorf("%s: %s has more than %d bytes, so it is not a secret file", f.flag, f.path, maxSecretFile)
 	}
 	var lines []string
-	for line := range strings.Lines(strings.TrimPrefix(string(raw), "\ufeff")) {
+	for line := range strings.Lines(string(raw)) {
 		if line = strings.TrimSpace(line); line != "" {
 			lines = append(lines, line)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -42,7 +43,7 @@ func (s *Secrets) read(flag, path string, most int, use func(lines []string, e *
 
 // warnIfOpen logs a warning if everybody can read a file. That is not an error, because containers get their secrets that way.
 func (s *Secrets) warnIfOpen(f *flagFile, mode fs.FileMode) {
-	if mode.IsRegular() && mode.Perm()&0o004 != 0 {
+	if system.AnybodyReads(mode) {
 		s.log.Warn("anybody on this machine can read a secret", "flag", f.flag, "file", f.path, "mode", fmt.Sprintf("%04o", mode.Perm()))
 	}
 }

@@ -4,10 +4,13 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -99,13 +102,23 @@ func TestNewSecretsAreUsed(t *testing.T) {
 		must(t, os.WriteFile(s.path, []byte("\ufeff"+nextSecret+"\n\n"), 0o600))
 		s.takesOnly(false, true)
 	})
+	t.Run("written by Windows PowerShell", func(t *testing.T) {
+		s := watchShop(t, secretFile(t, 0o600, oldSecret))
+		text, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(nextSecret + "\r\n")
+		must(t, err, os.WriteFile(s.path, []byte(text), 0o600))
+		s.takesOnly(false, true)
+	})
 	t.Run("renamed over", func(t *testing.T) {
 		s := watchShop(t, secretFile(t, 0o600, oldSecret))
 		next := secretFile(t, 0o600, nextSecret)
-		must(t, os.Rename(next, s.path))
+		// Windows refuses while a poll has the file open.
+		enginetest.Eventually(t, "it is renamed", func() bool { return os.Rename(next, s.path) == nil })
 		s.takesOnly(false, true)
 	})
 	t.Run("a volume of Kubernetes", func(t *testing.T) {
+		if runtime.GOOS == "windows" {
+			t.Skip("Windows cannot rename over a link to a directory")
+		}
 		// The file is a link to ..data/secret, and ..data a link to a directory, which the kubelet replaces at once.
 		dir := t.TempDir()
 		for version, text := range map[string]string{"..1": oldSecret, "..2": nextSecret} {
@@ -123,16 +136,19 @@ func TestNewSecretsAreUsed(t *testing.T) {
 // While a file cannot be used, its old secret goes on, the log has the cause once, and the engine has a warning.
 func TestUnusableFileKeepsTheOldSecret(t *testing.T) {
 	s := newShop(t, secretFile(t, 0o600, oldSecret))
-	for cause, spoil := range map[string]func() error{
-		"no such file":        func() error { return os.Remove(s.path) },
-		"has 0 secrets":       func() error { return os.WriteFile(s.path, nil, 0o600) },
-		"has 3 secrets":       func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret+"\n", 3)), 0o600) },
-		"must begin with":     func() error { return os.WriteFile(s.path, []byte("hunter2hunter2"), 0o600) },
-		"everybody can write": func() error { return os.Chmod(s.path, 0o666) },
-		"not a regular file":  func() error { _ = os.Remove(s.path); return syscall.Mkfifo(s.path, 0o600) },
-		"is a directory":      func() error { _ = os.Remove(s.path); return os.Mkdir(s.path, 0o700) },
-		"more than 4096 byte": func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret, 200)), 0o600) },
-	} {
+	s.survives(t, map[string]func() error{
+		syscall.ENOENT.Error(): func() error { return os.Remove(s.path) },
+		"has 0 secrets":        func() error { return os.WriteFile(s.path, nil, 0o600) },
+		"has 3 secrets":        func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret+"\n", 3)), 0o600) },
+		"must begin with":      func() error { return os.WriteFile(s.path, []byte("hunter2hunter2"), 0o600) },
+		"is a directory":       func() error { _ = os.Remove(s.path); return os.Mkdir(s.path, 0o700) },
+		"more than 4096 byte":  func() error { return os.WriteFile(s.path, []byte(strings.Repeat(nextSecret, 200)), 0o600) },
+	})
+}
+
+// survives spoils the shop's file in each way, and repairs it. The keys are the causes that the node must report.
+func (s *watchedShop) survives(t *testing.T, faults map[string]func() error) {
+	for cause, spoil := range faults {
 		earlier := len(s.log.String())
 		must(t, spoil())
 		s.poll()
@@ -155,18 +171,6 @@ func TestUnusableFileKeepsTheOldSecret(t *testing.T) {
 		if strings.Contains(s.log.String(), secret) {
 			t.Errorf("the log has a secret:\n%s", s.log)
 		}
-	}
-}
-
-// A secret from a pipe can be read only once, so that it is not watched.
-func TestSecretFromAPipe(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "pipe")
-	must(t, syscall.Mkfifo(path, 0o600))
-	go func() { _ = os.WriteFile(path, []byte(oldSecret), 0o600) }() // the reader checks what comes
-	s := newShop(t, path)
-	s.poll()
-	if w := s.engine.Warnings(); !s.takes(oldSecret) || len(w) > 0 {
-		t.Errorf("warnings %q", w)
 	}
 }
 

@@ -7,6 +7,7 @@ package crowd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
@@ -37,7 +38,7 @@ type Cmd struct {
 
 // Help explains the scenarios.
 func (*Cmd) Help() string {
-	return `Nodes, gateways and the load are processes of this binary on loopback, without TLS. Every person has a buyer token. docs/operations/capacity.md has results.
+	return `Nodes, gateways and the load are processes of this binary on loopback, without TLS. It needs Linux. Every person has a buyer token. docs/operations/capacity.md has results.
 
 onsale: People join the lobby, are drawn, and wait. Those without a websocket fetch their place once, and connect when the progress document says that their turn is near; each load process acts as their CDN. Admitted buyers pick a pair on the live map, claim it and pay. Halfway, one gateway and the leader are killed. At the end, all connected people follow the seats. The command fails if a place was lost, a seat was sold twice, or anybody's map is wrong.
 
@@ -54,6 +55,9 @@ The full size needs about 12 GB of memory and 20,000 open files per process:
 func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.validate(); err != nil {
 		return err
+	}
+	if !fleet.Supported {
+		return errors.New("usher bench crowd needs Linux: it connects from many loopback addresses, and measures processes through /proc")
 	}
 	dir, remove, err := harness.EmptyDir(c.Dir)
 	if err != nil {

@@ -5,9 +5,6 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
-	"os"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/people"
@@ -23,12 +20,11 @@ type loads struct {
 // start starts n processes. When ctx ends, so does any wait for them.
 func (l *loads) start(ctx context.Context, f *fleet.Fleet, n int) error {
 	for i := range n {
-		pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+		name := fmt.Sprint("load-", i+1)
+		ours, theirs, err := fleet.SocketPair(name)
 		if err != nil {
 			return err
 		}
-		name := fmt.Sprint("load-", i+1)
-		ours, theirs := os.NewFile(uintptr(pair[0]), name), os.NewFile(uintptr(pair[1]), name)
 		// theirs stays open too, so that a crash is reported by the fleet, with the log, and not as an EOF.
 		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
 		p, err := f.Start(name, theirs, "bench", "crowd-load")

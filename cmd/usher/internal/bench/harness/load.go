@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/cpu"
 
-	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -72,11 +72,11 @@ func (l *Load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 			w.flush()
 		})
 	}
-	start, used := time.Now(), term.CPUTime()
+	start, used := time.Now(), system.CPUTime()
 	close(gate)
 	defer time.AfterFunc(d, l.Stop).Stop()
 	workers.Wait()
-	l.Elapsed, l.CPU = l.Elapsed+time.Since(start), l.CPU+term.CPUTime()-used
+	l.Elapsed, l.CPU = l.Elapsed+time.Since(start), l.CPU+system.CPUTime()-used
 }
 
 // Running reports whether workers may begin another call.

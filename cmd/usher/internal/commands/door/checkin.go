@@ -50,7 +50,7 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	lines := bufio.NewScanner(t.In)
+	lines := bufio.NewScanner(term.Decoded(t.In))
 	for lines.Scan() && ctx.Err() == nil {
 		text := strings.TrimSpace(lines.Text())
 		if text == "" {

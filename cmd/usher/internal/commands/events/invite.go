@@ -91,21 +91,21 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *term.Term, server *cl
 	if err := c.checkRoomFor(ctx, server); err != nil {
 		return err
 	}
-	to := io.Writer(t.Out)
+	to, discard := io.Writer(t.Out), func() error { return nil }
 	if c.Out != "" {
 		file, err := os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // whoever has a code can use it
 		if err != nil {
 			return err
 		}
 		defer file.Close()
-		to = file
+		to, discard = file, func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
 	}
 	out, made := csv.NewWriter(to), 0
 	for made < c.Count {
 		got, err := c.send(ctx, server, fmt.Appendf(nil, `{"count":%d}`, min(c.Count-made, codesAtOnce)))
 		if err != nil {
-			if made == 0 && c.Out != "" {
-				err = errors.Join(err, os.Remove(c.Out))
+			if made == 0 {
+				err = errors.Join(err, discard())
 			}
 			return err
 		}

@@ -139,7 +139,7 @@ func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.
 		body, err = openFrom(ctx, from)
 	}
 	if err == nil {
-		err = errors.Join(read(body), body.Close())
+		err = errors.Join(read(term.Decoded(body)), body.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", client.WithoutUser(from), err)

@@ -1,5 +1,5 @@
 // Package fleet runs processes of this binary on loopback, and measures what they use. No process outlives its [Fleet], or the
-// process that started it.
+// process that started it. It needs Linux: see [Supported].
 package fleet
 
 import (
@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"syscall"
 )
 
 // Fleet has the processes of one run. It is not safe for concurrent use.
@@ -69,8 +68,7 @@ func (f *Fleet) Start(name string, stdio *os.File, args ...string) (*Process, er
 	}
 	// The settings of a real installation, such as its webhooks or payment provider, must not reach the benchmark's nodes.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "USHER_") })
-	// In a group of its own, the child does not get the terminal's Ctrl-C, which would look like a crash.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	tie(cmd)
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

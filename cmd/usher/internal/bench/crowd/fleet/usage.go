@@ -6,17 +6,13 @@ import (
 	"fmt"
 	"os"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // CPU returns the user and system time that the processes have used, including those that were killed.
 func (t Tier) CPU() (sum time.Duration) {
 	for _, p := range t {
-		var used unix.Timespec
-		// The clock of clock_getcpuclockid(3) counts nanoseconds, where /proc counts hundredths of a second.
-		if !p.killed.Load() && unix.ClockGettime(int32(^p.cmd.Process.Pid<<3|2), &used) == nil {
-			sum += time.Duration(used.Nano())
+		if used, err := cpuTime(p.cmd.Process.Pid); err == nil && !p.killed.Load() {
+			sum += used
 			continue
 		}
 		<-p.exited

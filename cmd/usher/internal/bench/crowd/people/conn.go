@@ -2,24 +2,22 @@ package people
 
 import (
 	"bufio"
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/gorilla/websocket"
 	"github.com/valyala/fasthttp"
-	"golang.org/x/sys/unix"
 
+	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
 // sourceAddresses is how many loopback addresses a process connects from. One has about 28,000 ports for each server, and
@@ -30,24 +28,17 @@ const sourceAddresses = 16
 func (s *share) dial() (net.Conn, error) {
 	d := net.Dialer{
 		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(s.Process), byte(1+rand.IntN(sourceAddresses)))},
-		Timeout:   harness.CallTimeout, KeepAlive: -1, Control: choosePortLate,
+		Timeout:   harness.CallTimeout, KeepAlive: -1, Control: fleet.ChoosePortLate,
 	}
 	for order := rand.Perm(len(s.Servers)); ; order = order[1:] {
 		c, err := d.DialContext(s.ctx, "tcp", s.Servers[order[0]])
 		if err == nil {
 			return &countedConn{c, &s.received}, nil
 		}
-		if len(order) == 1 || !errors.Is(err, syscall.ECONNREFUSED) {
+		if len(order) == 1 || !syserr.ConnRefused(err) {
 			return nil, err
 		}
 	}
-}
-
-// choosePortLate lets connect choose the source port instead of bind, so that a port can serve several destinations.
-func choosePortLate(_, _ string, c syscall.RawConn) error {
-	var err error
-	failed := c.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1) })
-	return cmp.Or(failed, err)
 }
 
 type countedConn struct {

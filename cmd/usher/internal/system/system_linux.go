@@ -1,0 +1,32 @@
+package system
+
+import (
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// FileLimitSettings names the settings that raise [FileLimit].
+	FileLimitSettings = "systemd: LimitNOFILE=, containers: ulimits, shell: ulimit -n"
+	// ListsRoots is whether [crypto/x509.SystemCertPool] has the system's root certificates. If not, it only asks the system to
+	// verify, and cannot tell whether there are any.
+	ListsRoots = true
+	// ignoresCase is whether file systems usually take names that differ only in case for the same.
+	ignoresCase = false
+)
+
+func memory() (uint64, error) {
+	var info unix.Sysinfo_t
+	err := unix.Sysinfo(&info)
+	return uint64(info.Totalram) * uint64(info.Unit), err
+}
+
+func readClock() (Clock, error) {
+	var t unix.Timex // without modes it only reads
+	state, err := unix.Adjtimex(&t)
+	return Clock{Kept: state != unix.TIME_ERROR && t.Status&unix.STA_UNSYNC == 0, Error: time.Duration(t.Maxerror) * time.Microsecond}, err
+}
+
+func preallocate(f *os.File, size int64) error { return unix.Fallocate(int(f.Fd()), 0, 0, size) }
