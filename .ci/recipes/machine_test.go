@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -83,10 +82,7 @@ func (n *network) boot(name string) *machine {
 	shared := append([]string{repository, *tools}, goDirs()...)
 	c := exec.Command("unshare", append([]string{"--cgroup", "testdata/boot", t.TempDir(), name}, shared...)...)
 	c.Stdout, c.Stderr = &console, &console
-	c.SysProcAttr = &syscall.SysProcAttr{
-		Cloneflags:  syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC,
-		UseCgroupFD: true, CgroupFD: int(own.Fd()),
-	}
+	asMachine(c, own)
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -131,8 +127,7 @@ func newCgroup(t *testing.T, dir string) *os.File {
 func (m *machine) command(ctx context.Context, script string) *exec.Cmd {
 	c := exec.CommandContext(ctx, "nsenter", "--target", m.pid, "--all", "bash", "-euo", "pipefail", "-c", "mkdir -p /srv/work; cd /srv/work\n"+script)
 	c.Env, c.WaitDelay = m.env, process.Timeout
-	c.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(m.session.Fd()), Setpgid: true}
-	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
+	asSession(c, m.session)
 	return c
 }
 

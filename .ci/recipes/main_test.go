@@ -13,9 +13,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 )
 
@@ -42,8 +42,8 @@ func TestMain(m *testing.M) {
 
 // isolate runs the tests again, with a network and processes of their own. All that they start ends with them.
 func isolate() error {
-	if os.Geteuid() != 0 || *tools == "" {
-		return errors.New("the tests need root and -tools: use .ci/run recipes")
+	if runtime.GOOS != "linux" || os.Geteuid() != 0 || *tools == "" {
+		return errors.New("the tests need Linux, root and -tools: use .ci/run recipes")
 	}
 	mounts, err := exec.Command("findmnt", "--noheadings", "--first-only", "--types", "cgroup2", "--output", "TARGET").Output()
 	if err != nil {
@@ -62,7 +62,7 @@ func isolate() error {
 	const first = `mount -t proc proc /proc && ip link set lo up && "$@"; exit`
 	c := exec.Command("bash", append([]string{"-c", first, "bash", must(os.Executable()), "-cgroup", dir}, os.Args[1:]...)...)
 	c.Stdout, c.Stderr = os.Stdout, os.Stderr
-	c.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
+	asRunner(c)
 	return errors.Join(c.Run(), removeCgroups(dir))
 }
 

@@ -1,3 +1,5 @@
+//go:build linux
+
 package main
 
 import "github.com/usherhq/usher/cmd/compare/internal/load"

@@ -1,3 +1,5 @@
+//go:build linux
+
 // Command compare measures Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
 // pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
 //
@@ -5,7 +7,7 @@
 //	go -C cmd/compare run . --quick              # one short round
 //	go -C cmd/compare run . --only real,map      # two rows
 //
-// The other programs must be installed. Without them it says how to get them.
+// It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
 // plan.go lists what is measured. Package load has a file for each system, and in real.lua and real.sql the real claim
 // for Redis and PostgreSQL. Package process starts and ends programs, report makes tables and pictures.

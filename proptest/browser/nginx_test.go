@@ -16,7 +16,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
@@ -66,7 +65,7 @@ func startNginx(t *testing.T, gateways [2]string) *nginx {
 	}
 	cmd := exec.Command("nginx", args...)
 	cmd.Stderr = t.Output()
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	process.Tie(cmd)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

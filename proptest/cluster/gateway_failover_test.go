@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -30,12 +29,12 @@ func TestGatewaysSurviveUpstreams(t *testing.T) {
 	c.WaitReady(killed)
 
 	paused := c.Upstream()
-	paused.Signal(t, syscall.SIGSTOP)
+	paused.Signal(t, process.Pause)
 	at := l.history.now()
 	stuck := c.claimOnce(l, process.Rows-3)
 	t.Logf("accepted again %v after the pause", l.waitAccepted(c.cluster, c.outer.ID, at))
 	// It now reads the claims from its socket. After a pause of 10 s within a write, it would stop as for a stalled disk.
-	paused.Signal(t, syscall.SIGCONT)
+	paused.Signal(t, process.Continue)
 	c.readOwnWrites(l, process.Rows-4)
 	c.WaitReady(paused)
 	c.resolve(l, stuck)

@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -32,7 +31,7 @@ func TestClusterLeaderPaused(t *testing.T) {
 	old := c.Leader(hot)
 	l.use(process.Others(c.Nodes, old)...) // a client that called the stopped node would wait with it, and call no other node
 	at := l.history.now()
-	old.Signal(t, syscall.SIGSTOP)
+	old.Signal(t, process.Pause)
 	pause := time.Duration(chance.FromEnv(t, "USHER_PROPTEST_PAUSE", 6)) * time.Second
 	meanwhile := l.waitAccepted(c, "", at)
 	for len(owner.held) > 0 {
@@ -42,7 +41,7 @@ func TestClusterLeaderPaused(t *testing.T) {
 	waking := l.takeBaits(old)
 	time.Sleep(500 * time.Millisecond)
 	woke := l.history.now()
-	old.Signal(t, syscall.SIGCONT)
+	old.Signal(t, process.Continue)
 	waking.Wait()
 	l.use(c.Nodes...)
 	t.Logf("node %s slept %v; accepted again %v after it had fallen asleep, by itself %v after it woke",

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -62,7 +61,7 @@ func burst(t *testing.T, length time.Duration) {
 	for range 64 {
 		wg.Go(func() {
 			spin := exec.CommandContext(ctx, "sh", "-c", "while :; do :; done")
-			spin.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+			process.Tie(spin)
 			if err := spin.Run(); ctx.Err() == nil {
 				t.Errorf("a spinning process has ended early: %v", err)
 			}

@@ -18,7 +18,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -169,7 +168,8 @@ func freePorts(t *testing.T, n int) (ports []int) {
 func background(t *testing.T, c *exec.Cmd) (kill func()) {
 	t.Helper()
 	out := new(testkit.Text)
-	c.Stdout, c.Stderr, c.SysProcAttr = out, out, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	c.Stdout, c.Stderr = out, out
+	process.Tie(c)
 	check(t, c.Start())
 	kill = sync.OnceFunc(func() {
 		_ = c.Process.Kill() // it may have ended

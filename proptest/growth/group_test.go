@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
@@ -43,13 +41,6 @@ func measure(t testing.TB, job func(*run, int), n int, meter func(*run) int64) *
 	r.must(&shard.Upgrade{Version: shard.IsolationVersion})
 	job(r, n)
 	return r
-}
-
-// cpuTime returns the CPU time of the calling thread in nanoseconds, which other processes hardly change.
-func cpuTime(*run) int64 {
-	var t unix.Timespec
-	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &t) // it fails only for an unknown clock
-	return t.Nano()
 }
 
 func memory() (m runtime.MemStats) {

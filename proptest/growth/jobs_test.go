@@ -2,9 +2,7 @@ package growth
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/usherhq/usher/shard"
@@ -268,19 +266,4 @@ func draw(r *run, rooms, people int) {
 	}
 	r.pass(time.Minute)
 	r.pass(2 * time.Hour)
-}
-
-// BenchmarkLongestCommand reports for each job the CPU time of its longest command, and that of all its commands.
-func BenchmarkLongestCommand(b *testing.B) {
-	for _, name := range slices.Sorted(maps.Keys(jobs)) {
-		b.Run(name, func(b *testing.B) {
-			var r *run
-			for b.Loop() {
-				r = measure(b, jobs[name], seating.MaxSeats, cpuTime)
-			}
-			b.ReportMetric(float64(r.most)/1e6, "ms/longest")
-			b.ReportMetric(float64(r.total)/1e6, "ms/job")
-			b.ReportMetric(0, "ns/op") // most of it is preparation
-		})
-	}
 }

@@ -21,7 +21,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -136,7 +135,7 @@ func (g *Guide) startShell() {
 	c.Env = append(os.Environ(), "USHER_LISTEN="+g.Address(API), "USHER_SERVER=http://"+g.Address(API),
 		"USHER_ADMIN_LISTEN="+g.Address(Operations), "USHER_ADMIN=http://"+g.Address(Operations),
 		"USHER_LOG_LEVEL=error") // warnings about this machine are not on the page
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	kill := process.Group(c)
 	c.WaitDelay = process.Timeout
 	in, err := c.StdinPipe()
 	if err != nil {
@@ -147,8 +146,8 @@ func (g *Guide) startShell() {
 	}
 	g.shell = in
 	g.t.Cleanup(func() {
-		_ = syscall.Kill(-c.Process.Pid, syscall.SIGKILL) // the shell, and what it started in the background
-		_ = c.Wait()                                      // it was killed
+		kill()       // the shell, and what it started in the background
+		_ = c.Wait() // it was killed
 	})
 }
 

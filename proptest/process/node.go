@@ -58,8 +58,7 @@ func (n *Node) Start(t testing.TB) {
 	}
 	n.cmd = exec.Command(n.Binary, slices.Concat(args, n.peers, n.Flags)...)
 	n.cmd.Stdout, n.cmd.Stderr = out, out
-	// If a test ends by a panic or a timeout, no cleanup runs.
-	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	Tie(n.cmd)
 	started := make(chan error)
 	clusterStarter() <- func() { started <- n.cmd.Start() }
 	if err := <-started; err != nil {

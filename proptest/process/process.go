@@ -1,7 +1,8 @@
 // Package process runs the real binary for tests. A [Cluster] has nodes that can be killed, paused and started again,
 // [Wires] between them that can be cut, and certificates that can be renewed. An [API] calls a node as a client would.
 //
-// Begin reading at cluster.go, then node.go. A package with such tests calls [Main] in its TestMain.
+// Begin reading at cluster.go, then node.go. A package with such tests calls [Main] in its TestMain. They are skipped on
+// other systems than Linux.
 package process
 
 import (
@@ -54,6 +55,7 @@ var build = sync.OnceValues(func() (string, error) {
 // USHER_PROPTEST_BINARY names one that was built from this source before, so that packages need not link one each.
 func Binary(t testing.TB) string {
 	t.Helper()
+	needLinux(t)
 	path, err := build()
 	if err != nil {
 		t.Fatal(err)
@@ -64,6 +66,7 @@ func Binary(t testing.TB) string {
 // Patched builds a binary in which old is replaced by new in one source file. file is relative to the test's directory.
 func Patched(t testing.TB, file, old, new string) string {
 	t.Helper()
+	needLinux(t)
 	dir := t.TempDir()
 	binary, patched, overlay := filepath.Join(dir, "usher"), filepath.Join(dir, "patched.go"), filepath.Join(dir, "overlay.json")
 	source, err := os.ReadFile(file)
@@ -91,6 +94,7 @@ func Released(t testing.TB) []string { return released(t) }
 func NewestRelease(t testing.TB) string { return released(t, "newest")[0] }
 
 func released(t testing.TB, args ...string) []string {
+	needLinux(t)
 	build := exec.Command("../../.ci/released/build", args...)
 	build.Stderr = t.Output()
 	out, err := build.Output()

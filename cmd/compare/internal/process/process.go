@@ -1,3 +1,5 @@
+//go:build linux
+
 // Package process runs the programs of a comparison: servers, which it ends by their own handles, and clients, whose
 // output it returns. Begin with [Lab].
 package process
