@@ -12,6 +12,8 @@ func (c *Checker) Handler(h http.Handler, report func(error)) http.Handler {
 		var sent bytes.Buffer
 		w := &recorder{ResponseWriter: rw}
 		if r.Body != nil && r.Body != http.NoBody {
+			// On a copy: net/http looks at the body of its own request to decide whether it waits for what is unread.
+			r = r.WithContext(r.Context())
 			r.Body = tee{io.TeeReader(r.Body, &sent), r.Body}
 		}
 		request := r.Clone(r.Context()) // h may change r
