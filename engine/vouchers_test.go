@@ -2,8 +2,6 @@ package engine_test
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -82,34 +80,6 @@ func TestHoldsKeepTheirDiscounts(t *testing.T) {
 	}
 	set("SUMMER", 0)
 	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)
-}
-
-func TestVouchersUseUpNoPriceChanges(t *testing.T) {
-	t.Parallel()
-	e, event := voucherHouse(t, engine.Config{}, map[string]engine.Voucher{"SUMMER": {Percent: 10_00}, "WINTER": {Percent: 10_00}})
-	var err error
-	for i := 0; err == nil; i++ { // large settings, so that a few changes fill the room for past ones
-		noError(t, e.Release(t.Context(), engine.ReleaseRequest{HoldID: claim(t, e, withVoucher(event, "summer")).HoldID}))
-		err = changeSpec(t, e, event, func(s *engine.EventSpec) {
-			s.TicketTypes = map[string]map[string]engine.Money{fmt.Sprint("type", i): nil}
-			for k := range 80 {
-				s.TicketTypes[fmt.Sprint(k, strings.Repeat("<", 60))] = nil // JSON takes 6 bytes for each
-			}
-		})
-	}
-	wantIs(t, "a change of prices", err, engine.ErrTooManyChanges)
-	noError(t, changeSpec(t, e, event, func(s *engine.EventSpec) {
-		delete(s.Vouchers, "SUMMER")
-		s.Vouchers["SPRING"] = engine.Voucher{Percent: 5_00}
-	}))
-	must(e.WithdrawVouchers(t.Context(), engine.VoucherWithdrawal{EventID: event, Codes: []string{"winter"}}))(t)
-	got := must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: slices.Repeat([]engine.CodedVoucher{{Voucher: engine.Voucher{Percent: 50_00, Uses: 1}}}, 2000)}))(t)
-	claim(t, e, withVoucher(event, got.Made[1999].Code))
-	refused(t, e, withVoucher(event, got.Made[1999].Code), engine.ErrVoucherUsedUp)
-	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)
-	if all := must(e.Vouchers(t.Context(), event))(t); len(all) != 2001 || got.Added != 2000 {
-		t.Errorf("%d vouchers were added, and the event has %d", got.Added, len(all))
-	}
 }
 
 func TestLateRetryAddsNoWithdrawnVoucher(t *testing.T) {

@@ -33,8 +33,8 @@
 //
 // # Fast and slow tests
 //
-// Plain `go test` runs the models with few rounds, and the playbook. The build tag slow gives the models their full rounds,
-// which .ci/rounds lists, and adds all tests that start nodes, a browser or the compiler. `.ci/run all` runs them.
+// Plain `go test` runs the models with few rounds. The build tag slow gives them their full rounds, which .ci/rounds lists. It
+// adds moments, playbook, reports and rush, and all tests that start nodes, a browser or the compiler. `.ci/run all` runs them.
 //
 // # Mutation tests
 //

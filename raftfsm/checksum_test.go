@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -271,6 +272,7 @@ func TestFalseAlarmIsNotBelieved(t *testing.T) {
 	at, _ := leader.fsm.Notes.Newest()
 	victim := c.nodes[(c.nodeOf(leader)+1)%3]
 	other := at.Digest + 1
+	var calls sync.WaitGroup // each is retried for a second
 	for name, q := range map[string]quarantineCall{
 		"another digest":         {1, at.Index, other, &at.Digest},
 		"another entry":          {1, at.Index + 1, at.Digest, &other},
@@ -282,10 +284,13 @@ func TestFalseAlarmIsNotBelieved(t *testing.T) {
 		"an entry of long ago":   {1, 1, at.Digest, &other},
 		"nothing that is a note": {},
 	} {
-		if err := leader.tellDiverged(t.Context(), victim.ID(), q); err == nil {
-			t.Errorf("%s: believed", name)
-		}
+		calls.Go(func() {
+			if err := leader.tellDiverged(t.Context(), victim.ID(), q); err == nil {
+				t.Errorf("%s: believed", name)
+			}
+		})
 	}
+	calls.Wait()
 	wantIs(t, "Err", victim.Err(), nil)
 	c.do(1, holdOf(ev, 2))
 	c.sameEverywhere(1)

@@ -70,6 +70,7 @@ func TestAPIPortNamesTheMainListener(t *testing.T) {
 // TestAPIPortReadsLikeTheMainListener sends the same requests to both, three times, so that the first is read by a route,
 // and the others come from the cache. Then the event changes.
 func TestAPIPortReadsLikeTheMainListener(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, seats(300), config(func(c *Config) {
 		c.AllowedOrigins, c.Limits.VersionWait = []string{"https://shop.example"}, 10*time.Millisecond
 	}))
@@ -110,6 +111,7 @@ func TestAPIPortReadsLikeTheMainListener(t *testing.T) {
 // TestAPIPortClaimsLikeTheMainListener sends the same claims to both. The engine's result depends on the whole request, so a
 // header that one of them overlooks makes a difference.
 func TestAPIPortClaimsLikeTheMainListener(t *testing.T) {
+	t.Parallel()
 	for _, origins := range [][]string{nil, {"https://shop.example"}} {
 		h := newServer(t, seats(10), withFaults, allowOrigins(origins...))
 		errs := map[string]error{

@@ -111,6 +111,7 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
 // TestOversizedBodiesAreNotRead finds the limit of every route, and exceeds it in each way.
 func TestOversizedBodiesAreNotRead(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	existing, main, port, frames := subjectsOf(h), h.mainPort(), h.apiPort(), h.unchecked()
 	socket := frames.dial("").ws

@@ -33,6 +33,7 @@ var httpExample = regexp.MustCompile("(?s)```http\n([A-Z]+) (\\S+)\n(.*?)```")
 // TestExamplesOfASale sends the examples of the pages about charts, drafts, events, reservations, bookings and batches to a server
 // with the event that the README creates. All must succeed.
 func TestExamplesOfASale(t *testing.T) {
+	t.Parallel()
 	h := newShop(t)
 	for _, page := range []string{"charts", "drafts", "events", "reservations", "bookings", "batch"} {
 		text := must(os.ReadFile("../docs/api/" + page + ".md"))

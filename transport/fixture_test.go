@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // The event that [newServer] creates, and its paths.
@@ -42,6 +43,7 @@ const (
 )
 
 func TestMain(m *testing.M) {
+	testkit.Waiting(8)
 	// fasthttp has one goroutine that updates the date forever, and each of its servers cleans up for ten more seconds.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"), goleak.Cleanup(allSeen))

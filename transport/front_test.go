@@ -64,6 +64,7 @@ func TestFrontReadsLikeNetHTTP(t *testing.T) {
 }
 
 func TestFrontOverTLS(t *testing.T) {
+	t.Parallel()
 	var log lines
 	both := serveSecurely(t, seats(600), logTo(&log))
 	http2, http1 := both[0], both[1]

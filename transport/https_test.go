@@ -29,6 +29,7 @@ func serveSecurely(t *testing.T, options ...option) []*testServer {
 }
 
 func TestHTTPS(t *testing.T) {
+	t.Parallel()
 	ports := serveSecurely(t)
 	main, api := ports[0], ports[1]
 	api.get("/v1/events").is(200) // both listeners are running after this and the next request
@@ -44,6 +45,7 @@ func TestHTTPS(t *testing.T) {
 
 // Browsers apply the header to all ports of a host, so it is sent only where this is the host's usual port.
 func TestStrictTransport(t *testing.T) {
+	t.Parallel()
 	main := serveSecurely(t)[0]
 	for host, want := range map[string]string{"shop.example": strictTransport, "shop.example:8443": "", "localhost": "", main.addr(): ""} {
 		main.get("/v1/events", "Host: "+host).hasHeader("Strict-Transport-Security", want)
@@ -81,6 +83,7 @@ func TestCertificatePanics(t *testing.T) {
 
 // TestUntrustedProxyIsNoted checks that operators are warned once of a proxy that they forgot to list.
 func TestUntrustedProxyIsNoted(t *testing.T) {
+	t.Parallel()
 	for trusted, want := range map[string]int{"127.0.0.0/8": 0, "10.0.0.0/8": 1} {
 		var log lines
 		main := serveSecurely(t, logTo(&log), config(func(c *Config) { c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(trusted)} }))[0]

@@ -114,6 +114,7 @@ func TestAHoldsPaymentIsFollowed(t *testing.T) {
 
 // TestDeclineCodes: the error, the hold and the websocket name a reason that the buyer can act on, and no other.
 func TestDeclineCodes(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, seats(40), provider("stripe", fakeStripe(t)))
 	for _, keeps := range []bool{false, true} {
 		h.patch(testEvent, fmt.Sprintf(`{"keep_after_decline":%v}`, keeps)).is(200)

@@ -104,6 +104,7 @@ func (c documentedCall) example(t *testing.T, pattern string, ids map[string]str
 // TestEveryRouteHidesOtherVenues sends each route's documented example, about objects of one venue, with a key of another venue
 // and then with a key of that venue. Only the second may get anywhere. It covers a new route without a change.
 func TestEveryRouteHidesOtherVenues(t *testing.T) {
+	t.Parallel()
 	var documented struct {
 		Paths map[string]map[string]documentedCall
 	}

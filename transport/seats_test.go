@@ -104,6 +104,7 @@ func TestVersionsAndAreasOfSeats(t *testing.T) {
 
 // The body of one request has room for the largest block of seats, whatever their ids are.
 func TestLargestBlockOfSeats(t *testing.T) {
+	t.Parallel()
 	const n = 20_000
 	h := newServer(t, seats(n))
 	ids := make([]string, n)

@@ -173,6 +173,7 @@ func TestSessionCountsOnTheAPIListener(t *testing.T) {
 }
 
 func TestHowSessionsEnd(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, onlyNode)
 	own := "Origin: " + h.url
 	for name, end := range map[string]func(s signedIn, key access.Created){

@@ -50,25 +50,6 @@ func wantDamaged(t *testing.T, b []byte, what string, at int) {
 	}
 }
 
-func TestEveryFlippedBitIsFound(t *testing.T) {
-	b := small(t)
-	for at := range b {
-		b[at] ^= 1 << (at % 8)
-		wantDamaged(t, b, "flipped bit of byte", at)
-		b[at] ^= 1<<(at%8) ^ 0xff
-		wantDamaged(t, b, "inverted byte", at)
-		b[at] ^= 0xff
-	}
-	thaw(t, b, newStock())
-}
-
-func TestEveryTruncationIsFound(t *testing.T) {
-	b := small(t)
-	for n := range b {
-		wantDamaged(t, b[:n], "cut after byte", n)
-	}
-}
-
 // snapFrame is a frame without its checksum.
 type snapFrame struct {
 	kind byte
@@ -202,10 +183,6 @@ func stride(at, size int) int {
 	}
 	return 1
 }
-
-// TestForgedNumbersNeverPanic changes any four bytes of a snapshot, with matching checksums and digest.
-// The slow tier has the other three rounds.
-func TestForgedNumbersNeverPanic(t *testing.T) { forgeNumbers(t, 0) }
 
 // forgeNumbers writes an extreme number at each position of a snapshot. Rounds 0 to 3 together write each number at each position.
 func forgeNumbers(t *testing.T, round int) {

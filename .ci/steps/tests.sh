@@ -117,7 +117,7 @@ use_race_detector() {
 race() {
 	local rc=0 later="^$MODULE/(cmd/usher(/internal/(bench|commands|demo|doctor)(/.*)?)?|proptest/.*)\$"
 	use_race_detector
-	go_test "$RACED" -race -parallel 2 -skip '^TestSuitesThroughGateway$' $(concurrent_packages | grep -Ev "$later") || rc=1
+	go_test "$RACED" -race -parallel 2 $(concurrent_packages | grep -Ev "$later") || rc=1
 	go_test "$RACED" -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }

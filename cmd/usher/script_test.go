@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -61,12 +62,31 @@ func (w moreInParallel) Run() int {
 // $WORK_URL is $WORK as a file URL, and $NOT_FOUND matches the system's words for a missing file. A script that needs a Unix shell
 // begins with [windows] skip. In the others, \W stands for the separator of a path in the output.
 func TestScripts(t *testing.T) {
-	runScripts(t, "testdata/script", "GOMAXPROCS=1") // hundreds of short commands cost less with one thread; servers do not inherit it
+	scripts := scriptsIn(t, "script")
+	runScripts(t, slices.DeleteFunc(scripts, func(path string) bool { return !isBasic(path) }), oneThread)
 }
 
-func runScripts(t *testing.T, dir string, vars ...string) {
+// oneThread makes hundreds of short commands cost less. Servers do not inherit it.
+const oneThread = "GOMAXPROCS=1"
+
+// isBasic reports whether a script is part of the fast tests. All of them together would take a quarter of the time that these have,
+// so TestOtherScripts runs the rest.
+func isBasic(path string) bool {
+	return slices.Contains([]string{"help", "chart", "holds", "bookings"}, strings.TrimSuffix(filepath.Base(path), ".txtar"))
+}
+
+// scriptsIn returns the scripts in a directory of testdata.
+func scriptsIn(t *testing.T, dir string) []string {
+	scripts, err := filepath.Glob(filepath.Join("testdata", dir, "*.txtar"))
+	if err != nil || len(scripts) == 0 {
+		t.Fatalf("no scripts in testdata/%s: %v", dir, err)
+	}
+	return scripts
+}
+
+func runScripts(t *testing.T, scripts []string, vars ...string) {
 	testscript.Run(t, testscript.Params{
-		Dir: dir,
+		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			released, err := filepath.Abs("testdata/released")
 			if err != nil {

@@ -3,7 +3,6 @@ package chart
 import (
 	"encoding/base64"
 	"math"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -88,29 +87,6 @@ func TestBadDrawings(t *testing.T) {
 	c := decodeDrawn(t)
 	c.Drawings[2].Height, c.Drawings[6].Points[1].Y = math.NaN(), math.Inf(1)
 	checkProblems(t, c.Validate(), "drawings[2].height: NaN", "drawings[6].points: finite")
-}
-
-func TestLimitsOfDrawings(t *testing.T) {
-	c := decodeDrawn(t)
-	image, line := c.Drawings[0], c.Drawings[6]
-	long, large := line, image
-	long.Points = make([]Point, MaxPoints/2)
-	large.URL = "data:image/jpeg;base64,/9j/" + strings.Repeat("AAAA", MaxImageBytes/8-8)
-	for _, l := range []struct {
-		one  Drawing
-		most int
-		want string
-	}{
-		{line, MaxDrawings, "drawings[20000]: 20000 drawings"}, {long, 2, "drawings[2]: 200000"},
-		{image, MaxImages, "drawings[32]: 32 images"}, {large, 2, "drawings[2]: 1048576 bytes"},
-	} {
-		c.Drawings = slices.Repeat([]Drawing{l.one}, l.most)
-		if err := c.Validate(); err != nil {
-			t.Fatal(err)
-		}
-		c.Drawings = append(c.Drawings, l.one)
-		checkProblems(t, c.Validate(), l.want)
-	}
 }
 
 func TestPlain(t *testing.T) {

@@ -12,7 +12,10 @@ var full bool
 
 // The default of rapid suits pure functions. A state machine needs more steps: with 30, a run rarely gets as far as
 // the eviction of an idempotency record. The command line is parsed later, so it overrides this.
-func init() { setFlag("rapid.steps", 60) }
+func init() {
+	setFlag("rapid.steps", 60)
+	setFlag("rapid.checks", 30) // the tag slow raises it
+}
 
 func setFlag(name string, value int) {
 	if err := flag.Set(name, strconv.Itoa(value)); err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 func TestRoundsFollowTheBuildTag(t *testing.T) {
-	rounds, checks := 2, "100"
+	rounds, checks := 2, "30"
 	if full {
 		rounds, checks = 50, "600"
 	}

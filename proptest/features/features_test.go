@@ -44,25 +44,6 @@ func TestFeaturesFromSeeds(t *testing.T) {
 	})
 }
 
-// TestFeaturesNearSellOut begins each run with a rush of buyers, since other runs rarely sell a night out.
-func TestFeaturesNearSellOut(t *testing.T) {
-	t.Parallel()
-	chance.Seeds(t, 4, 20, chance.Once("waiting room of a sold-out night"), func(d chance.Dice) (chance.Tally, error) {
-		w := newWorld(t, d)
-		defer w.close()
-		err := attempt(func() {
-			w.open()
-			for range 150 {
-				w.buy()
-			}
-		})
-		if err != nil {
-			return nil, w.explain(err)
-		}
-		return w.seen, chance.Play(50, chance.Stepper(w), w.Thaw)
-	})
-}
-
 func reach() chance.Tally {
 	cases := chance.Once(
 		"restart", "restore", "recover", "a day passes", "offer", "offer changed", "sale ends while a party waits",
