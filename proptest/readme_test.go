@@ -42,7 +42,7 @@ func TestReadmeProgram(t *testing.T) {
 	if len(program) != 1 || len(outputs) != 2 {
 		t.Fatalf("%d programs, %d outputs in the README", len(program), len(outputs))
 	}
-	prints := outputs[1] // the first one belongs to the server
+	prints := outputs[0] // the second one belongs to the server
 	dir := newModule(t)
 	writeText(t, filepath.Join(dir, "main.go"), program[0])
 	got := runProgram(t, dir, "go", "run", "-mod=mod", ".")
