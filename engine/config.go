@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -15,11 +16,13 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/internal/datadir"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/engine/router"
+	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -105,6 +108,19 @@ type Config struct {
 	HeatOff bool
 
 	inMemory bool // set by enginetest: the engine has no data directory
+}
+
+// Validate returns the [InvalidError] with which [Open] would refuse the configuration, or nil. It opens no file and no port, so
+// Open may still find that the data directory was created with other settings.
+func (c Config) Validate() error {
+	if err := c.fill(); err != nil {
+		return err
+	}
+	fixed := datadir.Settings{Replicas: c.Replicas, Groups: c.Groups, LogStore: store.Kind(c.LogStore)}
+	if m, ok := errors.AsType[*datadir.MismatchError](fixed.Check()); ok {
+		return (*InvalidError)(m)
+	}
+	return nil
 }
 
 // fill checks the configuration, and fills in the defaults.

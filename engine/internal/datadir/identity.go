@@ -158,20 +158,15 @@ func FreshNodeID() (string, error) {
 }
 
 func makeIdentity(w *Settings) (*Identity, error) {
+	if err := w.Check(); err != nil {
+		return nil, err
+	}
 	id := &Identity{Groups: w.Groups, LogStore: w.LogStore}
 	if id.Groups == 0 {
 		id.Groups = defaultGroups
 	}
 	if id.LogStore == "" {
 		id.LogStore = store.WAL
-	}
-	switch {
-	case id.Groups < 1 || id.Groups > replicas.MaxGroups:
-		return nil, &MismatchError{"Groups", fmt.Sprintf("must be 1 to 64, not %d", id.Groups)}
-	case id.LogStore != store.WAL && id.LogStore != store.Bolt:
-		return nil, &MismatchError{"LogStore", fmt.Sprintf("must be %q or %q, not %q", store.WAL, store.Bolt, id.LogStore)}
-	case w.Replicas != 0 && w.Replicas != 1 && w.Replicas != 3 && w.Replicas != 5:
-		return nil, &MismatchError{"Replicas", fmt.Sprintf("must be 1, 3 or 5, not %d", w.Replicas)}
 	}
 	if w.Replicas > 1 {
 		for i := range w.Replicas {
@@ -185,6 +180,19 @@ func makeIdentity(w *Settings) (*Identity, error) {
 		id.NodeIDs = []string{name}
 	}
 	return id, id.Save(w.Dir)
+}
+
+// Check returns a [MismatchError] for a value that no data directory can have.
+func (w *Settings) Check() error {
+	switch {
+	case w.Groups < 0 || w.Groups > replicas.MaxGroups:
+		return &MismatchError{"Groups", fmt.Sprintf("must be 1 to 64, not %d", w.Groups)}
+	case w.LogStore != "" && w.LogStore != store.WAL && w.LogStore != store.Bolt:
+		return &MismatchError{"LogStore", fmt.Sprintf("must be %q or %q, not %q", store.WAL, store.Bolt, w.LogStore)}
+	case w.Replicas != 0 && w.Replicas != 1 && w.Replicas != 3 && w.Replicas != 5:
+		return &MismatchError{"Replicas", fmt.Sprintf("must be 1, 3 or 5, not %d", w.Replicas)}
+	}
+	return nil
 }
 
 // MakeGroups creates the directories of all groups.
