@@ -37,7 +37,7 @@ type program struct {
 
 var (
 	commandLine = regexp.MustCompile(`(?m)^  ([a-z]+(?: [a-z]+)?)   *\S`)
-	flagLine    = regexp.MustCompile(`(?m)^(?:  -\w, |      )--(?:\[no-\])?([a-z][a-z0-9-]*)`) // not a flag that a longer text mentions
+	flagLine    = regexp.MustCompile(`(?m)^(?:  -\w, |      |  )--(?:\[no-\])?([a-z][a-z0-9-]*)`) // not a flag that a longer text mentions
 	variable    = regexp.MustCompile(`\$(USHER_[A-Z0-9_]*[A-Z0-9])`)
 )
 

@@ -11,7 +11,7 @@ import (
 
 var (
 	command  = regexp.MustCompile(`(?m)^  ([a-z-]+(?: [a-z-]+)*)(?:  |$)`)
-	flag     = regexp.MustCompile(`(?m)^(?:  -[a-z], |      )(--[a-z][a-z0-9-]*)(=?)`) // not a flag that a longer text mentions
+	flag     = regexp.MustCompile(`(?m)^(?:  -[a-z], |      |  )(--[a-z][a-z0-9-]*)(=?)`) // not a flag that a longer text mentions
 	variable = regexp.MustCompile(`\$(USHER_[A-Z0-9_]+)`)
 )
 
