@@ -17,7 +17,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/commands/reports"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/sales"
 	"github.com/usherhq/usher/cmd/usher/internal/commands/venues"
+	"github.com/usherhq/usher/cmd/usher/internal/configfile"
 	"github.com/usherhq/usher/cmd/usher/internal/demo"
+	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/version"
 	"github.com/usherhq/usher/engine"
@@ -44,6 +46,7 @@ type eventReader interface {
 type cli struct {
 	Serve    serveCmd          `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
 	Gateway  gatewayCmd        `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
+	Config   configCmd         `cmd:"" help:"Check and print the configuration of a node or a gateway."`
 	Demo     demo.Cmd          `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
 	Chart    events.ChartCmd   `cmd:"" help:"Seat maps."`
 	Event    events.EventCmd   `cmd:"" help:"Events."`
@@ -83,19 +86,22 @@ type cli struct {
 	Verify  events.VerifyDrawCmd `cmd:"" name:"verify-draw" help:"Replay the draw of a waiting room, and compare it with the published result."`
 	Cert    certCmd              `cmd:"" help:"Create a small certificate authority (CA), and certificates for the nodes of a cluster."`
 
+	Completion completionCmd `cmd:"" help:"Print the script that completes commands and flags in a shell."`
+	Complete   completeCmd   `cmd:"" name:"__complete" hidden:"" help:"List what a word could become, for the scripts of usher completion."`
+
 	Version versionFlag `help:"Print the version." env:"-"`
 }
 
 const about = `Usher sells each seat exactly once, while a stadium's worth of buyers tries at the same instant.
 
-Every flag can also be set by an environment variable: --log-level is USHER_LOG_LEVEL.`
+Every flag can also be set by an environment variable: --log-level is USHER_LOG_LEVEL. Those of serve and gateway can also be set in a file: see their --config.`
 
 // exited is the value with which kong's Exit panics, because kong expects Exit not to return.
 type exited int
 
 // parse returns the command to run. If done is true there is no command to run, as after --help, and the process exits
-// with code.
-func parse(args []string, t *term.Term) (r runner, code int, done bool) {
+// with code. It fills in config.
+func parse(args []string, t *term.Term, config *configfile.Config) (r runner, code int, done bool) {
 	defer func() {
 		if p := recover(); p != nil {
 			status, ok := p.(exited)
@@ -110,12 +116,13 @@ func parse(args []string, t *term.Term) (r runner, code int, done bool) {
 		kong.Name("usher"), kong.Description(about), kong.DefaultEnvars("USHER"),
 		kong.Writers(t.Out, t.Err), kong.Exit(func(status int) { panic(exited(status)) }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, WrapUpperBound: 100}),
-		kong.PostBuild(anyCase),
+		kong.PostBuild(anyCase), kong.PostBuild(groupTitles), config.Option(), kong.Bind(config),
 	)
 	if err != nil {
 		panic(err) // a bug in the cli struct
 	}
 	ctx, err := parser.Parse(args)
+	t.LogsJSON = settings.LogsJSON(args, config.InFile("log-format"))
 	if err != nil {
 		t.PrintError(usageError(parser, err))
 		return nil, exitUsage, true

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/configfile"
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 	"github.com/usherhq/usher/cmd/usher/internal/node"
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
@@ -21,56 +22,66 @@ import (
 
 // gatewayCmd runs one gateway. Its listeners have no defaults, so that it never takes the ports of a node on the same machine.
 type gatewayCmd struct {
-	Upstream             []string `required:"" placeholder:"URL" help:"The --listen addresses of nodes or other gateways, separated by commas. One is used at a time. Name each node, not a load balancer."`
-	UpstreamCA           string   `name:"upstream-ca" placeholder:"FILE" help:"The CA of the upstreams' HTTPS certificates, if the system does not trust it."`
-	KeyFile              string   `placeholder:"FILE" help:"File with the secret of a key with the role gateway. Required once the cluster has keys. It is read only at startup."`
-	Listen               string   `required:"" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	AdminListen          string   `placeholder:"ADDR" help:"Address of the operations listener: probes, metrics, and profiles for callers on this machine. Default: none."`
-	TrustCallers         bool     `help:"Start without HTTPS or --key-file on a --listen address that other machines can reach. Whether callers need a key is still up to the nodes."`
-	StripePublishableKey string   `placeholder:"KEY" help:"Stripe's publishable key, pk_…, as on the nodes. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
-	ACMECache            string   `name:"acme-cache" placeholder:"DIR" help:"Directory that keeps the certificates of --acme-domain across restarts. Only for a domain that leads to this one gateway."`
+	configfile.Flag
+	Upstream     []string `group:"Upstreams" required:"" placeholder:"URL" help:"The --listen addresses of nodes or other gateways, separated by commas. One is used at a time. Name each node, not a load balancer."`
+	UpstreamCA   string   `group:"Upstreams" name:"upstream-ca" placeholder:"FILE" help:"The CA of the upstreams' HTTPS certificates, if the system does not trust it."`
+	KeyFile      string   `group:"Upstreams" placeholder:"FILE" help:"File with the secret of a key with the role gateway. Required once the cluster has keys. It is read only at startup."`
+	Listen       string   `group:"Listeners" required:"" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
+	AdminListen  string   `group:"Listeners" placeholder:"ADDR" help:"Address of the operations listener: probes, metrics, and profiles for callers on this machine. Default: none."`
+	TrustCallers bool     `group:"Callers" help:"Start without HTTPS or --key-file on a --listen address that other machines can reach. Whether callers need a key is still up to the nodes."`
 	settings.ServerFlags
-	settings.LogFlags
+	ACMECache            string `group:"HTTPS and proxies" name:"acme-cache" placeholder:"DIR" help:"Directory that keeps the certificates of --acme-domain across restarts. Only for a domain that leads to this one gateway."`
+	settings.LogFlags    `group:"Logs and traces"`
+	StripePublishableKey string `group:"Payments" placeholder:"KEY" help:"Stripe's publishable key, pk_…, as on the nodes. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
 }
 
-// Help is shown below the flags.
+// Help is shown above the flags.
 func (c *gatewayCmd) Help() string {
 	return `To browsers and clients, a gateway looks like a node. It serves seat maps and queue positions from its own memory, and passes calls on with the caller's credentials. It stores nothing, and can be killed at any time.
 
 Create its key on a node's machine: usher key create --name gateways --role gateway --out gateway.key`
 }
 
+// gatewayConfig is what the flags make of a gateway, before it opens a port.
+type gatewayConfig struct {
+	gateway      gateway.Config
+	certificates https.Certificates // nil for plain HTTP
+	stopTraces   func()
+}
+
+// configure checks the flags, and reads the files that they name. It writes nothing, and calls nobody.
+func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gatewayConfig, err error) {
+	if err := c.checkTrust(log); err != nil {
+		return g, err
+	}
+	if g.gateway, err = c.link(log); err != nil {
+		return g, err
+	}
+	if g.gateway.Server, err = c.Server(c.StripePublishableKey); err != nil {
+		return g, err
+	}
+	if g.certificates, err = c.certificates(log); err != nil {
+		return g, err
+	}
+	g.gateway.Server.TracerProvider, g.stopTraces, err = c.Traces(ctx, "usher-gateway", "", log)
+	return g, err
+}
+
 // Run serves until ctx ends.
 func (c *gatewayCmd) Run(ctx context.Context, t *term.Term) error {
 	log := c.Logger(t.Err)
-	if err := c.checkTrust(log); err != nil {
-		return err
-	}
-	cfg, err := c.link(log)
+	cfg, err := c.configure(ctx, log)
 	if err != nil {
 		return err
 	}
-	server, err := c.Server(c.StripePublishableKey)
-	if err != nil {
-		return err
-	}
-	certificates, err := c.certificates(log)
-	if err != nil {
-		return err
-	}
-	traces, stopTraces, err := c.Traces(ctx, "usher-gateway", "", log)
-	if err != nil {
-		return err
-	}
-	defer stopTraces()
-	server.TracerProvider = traces
+	defer cfg.stopTraces()
 	site, err := node.Listen(log, c.Listen, "", c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
 	}
-	site.Config, site.HTTPS = server, certificates
+	site.Config, site.HTTPS = cfg.gateway.Server, cfg.certificates
 	g := node.Gateway{Site: site}
-	if err := g.Open(cfg); err != nil {
+	if err := g.Open(cfg.gateway); err != nil {
 		return settings.InFlags(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -9,18 +9,20 @@
 //
 // The commands use these packages:
 //
-//	internal/client    calls a running server, and prints the response
-//	internal/term      input and output of a command
-//	internal/values    parses values of the command line
-//	internal/node      runs the HTTP server, with an engine or as a gateway
-//	internal/settings  turns the flags of usher serve and usher gateway into their configuration
-//	internal/https     certificates for HTTPS, from files or by ACME
-//	internal/doctor    checks whether a node is ready for production
-//	internal/buyers    which seats simulated buyers like
-//	internal/drawlist  replays the draw of a waiting room
-//	internal/scanner   checks tickets at a door without a network
-//	internal/system    what differs between Linux, macOS and Windows
-//	internal/version   identifies the running build
+//	internal/client      calls a running server, and prints the response
+//	internal/term        input and output of a command
+//	internal/values      parses values of the command line
+//	internal/node        runs the HTTP server, with an engine or as a gateway
+//	internal/settings    turns the flags of usher serve and usher gateway into their configuration
+//	internal/configfile  reads those flags from the file of --config, and prints them
+//	internal/completion  completes command lines in shells
+//	internal/https       certificates for HTTPS, from files or by ACME
+//	internal/doctor      checks whether a node is ready for production
+//	internal/buyers      which seats simulated buyers like
+//	internal/drawlist    replays the draw of a waiting room
+//	internal/scanner     checks tickets at a door without a network
+//	internal/system      what differs between Linux, macOS and Windows
+//	internal/version     identifies the running build
 package main
 
 import (
@@ -31,7 +33,7 @@ import (
 	"syscall"
 	_ "time/tzdata" // time zones for events, also on machines that lack them
 
-	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/configfile"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/version"
 	"github.com/usherhq/usher/engine"
@@ -65,8 +67,8 @@ const (
 // run is the whole program, for main and for tests. It prints an error in one line and returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	t := term.New(stdin, stdout, stderr)
-	t.LogsJSON = settings.LogsJSON(args)
-	command, code, done := parse(args, t)
+	var config configfile.Config
+	command, code, done := parse(args, t, &config)
 	if done {
 		return code
 	}
@@ -78,7 +80,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		err = t.Out.Err // the report could not be written
 	}
 	if err != nil {
-		t.PrintError(owner.ExplainFile(err))
+		t.PrintError(config.Explain(owner.ExplainFile(err)))
 		return exitFailed
 	}
 	return 0

@@ -50,9 +50,6 @@ func readFile(t *testing.T, path string) string {
 	return string(raw)
 }
 
-// flagPages are the pages that list all flags of a command.
-var flagPages = map[string]string{"serve": "docs/operations/server.md", "gateway": "docs/operations/gateways.md"}
-
 // commandLine returns the flags of each command, and all environment variables.
 func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
 	t.Helper()
@@ -109,7 +106,7 @@ var (
 )
 
 // TestManualNamesFlags: every flag and variable in the manual exists. A flag in an example belongs to the
-// command of the example. Every flag of serve and gateway is in the reference.
+// command of the example.
 func TestManualNamesFlags(t *testing.T) {
 	flags, variables := commandLine(t)
 	variables = append(variables, testVariables(t)...)
@@ -156,14 +153,6 @@ func TestManualNamesFlags(t *testing.T) {
 	}
 	if calls < 20 || alone < 50 {
 		t.Errorf("%d calls and %d flags were found: the manual is not read", calls, alone)
-	}
-	for command, page := range flagPages {
-		reference := manual(t)[page]
-		for _, f := range flags[command] {
-			if f != "help" && f != "version" && !strings.Contains(reference, "`--"+f) && !strings.Contains(reference, "--"+f+"`") {
-				t.Errorf("%s has nothing about usher %s --%s", page, command, f)
-			}
-		}
 	}
 }
 

@@ -8,93 +8,111 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/configfile"
+	"github.com/usherhq/usher/cmd/usher/internal/https"
 	"github.com/usherhq/usher/cmd/usher/internal/node"
 	"github.com/usherhq/usher/cmd/usher/internal/settings"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport"
 )
 
 // serveCmd runs one durable node.
 type serveCmd struct {
-	Data          string `required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
-	Listen        string `default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	APIListen     string `name:"api-listen" placeholder:"ADDR" help:"Address of a faster, API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
-	ReadURL       string `name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
-	AdminListen   string `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
-	TrustCallers  bool   `help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
-	TokenAudience string `placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
-	Groups        int    `placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
-	LogStore      string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
+	configfile.Flag
+	Data               string `group:"Data" required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
+	Groups             int    `group:"Data" placeholder:"N" help:"Number of groups that the events are spread over, 1 to 64 (8). Each has its own Raft log. Fixed when the directory is first used."`
+	LogStore           string `group:"Data" enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
+	settings.DiskFlags `group:"Data"`
+	Listen             string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
+	APIListen          string `group:"Listeners" name:"api-listen" placeholder:"ADDR" help:"Address of a faster, API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
+	ReadURL            string `group:"Listeners" name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
+	AdminListen        string `group:"Listeners" default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
+	TrustCallers       bool   `group:"Callers" help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
+	TokenAudience      string `group:"Callers" placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
 	settings.ServerFlags
-	settings.PeopleFlags
-	settings.SignInFlags
-	settings.DiskFlags
-	settings.BackupFlags
-	settings.PaymentFlags
-	settings.ClusterFlags
-	settings.LogFlags
+	settings.LogFlags     `group:"Logs and traces"`
+	settings.ClusterFlags `group:"Cluster"`
+	settings.BackupFlags  `group:"Continuous backup"`
+	settings.PaymentFlags `group:"Payments"`
+	settings.PeopleFlags  `group:"Bot protection"`
+	settings.SignInFlags  `group:"Signing in to the console"`
 
 	public bool // other machines can reach the API, and are not trusted; set by checkTrust
+}
+
+// nodeConfig is what the flags make of a node, before it opens a port or its data directory.
+type nodeConfig struct {
+	engine       engine.Config
+	server       transport.Config
+	certificates https.Certificates // nil for plain HTTP
+	secrets      *settings.Secrets
+	stopTraces   func()
+}
+
+// configure checks the flags, and reads the files that they name. It writes nothing, and calls nobody.
+func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfig, err error) {
+	if err := c.checkTrust(log); err != nil {
+		return n, err
+	}
+	n.engine = engine.Config{
+		Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter),
+		TokenAudience: c.TokenAudience, EraseWithin: time.Duration(c.EraseWithin), Logger: log,
+	}
+	if n.engine.Cluster, err = c.ClusterFlags.Config(); err != nil {
+		return n, err
+	}
+	n.secrets = settings.NewSecrets(log)
+	if err := c.PaymentFlags.Fill(&n.engine, n.secrets); err != nil {
+		return n, err
+	}
+	if n.engine.Backup, err = c.Backup(ctx, c.Data); err != nil {
+		return n, err
+	}
+	if n.server, err = c.Server(c.StripePublishableKey); err != nil {
+		return n, err
+	}
+	if n.certificates, err = c.Certificates(c.Data, log); err != nil {
+		return n, err
+	}
+	if n.server.People, err = c.PeopleFlags.People(n.secrets); err != nil {
+		return n, err
+	}
+	if n.server.SignIn, err = c.SignIn(n.secrets, c.ACMEDomain); err != nil {
+		return n, err
+	}
+	n.server.ReadURL = settings.OriginOf(c.ReadURL)
+	n.server.TrustCallers, n.server.ClosedWithoutKeys = c.TrustCallers, c.public
+	n.engine.TracerProvider, n.stopTraces, err = c.Traces(ctx, "usher", c.NodeID, log)
+	n.server.TracerProvider = n.engine.TracerProvider
+	return n, err
 }
 
 // Run serves until ctx ends or the engine has to stop.
 func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 	log := c.Logger(t.Err)
-	if err := c.checkTrust(log); err != nil {
-		return err
-	}
-	cluster, err := c.ClusterFlags.Config()
+	n, err := c.configure(ctx, log)
 	if err != nil {
 		return err
 	}
-	cfg := engine.Config{Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter), Logger: log}
-	cfg.TokenAudience, cfg.EraseWithin = c.TokenAudience, time.Duration(c.EraseWithin)
-	secrets := settings.NewSecrets(log)
-	if err := c.PaymentFlags.Fill(&cfg, secrets); err != nil {
-		return err
-	}
-	if cfg.Backup, err = c.Backup(ctx, c.Data); err != nil {
-		return err
-	}
-	server, err := c.Server(c.StripePublishableKey)
-	if err != nil {
-		return err
-	}
-	certificates, err := c.Certificates(c.Data, log)
-	if err != nil {
-		return err
-	}
-	if server.People, err = c.PeopleFlags.People(secrets); err != nil {
-		return err
-	}
-	if server.SignIn, err = c.SignIn(secrets, c.ACMEDomain); err != nil {
-		return err
-	}
-	server.ReadURL = settings.OriginOf(c.ReadURL)
-	server.TrustCallers, server.ClosedWithoutKeys = c.TrustCallers, c.public
-	traces, stopTraces, err := c.Traces(ctx, "usher", c.NodeID, log)
-	if err != nil {
-		return err
-	}
-	defer stopTraces()
-	cfg.TracerProvider, server.TracerProvider = traces, traces
+	defer n.stopTraces()
 	site, err := node.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
 	}
-	site.Config, site.HTTPS = server, certificates
+	site.Config, site.HTTPS = n.server, n.certificates
 	s := &node.Node{Site: site}
+	cluster := n.engine.Cluster
 	if cluster != nil {
 		cluster.API = s.URL()
-		cfg.Cluster = cluster
 	}
-	s.Config.Checkup = c.checkup(s, &cfg)
-	if err := s.Open(ctx, cfg); err != nil {
+	s.Config.Checkup = c.checkup(s, &n.engine)
+	if err := s.Open(ctx, n.engine); err != nil {
 		return settings.InFlags(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var aside sync.WaitGroup
-	aside.Go(func() { secrets.Watch(ctx, s.Engine) })
+	aside.Go(func() { n.secrets.Watch(ctx, s.Engine) })
 	aside.Go(func() {
 		// Whoever reads the line can call the node at once. One of a cluster may have to wait for others, so it does not.
 		if cluster == nil && s.Engine.WaitReady(ctx) != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/usherhq/usher/cmd/usher/internal/configfile"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
@@ -19,6 +20,18 @@ func anyCase(k *kong.Kong) error {
 		for _, f := range command.Flags {
 			if f.Enum != "" {
 				f.Mapper = lowerCase{f.Mapper}
+			}
+		}
+	}
+	return nil
+}
+
+// groupTitles ends the titles of groups of flags with a colon, like kong's own titles.
+func groupTitles(k *kong.Kong) error {
+	for _, command := range k.Model.Leaves(false) {
+		for _, f := range command.Flags {
+			if f.Group != nil {
+				f.Group.Title = f.Group.Key + ":"
 			}
 		}
 	}
@@ -49,6 +62,9 @@ var unexpected = regexp.MustCompile(`^(unexpected argument (.+?))(, did you mean
 
 // usageError rewrites kong's error for people, and adds the command that shows the help.
 func usageError(k *kong.Kong, err error) error {
+	if inFile, ok := errors.AsType[*configfile.Error](err); ok {
+		return inFile
+	}
 	command := "usher"
 	var bad *kong.ParseError
 	if errors.As(err, &bad) && bad.Context != nil {

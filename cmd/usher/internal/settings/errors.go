@@ -24,15 +24,20 @@ var FlagOf = map[string]string{
 	"Cluster.TLS":         "--peer-cert, --peer-key, --peer-ca", "Cluster.Insecure": "--insecure-peers",
 }
 
+// serverFields does the same in the errors of transport.Config, which have no type.
+var serverFields = strings.NewReplacer(
+	"transport: Config.AllowedOrigins", "--allowed-origin", "transport: Config.ReadURL", "--read-url",
+	"transport: Config.SignIn.URL", "--console-url", "transport: Config.People.Verifier.URL", "--check-url",
+)
+
 // InFlags replaces the Go field in an error of the engine by the flag that sets the field. It returns all other errors
 // unchanged.
 func InFlags(err error) error {
 	if err == nil {
 		return nil
 	}
-	const origins = "transport: Config.AllowedOrigins"
-	if text := err.Error(); strings.Contains(text, origins) {
-		return &flagError{strings.Replace(text, origins, "--allowed-origin", 1), err}
+	if text := serverFields.Replace(err.Error()); text != err.Error() {
+		return &flagError{text, err}
 	}
 	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), assembly.StillAnswers) {
 		return &flagError{err.Error() + "; if that directory is permanently lost, use --replace-lost", err}

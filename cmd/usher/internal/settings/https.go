@@ -16,7 +16,7 @@ type HTTPSFlags struct {
 	TLSCert       string   `name:"tls-cert" placeholder:"FILE" help:"Serve the API and the page over HTTPS with this certificate, followed by its chain (fullchain.pem). Changed files are reloaded without a restart."`
 	TLSKey        string   `name:"tls-key" placeholder:"FILE" help:"The private key of --tls-cert."`
 	ACMEDomain    []string `name:"acme-domain" placeholder:"DOMAIN" help:"Serve HTTPS with a certificate for this domain, which is obtained and renewed automatically. Port 443 of the domain must be routed to --listen. Repeatable. By using this flag you accept the terms of service of Let's Encrypt, or of --acme-directory."`
-	ACMEDirectory string   `name:"acme-directory" placeholder:"URL" help:"The directory URL of an ACME server other than Let's Encrypt."`
+	ACMEDirectory string   `secret:"" name:"acme-directory" placeholder:"URL" help:"The directory URL of an ACME server other than Let's Encrypt."`
 	ACMEEmail     string   `name:"acme-email" placeholder:"ADDRESS" help:"Your contact address for the certificate authority."`
 	ACMECA        string   `name:"acme-ca" placeholder:"FILE" help:"The CA of --acme-directory's own certificate, if this machine does not trust it."`
 	HTTPSByProxy  bool     `name:"https-by-proxy" help:"A proxy in front of this server terminates TLS, so it serves plain HTTP."`

@@ -33,13 +33,16 @@ func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 }
 
 // LogsJSON reports whether a command line asks for logs as JSON. It reads the arguments before they
-// are parsed, so that errors in them are written as JSON too.
-func LogsJSON(args []string) bool {
+// are parsed, so that errors in them are written as JSON too. inFile is the format in the configuration file, as far as it is known.
+func LogsJSON(args []string, inFile string) bool {
 	if len(args) == 0 || args[0] != "serve" && args[0] != "gateway" { // the only commands with LogFlags
 		return false
 	}
 	const flag = "--log-format"
-	format := os.Getenv("USHER_LOG_FORMAT")
+	format, set := os.LookupEnv("USHER_LOG_FORMAT")
+	if !set {
+		format = inFile
+	}
 	for i, arg := range args {
 		if value, ok := strings.CutPrefix(arg, flag+"="); ok {
 			format = value

@@ -33,18 +33,18 @@ type PaymentFlags struct {
 	StripePublishableKey      string        `placeholder:"KEY" help:"Stripe's publishable key, pk_…. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
 	StripeWebhookSecretFile   string        `placeholder:"FILE" help:"File with Stripe's signing secret for the endpoint /v1/webhooks/stripe, whsec_…. Two lines while the secret is being rotated."`
 	StripeRate                int           `placeholder:"N" help:"How many requests a second all nodes together send to Stripe, at most 10000. Give the same number on every node. Default: 80, or 20 with a test key."`
-	StripeURL                 string        `name:"stripe-url" hidden:"" help:"Address of Stripe's API; for tests."`
+	StripeURL                 string        `name:"stripe-url" hidden:"" placeholder:"URL" help:"Address of Stripe's API; for tests."`
 	ExternalWebhookSecretFile string        `placeholder:"FILE" help:"File with the secret that signs provider webhooks for the method external, whsec_…. Two lines while the secret is being rotated."`
 	SandboxWebhookSecretFile  string        `placeholder:"FILE" help:"The same for the method sandbox."`
-	Hook                      []string      `sep:"none" placeholder:"URL" help:"Webhook URL that booking changes are posted to, signed by Standard Webhooks. It must be https, or http on loopback. Repeatable. Give the same URLs on every node."`
-	HookSecretFile            []string      `sep:"none" placeholder:"FILE" help:"File with the secret that signs messages to a --hook, whsec_…. Give one file for each --hook in the same order, or one for all. Two lines while the secret is being rotated."`
-	HookPrivate               bool          `help:"Allow a --hook at a private address."`
-	HookNews                  bool          `help:"Also post event notifications: changes to events, and waiting-list offers."`
-	HookImported              bool          `help:"Also post bookings when they are imported from another system."`
-	HookVenue                 []string      `placeholder:"ID" help:"Post only the bookings and events of this venue to a --hook. Repeatable. Default: all venues."`
-	WebhookNetwork            []string      `placeholder:"CIDR" help:"Private network that the webhooks of venues may reach, such as 10.1.0.0/16. Repeatable. Default: only public addresses. See usher venue webhook."`
-	PauseVenueWebhooks        bool          `help:"Send nothing to the webhooks of venues. Use it for a copy that was restored from another server's backup."`
-	HookSetAsideAfter         time.Duration `default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is dead-lettered (10m); 0: forever. Later messages wait until then. See usher hooks."`
+	Hook                      []string      `group:"Webhooks" secret:"" sep:"none" placeholder:"URL" help:"Webhook URL that booking changes are posted to, signed by Standard Webhooks. It must be https, or http on loopback. Repeatable. Give the same URLs on every node."`
+	HookSecretFile            []string      `group:"Webhooks" sep:"none" placeholder:"FILE" help:"File with the secret that signs messages to a --hook, whsec_…. Give one file for each --hook in the same order, or one for all. Two lines while the secret is being rotated."`
+	HookPrivate               bool          `group:"Webhooks" help:"Allow a --hook at a private address."`
+	HookNews                  bool          `group:"Webhooks" help:"Also post event notifications: changes to events, and waiting-list offers."`
+	HookImported              bool          `group:"Webhooks" help:"Also post bookings when they are imported from another system."`
+	HookVenue                 []string      `group:"Webhooks" placeholder:"ID" help:"Post only the bookings and events of this venue to a --hook. Repeatable. Default: all venues."`
+	WebhookNetwork            []string      `group:"Webhooks" placeholder:"CIDR" help:"Private network that the webhooks of venues may reach, such as 10.1.0.0/16. Repeatable. Default: only public addresses. See usher venue webhook."`
+	PauseVenueWebhooks        bool          `group:"Webhooks" help:"Send nothing to the webhooks of venues. Use it for a copy that was restored from another server's backup."`
+	HookSetAsideAfter         time.Duration `group:"Webhooks" default:"10m" placeholder:"D" help:"How long a message that the receiver refuses is retried before it is dead-lettered (10m); 0: forever. Later messages wait until then. See usher hooks."`
 }
 
 // Fill copies the flags into an engine's configuration. It reads the files of secrets with secrets, which can then bring

@@ -14,14 +14,14 @@ import (
 
 // ServerFlags are the flags of the HTTP server, which usher serve and usher gateway share.
 type ServerFlags struct {
-	MonitorListen string        `placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
-	AllowedOrigin []string      `placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
-	NoCalls       bool          `name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API. Gateways cannot use such a server as their upstream."`
-	SlowRequest   time.Duration `default:"1s" placeholder:"D" help:"Log requests that take at least this long (1s), with their request id and where the time went; 0: never."`
-	TraceFlags
-	HTTPSFlags
-	LimitFlags
-	MemoryFlags
+	MonitorListen string   `group:"Listeners" placeholder:"ADDR" help:"Address for probes and monitoring: /livez, /readyz, /metrics, and nothing else."`
+	AllowedOrigin []string `group:"Callers" placeholder:"ORIGIN" help:"Origin whose pages may call the API and open the websocket, e.g. https://shop.example. Repeatable. Default: only pages of this host."`
+	NoCalls       bool     `group:"Callers" name:"no-calls" help:"Refuse calls over websockets and in batches, because a proxy cannot see what they ask for. Required behind a proxy that allows only some paths of the API. Gateways cannot use such a server as their upstream."`
+	HTTPSFlags    `group:"HTTPS and proxies"`
+	LimitFlags    `group:"Limits"`
+	MemoryFlags   `group:"Limits"`
+	SlowRequest   time.Duration `group:"Logs and traces" default:"1s" placeholder:"D" help:"Log requests that take at least this long (1s), with their request id and where the time went; 0: never."`
+	TraceFlags    `group:"Logs and traces"`
 }
 
 // Server returns the server's page, origins, proxies and limits. stripeKey is the value of --stripe-publishable-key.

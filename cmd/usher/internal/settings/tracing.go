@@ -16,7 +16,7 @@ import (
 
 // TraceFlags are the flags for OpenTelemetry traces.
 type TraceFlags struct {
-	OTLPEndpoint string `name:"otlp-endpoint" placeholder:"URL" help:"Send traces to this OpenTelemetry collector, as OTLP over HTTP, e.g. http://localhost:4318. Default: no traces."`
+	OTLPEndpoint string `secret:"" name:"otlp-endpoint" placeholder:"URL" help:"Send traces to this OpenTelemetry collector, as OTLP over HTTP, e.g. http://localhost:4318. Default: no traces."`
 	TraceSample  string `default:"1%" placeholder:"SHARE" help:"The share of requests that are traced, such as 0.05 or 5% (1%). A request with a traceparent header follows that instead."`
 }
 

@@ -127,7 +127,7 @@ func placeOf(t *engine.Ticket) string {
 }
 
 type checkinSendCmd struct {
-	Folder string `arg:"" help:"The directory of usher checkin scan --offline."`
+	Folder string `arg:"" placeholder:"DIR" help:"The directory of usher checkin scan --offline."`
 	client.ServerFlag
 }
 

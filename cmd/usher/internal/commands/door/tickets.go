@@ -95,7 +95,7 @@ func ticketsPath(event string) string { return client.EventPath(event) + "/ticke
 
 type ticketsDownloadCmd struct {
 	Event  string `required:"" placeholder:"ID" help:"The event's id."`
-	Folder string `arg:"" help:"The directory to save to. Scans that are already there are kept."`
+	Folder string `arg:"" placeholder:"DIR" help:"The directory to save to. Scans that are already there are kept."`
 	client.ServerFlag
 }
 

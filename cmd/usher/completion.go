@@ -1,0 +1,52 @@
+package main
+
+import (
+	"context"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/usherhq/usher/cmd/usher/internal/completion"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+)
+
+// completionCmd prints the script that teaches a shell the command line.
+type completionCmd struct {
+	Shell string `arg:"" enum:"bash,zsh,fish,powershell" help:"bash, zsh, fish or powershell."`
+}
+
+// Help is shown above the flags.
+func (c *completionCmd) Help() string {
+	return `To load the script in every new shell, add its line to the shell's startup file:
+
+  ~/.bashrc                    eval "$(usher completion bash)"
+  ~/.zshrc, after compinit     eval "$(usher completion zsh)"
+  ~/.config/fish/config.fish   usher completion fish | source
+  $PROFILE                     usher completion powershell | Out-String | Invoke-Expression`
+}
+
+// Run prints the script.
+func (c *completionCmd) Run(_ context.Context, t *term.Term) error {
+	script, err := completion.Script(c.Shell)
+	t.Printf("%s", script)
+	return err
+}
+
+// completeCmd answers the scripts of usher completion. Users keep copies of those, so its arguments and its output must stay.
+type completeCmd struct {
+	Word   string   `env:"-" help:"The word at the cursor, as far as it is typed."`
+	Before []string `arg:"" optional:"" help:"The words before it, without the program's name."`
+
+	app *kong.Node
+}
+
+// AfterApply is called by kong.
+func (c *completeCmd) AfterApply(k *kong.Kong) error {
+	c.app = k.Model.Node
+	return nil
+}
+
+// Run prints what the word could become.
+func (c *completeCmd) Run(_ context.Context, t *term.Term) error {
+	t.Printf("%s", completion.Complete(c.app, c.Before, c.Word))
+	return nil
+}

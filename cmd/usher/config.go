@@ -1,0 +1,106 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"github.com/usherhq/usher/cmd/usher/internal/configfile"
+	"github.com/usherhq/usher/cmd/usher/internal/settings"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport"
+)
+
+//go:generate go test -run ^TestReferenceHasAllKeys$ -update .
+
+// configCmd is usher config.
+type configCmd struct {
+	Show        showNodeCmd    `cmd:"" help:"Check the configuration that usher serve would use, and print it without secrets."`
+	ShowGateway showGatewayCmd `cmd:"" help:"Check the configuration that usher gateway would use, and print it without secrets."`
+}
+
+const aboutShow = `The output is a file for --config, with the source of each value as a comment. A key that is not listed has its default.
+
+The command reads the certificates and secret files that the configuration names. It opens no port, and no data directory.`
+
+// showing is the part that both commands share.
+type showing struct{ config *configfile.Config }
+
+// AfterApply is called by kong.
+func (s *showing) AfterApply(config *configfile.Config) error {
+	s.config = config
+	return nil
+}
+
+// show prints the configuration, after the checks that a server makes only when it opens its ports and files. addresses has
+// flags, each followed by its value.
+func (s *showing) show(t *term.Term, addresses ...string) error {
+	for i := 0; i < len(addresses); i += 2 {
+		flag, addr := addresses[i], addresses[i+1]
+		if addr == "" || addr == "off" && flag == "--admin-listen" {
+			continue
+		}
+		_, port, err := net.SplitHostPort(addr)
+		if err == nil {
+			_, err = net.LookupPort("tcp", port)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: address %q: want HOST:PORT", flag, addr)
+		}
+	}
+	if err := s.config.Files(); err != nil {
+		return err
+	}
+	return s.config.Show(t.Out)
+}
+
+// showNodeCmd has the flags of usher serve.
+type showNodeCmd struct {
+	serveCmd
+	showing
+}
+
+// Help is shown above the flags.
+func (c *showNodeCmd) Help() string { return aboutShow }
+
+// Run checks and prints the configuration.
+func (c *showNodeCmd) Run(ctx context.Context, t *term.Term) error {
+	n, err := c.configure(ctx, c.Logger(t.Err))
+	if err != nil {
+		return err
+	}
+	defer n.stopTraces()
+	if err := n.engine.Validate(); err != nil {
+		return settings.InFlags(err)
+	}
+	// Validate wants an engine, and for these three an open one.
+	n.server.Engine = transport.View(new(engine.Engine))
+	n.server.People.Join, n.server.People.Hold, n.server.ClosedWithoutKeys = false, false, false
+	if err := n.server.Validate(); err != nil {
+		return settings.InFlags(err)
+	}
+	return c.show(t, "--listen", c.Listen, "--api-listen", c.APIListen, "--admin-listen", c.AdminListen, "--monitor-listen", c.MonitorListen, "--raft-listen", c.RaftListen)
+}
+
+// showGatewayCmd has the flags of usher gateway.
+type showGatewayCmd struct {
+	gatewayCmd
+	showing
+}
+
+// Help is shown above the flags.
+func (c *showGatewayCmd) Help() string { return aboutShow }
+
+// Run checks and prints the configuration.
+func (c *showGatewayCmd) Run(ctx context.Context, t *term.Term) error {
+	g, err := c.configure(ctx, c.Logger(t.Err))
+	if err != nil {
+		return err
+	}
+	defer g.stopTraces()
+	if err := g.gateway.Validate(); err != nil {
+		return settings.InFlags(err)
+	}
+	return c.show(t, "--listen", c.Listen, "--admin-listen", c.AdminListen, "--monitor-listen", c.MonitorListen)
+}
