@@ -19,6 +19,13 @@ func TestSingleNode(t *testing.T) {
 	m.run("! "+recipe(t, serverPage, "Check the configuration", 1)[0], "The payment method sandbox is on", "The audit log records no backup")
 	stop()
 
+	steps := recipe(t, serverPage, "Use a configuration file", 3)
+	m.write("/etc/usher/usher.yaml", steps[0])
+	m.run(steps[1], "# Data\ndata: /var/lib/usher # /etc/usher/usher.yaml:1\n", "log-level: debug # --log-level\n")
+	stop = m.serve(steps[2])
+	m.run("curl -si "+local+"/v1/events -H 'Origin: https://www.shop.example'", "Access-Control-Allow-Origin: https://www.shop.example", event)
+	stop()
+
 	serve, call := firstLine(recipe(t, serverPage, "API-only listener", 1)[0])
 	stop = m.serve(serve)
 	m.run(call, `"status":"held"`)
