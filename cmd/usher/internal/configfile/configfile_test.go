@@ -88,7 +88,7 @@ func TestFileIsLikeFlags(t *testing.T) {
 		"private: on": "--private", "private: Yes": "--private", `private: "true"`: "--private", "private: OFF": "", "private: 0": "",
 		"score: 0": "--score=0", "retention: 14d": "--retention=14d", "grace: 0": "--grace=0",
 
-		"join: a:1,b:1": "--join=a:1 --join=b:1", "join:\n- a:1\n- b:1,c:1": "--join=a:1,b:1,c:1", "listen: &a a:1\njoin: [*a]": "--listen=a:1 --join=a:1",
+		"join: a:1, b:1": "--join=a:1 --join=b:1", "join:\n- a:1\n- b:1,c:1": "--join=a:1,b:1,c:1", "listen: &a a:1\njoin: [*a]": "--listen=a:1 --join=a:1",
 		"hook: ['https://a/?x=1,2', https://b]": "--hook=https://a/?x=1,2 --hook=https://b",
 	} {
 		want, _, err := parseFile(t, "", strings.Fields(flags)...)

@@ -2,6 +2,7 @@ package configfile
 
 import (
 	"net/url"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,7 +76,7 @@ func redactURL(text string, secretPath bool) string {
 	m := urlParts.FindStringSubmatch(text)
 	scheme, user, host, path, query, fragment := m[1], m[2], m[3], m[4], m[5], m[6]
 	switch {
-	case strings.EqualFold(scheme, "file://") || strings.HasPrefix(text, "/"):
+	case strings.EqualFold(scheme, "file://") || filepath.IsAbs(text):
 		return text
 	case strings.ContainsAny(user, "/?#"): // the @ may as well be in the path or the query, and then so is the host
 		return scheme + redacted

@@ -168,6 +168,9 @@ func decode(texts []string, flag *kong.Flag) (any, error) {
 	}
 	var list []any
 	for _, item := range target.Seq2() {
+		if item.Kind() == reflect.String { // in a file, people write a space after a comma
+			item.SetString(strings.TrimSpace(item.String()))
+		}
 		list = append(list, item.Interface())
 	}
 	return list, nil
