@@ -205,7 +205,10 @@ func (s *process) follow(out io.Reader, first chan<- string) {
 
 func interrupt(ts *testscript.TestScript, neg bool, args []string) {
 	s := ts.Value("processes").(*processes).take(ts, args[0])
-	ts.Check(sendInterrupt(s.cmd.Process))
+	if err := sendInterrupt(s.cmd.Process); err != nil {
+		_ = s.cmd.Process.Kill() // the script no longer knows it
+		ts.Fatalf("it cannot be interrupted: %v", err)
+	}
 	select {
 	case err := <-s.ended:
 		if (err != nil) != neg {

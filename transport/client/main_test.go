@@ -90,7 +90,7 @@ func serve(dir, hook string) (stop func()) {
 			}
 		}
 	}
-	log.Panic("the server has ended: ", cmd.Wait())
+	log.Panic("the server has ended: ", said.Err(), cmd.Wait())
 	return nil
 }
 
