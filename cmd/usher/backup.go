@@ -111,7 +111,7 @@ func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 	if err := c.checkOverwrite(); err != nil { // another process may have created the file meanwhile
 		return nil, err
 	}
-	if err := os.Rename(f.Name(), c.Out); err != nil {
+	if err := disk.Rename(f.Name(), c.Out); err != nil {
 		return nil, err
 	}
 	return rep, disk.SyncDir(dir)

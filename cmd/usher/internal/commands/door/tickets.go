@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/scanner"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 // TicketsCmd groups the commands for signed tickets.
@@ -75,7 +76,7 @@ func save(ctx context.Context, server *client.API, from, mediaType, path string)
 	if err = errors.Join(err, out.Close()); err != nil {
 		return errors.Join(fmt.Errorf("%s is incomplete: %w", path, err), os.Remove(path+".part"))
 	}
-	return os.Rename(path+".part", path)
+	return disk.Rename(path+".part", path)
 }
 
 type ticketsListCmd struct {
