@@ -2,7 +2,11 @@ package localtime
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -41,13 +45,30 @@ func load(name string) (*time.Location, bool) {
 		return zone.(*time.Location), true
 	}
 	zone, err := time.LoadLocation(name)
-	if err != nil || name == "Local" {
+	if err != nil || name == "Local" || isMiscased(systemZones, name) {
 		return time.UTC, false
 	}
 	if isZoneName(name) { // a file has endless other paths
 		zones.Store(name, zone)
 	}
 	return zone, true
+}
+
+// systemZones is where time.LoadLocation looks first on macOS.
+var systemZones = os.DirFS("/usr/share/zoneinfo")
+
+// isMiscased reports whether a file in dir has this path, but in other case. The file system of macOS would open Europe/BERLIN,
+// which is no time zone on any other node.
+func isMiscased(dir fs.FS, name string) bool {
+	at := "."
+	for part := range strings.SplitSeq(name, "/") {
+		entries, _ := fs.ReadDir(dir, at) // without it, the zone came from elsewhere
+		if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == part }) {
+			return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), part) })
+		}
+		at = path.Join(at, part)
+	}
+	return false
 }
 
 // inDatabase removes the directories in which some machines have copies of the tz database.

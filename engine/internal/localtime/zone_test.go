@@ -1,6 +1,9 @@
 package localtime
 
-import "testing"
+import (
+	"testing"
+	"testing/fstest"
+)
 
 func TestSuggestZone(t *testing.T) {
 	for name, want := range map[string]string{
@@ -19,9 +22,20 @@ func TestCheckZone(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	for _, name := range []string{"posix/Europe/Berlin", "right/UTC", "localtime", "posixrules", "Factory", "Local", "Europe//Berlin", "Europe/./Berlin", "Europe", ""} {
+	for _, name := range []string{"posix/Europe/Berlin", "right/UTC", "localtime", "posixrules", "Factory", "Local", "Europe//Berlin", "Europe/./Berlin", "Europe", "", "Europe/BERLIN"} {
 		if CheckZone(name) == nil {
 			t.Errorf("%q is accepted", name)
+		}
+	}
+}
+
+func TestIsMiscased(t *testing.T) {
+	zones := fstest.MapFS{"Europe/Berlin": {}, "UTC": {}}
+	for name, want := range map[string]bool{
+		"Europe/Berlin": false, "UTC": false, "Europe/Kyiv": false, "Asia/Tokyo": false, "Europe/BERLIN": true, "EUROPE/Berlin": true, "Utc": true,
+	} {
+		if got := isMiscased(zones, name); got != want {
+			t.Errorf("%s: %t", name, got)
 		}
 	}
 }
