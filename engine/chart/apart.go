@@ -46,7 +46,18 @@ func (s *Seat) distance(t *Seat) float64 {
 	if s.X == nil || s.Y == nil || t.X == nil || t.Y == nil {
 		return 0
 	}
-	return math.Hypot(*s.X-*t.X, *s.Y-*t.Y)
+	return hypot(*s.X-*t.X, *s.Y-*t.Y)
+}
+
+// hypot is math.Hypot as amd64 computes it. On arm64 that fuses a product and a sum, so the last bit can differ, and with it whether a gap of
+// exactly 1.5 seats is an aisle.
+func hypot(x, y float64) float64 {
+	long, short := max(math.Abs(x), math.Abs(y)), min(math.Abs(x), math.Abs(y))
+	if long == 0 {
+		return 0
+	}
+	ratio := short / long
+	return long * math.Sqrt(1+float64(ratio*ratio))
 }
 
 // median returns the median of the non-zero gaps (the lower of two middle ones), or 0 if there is none. It sorts gaps.

@@ -92,7 +92,7 @@ func (c *Chart) placeOnPitch(pitch box) {
 	}
 	for i, a := range bare {
 		step := (pitch.right - pitch.left) / float64(len(bare))
-		a.X, a.Y = coordinates(pitch.left+step*(float64(i)+0.5), (pitch.top+pitch.bottom)/2)
+		a.X, a.Y = coordinates(pitch.left+float64(step*(float64(i)+0.5)), (pitch.top+pitch.bottom)/2)
 	}
 }
 

@@ -31,8 +31,8 @@ func (c curve) back(t, d float64) float64 {
 func (c curve) point(t, d float64) (x, y float64) {
 	straight := max(-c.half, min(c.half, t))
 	sin, cos := math.Sincos((t - straight) / (c.radius + d))
-	x = straight + (c.radius+d)*sin
-	y = -c.across - (c.radius+d)*cos
+	x = straight + float64((c.radius+d)*sin) // the conversions keep arm64 from fusing product and sum, which rounds differently
+	y = -c.across - float64((c.radius+d)*cos)
 	switch c.at {
 	case east:
 		return -y, x

@@ -93,7 +93,7 @@ func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 	ax, ay := place(s.chart, first)
 	bx, by := place(s.chart, first+s.size-1)
 	dx, dy := (ax+bx)/2-s.x, (ay+by)/2-s.y
-	return seatGroup{first, dx*dx + dy*dy, otherFloor}
+	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // not fused, so that all CPUs break ties alike
 }
 
 // keep adds a group, unless it overlaps one that is at least as near, and drops the farther groups that it
