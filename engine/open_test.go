@@ -203,7 +203,7 @@ func flipInLog(t *testing.T, dir string) (replica string) {
 	t.Helper()
 	done := errors.New("done")
 	err := filepath.WalkDir(dir, func(path string, f fs.DirEntry, err error) error {
-		if err != nil || f.IsDir() || !strings.Contains(path, "groups/01") {
+		if err != nil || f.IsDir() || !strings.Contains(path, filepath.Join("groups", "01")) {
 			return err
 		}
 		raw, err := os.ReadFile(path)

@@ -9,49 +9,45 @@ import (
 	"testing"
 )
 
-// The errors come from the system itself, so the test fails where its numbers are not known.
-func TestErrorsOfRealSockets(t *testing.T) {
+// connect returns both ends of a connection. Errors of real sockets fail the tests where the system's numbers are not known.
+func connect(t *testing.T) (client, server net.Conn) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	addr := l.Addr().String()
-	if _, err := net.Listen("tcp", addr); !AddrInUse(err) || ConnRefused(err) {
+	t.Cleanup(func() { l.Close() })
+	if client, err = net.Dial("tcp", l.Addr().String()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { client.Close() })
+	if server, err = l.Accept(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { server.Close() })
+	return client, server
+}
+
+func TestAddrInUse(t *testing.T) {
+	_, server := connect(t)
+	if _, err := net.Listen("tcp", server.LocalAddr().String()); !AddrInUse(err) || ConnRefused(err) {
 		t.Errorf("a second listener: %v", err)
 	}
+}
 
-	client, err := net.Dial("tcp", addr)
-	if err != nil {
-		t.Fatal(err)
+func TestConnRefused(t *testing.T) {
+	client, _ := connect(t) // nothing listens on the port of a client, and nobody else can take it meanwhile
+	if _, err := net.Dial("tcp", client.LocalAddr().String()); !ConnRefused(err) || ConnReset(err) {
+		t.Errorf("dialing a port without a listener: %v", err)
 	}
-	defer client.Close()
-	server, err := l.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
+}
+
+func TestConnReset(t *testing.T) {
+	client, server := connect(t)
 	if err := errors.Join(server.(*net.TCPConn).SetLinger(0), server.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := client.Read(make([]byte, 1)); !ConnReset(err) || AddrInUse(err) {
 		t.Errorf("a read from an aborted connection: %v", err)
-	}
-}
-
-func TestConnRefused(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	client, err := net.Dial("tcp", l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	// Nothing listens on the port of a client, and nobody else can take it meanwhile.
-	if _, err := net.Dial("tcp", client.LocalAddr().String()); !ConnRefused(err) || ConnReset(err) {
-		t.Errorf("dialing a port without a listener: %v", err)
 	}
 }
 

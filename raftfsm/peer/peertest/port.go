@@ -20,19 +20,18 @@ func Reserve(t testing.TB) string {
 	return addr
 }
 
-// reserveLow is reserve for systems that let no two sockets have one port. It picks a port below those that any system gives to
-// a process that asks for a free one, and holds the UDP port of that number, which keeps other tests from picking it.
+// reserveLow is reserve for systems that let no two sockets have one port. It picks an even port below those that any system gives
+// to a process that asks for a free one, and listens on the next, which keeps other tests from picking the same.
 func reserveLow() (addr string, free func(), err error) {
 	const first, end = 20000, 32768
 	for range 100 {
-		addr = fmt.Sprintf("127.0.0.1:%d", first+rand.IntN(end-first))
-		var token net.PacketConn
-		if token, err = net.ListenPacket("udp", addr); err != nil {
+		port := (first + rand.IntN(end-first)) &^ 1
+		var token, ln net.Listener
+		if token, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+1)); err != nil {
 			continue
 		}
-		var ln net.Listener
-		if ln, err = net.Listen("tcp", addr); err == nil {
-			return addr, func() { _ = token.Close() }, ln.Close() // nothing was ever sent over the token
+		if ln, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
+			return ln.Addr().String(), func() { _ = token.Close() }, ln.Close() // nothing was ever sent over the token
 		}
 		err = errors.Join(err, token.Close())
 	}
