@@ -12,6 +12,7 @@
 //	wire       the encoding of messages between nodes
 //	command    the encoding of log entries; the commands belong to their state machines, see shard/opcode
 //	directory  the state of group 0: charts, which event is in which group, the nodes
+//	audit      the entries of the audit log, a part of that state
 //	machine    the adapter between raft and a group's state machine
 //	archive    a file for the events that were evicted from memory
 //	unapplied  whether a replica has never applied an entry that panics, so that its command may be skipped
@@ -30,6 +31,7 @@
 //	tracing    OpenTelemetry spans
 //	calmlog    keeps repeated faults from filling the log
 //	owner      explains errors about file permissions
+//	syserr     what an error number means, on every system
 //
 // # Flow of a command
 //
