@@ -52,7 +52,7 @@ func (f *newSegment) Sync() error {
 }
 
 // trackingFS remembers the files that wal.Open opens. If that fails, it leaves them open, and on Windows nobody could move or
-// remove the damaged log until they are garbage collected.
+// remove the corrupt log until they are garbage collected.
 type trackingFS struct {
 	types.VFS
 	mu     sync.Mutex
