@@ -13,7 +13,7 @@ const event = "hall:2030-05-01"
 func (m *machine) openSale(usher string) {
 	m.t.Helper()
 	m.write("hall.csv", "seat_id,section,row,number,category\n"+seats())
-	m.run(usher + " chart import - --chart-id hall <hall.csv; " + usher + " event create --chart-id hall --venue-id hall --event-date 2030-05-01")
+	m.run(usher + " chart import - --chart-id hall <hall.csv; " + usher + " event create --chart-id hall --venue-id hall --event-date 2030-05-01 --hold-seconds 3600")
 }
 
 func seats() (csv string) {
