@@ -1,5 +1,6 @@
-# A volume for usher-0 and a pod that restores a backup into it, while no node is running: see "Restore a backup into a
-# cluster" in docs/operations/backup.md. The backup is piped in with kubectl attach.
+# Generated from deploy/helm/usher/templates/restore.yaml by deploy/helm/generate.
+# A volume for usher-0 and a pod that restores a backup into it, while no node is running: see
+# docs/operations/kubernetes.md. The backup is piped in with kubectl attach.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -21,18 +22,20 @@ metadata:
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
+  # A Service named usher would inject variables with the same prefix as Usher's settings.
   enableServiceLinks: false
   securityContext:
+    fsGroup: 65532
+    fsGroupChangePolicy: OnRootMismatch
+    runAsGroup: 65532
     runAsNonRoot: true
     runAsUser: 65532
-    runAsGroup: 65532
-    fsGroup: 65532
     seccompProfile:
       type: RuntimeDefault
   containers:
     - name: restore
-      # As in kubernetes/statefulset.yaml.
-      image: registry.example/usher:v1
+      # The nodes' image.
+      image: ghcr.io/usherhq/usher:0.1.0
       # For a continuous backup, replace --file=- with --from=URL and --identity-file=-, and attach the identity file.
       args:
         - restore
@@ -43,18 +46,24 @@ spec:
         - secretRef:
             name: usher-backup
             optional: true
+      env:
+        - name: GOMEMLIMIT
+          value: 3072MiB
       stdin: true
       stdinOnce: true
+      imagePullPolicy: IfNotPresent
       resources:
-        requests:
-          memory: 4Gi
         limits:
+          memory: 4Gi
+        requests:
+          cpu: "2"
           memory: 4Gi
       securityContext:
         allowPrivilegeEscalation: false
-        readOnlyRootFilesystem: true
         capabilities:
-          drop: [ALL]
+          drop:
+          - ALL
+        readOnlyRootFilesystem: true
       volumeMounts:
         - name: data
           mountPath: /data

@@ -32,7 +32,7 @@ func (c *call) is(command string) bool {
 }
 
 // pathFlags are the flags whose values are paths.
-var pathFlags = []string{"data", "dir", "ca", "ca-key", "peer-cert", "peer-key", "peer-ca", "key-file", "upstream-ca"}
+var pathFlags = []string{"data", "dir", "ca", "ca-key", "peer-cert", "peer-key", "peer-ca", "key-file", "upstream-ca", "tls-cert", "tls-key", "stripe-key-file"}
 
 // checkMounts reports paths that are on no volume. Everything else in a container is read-only, or lost
 // with the container.

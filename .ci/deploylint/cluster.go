@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -51,7 +52,9 @@ func checkMember(l *findings, n *call, join string, size int) {
 	if portOf(advertised) != portOf(n.value("raft-listen")) {
 		l.add(n.where, "--raft-advertise %s has another port than --raft-listen %s", advertised, n.value("raft-listen"))
 	}
-	if n.value("bootstrap-expect") != strconv.Itoa(size) {
+	// The voters bootstrap the cluster, and further nodes join it.
+	voters, _ := strconv.Atoi(cmp.Or(n.value("voters"), "3")) // 0 is reported below
+	if n.value("bootstrap-expect") != strconv.Itoa(min(size, voters)) {
 		l.add(n.where, "--bootstrap-expect %s for %d nodes", n.value("bootstrap-expect"), size)
 	}
 	if n.value("peer-ca") == "" {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"net/url"
 	"slices"
 	"strings"
 
@@ -13,16 +12,15 @@ import (
 
 // checkUpstreams checks that a gateway names the API of each node, and nothing else.
 func (c *call) checkUpstreams(l *findings, nodes []call) {
-	var want, got []string
+	var want []string
 	for _, n := range nodes {
-		want = append(want, hostOf(n.value("raft-advertise"))+":"+portOf(n.value("listen")))
-	}
-	for upstream := range strings.SplitSeq(c.value("upstream"), ",") {
-		if u, err := url.Parse(upstream); err == nil {
-			upstream = u.Host
+		scheme := "http://"
+		if n.value("tls-cert") != "" {
+			scheme = "https://"
 		}
-		got = append(got, upstream)
+		want = append(want, scheme+hostOf(n.value("raft-advertise"))+":"+portOf(n.value("listen")))
 	}
+	got := strings.Split(c.value("upstream"), ",")
 	slices.Sort(want)
 	slices.Sort(got)
 	if !slices.Equal(got, want) {
@@ -77,12 +75,15 @@ func (m *manifests) reachesAPI(l *findings, where string, gateway, node *corev1.
 	return false
 }
 
-// checkAutoscaler checks that an autoscaler alone sets the number of gateways, and can compute their utilization.
+// checkAutoscaler checks that either the Deployment or an autoscaler sets the number of gateways, and that the autoscaler
+// can compute their utilization.
 func (m *manifests) checkAutoscaler(l *findings, where string, d *appsv1.Deployment) {
 	target := autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: d.Name}
 	i := slices.IndexFunc(m.autoscalers, func(a *autoscalingv2.HorizontalPodAutoscaler) bool { return a.Spec.ScaleTargetRef == target })
 	if i < 0 {
-		l.add(where, "no autoscaler targets it")
+		if d.Spec.Replicas == nil {
+			l.add(where, "no autoscaler targets it, and it has no replicas")
+		}
 		return
 	}
 	spec := &m.autoscalers[i].Spec

@@ -177,6 +177,7 @@ func TestHarm(t *testing.T) {
 		{budget, "maxUnavailable: 1", "minAvailable: 1", "maxUnavailable is <nil>, not 1"},
 		{budget, "maxUnavailable: 1", "maxUnavailable: 2", "maxUnavailable is 2, not 1"},
 		{gateways, "usher-1.usher-peers:8080", "usher:8080", "but the nodes are at"},
+		{gateways, "http://usher-1.", "https://usher-1.", "but the nodes are at"},
 		{gateways, "mountPath: /key", "mountPath: /secret", "--key-file /key/gateway.key is on none"},
 		{gateways, "  strategy:", "  replicas: 3\n  strategy:", "override the autoscaler's"},
 		{gateways, `cpu: "2"`, "", "needs a request for cpu"},
@@ -206,8 +207,8 @@ func TestHarm(t *testing.T) {
 		{image, `"--trust-callers"]`, `"--trust-all"]`, "has no flag --trust-all"},
 		{image, "VOLUME /data", "VOLUME /var", "--data /data is on none"},
 		{image, "USER 65532:65532", "USER root", "runs as root"},
-		{readme, "--ca ca/ca.pem --dir certs --force", "--ca ca/ca.pem --out certs --force", "has no flag --out"},
-		{readme, "usher cert ca --dir ca", "usher ca --dir ca", `no command ["ca"`},
+		{readme, "--role admin --out ops.key", "--role admin --file ops.key", "has no flag --file"},
+		{readme, "usher key create", "usher create", `no command ["create"`},
 	} {
 		dir := deploy(t)
 		path := filepath.Join(dir, c.file)

@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
+	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +12,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
 // manifests are the objects by kind.
@@ -21,6 +24,8 @@ type manifests struct {
 	pods        []*corev1.PodTemplateSpec // of sets and deployments
 	budgets     []*policyv1.PodDisruptionBudget
 	policies    []*networkingv1.NetworkPolicy
+	ingresses   []*networkingv1.Ingress
+	monitors    []*monitoringv1.PodMonitor
 }
 
 func (m *manifests) take(o object) error {
@@ -40,6 +45,11 @@ func (m *manifests) take(o object) error {
 		m.budgets = append(m.budgets, is)
 	case *networkingv1.NetworkPolicy:
 		m.policies = append(m.policies, is)
+	case *networkingv1.Ingress:
+		m.ingresses = append(m.ingresses, is)
+	case *monitoringv1.PodMonitor:
+		m.monitors = append(m.monitors, is)
+	case *corev1.ServiceAccount, *corev1.ConfigMap, *monitoringv1.PrometheusRule: // they refer to no other object
 	default:
 		return fmt.Errorf("%s: there is no check for a %T yet", o.where, is)
 	}
@@ -77,6 +87,12 @@ func (m *manifests) check(l *findings, dir string) []call {
 			l.add(where, "it selects no pods")
 		}
 		checkBudget(l, where, b)
+	}
+	for _, in := range m.ingresses {
+		m.checkIngress(l, dir+": Ingress "+in.Name, in)
+	}
+	for _, monitor := range m.monitors {
+		m.checkMonitor(l, dir+": PodMonitor "+monitor.Name, monitor)
 	}
 	return calls
 }
@@ -119,6 +135,33 @@ func (m *manifests) checkService(l *findings, where string, s *corev1.Service) {
 	}
 	if !found {
 		l.add(where, "it selects no pods")
+	}
+}
+
+// checkIngress checks that each path leads to a port of a Service.
+func (m *manifests) checkIngress(l *findings, where string, in *networkingv1.Ingress) {
+	for _, rule := range in.Spec.Rules {
+		for _, path := range rule.HTTP.Paths {
+			to := path.Backend.Service
+			named := func(p corev1.ServicePort) bool { return p.Name == to.Port.Name }
+			if s := m.services[to.Name]; s == nil || !slices.ContainsFunc(s.Spec.Ports, named) {
+				l.add(where, "there is no Service %s with a port %s", to.Name, to.Port.Name)
+			}
+		}
+	}
+}
+
+// checkMonitor checks that a PodMonitor selects pods that have its ports.
+func (m *manifests) checkMonitor(l *findings, where string, monitor *monitoringv1.PodMonitor) {
+	if !m.selectsSome(l, where, &monitor.Spec.Selector) {
+		l.add(where, "it selects no pods")
+	}
+	for _, pod := range m.pods {
+		for _, e := range monitor.Spec.PodMetricsEndpoints {
+			if takes(l, where, &monitor.Spec.Selector, pod.Labels) && (e.Port == nil || !hasPort(pod.Spec.Containers, intstr.FromString(*e.Port))) {
+				l.add(where, "it names no port of its pods")
+			}
+		}
 	}
 }
 

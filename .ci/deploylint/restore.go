@@ -49,8 +49,8 @@ func restore(l *findings, dir string) ([]call, error) {
 		return nil, err
 	}
 	nodes, _ := podCalls(l, path, set)
-	if len(set.Spec.VolumeClaimTemplates) != 1 || len(nodes) == 0 || len(pod.Spec.Containers) != 1 || len(pod.Spec.Volumes) != 1 {
-		return nil, fmt.Errorf("%s: this check can only read one volume and one container each", path)
+	if len(set.Spec.VolumeClaimTemplates) != 1 || len(nodes) == 0 || len(pod.Spec.Containers) != 1 || len(pod.Spec.Volumes) == 0 {
+		return nil, fmt.Errorf("%s: this check can only read one claim and one container each", path)
 	}
 	template, c := &set.Spec.VolumeClaimTemplates[0], pod.Spec.Containers[0]
 	if want := fmt.Sprintf("%s-%s-0", template.Name, set.Name); claim.Name != want {
@@ -67,7 +67,7 @@ func restore(l *findings, dir string) ([]call, error) {
 	}
 	out := containerCall(l, path, pod.Name, c)
 	out.checkMounts(l)
-	if got, want := out.value("data"), nodes[0].value("data"); got != want || !reflect.DeepEqual(out.mounts, nodes[0].mounts[:1]) {
+	if got, want := out.value("data"), nodes[0].value("data"); got != want || len(out.mounts) == 0 || len(nodes[0].mounts) == 0 || out.mounts[0] != nodes[0].mounts[0] {
 		l.add(path, "it restores into %s of %v, the node opens %s", got, out.mounts, want)
 	}
 	l.objects += 2

@@ -5,6 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,6 +31,12 @@ type object struct {
 			Env   []struct {
 				Name, Value string
 				ValueFrom   struct{ FieldRef struct{ FieldPath string } }
+			}
+			EnvFrom []struct {
+				SecretRef struct {
+					Name     string
+					Optional bool
+				}
 			}
 			Ports []struct {
 				Name          string
@@ -106,9 +114,10 @@ func (k kubelet) sync() error {
 			delete(k.running, name)
 		}
 	}
+	states := k.states()
 	for _, pod := range list.Items {
 		if name := pod.Metadata.Name; pod.Kind == "Pod" && k.running[name] != "" {
-			err = k.report(pod)
+			err = k.report(pod, states[name])
 		} else if script, ok := startScript(pod, all); ok {
 			k.running[name] = pod.Metadata.UID
 			_, err = k.try(script)
@@ -120,7 +129,7 @@ func (k kubelet) sync() error {
 	return nil
 }
 
-// startScript returns the commands that start a pod. ok is false while one of its volumes is missing.
+// startScript returns the commands that start a pod. ok is false while one of its volumes or Secrets is missing.
 func startScript(pod object, all map[string]object) (script string, ok bool) {
 	if pod.Kind != "Pod" {
 		return "", false
@@ -146,6 +155,15 @@ func startScript(pod object, all map[string]object) (script string, ok bool) {
 	for _, mount := range c.VolumeMounts {
 		script += " --volume " + dirs[mount.Name] + ":" + mount.MountPath
 	}
+	for _, from := range c.EnvFrom {
+		secret := all["Secret/"+from.SecretRef.Name]
+		if secret.Kind == "" && !from.SecretRef.Optional {
+			return "", false
+		}
+		for variable, value := range secret.Data {
+			script += fmt.Sprintf(" --env '%s=%s'", variable, value)
+		}
+	}
 	var defined []string
 	for _, e := range c.Env {
 		value := strings.NewReplacer(defined...).Replace(e.Value)
@@ -158,12 +176,23 @@ func startScript(pod object, all map[string]object) (script string, ok bool) {
 	return script + " " + c.Image + " '" + strings.Join(c.Args, "' '") + "'", true
 }
 
+// states returns the state, exit code and address of each pod's container. Without an image, a pod has none.
+func (k kubelet) states() map[string]string {
+	states := map[string]string{}
+	out, _ := k.try("podman container inspect --format '{{.Name}} {{.State.Status}} {{.State.ExitCode}} {{.NetworkSettings.Networks.pods.IPAddress}}' " +
+		strings.Join(slices.Collect(maps.Keys(k.running)), " ")) // it prints the others if one is missing
+	for line := range strings.Lines(out) {
+		name, state, _ := strings.Cut(strings.TrimSpace(line), " ")
+		states[name] = state
+	}
+	return states
+}
+
 // report updates a pod's status if it has changed.
-func (k kubelet) report(pod object) error {
+func (k kubelet) report(pod object, state string) error {
 	name, c := pod.Metadata.Name, pod.Spec.Containers[0]
-	out, _ := k.try("podman inspect --format '{{.State.Status}} {{.State.ExitCode}} {{.NetworkSettings.Networks.pods.IPAddress}}' " + name) // without an image, there is no container
 	phase, ready := "Pending", "False"
-	if address, runs := strings.CutPrefix(strings.TrimSpace(out), "running 0 "); runs {
+	if address, runs := strings.CutPrefix(state, "running 0 "); runs {
 		phase, ready = "Running", "True"
 		for _, port := range c.Ports {
 			if probe := c.ReadinessProbe.HTTPGet; port.Name == probe.Port {
@@ -172,7 +201,7 @@ func (k kubelet) report(pod object) error {
 				}
 			}
 		}
-	} else if strings.HasPrefix(out, "exited 0") && c.Stdin {
+	} else if strings.HasPrefix(state, "exited 0") && c.Stdin {
 		phase = "Succeeded"
 	}
 	if pod.Status.Phase == phase && pod.Status.Message == ready {

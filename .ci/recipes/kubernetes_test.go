@@ -19,71 +19,106 @@ kubectl config set-credentials admin --token test; kubectl config set-context te
 		" --token-auth-file tokens --authorization-mode RBAC --service-cluster-ip-range 10.96.0.0/24 --disable-admission-plugins ServiceAccount" +
 		" --service-account-issuer test --service-account-key-file accounts.key --service-account-signing-key-file accounts.key" + gates)
 	m.await("kubectl get --raw /readyz; kubectl label namespace default pod-security.kubernetes.io/enforce=restricted")
-	m.start("kube-controller-manager --kubeconfig $KUBECONFIG --leader-elect=false --secure-port 0 --controllers statefulset,deployment,replicaset,horizontalpodautoscaling,pvc-protection,disruption" + gates)
+	m.start("kube-controller-manager --kubeconfig $KUBECONFIG --leader-elect=false --secure-port 0 --controllers statefulset,deployment,replicaset,horizontalpodautoscaling,pvc-protection,disruption,garbagecollector" + gates)
 }
 
-// TestKubernetes installs the manifests, and takes the cluster through a failed and a good upgrade, a lost disk and a restore.
-// Then it adds gateways.
-func TestKubernetes(t *testing.T) {
+// cluster is a machine with Kubernetes, the images usher:local and usher:next, and a copy of deploy/.
+type cluster struct{ *machine }
+
+func newCluster(t *testing.T) cluster {
 	m := newNetwork(t).boot("cluster")
 	m.installImage()
 	m.startControlPlane()
 	m.startKubelet()
 	m.run("cp -r " + repository + "/deploy .; podman tag usher:local usher:next")
+	return cluster{m}
+}
+
+// follow runs commands of the guide.
+func (c cluster) follow(script string, prints ...string) {
+	c.t.Helper()
+	c.run(kubectlShim+script, prints...)
+}
+
+// forward follows a block whose last command forwards the API's port.
+func (c cluster) forward(script string) {
+	c.t.Helper()
+	before, forward, _ := strings.Cut(script, "kubectl port-forward")
+	c.follow(before)
+	c.start(kubectlShim + "kubectl port-forward" + forward)
+	c.await("curl -s " + local + "/v1/events")
+}
+
+// api returns the API's address in a pod, and the header with the key ops, for curl.
+func api(pod string) string {
+	return `-H "Authorization: Bearer $(grep -o 'usk_[^"]*' ops.key)" $(podman inspect --format '{{.NetworkSettings.Networks.pods.IPAddress}}' ` + pod + "):8080"
+}
+
+// sells checks that three nodes are ready and how many seats are held, and holds one more.
+func (c cluster) sells(held, holder string) {
+	c.t.Helper()
+	c.await("podman exec usher-1 /"+ready, "3")
+	c.await("curl -s "+api("usher-2")+"/v1/events/"+event, `"held":`+held)
+	c.await(hold(api("usher-2"), holder))
+}
+
+func (c cluster) awaitGateways(n string) {
+	c.t.Helper()
+	c.await("kubectl get deployment usher-gateway --output 'jsonpath=<{.status.replicas} {.status.readyReplicas}>'", "<"+n+" "+n+">")
+}
+
+// awaitController waits until the controller has seen the last change of the StatefulSet, as a reader's typing would.
+func (c cluster) awaitController() {
+	c.t.Helper()
+	c.await(`set -- $(kubectl get statefulset usher --output 'jsonpath={.metadata.generation} {.status.observedGeneration}'); [ "$1" = "$2" ]`)
+}
+
+const (
+	gatewayPod  = `"$(podman ps --format '{{.Names}}' | grep -m1 usher-gateway)"`
+	brokenImage = "kubectl get pod usher-2 --output 'jsonpath={.spec.containers[0].image}' | grep usher:missing"
+)
+
+// TestKubernetes installs the plain manifests, and takes the cluster through a failed and a good upgrade and a restore. Then it
+// adds gateways, and hands everything over to Helm.
+func TestKubernetes(t *testing.T) {
+	c := newCluster(t)
 	setImage := func(image string) {
-		m.run("sed -i 's|image: .*|image: " + image + "|' deploy/restore.yaml deploy/kubernetes/statefulset.yaml deploy/kubernetes/gateway/deployment.yaml")
+		c.run("sed -i 's|image: .*|image: " + image + "|' deploy/restore.yaml deploy/kubernetes/statefulset.yaml deploy/kubernetes/gateway/deployment.yaml")
 	}
-	run := func(script string, prints ...string) {
-		t.Helper()
-		m.run(kubectlShim+script, prints...)
-	}
-	// sells checks how many seats are held, and holds one more.
-	sells := func(held, holder string) {
-		t.Helper()
-		const server = "$(podman inspect --format '{{.NetworkSettings.Networks.pods.IPAddress}}' usher-2):8080"
-		m.await("podman exec usher-1 /"+ready, "3")
-		m.await("curl -s "+server+"/v1/events/"+event, `"held":`+held)
-		m.await(hold(server, holder))
-	}
+	install, plain := recipe(t, kubernetesPage, "Install", 4), recipe(t, kubernetesPage, "Plain manifests", 4)
 
 	setImage("usher:local")
-	steps := recipe(t, deployPage, "Kubernetes", 4)
-	install, forward, _ := strings.Cut(steps[0], "kubectl port-forward")
-	run(install)
-	m.start(kubectlShim + "kubectl port-forward" + forward)
-	m.await("curl -sf " + local + "/v1/events")
-	m.openSale("usher")
-	sells("0", "before-the-backup")
-	m.await("kubectl get poddisruptionbudget usher --output 'jsonpath={.status.disruptionsAllowed}'", "1")
-	run(steps[1] + "kill %1\n" + steps[2] + steps[3])
-	m.run("usher feed --key-file ops.key")
+	certificates, _, _ := strings.Cut(install[1], "helm install")
+	c.follow(certificates + plain[0])
+	c.forward(install[2])
+	c.openSale("usher") // without a key
+	c.sells("0", "before-the-backup")
+	c.await("kubectl get poddisruptionbudget usher --output 'jsonpath={.status.disruptionsAllowed}'", "1")
+	c.follow(recipe(t, kubernetesPage, "Take a backup file", 1)[0])
 
-	upgrade := recipe(t, upgradePage, "Kubernetes", 3)
 	setImage("usher:missing")
-	m.run("kubectl apply -f deploy/kubernetes")
-	m.await("kubectl get pod usher-2 --output 'jsonpath={.spec.containers[0].image}'", "usher:missing")
-	run(upgrade[1])
-	m.await(`[ "$(kubectl get statefulset usher --output 'jsonpath={.status.observedGeneration}')" = 3 ]`)
-	run(upgrade[2])
-	sells("1", "after-the-rollback")
+	c.run("kubectl apply -f deploy/kubernetes")
+	c.await(brokenImage)
+	c.follow(plain[1])
+	c.awaitController()
+	c.follow(recipe(t, kubernetesPage, "Roll back a failed update", 2)[1])
+	c.sells("1", "after-the-rollback")
 
 	setImage("usher:next")
-	run(upgrade[0])
-	m.run("podman ps --format '{{.Image}}' | grep -c usher:next", "3")
-	sells("2", "after-the-upgrade")
+	c.follow(plain[0])
+	c.run("podman ps --format '{{.Image}}' | grep -c usher:next", "3")
+	c.sells("2", "after-the-upgrade")
 
-	run(recipe(t, clusterPage, "Replace a lost disk", 2)[1], "usher-0.2")
-	sells("3", "after-the-lost-disk")
+	c.follow(plain[3])
+	c.sells("1", "after-the-restore")
 
-	run(recipe(t, backupPage, "Restore a backup into a cluster", 4)[3])
-	sells("1", "after-the-restore")
+	c.follow(recipe(t, kubernetesPage, "Add gateways", 2)[0] + with(t, plain[2], "20", "3"))
+	c.awaitGateways("3")
+	c.await(hold(api(gatewayPod), "through-a-gateway"))
+	c.sells("3", "after-the-gateways")
 
-	gateways := recipe(t, deployPage, "Gateways", 2)
-	const gatewaysReady = "kubectl get deployment usher-gateway --output 'jsonpath={.status.readyReplicas}'"
-	run(gateways[0])
-	m.await(gatewaysReady, "2")
-	run(with(t, gateways[1], "20", "3"))
-	m.await(gatewaysReady, "3")
-	m.await(hold("$(podman inspect --latest --format '{{.NetworkSettings.Networks.pods.IPAddress}}'):8080", "through-a-gateway"))
-	sells("3", "after-the-gateways")
+	c.write("values.yaml", "image: {repository: usher, tag: next}\ngateways: {enabled: true}\n")
+	c.follow(recipe(t, kubernetesPage, "Move to the chart", 1)[0])
+	c.sells("4", "after-the-move")
+	c.run("curl -s $(podman inspect --format '{{.NetworkSettings.Networks.pods.IPAddress}}' usher-0):8080/v1/feed", "unauthenticated")
 }

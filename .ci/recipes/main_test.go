@@ -1,5 +1,5 @@
 // Package recipes runs what docs/operations and deploy/ tell operators to do, with the real programs: systemd, nginx, cron,
-// Prometheus, PostgreSQL, Podman, Compose and the control plane of Kubernetes. Each test takes its commands and files from the documents.
+// Prometheus, PostgreSQL, Podman, Compose, Helm and the control plane of Kubernetes. Each test takes its commands and files from the documents.
 //
 // Recipes name ports, paths and hosts, so they run on throwaway machines (machine_test.go), in a network that has no way
 // out. That needs root. `.ci/run recipes` installs the programs.

@@ -13,12 +13,13 @@ import (
 )
 
 const (
-	backupPage   = "docs/operations/backup.md"
-	clusterPage  = "docs/operations/cluster.md"
-	securityPage = "docs/operations/security.md"
-	serverPage   = "docs/operations/server.md"
-	upgradePage  = "docs/operations/upgrade.md"
-	deployPage   = "deploy/README.md"
+	backupPage     = "docs/operations/backup.md"
+	clusterPage    = "docs/operations/cluster.md"
+	kubernetesPage = "docs/operations/kubernetes.md"
+	securityPage   = "docs/operations/security.md"
+	serverPage     = "docs/operations/server.md"
+	upgradePage    = "docs/operations/upgrade.md"
+	deployPage     = "deploy/README.md"
 )
 
 // elsewhere has the sections whose blocks other tests run.

@@ -47,10 +47,10 @@ func TestSystemd(t *testing.T) {
 	first.await(upgrade[2])
 	first.await(hold(local, "after-the-backup"))
 
-	nodes[2].run(recipe(t, clusterPage, "Replace a lost disk", 2)[0], "n3.2")
+	nodes[2].run(recipe(t, clusterPage, "Replace a lost disk", 1)[0], "n3.2")
 	nodes[2].await("curl -s "+local+"/v1/events/"+event, `"held":2`)
 
-	restore := recipe(t, backupPage, "Restore a backup into a cluster", 4)
+	restore := recipe(t, backupPage, "Restore a backup into a cluster", 3)
 	for _, m := range nodes {
 		m.run(restore[0])
 	}

@@ -52,7 +52,9 @@ recipes() {
 	have prometheus || unpack prometheus
 	have etcd || unpack etcd-server
 	need_postgres
-	conda_install kubernetes-server=1.34 kubernetes-client=1.34 docker-compose=5
+	have age-keygen || unpack age
+	conda_install kubernetes-server=1.34 kubernetes-client=1.34 "$HELM" docker-compose=5 seaweedfs=4
+	need_monitoring_crds
 	need_client_tools
 	compile_for_image
 	[ "$(id -u)" = 0 ] || as='sudo --preserve-env env'
@@ -63,17 +65,6 @@ recipes() {
 compile_for_image() { go build -trimpath -o /dev/null ./cmd/usher; }
 
 # The checks below are modules of their own, so that programs that embed the engine do not depend on their libraries.
-
-# deploy checks the files in deploy/ as Kubernetes, compose, systemd and Prometheus read them.
-deploy() {
-	need_usher
-	have systemd-analyze || apt_install systemd
-	have promtool || unpack prometheus
-	(cd .ci/deploylint && go_test "$PASSED" ./... && go build -o "$WORK/deploylint" .)
-	"$WORK/deploylint" -deploy deploy -usher "$WORK/usher"
-	promtool check rules deploy/alerts.yaml
-	promtool test rules .ci/alerts_test.yaml
-}
 
 # stripemock checks the requests to Stripe against Stripe's description of its API.
 stripemock() { cd engine/payment/stripe/mocktest && go_test "$PASSED" ./...; }

@@ -1,4 +1,5 @@
-# Drain Kubernetes nodes one at a time, because two of the three voters must stay up.
+# Generated from deploy/helm/usher/templates/disruption.yaml by deploy/helm/generate.
+# Drain Kubernetes nodes one at a time, because a majority of each group's voters must stay up.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

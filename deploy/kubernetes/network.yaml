@@ -1,3 +1,4 @@
+# Generated from deploy/helm/usher/templates/network.yaml by deploy/helm/generate.
 # Controls who may connect to the nodes, if the cluster's network enforces policies. The operations listener needs no
 # rule: it is on the pod's loopback, where kubectl exec and kubectl port-forward reach it. Probes come from the pod's
 # host, which no policy blocks.

@@ -1,3 +1,4 @@
+# Generated from deploy/helm/usher/templates/services.yaml by deploy/helm/generate.
 # For peers: gives each pod its own name, usher-0.usher-peers and so on. This includes pods that are not ready, because
 # a node must find the others to become ready.
 apiVersion: v1
@@ -25,6 +26,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: usher
   ports:

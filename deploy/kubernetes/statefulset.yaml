@@ -1,6 +1,7 @@
-# A three-node Usher cluster. A pod's name is its node id, and its volume holds the node's identity. Deleting the claim
-# destroys the node: with an empty volume it rejoins as a new member, usher-0 as usher-0.2. See deploy/README.md for
-# installation.
+# Generated from deploy/helm/usher/templates/statefulset.yaml by deploy/helm/generate.
+# The nodes of an Usher cluster. A pod's name is its node id, and its volume holds the node's identity. Deleting the claim
+# destroys the node: with an empty volume it rejoins as a new member, usher-0 as usher-0.2. See
+# docs/operations/kubernetes.md for installation.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,7 +14,7 @@ spec:
   # Start all pods at once. A lone node is not ready until the others are up, so the second pod would never be started.
   podManagementPolicy: Parallel
   # An update replaces pods one at a time, each after the previous one is ready: it has caught up and is a voter. Check
-  # that all pods are ready before you start an update. See docs/operations/upgrade.md, also for rollbacks.
+  # that all pods are ready before you start an update.
   updateStrategy:
     type: RollingUpdate
   # Only a margin: some versions of Kubernetes ignore it with Parallel.
@@ -32,6 +33,14 @@ spec:
       automountServiceAccountToken: false
       # A Service named usher would inject variables with the same prefix as Usher's settings.
       enableServiceLinks: false
+      securityContext:
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       # Allows time to transfer leadership and finish in-flight requests.
       terminationGracePeriodSeconds: 60
       affinity:
@@ -48,19 +57,10 @@ spec:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: usher
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
       containers:
         - name: usher
-          # Your image, built with deploy/Containerfile and pushed to a registry that the cluster can pull from. Use a
-          # tag that never moves, or any restart of a pod may upgrade it.
-          image: registry.example/usher:v1
+          # Use a tag that never moves, or any restart of a pod may upgrade it.
+          image: ghcr.io/usherhq/usher:0.1.0
           args:
             - serve
             # A subdirectory, because the mount point belongs to root and the node sets its directory to mode 0700.
@@ -76,7 +76,7 @@ spec:
             - --replace-lost
             - --peer-ca=/certs/ca.pem
             - --log-format=json
-          # The continuous backup: USHER_BACKUP_TO, USHER_BACKUP_PUBLIC_KEY and the store's credentials.
+          # The continuous backup: the store's credentials, and USHER_BACKUP_TO and USHER_BACKUP_PUBLIC_KEY unless they are flags.
           envFrom:
             - secretRef:
                 name: usher-backup
@@ -94,7 +94,7 @@ spec:
               value: /certs/$(USHER_NODE_ID)-key.pem
             # Below the container limit, to leave room for non-heap memory.
             - name: GOMEMLIMIT
-              value: 3GiB
+              value: 3072MiB
           ports:
             - name: api
               containerPort: 8080
@@ -131,17 +131,19 @@ spec:
               # Lets traffic move elsewhere before the node stops listening. Requires Kubernetes 1.30 or newer.
               sleep:
                 seconds: 5
+          imagePullPolicy: IfNotPresent
           resources:
+            limits:
+              memory: 4Gi
             requests:
               cpu: "2"
               memory: 4Gi
-            limits:
-              memory: 4Gi
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           volumeMounts:
             - name: data
               mountPath: /data

@@ -1,4 +1,5 @@
-# A crowd arrives faster than an autoscaler reacts, so raise minReplicas before an on-sale: see deploy/README.md.
+# Generated from deploy/helm/usher/templates/gateway/autoscaler.yaml by deploy/helm/generate.
+# A crowd arrives faster than an autoscaler reacts, so raise minReplicas before an on-sale.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:

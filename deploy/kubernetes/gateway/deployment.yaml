@@ -1,5 +1,6 @@
-# Gateways in front of the three nodes. They have a directory of their own, because they are optional, and are upgraded
-# after the nodes. See deploy/README.md for installation.
+# Generated from deploy/helm/usher/templates/gateway/deployment.yaml by deploy/helm/generate.
+# Gateways in front of the nodes. They have a directory of their own, because they are optional, and are upgraded
+# after the nodes. See docs/operations/kubernetes.md for installation.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -26,6 +27,14 @@ spec:
       automountServiceAccountToken: false
       # A Service named usher would inject variables with the same prefix as Usher's settings.
       enableServiceLinks: false
+      securityContext:
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       # Calls in flight get 15 s.
       terminationGracePeriodSeconds: 30
       affinity:
@@ -37,17 +46,10 @@ spec:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: usher-gateway
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
       containers:
         - name: gateway
           # The nodes' image, and never a newer one.
-          image: registry.example/usher:v1
+          image: ghcr.io/usherhq/usher:0.1.0
           args:
             - gateway
             # Each node by its own name: through the Service usher, one gateway's connections would reach several nodes.
@@ -61,7 +63,7 @@ spec:
           env:
             # Below the container limit, to leave room for the kernel's socket buffers.
             - name: GOMEMLIMIT
-              value: 2GiB
+              value: 2048MiB
           ports:
             - name: api
               containerPort: 8080
@@ -87,17 +89,19 @@ spec:
               # Lets traffic move elsewhere before the gateway stops listening. Requires Kubernetes 1.30 or newer.
               sleep:
                 seconds: 5
+          imagePullPolicy: IfNotPresent
           resources:
+            limits:
+              memory: 3Gi
             requests:
               cpu: "2"
               memory: 3Gi
-            limits:
-              memory: 3Gi
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           volumeMounts:
             - name: key
               mountPath: /key

@@ -1,3 +1,4 @@
+# Generated from deploy/helm/usher/templates/gateway/disruption.yaml by deploy/helm/generate.
 # Evict one gateway at a time, so that the others have room for its clients.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

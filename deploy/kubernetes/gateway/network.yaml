@@ -1,3 +1,4 @@
+# Generated from deploy/helm/usher/templates/gateway/network.yaml by deploy/helm/generate.
 # Gateways face the public, so they may connect only to the nodes' API and to DNS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -13,7 +14,7 @@ spec:
   ingress:
     - ports:
         - port: api
-    # Prometheus may be in any namespace.
+    # Metrics contain no names. Prometheus may be in any namespace.
     - ports:
         - port: ops
       from:

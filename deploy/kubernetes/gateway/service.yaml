@@ -1,3 +1,4 @@
+# Generated from deploy/helm/usher/templates/gateway/service.yaml by deploy/helm/generate.
 # For buyers, through your ingress. Staff and backends use the Service usher.
 apiVersion: v1
 kind: Service
@@ -6,6 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher-gateway
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: usher-gateway
   ports:

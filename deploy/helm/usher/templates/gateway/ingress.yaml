@@ -1,0 +1,3 @@
+{{- if .Values.gateways.ingress.enabled -}}
+{{ include "usher.ingress" (list . .Values.gateways (printf "%s-gateway" (include "usher.name" .))) }}
+{{- end }}

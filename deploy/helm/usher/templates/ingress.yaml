@@ -1,0 +1,3 @@
+{{- if .Values.nodes.ingress.enabled -}}
+{{ include "usher.ingress" (list . .Values.nodes (include "usher.name" .)) }}
+{{- end }}
