@@ -212,7 +212,7 @@ func flipInLog(t *testing.T, dir string) (replica string) {
 			return err
 		}
 		raw[i] ^= 1
-		replica, _, _ = strings.Cut(strings.TrimPrefix(path, dir+"/"), "/")
+		replica, _, _ = strings.Cut(filepath.ToSlash(path[len(dir)+1:]), "/")
 		return cmp.Or(os.WriteFile(path, raw, 0o600), done)
 	})
 	if !errors.Is(err, done) {
