@@ -20,7 +20,8 @@ import (
 var Release string
 
 // archived has a line with commit and tag, because the archive of a release has no repository beside
-// it. git archive fills the line in (see .gitattributes); in a repository it has only placeholders.
+// it. git archive fills the line in (see .gitattributes); in a repository it has only placeholders. The
+// placeholder leaves out the tags of the module transport/client.
 //
 //go:embed archived.txt
 var archived string

@@ -12,7 +12,7 @@ func TestBuildIsNamed(t *testing.T) {
 	t.Parallel()
 	const commit = "0123456789abcdef0123456789abcdef01234567"
 	vcs := []debug.BuildSetting{{Key: "vcs.revision", Value: commit}}
-	repository := "$Format:%H %(describe:tags=true)$\n"
+	repository := "$Format:%H %(describe:tags=true,match=v[0-9]*)$\n"
 	for name, c := range map[string]struct {
 		module            string
 		settings          []debug.BuildSetting
