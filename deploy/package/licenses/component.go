@@ -1,0 +1,56 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/google/licensecheck"
+)
+
+// allowed has the SPDX identifiers of the licences under which Usher may bundle code. All ask only for their text to be passed
+// on, except MPL-2.0, which also asks to say where the source is.
+var allowed = []string{"Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "MIT", "MPL-2.0", "Unlicense"}
+
+// minCoverage is the share of a file, in percent of its words, that must be the text of known licences. The rest is for titles
+// and copyright lines. pkg.go.dev has the same threshold.
+const minCoverage = 75
+
+// A component is a work of others in the binary.
+type component struct {
+	name, version string
+	source        string // where to get it
+	purl          string // its package URL; for assets only
+	licenses      []document
+	notices       []document // passed on, but not judged: NOTICE and PATENTS
+	ids           []string   // set by identify
+}
+
+type document struct{ name, text string }
+
+func (c *component) String() string { return strings.TrimSpace(c.name + " " + c.version) }
+
+// identify sets the SPDX identifiers of the component's licences, or says why Usher must not bundle it.
+func (c *component) identify() error {
+	if len(c.licenses) == 0 {
+		return fmt.Errorf("%s has no licence", c)
+	}
+	for _, d := range c.licenses {
+		found := licensecheck.Scan([]byte(d.text))
+		if len(found.Match) == 0 || found.Percent < minCoverage && !wordyLicenses[c.String()] {
+			return fmt.Errorf("%s: %s is not a known licence: %.0f %% of it match one", c, d.name, found.Percent)
+		}
+		for _, m := range found.Match {
+			if !slices.Contains(allowed, m.ID) {
+				return fmt.Errorf("%s: %s has the licence %s, which is not allowed", c, d.name, m.ID)
+			}
+			c.ids = append(c.ids, m.ID)
+		}
+	}
+	slices.Sort(c.ids)
+	c.ids = slices.Compact(c.ids)
+	return nil
+}
+
+// expression returns the licences as an SPDX expression. Each covers a part of the component.
+func (c *component) expression() string { return strings.Join(c.ids, " AND ") }
