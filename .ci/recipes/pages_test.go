@@ -15,6 +15,7 @@ import (
 const (
 	backupPage     = "docs/operations/backup.md"
 	clusterPage    = "docs/operations/cluster.md"
+	installPage    = "docs/operations/install.md"
 	kubernetesPage = "docs/operations/kubernetes.md"
 	securityPage   = "docs/operations/security.md"
 	serverPage     = "docs/operations/server.md"
@@ -30,6 +31,13 @@ var elsewhere = map[string]string{
 	backupPage + ": Continuous backup":                        "TestRunbook in proptest/disaster",
 	backupPage + ": Restore to a moment":                      "TestRunbook in proptest/disaster",
 	backupPage + ": Move a sale to another region":            "TestRunbook in proptest/disaster",
+	installPage + ": Download and verify":                     "TestInstallArchive, in the step release",
+	installPage + ": From an archive":                         "TestInstallArchive, in the step release",
+	installPage + ": Shell completions":                       "TestInstallArchive, in the step release",
+	installPage + ": From a package":                          "TestInstallDeb and TestInstallRPM, in the step release",
+	installPage + ": Upgrade a package":                       "TestInstallDeb and TestInstallRPM, in the step release",
+	installPage + ": Remove a package":                        "TestInstallDeb and TestInstallRPM, in the step release",
+	installPage + ": With Go":                                 "TestInstallWithGo, in the step release",
 	serverPage + ": With Let's Encrypt":                       ".ci/acme, with Pebble as the authority",
 	"docs/operations/gateways.md: Try it on one machine":      "TestGatewayGuide in proptest/guides",
 	"docs/operations/slow-calls.md: Try it on one machine":    "TestSlowCallGuide in proptest/guides",
