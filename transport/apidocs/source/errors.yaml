@@ -500,7 +500,7 @@ payment_required:
   fields: {amount: {amount: 3000, currency: EUR}}
 booking_changed:
   status: 409
-  title: The booking changed during the move
+  title: The booking has changed
   group: Holds and bookings
   cause: 'The booking is not at [`if_revision`](/docs/api/bookings#conditional-changes), or owes another amount than a payout names. Or, for a move, it is cancelled, or some of its seats were cancelled while the move was being paid for. Nothing was changed, and a payment that had begun is refunded automatically.'
   do: 'Read the booking, and send the change again if it still applies.'

@@ -129,7 +129,7 @@ var kinds = []struct {
 	{engine.ErrDrawNotDone, Kind{409, "draw_not_done", "The draw is not complete", true}},
 	{engine.ErrUnknownChannel, Kind{403, "channel_key_refused", "The event has no channel with this key", false}},
 	{engine.ErrTokenRequired, BadRequest},
-	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking changed during the move", false}},
+	{engine.ErrBookingChanged, Kind{409, "booking_changed", "The booking has changed", false}},
 	{till.ErrClosed, Kind{409, "till_closed", "The till has been closed meanwhile", false}},
 	{engine.ErrNotOfBooking, BadRequest},
 	{engine.ErrRefundTooHigh, Kind{409, "refund_too_high", "The refund exceeds the remaining payment", false}},
