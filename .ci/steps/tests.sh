@@ -14,7 +14,7 @@ SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist)
 SIMULATIONS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice)( |\$)"
 
 # For runs in which a package takes over ten minutes. The tests of clusters do on a busy machine. So does transport when the race
-# detector or stalls slow it down: it runs twice, the second time through gateways.
+# detector slows down its second run, through gateways.
 SLOWED=(-timeout 30m)
 
 # go_test runs go test, and appends the tests that pass to a file. It fails if a test is skipped, or a package runs none.
@@ -111,13 +111,18 @@ use_race_detector() {
 	export GORACE='atexit_sleep_ms=0'
 }
 
-# race runs the fast tests with the race detector. Of shard, only TestFrozen has a second goroutine, which reads a snapshot.
-# The CLI, its benchmarks and the models take longest to compile with the detector, and are left to race_slow. So is the
-# second run of the tests of transport, through gateways.
+# with_goroutines prints the directories below its arguments whose code or tests start a goroutine.
+with_goroutines() {
+	git grep --untracked -lE '^\s*go [a-z]|\.Go\(|AfterFunc\(' -- "${@/%//*.go}" | xargs -n 1 dirname | sort -u
+}
+
+# race runs the fast tests of the log, the engine and the socket code with the race detector. Of shard, only TestFrozen has a
+# second goroutine, which reads a snapshot. The API's own tests and the CLI take longest with the detector, and are left to race_slow.
 race() {
-	local rc=0 later="^$MODULE/(cmd/usher(/internal/(bench|commands|demo|doctor)(/.*)?)?|proptest/.*)\$"
+	local rc=0 dirs
 	use_race_detector
-	go_test "$RACED" -race -parallel 2 $(concurrent_packages | grep -Ev "$later") || rc=1
+	dirs=$(with_goroutines raftfsm engine transport/internal)
+	go_test "$RACED" -race -parallel 2 $(go list $(sed 's|^|./|' <<<"$dirs" | grep -v /mocktest) | grep -Ev "$SEQUENTIAL") || rc=1
 	go_test "$RACED" -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }
