@@ -34,7 +34,7 @@ func awaitHangUp(t *testing.T, gone func(net.Conn) bool, c net.Conn) {
 	}
 }
 
-// testHangUps checks that gone notices each way to hang up, and that it neither mistakes input for one nor consumes it.
+// testHangUps checks that gone notices each way to hang up, and that it neither takes input for one nor consumes it.
 func testHangUps(t *testing.T, gone func(net.Conn) bool) {
 	for name, hangUp := range map[string]func(*net.TCPConn){
 		"close":      func(c *net.TCPConn) { c.Close() },
