@@ -2,6 +2,7 @@ package release
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 )
@@ -57,7 +58,7 @@ func TestModules(t *testing.T) {
 	}
 
 	zipped, prefix := download(module)
-	embedded := strings.Fields(run(t, *repository, `go list -f '{{range .EmbedFiles}}{{$.ImportPath}}/{{.}} {{end}}' ./...`))
+	embedded := strings.Fields(run(t, *repository, `go list -buildvcs=false -f '{{range .EmbedFiles}}{{$.ImportPath}}/{{.}} {{end}}' ./...`))
 	if len(embedded) < 100 {
 		t.Errorf("only %d files are embedded", len(embedded))
 	}
@@ -71,6 +72,15 @@ func TestModules(t *testing.T) {
 	zipped, prefix = download(module + "/transport/client")
 	contains(t, "the client's go.mod", zipped[prefix+"go.mod"].text, "module "+module+"/transport/client\n")
 	contains(t, "the client's licence", zipped[prefix+"LICENSE"].text, "Apache License")
+}
+
+// TestVersionStaysOutOfModuleCache: the user's cache must not take the copy's tag for the real release.
+func TestVersionStaysOutOfModuleCache(t *testing.T) {
+	commit := strings.TrimSpace(run(t, *repository, "git rev-parse HEAD"))
+	path := strings.TrimSpace(run(t, *repository, "go env GOMODCACHE")) + "/cache/download/" + module + "/@v/v" + version + ".info"
+	if info, _ := os.ReadFile(path); strings.Contains(string(info), commit) { // usually there is no such file
+		t.Errorf("%s is of the tagged copy: %s", path, info)
+	}
 }
 
 // TestSourceArchive: a build from git archive, as the image's is, knows its version. Git prefers annotated tags, so the client's tag

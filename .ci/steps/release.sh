@@ -32,8 +32,20 @@ tagged_copy() (
 	git tag "transport/client/v$version"
 )
 
+# build_release runs the release command in a tagged copy, without a network: it can neither publish nor depend on a lookup. Go
+# records the tag of what it builds in the module cache, so the command gets a cache of its own, which it fills from the user's.
+#
+#   build_release DIR
+build_release() {
+	local downloads
+	downloads=$(go env GOMODCACHE)/cache/download
+	go -C "$1" mod download
+	go -C "$1/deploy/package/licenses" mod download
+	GOPROXY=file://$downloads GOMODCACHE=$WORK/release-modules unshare --net --map-current-user "$1/deploy/package/release"
+}
+
 # release builds a release in a copy of the checkout, checks its files (.ci/release), and installs them as the manual says
-# (.ci/recipes/install_test.go). The build has no network, so it can neither publish nor depend on a lookup.
+# (.ci/recipes/install_test.go).
 release() {
 	local missing=() as=env rc=0
 	need_usher
@@ -46,8 +58,7 @@ release() {
 	(cd deploy/package/licenses && go_test "$PASSED" .)
 
 	tagged_copy "$WORK/release"
-	go -C "$WORK/release" mod download
-	unshare --net --map-current-user "$WORK/release/deploy/package/release"
+	build_release "$WORK/release"
 
 	go_test "$PASSED" ./.ci/release -release "$WORK/release" || rc=1
 	[ "$(id -u)" = 0 ] || as='sudo --preserve-env env'
