@@ -149,17 +149,19 @@ func TestHelm(t *testing.T) {
 	r.sells("4", "after-the-upgrade")
 	r.await(doctor, "is 0.0 s behind")
 
-	restore := recipe(t, kubernetesPage, "Restore a backup", 3)
+	restore := recipe(t, kubernetesPage, "Restore a backup", 4)
 	r.refuses("restore.enabled=true", "a restore needs new volumes")
 	r.follow(restore[0])
-	r.add(restore[1])
-	begin, rest := firstLine(restore[2])
+	r.keepsVolumes(with(t, restore[1], "values.yaml", "missing.yaml"))
+	r.follow(restore[1])
+	r.add(restore[2])
+	begin, rest, _ := strings.Cut(restore[3], "&&\n")
 	r.follow(begin, "attach -i usher-restore < backup.key")
 	r.refuses("restore.enabled=false", "has not succeeded")
 	r.follow(rest)
 	r.sells("5", "after-the-restore")
 	r.await(doctor, "can be restored")
-	r.await(with(t, strings.SplitAfter(restore[0], "\n")[0], "sale-1", "sale-2"))
+	r.await(with(t, restore[0], "sale-1", "sale-2"))
 	r.await(hold(api(gatewayPod), "through-a-gateway-again"))
 }
 

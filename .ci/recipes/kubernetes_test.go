@@ -40,6 +40,16 @@ func (c cluster) follow(script string, prints ...string) {
 	c.run(kubectlShim+script, prints...)
 }
 
+// keepsVolumes pastes a block whose first command fails into a shell that goes on after errors, as a reader's does.
+func (c cluster) keepsVolumes(script string) {
+	c.t.Helper()
+	const volumes = "kubectl get pvc --output 'jsonpath={..metadata.uid} {..metadata.deletionTimestamp}'"
+	before := c.run(volumes)
+	if out, err := c.try(kubectlShim + "set +e\n" + script); err == nil || c.run(volumes) != before {
+		c.t.Fatalf("%s\nwent on after a failure:\n%s", script, out)
+	}
+}
+
 // forward follows a block whose last command forwards the API's port.
 func (c cluster) forward(script string) {
 	c.t.Helper()
@@ -85,7 +95,7 @@ func TestKubernetes(t *testing.T) {
 	setImage := func(image string) {
 		c.run("sed -i 's|image: .*|image: " + image + "|' deploy/restore.yaml deploy/kubernetes/statefulset.yaml deploy/kubernetes/gateway/deployment.yaml")
 	}
-	install, plain := recipe(t, kubernetesPage, "Install", 4), recipe(t, kubernetesPage, "Plain manifests", 4)
+	install, plain := recipe(t, kubernetesPage, "Install", 4), recipe(t, kubernetesPage, "Plain manifests", 5)
 
 	setImage("usher:local")
 	certificates, _, _ := strings.Cut(install[1], "helm install")
@@ -110,6 +120,8 @@ func TestKubernetes(t *testing.T) {
 	c.sells("2", "after-the-upgrade")
 
 	c.follow(plain[3])
+	c.keepsVolumes(with(t, plain[4], "statefulset/usher", "statefulset/missing"))
+	c.follow(plain[4])
 	c.sells("1", "after-the-restore")
 
 	c.follow(recipe(t, kubernetesPage, "Add gateways", 2)[0] + with(t, plain[2], "20", "3"))
