@@ -143,9 +143,15 @@ func TestHelm(t *testing.T) {
 	r.follow(rollback[1])
 	r.sells("3", "after-the-rollback")
 
-	r.add("image: {tag: next}")
-	r.follow(recipe(t, kubernetesPage, "Upgrade", 1)[0])
-	r.await("podman ps --format '{{.Image}}' >images; ! grep usher:local images && grep -c usher:next images", "6")
+	upgrade := recipe(t, kubernetesPage, "Upgrade", 2)
+	r.add("{image: {tag: next}, nodes: {partition: 1}}")
+	r.follow(upgrade[0])
+	r.awaitImages("4", "2")
+	r.add("nodes: {partition: 0}")
+	r.follow(upgrade[0])
+	r.awaitImages("3", "3")
+	r.follow(upgrade[1])
+	r.awaitImages("0", "6")
 	r.sells("4", "after-the-upgrade")
 	r.await(doctor, "is 0.0 s behind")
 

@@ -77,6 +77,12 @@ func (c cluster) awaitGateways(n string) {
 	c.await("kubectl get deployment usher-gateway --output 'jsonpath=<{.status.replicas} {.status.readyReplicas}>'", "<"+n+" "+n+">")
 }
 
+// awaitImages waits until so many containers run usher:local and usher:next.
+func (c cluster) awaitImages(local, next string) {
+	c.t.Helper()
+	c.await(`podman ps --format '{{.Image}}' >images; echo "<$(grep -c usher:local images) $(grep -c usher:next images)>"`, "<"+local+" "+next+">")
+}
+
 // awaitController waits until the controller has seen the last change of the StatefulSet, as a reader's typing would.
 func (c cluster) awaitController() {
 	c.t.Helper()
@@ -89,17 +95,18 @@ const (
 )
 
 // TestKubernetes installs the plain manifests, and takes the cluster through a failed and a good upgrade and a restore. Then it
-// adds gateways, and hands everything over to Helm.
+// adds gateways, and hands everything over to Helm, which changes the image.
 func TestKubernetes(t *testing.T) {
 	c := newCluster(t)
 	setImage := func(image string) {
-		c.run("sed -i 's|image: .*|image: " + image + "|' deploy/restore.yaml deploy/kubernetes/statefulset.yaml deploy/kubernetes/gateway/deployment.yaml")
+		c.run("sed -i 's|image: .*|image: " + image + "|' manifests/{restore,kubernetes/statefulset,kubernetes/gateway/deployment}.yaml")
 	}
-	install, plain := recipe(t, kubernetesPage, "Install", 4), recipe(t, kubernetesPage, "Plain manifests", 5)
+	install, plain := recipe(t, kubernetesPage, "Install", 4), recipe(t, kubernetesPage, "Plain manifests", 3)
 
+	c.follow(plain[0])
 	setImage("usher:local")
 	certificates, _, _ := strings.Cut(install[1], "helm install")
-	c.follow(certificates + plain[0])
+	c.follow(certificates + plain[1])
 	c.forward(install[2])
 	c.openSale("usher") // without a key
 	c.sells("0", "before-the-backup")
@@ -107,21 +114,26 @@ func TestKubernetes(t *testing.T) {
 	c.follow(recipe(t, kubernetesPage, "Take a backup file", 1)[0])
 
 	setImage("usher:missing")
-	c.run("kubectl apply -f deploy/kubernetes")
+	c.run("kubectl apply -f manifests/kubernetes")
 	c.await(brokenImage)
-	c.follow(plain[1])
+	c.follow(recipe(t, kubernetesPage, "Upgrade the manifests", 1)[0])
 	c.awaitController()
 	c.follow(recipe(t, kubernetesPage, "Roll back a failed update", 2)[1])
 	c.sells("1", "after-the-rollback")
 
 	setImage("usher:next")
-	c.follow(plain[0])
-	c.run("podman ps --format '{{.Image}}' | grep -c usher:next", "3")
+	c.run(`sed -i '/^  updateStrategy:/a\    rollingUpdate: {partition: 1}' manifests/kubernetes/statefulset.yaml`)
+	c.follow(plain[1])
+	c.awaitImages("1", "2")
+	c.run("sed -i 's/partition: 1/partition: 0/' manifests/kubernetes/statefulset.yaml")
+	c.follow(plain[1])
+	c.awaitImages("0", "3")
 	c.sells("2", "after-the-upgrade")
 
-	c.follow(plain[3])
-	c.keepsVolumes(with(t, plain[4], "statefulset/usher", "statefulset/missing"))
-	c.follow(plain[4])
+	restore := recipe(t, kubernetesPage, "Restore without Helm", 2)
+	c.follow(restore[0])
+	c.keepsVolumes(with(t, restore[1], "statefulset/usher", "statefulset/missing"))
+	c.follow(restore[1])
 	c.sells("1", "after-the-restore")
 
 	c.follow(recipe(t, kubernetesPage, "Add gateways", 2)[0] + with(t, plain[2], "20", "3"))
@@ -133,4 +145,10 @@ func TestKubernetes(t *testing.T) {
 	c.follow(recipe(t, kubernetesPage, "Move to the chart", 1)[0])
 	c.sells("4", "after-the-move")
 	c.run("curl -s $(podman inspect --format '{{.NetworkSettings.Networks.pods.IPAddress}}' usher-0):8080/v1/feed", "unauthenticated")
+
+	// The move has left the image as kubectl set it.
+	c.run("sed -i s/next/local/ values.yaml")
+	c.follow(strings.Join(recipe(t, kubernetesPage, "Upgrade", 2), ""))
+	c.await("podman ps --format '{{.Image}}' >images; ! grep usher:next images") // the autoscaler decides how many there are
+	c.sells("5", "after-the-upgrade-by-helm")
 }
