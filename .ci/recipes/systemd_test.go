@@ -18,7 +18,7 @@ func TestSystemd(t *testing.T) {
 	nodes := []*machine{net.boot("n1"), net.boot("n2"), net.boot("n3")}
 	first := nodes[0]
 	first.run(recipe(t, clusterPage, "Peer certificates", 1)[0])
-	install := recipe(t, deployPage, "systemd", 4)
+	install := recipe(t, deployPage, "systemd", 5)
 	for i, m := range nodes {
 		id := fmt.Sprint("n", i+1)
 		for j, peer := range nodes {
@@ -26,9 +26,9 @@ func TestSystemd(t *testing.T) {
 		}
 		first.copyTo(m, fmt.Sprintf("-C certs ca.pem %[1]s.pem %[1]s-key.pem", id))
 		m.write("usher.service", file("deploy/usher.service"))
-		m.run(with(t, install[0], "n1", id))
-		m.write("/etc/usher.env", strings.Replace(install[1], "n1", id, 4))
-		m.run(install[2])
+		m.run(install[0] + with(t, install[1], "n1", id))
+		m.write("/etc/usher.env", strings.Replace(install[2], "n1", id, 4))
+		m.run(install[3])
 	}
 	first.await(ready, "3")
 	first.openSale("usher")
@@ -61,7 +61,7 @@ func TestSystemd(t *testing.T) {
 	first.await(ready, "3")
 	nodes[1].await("curl -s "+local+"/v1/events/"+event, `"held":1`)
 
-	first.run(install[3])
+	first.run(install[4])
 	nodes[1].await("curl -s "+local+"/v1/feed", "unauthenticated")
 }
 
