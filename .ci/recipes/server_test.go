@@ -21,7 +21,7 @@ func TestSingleNode(t *testing.T) {
 
 	steps := recipe(t, serverPage, "Use a configuration file", 3)
 	m.write("/etc/usher/usher.yaml", steps[0])
-	m.run(steps[1], "# Data\ndata: /var/lib/usher # /etc/usher/usher.yaml:1\n", "log-level: debug # --log-level\n")
+	m.run(steps[1], "# Data\ndata: /var/lib/usher/data # /etc/usher/usher.yaml:1\n", "log-level: debug # --log-level\n")
 	stop = m.serve(steps[2])
 	m.run("curl -si "+local+"/v1/events -H 'Origin: https://www.shop.example'", "Access-Control-Allow-Origin: https://www.shop.example", event)
 	stop()
@@ -58,7 +58,7 @@ func TestCluster(t *testing.T) {
 		stop()
 	}
 
-	first.await(with(t, recipe(t, clusterPage, "Recover from one node", 1)[0], "OLD", "/var/lib/usher", "NEW", "recovered"))
+	first.await(with(t, recipe(t, clusterPage, "Recover from one node", 1)[0], "OLD", "/var/lib/usher/data", "NEW", "recovered"))
 	first.serve("usher serve --data recovered")
 	first.run("curl -s "+local+"/v1/events/"+event, `"held":1`)
 }
