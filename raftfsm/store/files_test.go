@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
@@ -41,6 +42,27 @@ func TestPurgeThenAppend(t *testing.T) {
 			t.Errorf("the log has entries %d to %d (%v), want %d to 6", first, last, err, end+1)
 		}
 	})
+}
+
+// TestReplaceClosed takes the path of Windows on every system.
+func TestReplaceClosed(t *testing.T) {
+	s := mustOpen(t, t.TempDir(), Bolt)
+	defer testkit.Close(t, s)
+	mustStore(t, s.Log, testkit.Entries(1, 3, 10))
+	l := s.Log.(*boltLog)
+	next, err := raftboltdb.NewBoltStore(l.path + ".new")
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustStore(t, next, testkit.Entries(3, 1, 10))
+	if err := l.replaceClosed(next, l.path+".new"); err != nil {
+		t.Fatal(err)
+	}
+	mustStore(t, l, testkit.Entries(4, 1, 10))
+	first, _ := l.FirstIndex()
+	if last, err := l.LastIndex(); first != 3 || last != 4 {
+		t.Errorf("the log has entries %d to %d (%v), want 3 to 4", first, last, err)
+	}
 }
 
 func TestDamagedLogCanBeMovedAway(t *testing.T) {

@@ -102,15 +102,27 @@ func (l *boltLog) Purge(uint64) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(copyLog(next, l.db), next.Close()); err != nil {
-		return errors.Join(err, disk.Remove(path))
+	if err := copyLog(next, l.db); err != nil {
+		return errors.Join(err, next.Close(), disk.Remove(path))
 	}
-	return l.replaceWith(path)
+	if os.Rename(path, l.path) != nil {
+		return l.replaceClosed(next, path)
+	}
+	old := l.db
+	l.db = next
+	if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
+		// A crash could bring the old file back, without later entries. So appends must fail.
+		return errors.Join(err, old.Close(), next.Close())
+	}
+	return old.Close()
 }
 
-// replaceWith renames a closed file over the log's. Windows replaces no open file, so the log is closed meanwhile. If it cannot be
-// opened again it stays closed, and appends fail. The caller holds l.mu.
-func (l *boltLog) replaceWith(path string) error {
+// replaceClosed renames the file of next over the log's while both are closed, since Windows renames no open file. It is the
+// second choice: if the log cannot be opened again, it stays closed and appends fail. The caller holds l.mu.
+func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
+	if err := next.Close(); err != nil {
+		return errors.Join(err, disk.Remove(path))
+	}
 	err := l.db.Close()
 	if err == nil {
 		err = disk.Rename(path, l.path)
