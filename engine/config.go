@@ -359,6 +359,10 @@ func (c *Cluster) check() error {
 	if host, port, err := net.SplitHostPort(c.Advertise); c.Advertise != "" && (err != nil || host == "" || port == "" || port == "0") {
 		return input.Invalid("Cluster.Advertise", "%q is not a HOST:PORT that other nodes can reach", c.Advertise)
 	}
+	if host, _, err := net.SplitHostPort(c.Listen); err == nil && c.Advertise == "" && c.Listener == nil && !c.Insecure &&
+		(host == "" || net.ParseIP(host).IsUnspecified()) {
+		return input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", c.Listen)
+	}
 	for _, addr := range c.Join {
 		if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" {
 			return input.Invalid("Cluster.Join", "%q is not HOST:PORT", addr)
