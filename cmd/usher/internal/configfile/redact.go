@@ -86,7 +86,9 @@ func redactURL(text string, secretPath bool) string {
 	if secretPath && !slices.Contains(harmlessPaths, path) {
 		path = "/" + redacted
 	}
-	if query != "" {
+	if query != "" && secretPath {
+		query = "?" + redacted
+	} else if query != "" {
 		query = "?" + redactQuery(query)
 	}
 	if fragment != "" {

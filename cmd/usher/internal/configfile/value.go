@@ -58,7 +58,7 @@ func unaliased(n *yaml.Node) *yaml.Node {
 }
 
 // variable matches what a shell or a template would have replaced.
-var variable = regexp.MustCompile(`\$\{\w+[^}]*\}|\$\(\w+\)|^\$[A-Za-z_]|^%[A-Za-z_]\w*%`)
+var variable = regexp.MustCompile(`\$\{\w+[^}]*\}|\$\(\w+\)|(^|[/:@=-])\$[A-Za-z_]|^%[A-Za-z_]\w*%`)
 
 func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 	text := strings.TrimSpace(n.Value)

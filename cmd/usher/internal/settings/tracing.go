@@ -51,7 +51,7 @@ func (f *TraceFlags) url() (string, error) {
 		return "", err
 	}
 	if collector.Base.User != nil {
-		return "", fmt.Errorf("--otlp-endpoint %s has a user or a password: put credentials into the variable OTEL_EXPORTER_OTLP_HEADERS", collector.Name())
+		return "", fmt.Errorf("--otlp-endpoint %s has a user or a password: put credentials into the variable OTEL_EXPORTER_OTLP_HEADERS", collector.Base.Host)
 	}
 	const path = "/v1/traces"
 	return strings.TrimSuffix(collector.Base.String(), path) + path, nil
