@@ -40,3 +40,4 @@ jobs:
           go-version: "1.26"
           check-latest: true
       - run: go test ./...
+      - run: go test -tags slow ./cmd/usher -run TestOtherScripts
