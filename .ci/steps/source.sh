@@ -39,7 +39,7 @@ crossvet() {
 
 staticcheck() {
 	GOBIN=$WORK go install "$STATICCHECK"
-	in_each_module on_packages "$WORK/staticcheck"
+	GOGC=400 in_each_module on_packages "$WORK/staticcheck"
 }
 
 # vulnerabilities fails if the code calls anything with a known vulnerability. The Go team's database is also a Go module, so

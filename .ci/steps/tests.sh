@@ -111,18 +111,20 @@ use_race_detector() {
 	export GORACE='atexit_sleep_ms=0'
 }
 
-# with_goroutines prints the directories below its arguments whose code or tests start a goroutine.
-with_goroutines() {
-	git grep --untracked -lE '^\s*go [a-z]|\.Go\(|AfterFunc\(' -- "${@/%//*.go}" | xargs -n 1 dirname | sort -u
+# raced_packages prints the packages of the log, the engine and the socket code whose code or tests start a goroutine.
+raced_packages() {
+	local dirs
+	dirs=$(git grep --untracked -lE '^\s*go [a-z]|\.Go\(|AfterFunc\(' -- {raftfsm,engine,transport/internal}/'*.go' | xargs -n 1 dirname | sort -u)
+	go list $(sed '/mocktest$/d; s|^|./|' <<<"$dirs") | grep -Ev "$SEQUENTIAL"
 }
 
-# race runs the fast tests of the log, the engine and the socket code with the race detector. Of shard, only TestFrozen has a
-# second goroutine, which reads a snapshot. The API's own tests and the CLI take longest with the detector, and are left to race_slow.
+# race runs the fast tests of raced_packages with the race detector. Of shard, only TestFrozen has a second goroutine, which
+# reads a snapshot. The API's own tests and the CLI take longest with the detector, and are left to race_slow.
 race() {
-	local rc=0 dirs
+	local rc=0 packages
 	use_race_detector
-	dirs=$(with_goroutines raftfsm engine transport/internal)
-	go_test "$RACED" -race -parallel 2 $(go list $(sed 's|^|./|' <<<"$dirs" | grep -v /mocktest) | grep -Ev "$SEQUENTIAL") || rc=1
+	packages=$(raced_packages)
+	go_test "$RACED" -race -parallel 2 $packages || rc=1
 	go_test "$RACED" -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }
