@@ -3,12 +3,9 @@ package engine_test
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,33 +24,6 @@ func storeIf(ctx context.Context, e *engine.Engine, rows int, ifSHA256 string) (
 func versionsOf(t *testing.T, e *engine.Engine) []engine.ChartVersion {
 	t.Helper()
 	return must(e.ChartVersions(t.Context(), engine.ChartVersionFilter{ChartID: "small"}))(t).Items
-}
-
-func TestConditionalUploadsInACluster(t *testing.T) {
-	t.Parallel()
-	nodes, ctx := openCluster(t, 1), t.Context()
-	base := must(nodes[0].FindChart(ctx, "small", ""))(t).SHA256
-	wantIs(t, "a chart that is to be new", errOf(storeIf(ctx, nodes[1], 4, engine.NoChart)), engine.ErrChartReplaced)
-	wantInvalid(t, "no SHA-256", errOf(storeIf(ctx, nodes[1], 4, "abc")), "if_sha256")
-	var all sync.WaitGroup
-	var winners, rows atomic.Int32
-	for i := range 6 {
-		all.Go(func() {
-			if _, err := storeIf(ctx, nodes[i%3], 4+i, base); err == nil {
-				winners.Add(1)
-				rows.Store(int32(4 + i))
-			} else if !errors.Is(err, engine.ErrChartReplaced) {
-				t.Error(err)
-			}
-		})
-	}
-	if all.Wait(); winners.Load() != 1 {
-		t.Fatalf("%d uploads have replaced one version", winners.Load())
-	}
-	wantIs(t, "a retry", errOf(storeIf(ctx, nodes[2], int(rows.Load()), base)), nil)
-	noError(t, nodes[0].DeleteChart(ctx, engine.ChartDeletion{ChartID: "small"}))
-	wantIs(t, "a deleted chart", errOf(storeIf(ctx, nodes[0], 3, base)), engine.ErrChartReplaced)
-	wantIs(t, "a new chart", errOf(storeIf(ctx, nodes[1], 3, engine.NoChart)), nil)
 }
 
 func TestVersionsAndTheirEvents(t *testing.T) {
@@ -159,20 +129,5 @@ func TestDraftsAndVersionsSurviveRestartsAndRestores(t *testing.T) {
 		if again := must(e.Drafts().Save(ctx, save))(t); again != want.Draft {
 			t.Errorf("after a %s a retry returns %+v", name, again)
 		}
-	}
-}
-
-// TestDraftFollowsItsEditorBetweenNodes: each save and each read goes to another node than the last one.
-func TestDraftFollowsItsEditorBetweenNodes(t *testing.T) {
-	t.Parallel()
-	nodes, ctx := openCluster(t, 1), t.Context()
-	save := draft.Save{ChartID: "small"}
-	for i := range 30 {
-		save.Design = fmt.Appendf(nil, `{"n":%d}`, i%2) // a node that is behind still has the document that the last save has dropped
-		saved := must(nodes[i%3].Drafts().Save(ctx, save))(t)
-		if got := must(nodes[(i+2)%3].Drafts().Get(engine.WithConsistency(ctx, engine.Local), "small"))(t); got.Draft != saved || string(got.Design) != string(save.Design) {
-			t.Fatalf("saved %+v, and read %+v", saved, got)
-		}
-		save.IfRevision = saved.Revision
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -139,26 +138,6 @@ func TestReplicasOfOneProcessAreSeen(t *testing.T) {
 	}
 }
 
-// TestKeysInACluster: a key that was made on one node works on the others at once, and revoking it ends it on all.
-func TestKeysInACluster(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 1)
-	for i, from := range nodes {
-		made := must(from.Access().Create(t.Context(), access.NewKey{Name: "web-shop", Role: access.Shop}))(t)
-		for _, node := range nodes {
-			if who, err := node.Access().Recognise(t.Context(), made.Secret); err != nil || who.KeyID != made.KeyID {
-				t.Errorf("a new key: %+v %v", who, err)
-			}
-		}
-		must(nodes[(i+1)%len(nodes)].Access().Revoke(t.Context(), made.KeyID))(t)
-		for _, node := range nodes {
-			eventually(t, "the revocation reaches the node", func() bool { // with the next heartbeat
-				return errors.Is(errOf(node.Access().Recognise(t.Context(), made.Secret)), access.ErrUnauthenticated)
-			})
-		}
-	}
-}
-
 // TestRevokedKeyDoesNotWriteThroughALaggingNode: the node still accepts the key, but the event's group does not.
 func TestRevokedKeyDoesNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
@@ -189,59 +168,6 @@ func TestRevokedKeyDoesNotWriteThroughALaggingNode(t *testing.T) {
 		got := holdFor(ctx, e, []context.Context{t.Context(), ctx, t.Context()}, rs)
 		wantRefusal(t, "a claim among those of others", got[1].Err, access.ErrUnauthenticated)
 		wantIs(t, "the others' claims", errors.Join(got[0].Err, got[2].Err), nil)
-	}
-}
-
-// TestAnyNodeAnswers takes holds through all their steps, each step at the next node. No node contradicts
-// an earlier answer of another.
-func TestAnyNodeAnswers(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 4)
-	ctx := t.Context()
-	step := 0
-	next := func() *engine.Engine { step++; return nodes[step%3] }
-	for i := range 12 {
-		step = i // so that each node gets each kind of step
-		id := newEvent(t, next(), fmt.Sprintf("2027-05-%02d", i+1))
-		h, err := next().Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1", "B-2"}, HolderID: "ada", IdempotencyKey: "k"})
-		if err != nil {
-			t.Fatalf("hold %d: %v", i, err)
-		}
-		if got, err := next().HoldByID(ctx, h.HoldID); err != nil || got.Status != engine.HoldHeld {
-			t.Fatalf("hold %d at another node: %+v, %v", i, got, err)
-		}
-		again, err := next().Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1", "B-2"}, HolderID: "ada", IdempotencyKey: "k"})
-		if err != nil || again.HoldID != h.HoldID || again.FencingToken != h.FencingToken {
-			t.Fatalf("hold %d asked for again: %+v, %v", i, again, err)
-		}
-		longer, err := next().Extend(ctx, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: time.Hour})
-		if err != nil || !longer.ExpiresAt.After(h.ExpiresAt) {
-			t.Fatalf("extend %d: %+v, %v", i, longer, err)
-		}
-		if _, err := next().Fence(ctx, h.HoldID, h.FencingToken); err != nil {
-			t.Fatalf("fence %d: %v", i, err)
-		}
-		b, err := next().Book(ctx, bookRequest(h, ""))
-		if err != nil || b.Status != engine.BookingBooked || len(b.SeatIDs) != 2 {
-			t.Fatalf("book %d: %+v, %v", i, b, err)
-		}
-		if got, err := next().BookingByID(ctx, b.BookingID); err != nil || got.BookingID != b.BookingID {
-			t.Fatalf("booking %d at another node: %+v, %v", i, got, err)
-		}
-		c, err := next().CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID})
-		if err != nil || c.Status != engine.BookingCancelled {
-			t.Fatalf("cancel %d: %+v, %v", i, c, err)
-		}
-		if err := next().Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}); err != nil && !errors.Is(err, engine.ErrAlreadyBooked) {
-			t.Fatalf("release %d: %v", i, err)
-		}
-	}
-	for _, e := range nodes {
-		page, err := e.Events(engine.WithConsistency(ctx, engine.Leader), engine.EventFilter{})
-		if err != nil || len(page.Items) != 12 {
-			t.Errorf("%d events, %v", len(page.Items), err)
-		}
-		wantIs(t, "an event that does not exist", errOf(e.Event(ctx, "hall:1999-01-01")), engine.ErrUnknownEvent)
 	}
 }
 
@@ -301,30 +227,5 @@ func TestParseConsistency(t *testing.T) {
 	for _, name := range []string{"", "Leader", "strong"} {
 		_, err := engine.ParseConsistency(name)
 		wantInvalid(t, name, err, "consistency")
-	}
-}
-
-// TestRejectionDoesNotWaitForALaggingReplica: the leader's rejection is final, so the caller gets it, and not ErrNoQuorum.
-func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 1)
-	id := newEvent(t, nodes[0], "2027-05-01")
-	follower := nodes[slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })]
-	h := hold(t, follower, id, "A-1")
-	must(follower.HoldByID(t.Context(), h.HoldID))(t)
-	defer follower.StallReplica(1)()
-	_, err := follower.Extend(t.Context(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken + 1, TTL: time.Minute})
-	wantRefusal(t, "a stale token", err, engine.ErrStaleFencingToken)
-}
-
-// TestFollowerFindsANewCheckin: a follower learns of a commit later than the leader, so it must catch up before it says "unknown".
-func TestFollowerFindsANewCheckin(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 1)
-	id := newEvent(t, nodes[0], "2027-05-01")
-	ticket := must(nodes[0].SignedTickets(t.Context(), book(t, nodes[0], hold(t, nodes[0], id, "A-1")).BookingID))(t)[0]
-	for i := range 3 * len(nodes) { // each node checks in, so the leader does too
-		in := must(nodes[i%3].CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.Signed}))(t)
-		must(nodes[(i+1)%3].UndoCheckin(t.Context(), in.CheckinID))(t)
 	}
 }

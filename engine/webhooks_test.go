@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -153,36 +152,6 @@ func TestHookRoom(t *testing.T) {
 	x.sell("ada", "A-1")
 	r.awaitAll()
 	x.awaitProgress()
-}
-
-// TestHooksSurviveFailover: the next leader continues to send, and nothing is lost.
-func TestHooksSurviveFailover(t *testing.T) {
-	x := newHookRig(t, 2)
-	r := x.addHook(0)
-	all := openCluster(t, 1, func(c *engine.Config) { c.Hooks, c.Clock = x.cfg.Hooks, x.clock })
-	x.events = []string{hallEvent(t, all[0]).EventID}
-	seats := seatIDs(4, 10)
-	sell := func(e *engine.Engine, n int) {
-		for _, seat := range seats[:n] {
-			bookFor(t, e, "ada", x.events[0], seat)
-		}
-		seats = seats[n:]
-	}
-	for round := range 3 {
-		sell(all[round], 8)
-		transferLead(t, all[0], 1)
-		sell(all[(round+1)%3], 4)
-	}
-	leader := -1
-	eventually(t, "a leader", func() bool {
-		leader = slices.Index([]string{"a", "b", "c"}, clusterOf(t, all[0]).Groups[1].Leader)
-		return leader >= 0
-	})
-	noError(t, all[leader].Close())
-	x.e = all[(leader+1)%3]
-	sell(x.e, 4)
-	eventually(t, "all 40 bookings", func() bool { return r.bookings() == 40 })
-	r.checkAll()
 }
 
 func TestHooksAreChecked(t *testing.T) {

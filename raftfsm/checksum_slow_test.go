@@ -140,3 +140,20 @@ func TestNoMajorityInACluster(t *testing.T) {
 		return !slices.ContainsFunc(c.nodes, func(n *Node) bool { return n.Group(1).IsLeader() })
 	})
 }
+
+// TestOneToOne: with one of three nodes away, two replicas that differ both stop.
+func TestOneToOne(t *testing.T) {
+	t.Parallel()
+	c, ev := comparedByHand(t)
+	leader := c.leader(1)
+	c.sameEverywhere(1)
+	c.close((c.nodeOf(leader) + 2) % 3)
+	other := c.nodes[(c.nodeOf(leader)+1)%3].Group(1)
+	corrupt(other, holdOf(ev, 50))
+	must(leader.compare(t.Context()))(t)
+	ended(t, leader.node)
+	ended(t, other.node)
+	if got := counted(t, leader.metrics.checksums[checksumSplit]); got != 1 {
+		t.Errorf("%v comparisons found no majority", got)
+	}
+}

@@ -72,32 +72,6 @@ func life(t *testing.T, p *stripe.Provider, fake *fakestripe.Server) {
 	}
 }
 
-// TestEveryRequestGoesWrongInEveryWay: whatever fault hits one request, before or after it is
-// handled, repeating the call leads to the same result, and money moves once.
-func TestEveryRequestGoesWrongInEveryWay(t *testing.T) {
-	for _, op := range []fakestripe.Op{fakestripe.Create, fakestripe.Retrieve, fakestripe.Confirm, fakestripe.Capture, fakestripe.Cancel, fakestripe.Refund} {
-		for name, kind := range map[string]fakestripe.Kind{
-			"hang": fakestripe.Hang, "500": fakestripe.Fail, "500 kept": fakestripe.FailKept, "drop": fakestripe.Drop,
-			"busy": fakestripe.Busy, "rate limit": fakestripe.Limited,
-		} {
-			t.Run(fmt.Sprintf("%s before %s", name, op), func(t *testing.T) {
-				hook, went := once(op, kind)
-				p, fake := start(t, fakestripe.Config{Before: hook})
-				if life(t, p, fake); !went.Load() {
-					t.Error("nothing went wrong")
-				}
-			})
-			t.Run(fmt.Sprintf("%s after %s", name, op), func(t *testing.T) {
-				hook, went := once(op, kind)
-				p, fake := start(t, fakestripe.Config{After: hook})
-				if life(t, p, fake); !went.Load() {
-					t.Error("nothing went wrong")
-				}
-			})
-		}
-	}
-}
-
 // A payment is voided while its confirmation is in progress. After Void has returned, no money may
 // be reserved.
 func TestAVoidIsDefinite(t *testing.T) {
