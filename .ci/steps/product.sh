@@ -58,7 +58,7 @@ recipes() {
 	need_client_tools
 	compile_for_image
 	[ "$(id -u)" = 0 ] || as='sudo --preserve-env env'
-	go_test "$PASSED" ./.ci/recipes -parallel 4 -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
+	go_test "$PASSED" ./.ci/recipes -parallel 4 "${SLOWED[@]}" -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
 }
 
 # compile_for_image fills Go's build cache for deploy/Containerfile. What a test's machine compiles is lost with it.
