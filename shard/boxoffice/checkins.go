@@ -101,7 +101,7 @@ func (c *Checkin) keptUntil() int64 {
 
 // checkins has an event's scans.
 type checkins struct {
-	*ledger[Checkin, *Checkin]
+	ledger[Checkin]
 	byOnce map[[16]byte]uint32
 	scans  map[TicketRef]passage.Timeline // those that are not undone
 

@@ -87,7 +87,7 @@ func (r *journalRecord) keptUntil() int64 { return never }
 
 // entries has the journal of an event's payments.
 type entries struct {
-	*ledger[journalRecord, *journalRecord]
+	ledger[journalRecord]
 	byPayment map[uint32][]uint32 // record numbers, ascending
 }
 
@@ -150,7 +150,7 @@ func (r *sellerRun) Fields(f *fields.Fields) {
 func (r *sellerRun) keptUntil() int64 { return never }
 
 // sellers has these runs, ascending by From.
-type sellers struct{ *ledger[sellerRun, *sellerRun] }
+type sellers struct{ ledger[sellerRun] }
 
 func (t *sellers) init() { t.ledger = newLedger(frameSellers, func(uint32, *sellerRun) {}, nil) }
 

@@ -25,7 +25,40 @@ type record[R any] interface {
 }
 
 // ledger has all records of one kind, by number from 1.
-type ledger[R any, P record[R]] struct {
+//
+// It is an interface for the sake of build times. Go compiles the methods of a generic type again in every package that can
+// reach the type through fields or signatures, and most packages of the engine reach Office. With a field of type
+// pagedLedger, each of them would compile it for every kind of record, and the linker would read all the copies.
+type ledger[R any] interface {
+	anyLedger
+	// get returns record n for reading, or nil if there is none or it was forgotten.
+	get(n uint32) *R
+	// share returns record n's share of the digest, which changes with the record. The record must exist.
+	share(n uint32) uint64
+	// add stores a new record and returns its number.
+	add(gen uint64, r R) uint32
+	// put replaces record n.
+	put(gen uint64, n uint32, r R)
+	// all returns the records that are still stored, in the order of their numbers.
+	all() iter.Seq2[uint32, *R]
+}
+
+// anyLedger is a ledger of any kind.
+type anyLedger interface {
+	last() uint32 // the number of the newest record; 0: there never was one
+	digest(h uint64) uint64
+	freeze() anyLedger
+	write(f *frame.Writer)
+	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame.
+	read(f *frame.Reader, gen uint64) frame.Kind
+	frameKind() frame.Kind
+	verify() error
+	due() int64 // nothing can be forgotten earlier, unix ms
+	forget(now int64, limit int) (done int)
+}
+
+// pagedLedger is a ledger in a table.
+type pagedLedger[R any, P record[R]] struct {
 	kind    frame.Kind
 	table   table.Table[cell[R, P], *cell[R, P]]
 	index   func(n uint32, r *R) // for each record that is put or read; it may be called repeatedly for one
@@ -33,8 +66,8 @@ type ledger[R any, P record[R]] struct {
 	hasher  hasher[R, P]
 }
 
-func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) *ledger[R, P] {
-	return &ledger[R, P]{kind: kind, table: table.Table[cell[R, P], *cell[R, P]]{Due: never}, index: index, unindex: unindex}
+func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) ledger[R] {
+	return &pagedLedger[R, P]{kind: kind, table: table.Table[cell[R, P], *cell[R, P]]{Due: never}, index: index, unindex: unindex}
 }
 
 // cell is a record in its table.
@@ -50,7 +83,7 @@ type hasher[R any, P record[R]] struct {
 	buf    []byte
 }
 
-// maxHasherBytes is the largest buffer that a summer keeps: every event has several.
+// maxHasherBytes is the largest buffer that a hasher keeps: every event has several.
 const maxHasherBytes = 1 << 10
 
 func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
@@ -72,29 +105,27 @@ func (c *cell[R, P]) KeptUntil() int64 { return P(&c.r).keptUntil() }
 // Write writes the record to a snapshot.
 func (c *cell[R, P]) Write(f *frame.Writer) { f.Str(fields.Append(nil, P(&c.r))) }
 
-// get returns record n for reading, or nil if there is none or it was forgotten.
-func (l *ledger[R, P]) get(n uint32) *R {
+func (l *pagedLedger[R, P]) get(n uint32) *R {
 	if c := l.table.Get(n); c != nil {
 		return &c.r
 	}
 	return nil
 }
 
-// add stores a new record and returns its number.
-func (l *ledger[R, P]) add(gen uint64, r R) uint32 {
+func (l *pagedLedger[R, P]) share(n uint32) uint64 { return l.table.Get(n).sum }
+
+func (l *pagedLedger[R, P]) add(gen uint64, r R) uint32 {
 	n := l.table.Add(gen)
 	l.put(gen, n, r)
 	return n
 }
 
-// put replaces record n.
-func (l *ledger[R, P]) put(gen uint64, n uint32, r R) {
+func (l *pagedLedger[R, P]) put(gen uint64, n uint32, r R) {
 	c := l.table.Put(n, l.hasher.cell(n, r), gen)
 	l.index(n, &c.r)
 }
 
-// all returns the records that are still stored, in the order of their numbers.
-func (l *ledger[R, P]) all() iter.Seq2[uint32, *R] {
+func (l *pagedLedger[R, P]) all() iter.Seq2[uint32, *R] {
 	return func(yield func(uint32, *R) bool) {
 		for n, c := range l.table.All() {
 			if !yield(n, &c.r) {
@@ -104,36 +135,22 @@ func (l *ledger[R, P]) all() iter.Seq2[uint32, *R] {
 	}
 }
 
-// anyLedger is a ledger of any kind.
-type anyLedger interface {
-	last() uint32 // the number of the newest record; 0: there never was one
-	digest(h uint64) uint64
-	freeze() anyLedger
-	write(f *frame.Writer)
-	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame.
-	read(f *frame.Reader, gen uint64) frame.Kind
-	frameKind() frame.Kind
-	verify() error
-	due() int64 // nothing can be forgotten earlier, unix ms
-	forget(now int64, limit int) (done int)
-}
+func (l *pagedLedger[R, P]) last() uint32          { return l.table.Last }
+func (l *pagedLedger[R, P]) frameKind() frame.Kind { return l.kind }
+func (l *pagedLedger[R, P]) due() int64            { return l.table.Due }
 
-func (l *ledger[R, P]) last() uint32          { return l.table.Last }
-func (l *ledger[R, P]) frameKind() frame.Kind { return l.kind }
-func (l *ledger[R, P]) due() int64            { return l.table.Due }
-
-func (l *ledger[R, P]) digest(h uint64) uint64 {
+func (l *pagedLedger[R, P]) digest(h uint64) uint64 {
 	if l.table.Last == 0 {
 		return h
 	}
 	return frame.Mix(frame.Mix(h, uint64(l.kind)<<32|uint64(l.table.Last)), l.table.Sum)
 }
 
-func (l *ledger[R, P]) freeze() anyLedger {
-	return &ledger[R, P]{kind: l.kind, table: l.table.Freeze()}
+func (l *pagedLedger[R, P]) freeze() anyLedger {
+	return &pagedLedger[R, P]{kind: l.kind, table: l.table.Freeze()}
 }
 
-func (l *ledger[R, P]) write(f *frame.Writer) {
+func (l *pagedLedger[R, P]) write(f *frame.Writer) {
 	if l.table.Last == 0 {
 		return
 	}
@@ -143,7 +160,7 @@ func (l *ledger[R, P]) write(f *frame.Writer) {
 	l.table.Write(f, l.kind)
 }
 
-func (l *ledger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
+func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 	if l.table.Last = f.U32(); f.Err == nil && l.table.Last == 0 {
 		f.Fail("an empty ledger")
 	}
@@ -159,7 +176,7 @@ func (l *ledger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 	})
 }
 
-func (l *ledger[R, P]) verify() error {
+func (l *pagedLedger[R, P]) verify() error {
 	var s hasher[R, P] // not the ledger's: verify only reads
 	for n, c := range l.table.All() {
 		if again := s.cell(n, c.r); again.sum != c.sum {
@@ -172,7 +189,7 @@ func (l *ledger[R, P]) verify() error {
 	return nil
 }
 
-func (l *ledger[R, P]) forget(now int64, limit int) int {
+func (l *pagedLedger[R, P]) forget(now int64, limit int) int {
 	if l.table.Due > now || limit <= 0 {
 		return 0
 	}

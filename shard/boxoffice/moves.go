@@ -130,7 +130,7 @@ type bookingRef struct{ event, booking uint32 }
 
 // moves has the moves that have to be paid.
 type moves struct {
-	*ledger[moveRecord, *moveRecord]
+	ledger[moveRecord]
 	byCheckout map[uint32]uint32
 	open       map[bookingRef]uint32 // the move of a booking that is being paid
 }

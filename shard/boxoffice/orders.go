@@ -150,7 +150,7 @@ func (r *orderRecord) keptUntil() int64 { return never }
 
 // orders has the orders of an event's bookings.
 type orders struct {
-	*ledger[orderRecord, *orderRecord]
+	ledger[orderRecord]
 	byBooking recordNumbers
 	words     wordIndex
 }

@@ -38,7 +38,7 @@ func (r *unpaidOrder) keptUntil() int64 { return r.Until }
 // unpaidOrders has the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page
 // may take long to fill. So this ledger empties its records as soon as they are due: they contain personal data.
 type unpaidOrders struct {
-	*ledger[unpaidOrder, *unpaidOrder]
+	ledger[unpaidOrder]
 	byCheckout map[uint32]uint32 // record numbers
 	next       int64             // no record has to be emptied earlier, unix ms
 }

@@ -115,7 +115,7 @@ func (r *paidRecord) keptUntil() int64 { return never }
 
 // paid has these records of an event's bookings.
 type paid struct {
-	*ledger[paidRecord, *paidRecord]
+	ledger[paidRecord]
 	byBooking map[uint32]uint32 // record numbers
 	byPayment map[uint32]uint32 // the booking that an extra payment is for
 }

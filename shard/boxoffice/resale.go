@@ -127,7 +127,7 @@ func (o *Office) Resells(event, booking uint32) bool {
 
 // resale has the seats of an event that were given back.
 type resale struct {
-	*ledger[Resale, *Resale]
+	ledger[Resale]
 	byBooking map[uint32][]uint32 // record numbers, ascending
 	open      map[uint32][]uint32 // likewise those on sale, by Place.Seat: a seat has at most one, an area any number
 }

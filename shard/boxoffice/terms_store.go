@@ -60,7 +60,7 @@ func (r *termsRecord) keptUntil() int64 {
 
 // terms has the terms of an event's holds and bookings.
 type terms struct {
-	*ledger[termsRecord, *termsRecord]
+	ledger[termsRecord]
 	byHold    dense.Map           // record numbers
 	byVoucher map[string][]uint32 // likewise, ascending
 	claimed   map[string]claimed  // by voucher

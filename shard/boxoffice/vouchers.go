@@ -107,7 +107,7 @@ func listVouchers(f *fields.Fields, list *[]Voucher) {
 
 // vouchers is an event's voucher list, in the order in which the codes were added.
 type vouchers struct {
-	*ledger[Voucher, *Voucher]
+	ledger[Voucher]
 	byCode map[string]uint32 // record numbers
 }
 

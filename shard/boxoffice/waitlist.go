@@ -268,12 +268,12 @@ func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 
 // waitlist has the parties of an event.
 type waitlist struct {
-	*ledger[partyRecord, *partyRecord]
+	ledger[partyRecord]
 	byHolder map[string]uint32 // a holder's newest party
 	byHold   map[uint32]uint32 // by the hold that was offered
 	waiting  []uint32          // the parties who wait, ascending
 	lines    map[Wish][]uint32 // the same by their criteria
-	rounds   *ledger[round, *round]
+	rounds   ledger[round]
 }
 
 func (w *waitlist) init() {
@@ -433,15 +433,15 @@ func (o *Office) PartyOf(event uint32, holder string) uint32 {
 // Read-only.
 func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int) {
 	w := &o.read(event).waitlist
-	c := w.table.Get(n)
-	if c == nil {
+	r := w.get(n)
+	if r == nil {
 		return 0, 0
 	}
-	status := c.r.status(o.seats.Event(event), now)
+	status := r.status(o.seats.Event(event), now)
 	if status == PartyWaiting {
 		ahead, _ = slices.BinarySearch(w.waiting, n)
 	}
-	return frame.Mix(c.sum, uint64(status)), ahead
+	return frame.Mix(w.share(n), uint64(status)), ahead
 }
 
 // WaitlistStamp returns a number that changes with the PartyStamp of any party, except when an offer ends. Read-only.
