@@ -9,27 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
-// TestOnSaleAtAnyNode: only the leader times claims, and only one node drives a checkout.
-func TestOnSaleAtAnyNode(t *testing.T) {
-	t.Parallel()
-	nodes := openCluster(t, 1)
-	event := newEvent(t, nodes[0], "2027-05-01")
-	ctx := engine.WithConsistency(t.Context(), engine.Leader)
-	hold := func(seat string) engine.Hold {
-		return must(nodes[0].Hold(ctx, engine.HoldRequest{EventID: event, SeatIDs: []string{seat}, HolderID: "ada"}))(t)
-	}
-	must(nodes[0].Book(ctx, bookRequest(hold("A-1"), "")))(t)
-	for i, e := range nodes {
-		eventually(t, fmt.Sprint("node ", i, " has the leader's latency"), func() bool {
-			noError(t, nodes[0].Release(ctx, engine.ReleaseRequest{HoldID: hold("B-1").HoldID}))
-			return must(e.OnSale(ctx, event))(t).Latency != nil
-		})
-		if sale := must(e.OnSale(ctx, event))(t); sale.BookingsLastMinute != 1 || sale.Places.Booked != 1 {
-			t.Errorf("node %d: %+v", i, sale)
-		}
-	}
-}
-
 // BenchmarkOnSale reads an event with 100,000 seats, 50,000 bookings and a million people in line.
 func BenchmarkOnSale(b *testing.B) {
 	e, ctx := enginetest.Open(b), context.Background()

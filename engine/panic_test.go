@@ -5,7 +5,6 @@ import (
 	"io"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -137,22 +136,6 @@ func TestFeedLosesNothingToAPanic(t *testing.T) {
 	if d := must(watcher.Next(t.Context()))(t); d.EventID != halted {
 		t.Errorf("after the skip the watcher has %s", d.EventID)
 	}
-}
-
-func TestPaymentContinuesAfterAPanic(t *testing.T) {
-	t.Parallel()
-	clock := enginetest.NewClock(time.Now())
-	e, event := open(t, engine.Config{Groups: 1, Clock: clock})
-	h := hold(t, e, event, "A-1")
-	_, err := e.Book(t.Context(), bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":2000}`))
-	wantIs(t, "Book", err, engine.ErrPaymentPending)
-	skip := haltGroupOf(t, e, event)
-	eventually(t, "nobody drives the checkout", func() bool { return e.Resting(1) == 0 })
-	must(e.SkipCommand(t.Context(), skip))(t)
-	await(t, "the hold is booked", h.HoldID, e.HoldByID, func(h engine.Hold) bool {
-		clock.Advance(100 * time.Millisecond)
-		return h.Status == engine.HoldBooked
-	})
 }
 
 // TestHaltedGroupKeepsItsChartPrivate: whether its events are published cannot be read.

@@ -157,3 +157,60 @@ func TestOneToOne(t *testing.T) {
 		t.Errorf("%v comparisons found no majority", got)
 	}
 }
+
+func TestEqualReplicasGoOn(t *testing.T) {
+	t.Parallel()
+	c, ev := comparedByHand(t)
+	for _, group := range []int{0, 1} {
+		g := c.leader(group)
+		must(g.compare(t.Context()))(t)
+		if got := counted(t, g.metrics.checksums[checksumEqual]); got != 1 {
+			t.Errorf("group %d: %v comparisons found all equal", group, got)
+		}
+		s := g.Status()
+		if s.Checksum == nil || s.Checksum.Index != s.FSM {
+			t.Errorf("group %d: status %+v", group, s)
+		}
+	}
+	c.do(1, holdOf(ev, 2))
+	c.sameEverywhere(1)
+	for _, n := range c.nodes {
+		if err := n.Err(); err != nil {
+			t.Errorf("%s: %v", n.ID(), err)
+		}
+	}
+}
+
+// TestFalseAlarmIsNotBelieved: a replica ignores a quarantineCall that does not match a digest it has noted
+// itself.
+func TestFalseAlarmIsNotBelieved(t *testing.T) {
+	t.Parallel()
+	c, ev := comparedByHand(t)
+	leader := c.leader(1)
+	must(leader.compare(t.Context()))(t)
+	at, _ := leader.fsm.Notes.Newest()
+	victim := c.nodes[(c.nodeOf(leader)+1)%3]
+	other := at.Digest + 1
+	var calls sync.WaitGroup // each is retried for a second
+	for name, q := range map[string]quarantineCall{
+		"another digest":         {1, at.Index, other, &at.Digest},
+		"another entry":          {1, at.Index + 1, at.Digest, &other},
+		"the majority's own":     {1, at.Index, at.Digest, &at.Digest},
+		"another group":          {0, at.Index, at.Digest, &other},
+		"no such group":          {7, at.Index, at.Digest, &other},
+		"split, another digest":  {1, at.Index, other, nil},
+		"a group below nothing":  {-1, at.Index, at.Digest, &other},
+		"an entry of long ago":   {1, 1, at.Digest, &other},
+		"nothing that is a note": {},
+	} {
+		calls.Go(func() {
+			if err := leader.tellDiverged(t.Context(), victim.ID(), q); err == nil {
+				t.Errorf("%s: believed", name)
+			}
+		})
+	}
+	calls.Wait()
+	wantIs(t, "Err", victim.Err(), nil)
+	c.do(1, holdOf(ev, 2))
+	c.sameEverywhere(1)
+}

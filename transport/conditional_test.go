@@ -12,7 +12,7 @@ import (
 // TestNoWriteIgnoresIfMatch sends every described write with an ETag that nothing has.
 func TestNoWriteIgnoresIfMatch(t *testing.T) {
 	w := newRightsWorld(t)
-	for _, row := range rights { // TestWhoMayCall checks that no call is missing
+	for _, row := range rights { // TestEveryCallHasItsRights checks that no call is missing
 		method, _, _ := strings.Cut(row.call, " ")
 		if method == "GET" {
 			continue

@@ -67,6 +67,9 @@ docs() {
 	node .ci/weblint/manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
 }
 
+# permissions makes every call of the API as every kind of caller.
+permissions() { go_test_slow ./transport -run '^TestWhoMayCall$'; }
+
 # cluster kills the leader of three real nodes under load, and checks that the history is linearizable.
 cluster() { go_test_slow ./proptest/cluster -run '^TestClusterLeaderKilled$'; }
 

@@ -72,7 +72,7 @@ const oneThread = "GOMAXPROCS=1"
 // isBasic reports whether a script is part of the fast tests. All of them together would take a quarter of the time that these have,
 // so TestOtherScripts runs the rest.
 func isBasic(path string) bool {
-	return slices.Contains([]string{"help", "chart", "holds", "bookings"}, strings.TrimSuffix(filepath.Base(path), ".txtar"))
+	return slices.Contains([]string{"chart", "holds"}, strings.TrimSuffix(filepath.Base(path), ".txtar"))
 }
 
 // scriptsIn returns the scripts in a directory of testdata.

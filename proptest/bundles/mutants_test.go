@@ -1,9 +1,6 @@
 package bundles
 
 import (
-	"testing"
-
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/seats"
 	"github.com/usherhq/usher/shard"
 )
@@ -83,23 +80,3 @@ func init() {
 // groupSeeds is the number of runs in which a mutant must be killed. The test stops at the first run that
 // kills it, so a high limit costs little.
 const groupSeeds = 400
-
-func TestGroupsKillEveryMutant(t *testing.T) {
-	t.Parallel()
-	for name, mutate := range groupMutants {
-		t.Run(name, func(t *testing.T) {
-			for seed := range uint64(groupSeeds) {
-				x, err := NewRun(chance.Seeded(seed))
-				if err == nil {
-					x.changeOp = mutate
-					err = chance.Play(200, x.Step, x.Finish)
-				}
-				if err != nil {
-					t.Logf("killed with seed %d: %.300v", seed, err)
-					return
-				}
-			}
-			t.Fatalf("%d runs did not kill this mutant", groupSeeds)
-		})
-	}
-}

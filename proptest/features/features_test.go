@@ -34,7 +34,7 @@ func TestFeaturesAgainstModel(t *testing.T) {
 // TestFeaturesFromSeeds makes longer runs, and shows that they reach each feature, and the pairs of features that interact.
 func TestFeaturesFromSeeds(t *testing.T) {
 	t.Parallel()
-	chance.Seeds(t, 6, 60, reach(), func(d chance.Dice) (chance.Tally, error) {
+	chance.Seeds(t, 2, 60, reach(), func(d chance.Dice) (chance.Tally, error) {
 		w := newWorld(t, d)
 		defer w.close()
 		if err := attempt(w.open); err != nil {

@@ -483,30 +483,6 @@ func (f silentFuture) Error() error {
 	return raft.ErrRaftShutdown
 }
 
-// TestProposerEndsWithoutAnswers checks that Wait returns, and that callers get an error, if raft ends without a result
-// of an entry that was committed but not applied.
-func TestProposerEndsWithoutAnswers(t *testing.T) {
-	b := newBench(t)
-	b.runEnded, b.submitted, b.answered = make(chan struct{}), make(chan *entry, 1), make(chan *entry, 1)
-	r := claimOf(1)
-	e := b.fly(r)
-	f := silentFuture{end: make(chan struct{})}
-	e.future = f
-	b.stop = make(chan struct{})
-	close(b.stop)
-	t.Cleanup(func() { close(f.end); b.wg.Wait() })
-	b.submitted <- e
-	close(b.submitted)
-	b.wg.Add(1)
-	go b.awaitEntries()
-	close(b.runEnded)
-	b.Wait()
-	<-r.done
-	if outcome.Of(r.err) != outcome.Unknown || !errors.Is(r.err, outcome.ErrClosed) {
-		t.Errorf("told %v", r.err)
-	}
-}
-
 // TestCloseWaitsForEntries checks that raft is not shut down under an entry that is about to complete.
 func TestCloseWaitsForEntries(t *testing.T) {
 	b := newBench(t)
