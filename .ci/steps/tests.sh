@@ -64,6 +64,7 @@ tests() {
 # docs checks the documents: their links and names, and that their commands and programs work.
 docs() {
 	pending "$PASSED" slow | grep -E "^$MODULE/proptest(/docs)? | TestManual" | run_listed go_test_slow
+	need_weblint
 	node .ci/weblint/manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
 }
 
