@@ -43,7 +43,7 @@ func TestLifeOfAVenueWebhook(t *testing.T) {
 		fmt.Sprintf(`{"url":%q,"news":false,"imported":false,"other_venues":["annex"]}`, receiver.URL)).is(201).present("secret").location()
 	h.patch(hook, `{"imported":true}`).is(200).field("imported", true)
 	h.post(hook+"/rotate-secret", `{"overlap_seconds":3600}`).is(200).present("secret", "old_secret_expires_at")
-	first := h.get(h.book("s1")).str("booking_id")
+	first := h.settled(h.book("s1")).str("booking_id") // a capture replaces the message, and moves it to the end
 	h.book("s2")
 	pass(time.Minute)
 	h.get(hook).is(200).present("pending_since").lacks("whsec_")
