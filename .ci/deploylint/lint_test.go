@@ -26,6 +26,7 @@ Commands:
 `,
 	"serve --help": `Flags:
   -h, --help                      Show context-sensitive help.
+      --config=FILE               ($USHER_CONFIG).
       --data=DIR                  Data directory ($USHER_DATA).
       --listen="127.0.0.1:8080"   Address of the API, with a text that is
                                   longer ($USHER_LISTEN).
