@@ -98,6 +98,7 @@ func checkImport(t *testing.T, pkg, from, path string) {
 	case ours && to != from && layers[to] >= layers[from]:
 		t.Errorf("%s imports %s: imports point down only", pkg, path)
 	case from == "transport" && path == module+"/raftfsm/syserr": // it knows only the errors of the operating system
+	case from == "transport" && path == module+"/raftfsm/reuse": // it knows only whether tests run
 	case from == "transport" && (to == "raftfsm" || to == "shard" || to == "waitroom"):
 		t.Errorf("%s imports %s: transport reaches the log only through engine", pkg, path)
 	case layers[from] == 0 && !isStd(path) && !ours:

@@ -30,6 +30,7 @@
 //	placement  which nodes vote in a group, and which one leads it
 //	tracing    OpenTelemetry spans
 //	calmlog    keeps repeated faults from filling the log
+//	reuse      pools of values with channels, which must not pass between tests
 //	owner      explains errors about file permissions
 //	syserr     what an error number means, on every system
 //

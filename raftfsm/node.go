@@ -24,7 +24,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/peer"
-	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
 // Node runs one replica of every group.
@@ -121,7 +121,7 @@ func (n *Node) prepare() (err error) {
 	}
 	n.origin = binary.LittleEndian.Uint64(seed[:])
 	if n.cfg.InMemory {
-		propose.StopReuse()
+		reuse.Stop()
 		return nil
 	}
 	if n.lock == nil {

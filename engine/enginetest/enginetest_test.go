@@ -212,6 +212,19 @@ func TestBubbleBesideOthers(t *testing.T) {
 	}
 }
 
+// Compression is the other thing that keeps channels between uses.
+func TestChartsAreListedInEachBubble(t *testing.T) {
+	for range 3 {
+		synctest.Test(t, func(t *testing.T) {
+			e := enginetest.Open(t)
+			enginetest.Hall(t, e)
+			if page, err := e.ChartVersions(t.Context(), engine.ChartVersionFilter{ChartID: "hall"}); err != nil || len(page.Items) != 1 {
+				t.Errorf("the versions are %+v (%v)", page, err)
+			}
+		})
+	}
+}
+
 // sell takes every way that has a waiting caller.
 func sell(t *testing.T, e *engine.Engine) {
 	t.Helper()

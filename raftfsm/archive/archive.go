@@ -12,6 +12,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/reuse"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -24,22 +25,25 @@ const window = 256 << 10
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // packers and unpackers have idle *zstd.Encoder and *zstd.Decoder. They are pools, because each takes a megabyte that is rarely needed.
-var packers, unpackers sync.Pool
+var (
+	packers = reuse.Pool{Pool: sync.Pool{New: func() any {
+		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
+		return z
+	}}}
+	unpackers = reuse.Pool{Pool: sync.Pool{New: func() any {
+		z, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true)) // likewise
+		return z
+	}}}
+)
 
 func pack(data []byte) []byte {
-	z, ok := packers.Get().(*zstd.Encoder)
-	if !ok {
-		z, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
-	}
+	z := packers.Get().(*zstd.Encoder)
 	defer packers.Put(z)
 	return slices.Clip(slices.Clone(z.EncodeAll(data, nil)))
 }
 
 func unpack(packed []byte) ([]byte, error) {
-	z, ok := unpackers.Get().(*zstd.Decoder)
-	if !ok {
-		z, _ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true)) // likewise
-	}
+	z := unpackers.Get().(*zstd.Decoder)
 	defer unpackers.Put(z)
 	return z.DecodeAll(packed, nil)
 }

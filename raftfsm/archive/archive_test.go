@@ -8,8 +8,10 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/reuse"
 	"github.com/usherhq/usher/shard/frame"
 )
 
@@ -81,5 +83,17 @@ func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
 	a.ForgetParsed()
 	if read(all[0]); parses != len(all)+2 {
 		t.Error("what was forgotten has stayed in memory")
+	}
+}
+
+// TestPackingInEachBubble: an engine in memory archives too, also in the tests of an application.
+func TestPackingInEachBubble(t *testing.T) {
+	reuse.Stop()
+	for range 3 {
+		synctest.Test(t, func(t *testing.T) {
+			if got, err := unpack(pack([]byte("seats"))); err != nil || string(got) != "seats" {
+				t.Errorf("unpacked %q, %v", got, err)
+			}
+		})
 	}
 }

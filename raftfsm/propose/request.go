@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/reuse"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/inventory"
@@ -44,7 +45,7 @@ const (
 	requestAbandoned = 3 // its caller has stopped waiting
 )
 
-var requests = Pool{sync.Pool{New: func() any {
+var requests = reuse.Pool{Pool: sync.Pool{New: func() any {
 	r := &Request{done: make(chan struct{}, 1)}
 	r.seats = r.fewSeats[:0]
 	return r

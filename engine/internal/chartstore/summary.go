@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/reuse"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -47,13 +48,13 @@ func (s *Store) Summary(sum Sum) (Summary, error) {
 }
 
 // nameReaders has zstd decoders. A new one takes longer than reading a name.
-var nameReaders = sync.Pool{New: func() any {
+var nameReaders = reuse.Pool{Pool: sync.Pool{New: func() any {
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		panic(err) // unreachable: only invalid options are an error
 	}
 	return z
-}}
+}}}
 
 // Name returns a chart's name, cached. A search needs those of all charts, so it reads only the beginning of the canonical JSON.
 func (s *Store) Name(sum Sum) (string, error) {

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/reuse"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -18,7 +18,7 @@ type Waiter struct {
 	timer  *time.Timer // see After
 }
 
-var waiters = propose.Pool{Pool: sync.Pool{New: func() any {
+var waiters = reuse.Pool{Pool: sync.Pool{New: func() any {
 	a := &Waiter{ch: make(chan Update, 1), timer: time.NewTimer(time.Hour)}
 	a.timer.Stop()
 	return a

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/reuse"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -41,7 +42,7 @@ const (
 	joinAbandoned           // its caller gave up before it was taken
 )
 
-var joiners = propose.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
+var joiners = reuse.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
 
 // joinQueue holds the joins of one room that are not in progress yet, in order of arrival.
 type joinQueue struct {

@@ -10,8 +10,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
 // resource is something to read, in a test.
@@ -118,6 +121,19 @@ func TestCodings(t *testing.T) {
 	get(t, c, want, Gzip)
 	if f := get(t, c, want, Gzip); len(f.Body) != 500 {
 		t.Error("a body of less than a packet was compressed")
+	}
+}
+
+// TestZstdInEachBubble: the tests of an application may serve an engine in memory.
+func TestZstdInEachBubble(t *testing.T) {
+	reuse.Stop()
+	body := bytes.Repeat([]byte("seat A-1; "), 1000)
+	for range 3 {
+		synctest.Test(t, func(t *testing.T) {
+			if n := len(zstdEncode(body)); n == 0 || n > len(body)/10 {
+				t.Errorf("%d bytes became %d", len(body), n)
+			}
+		})
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
 // The codings of bodies. For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. Of packed
@@ -30,16 +32,22 @@ func codingIndex(name string) int {
 	return -1
 }
 
-var zstdEncoder = sync.OnceValue(func() *zstd.Encoder {
+var zstdEncoder = sync.OnceValue(newZstdEncoder)
+
+func newZstdEncoder() *zstd.Encoder {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(1<<20))
 	if err != nil {
 		panic("answer: " + err.Error()) // the options are constants
 	}
 	return e
-})
+}
 
 func zstdEncode(body []byte) []byte {
-	return bytes.Clone(zstdEncoder().EncodeAll(body, make([]byte, 0, len(body)/8)))
+	encoder := zstdEncoder
+	if reuse.Stopped() {
+		encoder = newZstdEncoder
+	}
+	return bytes.Clone(encoder().EncodeAll(body, make([]byte, 0, len(body)/8)))
 }
 
 // gzipWriters saves the 800 KB that a new writer allocates.
