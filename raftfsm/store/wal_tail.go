@@ -1,9 +1,11 @@
 package store
 
 import (
+	"bufio"
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
+	"io"
 	"os"
 )
 
@@ -22,45 +24,51 @@ const (
 // disk was full or the power failed. raft-wal (v0.4.0 to v0.4.2) takes such a segment for sealed. It then
 // looks entries up in an incomplete index, and loses some that were acknowledged before.
 func dropTornSeal(path string) error {
-	raw, err := os.ReadFile(path)
+	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil // raft-wal creates it
 	}
 	if err != nil {
 		return err
 	}
-	committed, torn := walCommitted(raw)
-	if !torn {
-		return nil
+	committed, torn, err := walCommitted(bufio.NewReader(f))
+	if err := errors.Join(err, f.Close()); err != nil || !torn {
+		return err
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
 	}
 	// The second call restores the preallocated size: raft-wal expects zeros behind the last commit.
-	return errors.Join(os.Truncate(path, int64(committed)), os.Truncate(path, int64(len(raw))))
+	return errors.Join(os.Truncate(path, committed), os.Truncate(path, info.Size()))
 }
 
 // walCommitted returns where the last commit of a segment ends, and whether an index follows it. It stops at
 // the first commit with a wrong checksum. If that is not the last one, no index precedes it, and torn is
-// false.
-func walCommitted(raw []byte) (end int, torn bool) {
-	before, index := 0, -1
-	for at := walFileHeader; at+walFrameHeader <= len(raw); {
-		kind, value := raw[at], binary.LittleEndian.Uint32(raw[at+4:])
-		size := walFrameHeader
-		switch kind {
-		case walFrameEntry, walFrameIndex:
-			size += (int(value) + 7) &^ 7
-			if kind == walFrameIndex {
-				index = at
-			}
-		case walFrameCommit:
-			before = end
-			end = at + walFrameHeader
-			if crc32.Checksum(raw[before:at], crcTable) != value {
-				return before, index >= before
-			}
-		default:
-			return end, index >= end
+// false. It does not read the preallocated zeros, which are most of a quiet group's segment.
+func walCommitted(segment io.Reader) (end int64, torn bool, err error) {
+	var at int64
+	sum, buffer := crc32.New(crcTable), make([]byte, 4<<10)
+	for data := int64(walFileHeader); ; {
+		if _, err := io.CopyBuffer(sum, io.LimitReader(segment, data), buffer); err != nil {
+			return 0, false, err
 		}
-		at += size
+		frame := buffer[:walFrameHeader]
+		if _, err := io.ReadFull(segment, frame); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+			return end, torn, nil
+		} else if err != nil {
+			return 0, false, err
+		}
+		at += data + walFrameHeader
+		switch kind, value := frame[0], binary.LittleEndian.Uint32(frame[4:]); {
+		case kind == walFrameEntry || kind == walFrameIndex:
+			sum.Write(frame)
+			data, torn = (int64(value)+7)&^7, torn || kind == walFrameIndex
+		case kind == walFrameCommit && value == sum.Sum32():
+			sum.Reset()
+			data, end, torn = 0, at, false
+		default:
+			return end, torn, nil
+		}
 	}
-	return end, index >= end
 }
