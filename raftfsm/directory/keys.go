@@ -39,7 +39,7 @@ type Key struct {
 	Revoked int64    // unix ms of log time; 0: not revoked
 }
 
-// keyring has all keys. Its slice is never changed in place, because a frozen directory may still read it.
+// keyring has all keys. Its slice is only appended to or replaced, because a frozen directory may still read it.
 type keyring struct {
 	keys []*Key // in order of creation
 	byID map[string]*Key
@@ -130,7 +130,7 @@ func (d *Directory) RestoreKey(k Key) bool {
 	if d.ring.byID == nil {
 		d.ring.byID, d.ring.revoked = map[string]*Key{}, map[apikey.ID]bool{}
 	}
-	d.ring.keys = append(slices.Clip(d.ring.keys), &k)
+	d.ring.keys = append(d.ring.keys, &k)
 	d.ring.put(&k)
 	return true
 }
