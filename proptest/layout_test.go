@@ -93,6 +93,9 @@ func TestImportsPointDown(t *testing.T) {
 func checkImport(t *testing.T, pkg, from, path string) {
 	to, ours := folder(path)
 	switch {
+	case path == module+"/shard/ballast":
+		t.Errorf("%s imports %s, which is only for tests", pkg, path)
+	case pkg == module+"/shard/ballast" && isStd(path): // it is no part of a state machine
 	case layers[from] == 0 && (slices.Contains(commonImports, path) || allowedGenerators[from] == path || allowedLibraries[pkg] == path):
 	case pkg == module+"/shard/group" && to == "waitroom": // it joins the two state machines
 	case ours && to != from && layers[to] >= layers[from]:

@@ -13,7 +13,7 @@
 // and the search for its best seats. Package frame writes and reads the frames of snapshots. Package table stores
 // records in pages, and package dense indexes them by hold. Package opcode says what a command is, and package fields
 // encodes it. Package boxoffice manages events beyond their sale, and package group joins seats, box office and waiting
-// rooms. Ended events are evicted: see archive.go.
+// rooms. Package ballast is only for tests. Ended events are evicted: see archive.go.
 //
 // Bundles and checkouts belong to the group, because a bundle ties holds of several events together. Both are
 // stored in pages of 64 records. The feed lists bookings in the order of their last change. [State.Freeze]

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 	"github.com/usherhq/usher/shard/inventory"
 )
 

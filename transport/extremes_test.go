@@ -67,7 +67,7 @@ type extremes struct {
 }
 
 func newExtremes(t *testing.T) *extremes {
-	x := &extremes{rightsWorld: newRightsWorld(t)}
+	x := &extremes{rightsWorld: newRightsWorldOf(t, 24_000)}
 	for _, row := range rights {
 		if strings.HasPrefix(row.call, "GET ") && row.call != "GET /v1/live" && row.call != "GET /v1/relay" { // websockets
 			x.nextHolder()

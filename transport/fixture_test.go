@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/testkit"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // The event that [newServer] creates, and its paths.

@@ -23,7 +23,7 @@ func TestWhoMayCallInOtherWays(t *testing.T) {
 }
 
 func checkRights(t *testing.T, through ...string) {
-	w := newRightsWorld(t)
+	w := newRightsWorldOf(t, 24_000)
 	ways := map[string]func(h string, method string, r asked) reply{
 		"http":   w.overHTTP,
 		"api":    w.overAPIPort,

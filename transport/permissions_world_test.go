@@ -76,16 +76,19 @@ func aBookingFile(w *rightsWorld) asked {
 	return asked{path: "/v1/bookings/import-file", body: fmt.Sprintf("order,event_id,seat_id\n%s,%s,%s\n", w.holder, w.event, w.seat()), headers: []string{"Content-Type: text/csv"}}
 }
 
-func newRightsWorld(t *testing.T) *rightsWorld {
+func newRightsWorld(t *testing.T) *rightsWorld { return newRightsWorldOf(t, 2000) }
+
+// newRightsWorldOf is for tests that make so many requests that they need more seats.
+func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
 	h := newServer(t, noEvent, withClock, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
 		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 // one holder asks in many rows
 	}))
-	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, secret: secret, made: 100}
+	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, secret: secret, seats: seats, made: 100}
 	w.h = h.unchecked() // other tests check responses against the description, which takes most of the time
 	w.port = h.apiPort()
 
-	h.putChart("hall", hallChart(seatsOfRights))
+	h.putChart("hall", hallChart(seats))
 	h.putChart("small", hallChart(2))
 	room := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
 	w.event = w.create(engine.EventSpec{VenueID: "hall", PriceSettings: engine.PriceSettings{
@@ -136,6 +139,7 @@ type rightsWorld struct {
 	full         string // has no free seats
 	sold         string // the first booking
 
+	seats   int    // of the chart hall
 	made    int    // numbers what is made, so that each thing is new
 	audited uint32 // the number of the audit's newest entry
 	holder  string // to whom the objects of the next request belong
@@ -152,9 +156,6 @@ type caller struct {
 	name, column string
 	header       func(holder string) string // proves who calls
 }
-
-// seatsOfRights must grow with the table of rights: once seat wraps around, it returns seats that are taken.
-const seatsOfRights = 24_000
 
 // makeCallers makes one caller or more for each column. Some of their keys expire within two minutes.
 func (w *rightsWorld) makeCallers() {
@@ -280,7 +281,10 @@ func (w *rightsWorld) nextHolder() {
 
 func (w *rightsWorld) seat() string {
 	w.made++
-	return fmt.Sprint("s", w.made%seatsOfRights)
+	if w.made >= w.seats {
+		w.Fatalf("all %d seats are used: ask newRightsWorldOf for more", w.seats)
+	}
+	return fmt.Sprint("s", w.made)
 }
 
 func (w *rightsWorld) newHold() engine.Hold {

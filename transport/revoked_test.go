@@ -69,7 +69,7 @@ func (w revokingWriter) Write(data []byte) (int, error) {
 }
 
 func TestExportEndsWithItsKey(t *testing.T) {
-	w := newRightsWorld(t)
+	w := newRightsWorldOf(t, 3000)
 	rows := make([]engine.ImportItem, 2500) // several pages
 	for i := range rows {
 		rows[i] = engine.ImportItem{EventID: w.event, SeatIDs: []string{w.seat()}}

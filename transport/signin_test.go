@@ -195,7 +195,7 @@ func TestHowSessionsEnd(t *testing.T) {
 
 		end(s, key)
 		h.get("/v1/caller", s.headers()...).fails(401, "unauthenticated")
-		socket.closedWith(live.CloseSignedOut)
+		defer socket.closedWith(live.CloseSignedOut) // each takes up to a second, so they wait together
 		a := h.get("/v1/caller", phone.headers()...)
 		a.require((a.status == 401) == (name == "its key"), "the link that it made, after %s", name)
 	}

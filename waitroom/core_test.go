@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // stock is an inventory. gone has the events that are sold out, held the holds that are held.

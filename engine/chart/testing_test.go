@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // makeChart returns a chart of n seats without coordinates, in sections of 50 rows of 30.

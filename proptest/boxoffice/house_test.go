@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/waitroom"
@@ -44,7 +45,7 @@ var holderIDs = func() (ids [people][16]byte) {
 	return ids
 }()
 
-func holderName(n int) string { return fmt.Sprint("person ", n) }
+func holderName(n int) string { return "person " + strconv.Itoa(n) }
 
 func (x *Run) entrant(m *Model) waitroom.Entrant {
 	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)]}

@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/usherhq/usher/proptest/chance"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // TestRoomsAgainstModel makes random commands, waits, crashes and restores on waiting rooms, a replica and the

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // slowHouse is a simple model of FindBest, Substitute and NewOrphans. It tries every seat, and shares no code

@@ -2,7 +2,6 @@ package fakestripe
 
 import (
 	"net/http"
-	"slices"
 	"time"
 )
 
@@ -14,7 +13,7 @@ type Limits struct {
 	AtOnce      int // requests in progress
 }
 
-// usage counts requests. Server.mu guards the fields.
+// usage counts requests. Their times are in order of arrival. Server.mu guards the fields.
 type usage struct {
 	all       []time.Time
 	endpoints map[Op][]time.Time
@@ -29,7 +28,10 @@ func (s *Server) limited(op Op, now time.Time) (reason string) {
 	defer s.mu.Unlock()
 	u, l := &s.usage, &s.cfg.Limits
 	recent := func(all []time.Time) []time.Time {
-		return slices.DeleteFunc(all, func(t time.Time) bool { return now.Sub(t) >= time.Second })
+		for len(all) > 0 && now.Sub(all[0]) >= time.Second {
+			all = all[1:]
+		}
+		return all
 	}
 	u.all, u.endpoints[op] = recent(u.all), recent(u.endpoints[op])
 	switch {

@@ -12,10 +12,7 @@ import (
 	"github.com/usherhq/usher/docs"
 )
 
-var (
-	anchors = regexp.MustCompile(` id="([^"]+)"`)
-	links   = regexp.MustCompile(` (?:href|src)="([^"]*)"`)
-)
+var links = regexp.MustCompile(` (?:href|src)="([^"]*)"`)
 
 // TestPages checks that every file is a page, and that every link to another page of the site leads to a heading there.
 func TestPages(t *testing.T) {
@@ -58,7 +55,7 @@ func TestPages(t *testing.T) {
 			found++
 			if s.files[to] == nil {
 				t.Errorf("%s links to %s, which is not there", url, m[1])
-			} else if place != "" && !hasAnchor(pages[to], place) {
+			} else if place != "" && !strings.Contains(pages[to], ` id="`+place+`"`) {
 				t.Errorf("%s links to %s, but there is no such heading", url, m[1])
 			}
 		}
@@ -69,15 +66,6 @@ func TestPages(t *testing.T) {
 	if len(pages) < 15 || found < 1000 {
 		t.Errorf("only %d pages and %d links were found, so this test checked hardly anything", len(pages), found)
 	}
-}
-
-func hasAnchor(page, id string) bool {
-	for _, m := range anchors.FindAllStringSubmatch(page, -1) {
-		if m[1] == id {
-			return true
-		}
-	}
-	return false
 }
 
 const sample = "# Things\n\n" + `## Make a ` + "`thing`" + `
