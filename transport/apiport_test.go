@@ -55,6 +55,7 @@ func TestAPIPortRejectsWhatItCannotRead(t *testing.T) {
 }
 
 func TestAPIPortNamesTheMainListener(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	port, main := h.apiPort(), h.mainPort()
 	main.get("/v1/events").is(200) // it is running
@@ -169,6 +170,7 @@ func TestAPIPortRejectsLikeTheMainListener(t *testing.T) {
 }
 
 func TestSaleOverTheAPIPort(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	port := h.apiPort()
 	held := port.post("/v1/reservations", reservation("s1"), "Idempotency-Key: order-1").is(201)

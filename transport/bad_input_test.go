@@ -235,6 +235,7 @@ func eventWith(field string) string {
 }
 
 func TestRequestsNoRouteAccepts(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	h.get("/v1/nothing").fails(404, "not_found")
 	h.get("/").fails(404, "not_found")

@@ -575,6 +575,7 @@ func TestOperatorsConnectionsAreBounded(t *testing.T) {
 }
 
 func TestWorkStopsWhenTheCallerHasGone(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, withFaults)
 	main, port := h.mainPort(), h.apiPort()
 	entered, cancelled := make(chan struct{}), make(chan struct{})

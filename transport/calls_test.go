@@ -16,6 +16,7 @@ import (
 
 // TestCallsMatchHTTP makes the same calls as HTTP requests, over a websocket, in a batch, and on the API-only listener.
 func TestCallsMatchHTTP(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	c, port := h.dial(live.ProtocolBin), h.apiPort()
 	hold := "/v1/reservations/" + h.hold("s0", "s1")
@@ -242,6 +243,7 @@ func TestCallsActForTheHolderOfTheConnection(t *testing.T) {
 
 // TestCallsAreMeasured checks that dashboards which count requests count calls, too.
 func TestCallsAreMeasured(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, withMetrics)
 	c := h.dial("")
 	c.ask("%s", claimFrame(1, "s1"))

@@ -155,6 +155,7 @@ func TestRealClaimsAreTheSameEverywhere(t *testing.T) {
 
 // TestChannelsOfATokenCountEverywhere: the token alone names the holder, and opens the channel.
 func TestChannelsOfATokenCountEverywhere(t *testing.T) {
+	t.Parallel()
 	s := newRealSale(t)
 	k := must(s.e.Access().Create(t.Context(), access.NewKey{Name: "club", Role: access.Shop}))
 	holders, tokens := s.admit(len(s.ways))

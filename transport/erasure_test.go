@@ -9,6 +9,7 @@ import (
 )
 
 func TestErasures(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	buy := func(seat, holder, email string) string {
 		hold := h.claim(testEventID, holder, fmt.Sprintf(`"seat_ids":[%q]`, seat)).is(201)

@@ -119,6 +119,7 @@ func TestClaimsInBatchesNeedPermission(t *testing.T) {
 
 // TestOwnCheckOfCallersEverywhere: an application's Config.Callers decides who calls, on both listeners.
 func TestOwnCheckOfCallersEverywhere(t *testing.T) {
+	t.Parallel()
 	const ann, root = "Authorization: Bearer of-the-shop's-own", "X-User: root"
 	h := newServer(t, config(func(c *Config) {
 		c.Callers = func(r *http.Request) (engine.Caller, error) {
@@ -249,6 +250,7 @@ func accessKey(role access.Role) access.NewKey { return access.NewKey{Name: stri
 
 // TestRoutesSeeHeadersThatTheOwnCheckSets: Config.Callers may tie a request to a holder by setting Usher-Holder.
 func TestRoutesSeeHeadersThatTheOwnCheckSets(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, config(func(c *Config) {
 		c.Callers = func(r *http.Request) (engine.Caller, error) {
 			if user := r.Header.Get("X-User"); user != "" {

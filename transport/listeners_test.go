@@ -34,6 +34,7 @@ func (l *failingListener) Accept() (net.Conn, error) {
 }
 
 func TestAFailedAcceptEndsNoListener(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	for path, serve := range map[string]func(context.Context, net.Listener) error{
 		"/v1/events": h.server.ServeAPI,
@@ -69,6 +70,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 
 // TestBothListenersTreatRequestsAlike has what the two HTTP libraries would handle differently.
 func TestBothListenersTreatRequestsAlike(t *testing.T) {
+	t.Parallel()
 	h := newServer(t)
 	admin := h.keyOf(access.Admin)
 	for i, l := range []*testServer{h.mainPort(), h.apiPort()} {
@@ -94,6 +96,7 @@ func TestBothListenersTreatRequestsAlike(t *testing.T) {
 
 // TestOwnCheckMayReadTheBody: on the API-only listener, what Config.Callers reads is left for the route.
 func TestOwnCheckMayReadTheBody(t *testing.T) {
+	t.Parallel()
 	port := newServer(t, config(func(c *Config) {
 		c.Callers = func(r *http.Request) (engine.Caller, error) {
 			if body, _ := io.ReadAll(r.Body); !strings.Contains(string(body), "ann") {

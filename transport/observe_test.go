@@ -52,6 +52,7 @@ func (l *lines) about(h *testServer, id string, parts ...string) string {
 }
 
 func TestEveryResponseHasARequestID(t *testing.T) {
+	t.Parallel()
 	const page = "Origin: https://shop.example"
 	h := newServer(t, allowOrigins("https://shop.example"))
 	ways := map[string]func(method, path, body string, headers ...string) reply{
@@ -245,6 +246,7 @@ func (h *testServer) awaitPaths(recorder *tracetest.SpanRecorder, traceID string
 }
 
 func TestTraces(t *testing.T) {
+	t.Parallel()
 	h, recorder := tracedServer(t)
 	traces := 0
 	parent := func() (traceID, header string) {

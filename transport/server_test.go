@@ -60,6 +60,7 @@ func (ownEngine) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, err
 
 // TestOwnEngineIsServed checks that such an engine has the routes of the interface, and no newer ones.
 func TestOwnEngineIsServed(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, noEvent, wrapped(func(Engine) Engine { return ownEngine{} }))
 	h.reserve("s1").is(201).field("hold_id", "hold_own")
 	h.inBatch("POST", "/v1/reservations", reservation("s1")).is(201).field("hold_id", "hold_own")

@@ -158,6 +158,7 @@ func TestSessionReadsAnUnpublishedEvent(t *testing.T) {
 
 // A proxy may send the reads of events and charts to the API-only listener, also those of the console.
 func TestSessionCountsOnTheAPIListener(t *testing.T) {
+	t.Parallel()
 	h := newServer(t, onlyNode, eventSpec(func(s *engine.EventSpec) { s.Unpublished = true }))
 	h.newKey(access.NewKey{Name: "ops", Role: access.Admin})
 	ada, port := h.sessionFor("box-office"), h.apiPort()

@@ -17,6 +17,7 @@ import (
 // TestUnpublishedEventDoesNotExist makes every call of the description, in each way, about events that are unpublished. Outsiders
 // must get what they get for an event that does not exist. Staff must get their usual response, which no shared cache may keep.
 func TestUnpublishedEventDoesNotExist(t *testing.T) {
+	t.Parallel()
 	w := newRightsWorld(t)
 	const day, otherDay = "hall:2099-12-31", "hall:2099-12-29" // all of the venue's ids begin with the first
 	for _, row := range rights {

@@ -108,8 +108,8 @@ func TestMuxRefuses(t *testing.T) {
 		if _, err := c.Write(head); err != nil {
 			t.Fatal(err)
 		}
-		wantHangup(t, name, c)
-		c.Close()
+		defer c.Close()
+		defer wantHangup(t, name, c) // some end only with the timeout, so they wait together
 	}
 }
 
