@@ -12,15 +12,20 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 )
 
+// heapInUse returns how many bytes of the heap are reachable.
+func heapInUse() int64 {
+	var m runtime.MemStats
+	for range 3 { // the first ones only empty pools and run finalizers
+		runtime.GC()
+	}
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
 // TestDeletionFreesMemory measures the heap, so it does not run in parallel.
 func TestDeletionFreesMemory(t *testing.T) {
-	live := func() int64 {
-		var m runtime.MemStats
-		runtime.GC()
-		runtime.GC() // the first one leaves what pools have
-		runtime.ReadMemStats(&m)
-		return int64(m.HeapAlloc)
-	}
+	others := heapInUse() // the ballast, and what earlier tests have left
+	live := func() int64 { return heapInUse() - others }
 	e := start(t, engine.Config{Dir: t.TempDir(), Groups: 2, HeatOff: true})
 	ctx := t.Context()
 	round := func(seats int) (full int64) {

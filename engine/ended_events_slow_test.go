@@ -4,7 +4,6 @@ package engine_test
 
 import (
 	"fmt"
-	"runtime"
 	"testing"
 	"time"
 
@@ -13,16 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 )
-
-// heapInUse returns how many bytes of the heap are reachable.
-func heapInUse() int64 {
-	var m runtime.MemStats
-	for range 3 { // the first ones only empty pools and run finalizers
-		runtime.GC()
-	}
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
-}
 
 // A node needs at most 1,000 bytes for each event that has ended, everything counted, while it runs and after a restart.
 // The first list of events adds an index, with at most 400 bytes for each.
