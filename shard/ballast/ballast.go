@@ -11,6 +11,8 @@ import (
 )
 
 // ballast counts as live heap, so at least as much is allocated between two collections. Its pages are never touched.
+//
+//lint:ignore U1000 it only has to be reachable
 var ballast []byte
 
 func init() {
