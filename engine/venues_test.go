@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -193,6 +194,24 @@ func TestHungWebhooksDelayNoOther(t *testing.T) {
 	x.pass(time.Minute)
 	if _, _, known := x.e.Delivered(1, [16]byte{}); known != 1 || len(hung[0].bookings) != 1 {
 		t.Errorf("after the deletions the log has %d positions, and a receiver %d bookings", known, len(hung[0].bookings))
+	}
+}
+
+func TestOnlySubscribedChangesArePending(t *testing.T) {
+	t.Parallel()
+	x, down := newVenueRig(t, engine.Config{Groups: 1}), newInbox(t)
+	down.status.Store(http.StatusServiceUnavailable)
+	must(x.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: x.events["a"], Reason: "storm"}))(t)
+	x.events["a"] = enginetest.Hall(t, x.e, func(s *engine.EventSpec) { s.VenueID, s.ShowTime = "a", "21:00" })
+	x.clock.Advance(time.Hour)
+	afterNews := x.clock.Now().Add(-time.Minute)
+	x.sell("a")
+	for _, news := range []bool{false, true} {
+		n := integration.NewWebhook{VenueID: "a", Settings: integration.Settings{URL: fmt.Sprint(down.url, "/", news), News: news}}
+		ref := integration.Ref{VenueID: "a", WebhookID: must(x.e.Integrations().CreateWebhook(t.Context(), n))(t).WebhookID}
+		if since := must(x.e.Integrations().Webhook(t.Context(), ref))(t).PendingSince; since.IsZero() || since.Before(afterNews) != news {
+			t.Errorf("with news=%v, pending since %v; the event was cancelled before %v, and the sale came later", news, since, afterNews)
+		}
 	}
 }
 

@@ -48,6 +48,23 @@ func (v *view) after(s *shard.State, seq uint64, limit int, buf []inventory.Feed
 	return s.FeedOf(v.events, seq, limit, buf)
 }
 
+// firstChange returns the first change after seq in a view of a group that matches, or nil. It locks the replica for one page at
+// a time.
+func (o *Outbox) firstChange(group int, v *view, seq uint64, matches func(*inventory.FeedEntry) bool) (*inventory.FeedEntry, error) {
+	var page []inventory.FeedEntry
+	for {
+		err := o.Replicas.Reader(group).View(func(s *shard.State) { page = v.after(s, seq, pageSize, page[:0]) })
+		if err != nil || len(page) == 0 {
+			return nil, err
+		}
+		for i := range page {
+			if seq = page[i].Seq; matches(&page[i]) {
+				return &page[i], nil
+			}
+		}
+	}
+}
+
 // Entry is a change in the feed of one group.
 type Entry struct {
 	Feed

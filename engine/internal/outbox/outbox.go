@@ -70,8 +70,8 @@ type receiver struct {
 	gate   *webhooks.Gate // shared by the deliveries of all groups
 	counts resultCounters
 
-	news, imported bool             // as in webhooks.Hook
-	first, whole   *access.Identity // the scopes of a booking's first event, and of all its events
+	subscription
+	first, whole *access.Identity // the scopes of a booking's first event, and of all its events
 
 	webhook        *directory.Webhook // nil unless it is a venue's
 	lastingSecrets []signed.Secret    // those that stay after webhook.OldUntil; nil if all do
@@ -102,7 +102,7 @@ func (o *Outbox) newReceiver(id [16]byte, h *webhooks.Hook, sender *webhooks.Sen
 	groups, scope := o.Replicas.Groups(), &access.Identity{Venues: h.Venues}
 	return &receiver{
 		id: id, host: h.Host(), log: o.Logger.With(name...).With("host", h.Host()), sender: sender, gate: webhooks.NewGate(retryBackoff, o.Jobs.Scheduler),
-		news: h.News, imported: h.Imported, first: scope, whole: scope, setAsideAfter: cmp.Or(h.SetAsideAfter, webhooks.DefaultSetAsideAfter),
+		subscription: subscription{h.News, h.Imported}, first: scope, whole: scope, setAsideAfter: cmp.Or(h.SetAsideAfter, webhooks.DefaultSetAsideAfter),
 		lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups), delivering: make([]sync.Mutex, groups),
 	}
 }
@@ -117,12 +117,15 @@ func (r *receiver) alert(problem, remedy string, args ...any) {
 	r.log.Error(problem+remedy, args...)
 }
 
+// subscription says which optional kinds of change a receiver gets, as in webhooks.Hook.
+type subscription struct{ news, imported bool }
+
 // wants reports whether the receiver is to get a change.
-func (r *receiver) wants(f *inventory.FeedEntry) bool {
+func (s subscription) wants(f *inventory.FeedEntry) bool {
 	if f.Kind == inventory.ChangeImported {
-		return r.imported
+		return s.imported
 	}
-	return r.news || !f.Kind.IsNews()
+	return s.news || !f.Kind.IsNews()
 }
 
 // ReplaceSecrets makes the messages to a hook be signed with other secrets. It returns false if there is no

@@ -51,21 +51,11 @@ func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 	return nil
 }
 
-// firstUnprobed returns the first change after seq that the receiver wants and that is not in probed, or nil. It locks the
-// replica for one page at a time.
+// firstUnprobed returns the first change after seq that the receiver wants and that is not in probed, or nil.
 func (d *delivery) firstUnprobed(seq uint64) *inventory.FeedEntry {
-	var page []inventory.FeedEntry
-	for {
-		page = page[:0]
-		_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) { page = d.view.after(s, seq, pageSize, page) })
-		if len(page) == 0 {
-			return nil
-		}
-		for i := range page {
-			seq = page[i].Seq
-			if _, probed := d.probed[seq]; !probed && d.to.wants(&page[i]) {
-				return &page[i]
-			}
-		}
-	}
+	change, _ := d.box.firstChange(d.group, &d.view, seq, func(f *inventory.FeedEntry) bool { // a halted replica has none
+		_, probed := d.probed[f.Seq]
+		return !probed && d.to.wants(f)
+	})
+	return change
 }

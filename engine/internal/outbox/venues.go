@@ -102,16 +102,20 @@ func (r *receiver) expireOldSecret(now time.Time) {
 	}
 }
 
-// OldestPending returns the time of the oldest change that the logs do not record as delivered to a venue's webhook or as
-// dead-lettered, in unix ms; 0 if there is none. Halted groups do not count.
+// OldestPending returns the time of the oldest change that a venue's webhook subscribes to, and that the logs do not record as
+// delivered or as dead-lettered, in unix ms; 0 if there is none. Halted groups do not count.
 func (o *Outbox) OldestPending(ctx context.Context, w *directory.Webhook) (at int64, err error) {
 	_, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
+		var delivered uint64
+		if err := o.Replicas.Reader(group).View(func(s *shard.State) { delivered = s.DeliveredUpTo(shard.VenueSubscriber(w.ID)) }); err != nil {
+			return err
+		}
 		v := view{scope: &access.Identity{Venues: []string{w.Venue}}}
-		return o.Replicas.Reader(group).View(func(s *shard.State) {
-			if next := v.after(s, s.DeliveredUpTo(shard.VenueSubscriber(w.ID)), 1, nil); len(next) > 0 && (at == 0 || next[0].At < at) {
-				at = next[0].At
-			}
-		})
+		next, err := o.firstChange(group, &v, delivered, subscription{w.News, w.Imported}.wants)
+		if next != nil && (at == 0 || next.At < at) {
+			at = next.At
+		}
+		return err
 	})
 	return at, err
 }
