@@ -245,10 +245,12 @@ func TestClusterPanic(t *testing.T) {
 		n.Public().Must(t, 409, process.Post(second.Path, second.Body), nil)
 		n.Public().Must(t, 201, process.Post(scan.Path, scan.Body), nil)
 	}
-	r.Eventually(func() error {
-		lag, err := n1.Metric("usher_backup_lag_seconds")
-		return process.Unless(err == nil && lag == 0, "the backup is %v s behind: %v", lag, err)
-	})
+	for _, n := range nodes { // only the node that acknowledged a booking is sure to know of it
+		r.Eventually(func() error {
+			lag, err := n.Metric("usher_backup_lag_seconds")
+			return process.Unless(err == nil && lag == 0, "on %s, the backup is %v s behind: %v", n.ID, lag, err)
+		})
+	}
 	restored := process.Start(t, process.Config{Alone: true, Flags: []string{"--trust-callers"}})
 	alone := restored.Nodes[0]
 	alone.Stop(t)

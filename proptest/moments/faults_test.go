@@ -57,6 +57,23 @@ func TestOutageKeepsItsMoments(t *testing.T) {
 	wantBookings(t, engine.BackupSource{Store: s.store}, 2)
 }
 
+// Scripts wait for a lag of 0 before they restore, so it must not be 0 even for a moment after a sale.
+func TestLagShowsASaleAtOnce(t *testing.T) {
+	t.Parallel()
+	s := openShop(t)
+	for range 10 {
+		s.store.SetFault(nil)
+		flush(t, s.Engine)
+		s.store.SetFault(away)
+		must(s.Hold(t.Context(), engine.HoldRequest{EventID: s.event, HolderID: "ada", Best: &engine.BestRequest{Quantity: 1}}))(t)
+		var st engine.BackupStatus // through JSON, which rounds the lag
+		if noError(t, json.Unmarshal(must(json.Marshal(s.BackupStatus()))(t), &st)); st.Lag == 0 {
+			t.Fatalf("the store lacks a hold: %+v", st)
+		}
+	}
+	s.store.SetFault(nil)
+}
+
 func TestStoreThatHangsOrPanics(t *testing.T) {
 	t.Parallel()
 	s := openShop(t)

@@ -39,7 +39,16 @@ func (s *Shipper) Status() Status {
 	p := s.ownProgress()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return Status{s.shipper, p.Stored != nil, s.samples.lag(), p.Oldest, p.Newest, p.LastSnapshot, p.Conflict, p.Error}
+	return Status{s.shipper, p.Stored != nil, s.lag(), p.Oldest, p.Newest, p.LastSnapshot, p.Conflict, p.Error}
+}
+
+// lag returns 0 only if the store has everything that this process knows to be committed. A change since the last sample has no
+// age yet, and counts as a millisecond, the resolution of the lag in JSON. It needs s.mu.
+func (s *Shipper) lag() time.Duration {
+	if covers(s.progress.Stored, s.cfg.Node.Causes().Now()) {
+		return 0
+	}
+	return max(s.samples.lag(), time.Millisecond)
 }
 
 // ownProgress returns the progress, with this node's first problem if it has one.
