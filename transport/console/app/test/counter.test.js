@@ -117,7 +117,7 @@ test('a lost response sells once, and an abandoned sale holds nothing', async (t
   await ready();
   assert.equal(await held(), 0);
 
-  await page.route('**/v1/counter/reservations', loseResponse);
+  await person.intercept('**/v1/counter/reservations', loseResponse);
   await type('Enter');
   await person.sees('The server did not confirm this.');
   assert.equal(await held(), 0);
@@ -125,8 +125,8 @@ test('a lost response sells once, and an abandoned sale holds nothing', async (t
   await type('Enter');
   await person.sees('To pay: 80.00 EUR');
 
-  await page.route('**/v1/bookings', loseResponse);
-  await page.route('**/v1/reservations/*', (route) => route.abort());
+  await person.intercept('**/v1/bookings', loseResponse);
+  await person.intercept('**/v1/reservations/*', (route) => route.abort());
   await type('100', 'Enter');
   await person.sees('The server did not confirm this.');
   await page.unrouteAll();
@@ -226,7 +226,7 @@ test('the server, and not the clock of the browser, says whether the block of a 
   await page.clock.setSystemTime(Date.now());
   await person.open(path);
   // The server gets an end that has passed, so the test need not wait for one.
-  await abandon('a2', async () => void await page.route(/\/seats$/, (route) => {
+  await abandon('a2', async () => void await person.intercept(/\/seats$/, (route) => {
     const body = route.request().postDataJSON();
     return route.continue(body?.until ? { postData: { ...body, until: '2020-01-01T00:00:00Z' } } : {});
   }));

@@ -118,6 +118,16 @@ export class Person {
     }
   }
 
+  /**
+   * Like `page.route`, for a request that a bare key press causes. `page.route` can return before a busy page intercepts, and key
+   * presses overtake the change. Locators and navigations wait for the page anyway.
+   * @param {string|RegExp} url @param {(route: import('playwright-core').Route) => unknown} handler
+   */
+  async intercept(url, handler) {
+    await this.page.route(url, handler);
+    await this.page.evaluate(() => {}); // the page runs this after the change
+  }
+
   /** Waits until a text is visible. @param {string|RegExp} text */
   sees(text) {
     return this.page.getByText(text).filter({ visible: true }).first().waitFor();
