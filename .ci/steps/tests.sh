@@ -13,9 +13,9 @@ REAL_TIME="^$MODULE/proptest/(cluster|claims|bank|neighbors|season|browser|guide
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
 SIMULATIONS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice)( |\$)"
 
-# For runs in which a package takes over ten minutes. The tests of clusters do on a busy machine. So does transport when the race
-# detector slows down its second run, through gateways.
-SLOWED=(-timeout 30m)
+# For runs in which a package takes over ten minutes. The tests of clusters do on a busy machine. With the race detector, transport
+# and its second run, through gateways, can take over half an hour on two cores. The limit only ends a run that hangs.
+SLOWED=(-timeout 60m)
 
 # go_test runs go test, and appends the tests that pass to a file. It fails if a test is skipped, or a package runs none.
 #
