@@ -44,10 +44,10 @@ func (n *Node) ClusterHealth() []health.Node {
 
 // watchNodes asks all nodes every healthEvery whether they are there, stores the result for ClusterHealth, and logs changes.
 func (n *Node) watchNodes() {
-	w := health.New(n.cfg.Logger)
+	w, started := health.New(n.cfg.Logger), time.Now()
 	for clock.Sleep(n.life, healthEvery) {
 		answers := n.askHealth(n.life)
-		leaderless := n.leaderless()
+		leaderless := n.leaderless(started, time.Now())
 		if n.life.Err() != nil {
 			return // the calls failed because this node is stopping
 		}
@@ -91,10 +91,13 @@ func (n *Node) askHealth(ctx context.Context) map[string]health.Answer {
 const leaderlessAfter = 10 * time.Second
 
 // leaderless returns the groups that this replica has not led, and for which it has heard of no leader, for
-// leaderlessAfter.
-func (n *Node) leaderless() (groups []int) {
+// leaderlessAfter. The time before the node started to serve its peers does not count: opening the groups can take longer.
+func (n *Node) leaderless(started, now time.Time) (groups []int) {
+	if now.Sub(started) <= leaderlessAfter {
+		return nil
+	}
 	for _, g := range n.groups {
-		if since, _ := g.Stale(); time.Since(since) > leaderlessAfter && g.fsm.HaltedErr() == nil {
+		if since, _ := g.Stale(); now.Sub(since) > leaderlessAfter && g.fsm.HaltedErr() == nil {
 			groups = append(groups, g.no)
 		}
 	}
