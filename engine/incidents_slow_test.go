@@ -162,11 +162,17 @@ func (s *incidentSale) claim(venue string) {
 	}
 }
 
-// restart waits for groups that have no snapshot since their skip. They replay the panic, and the engine is ready while they resume.
-func (s *incidentSale) restart() {
+func (s *incidentSale) restart() { s.reopen(engine.SkipRequest{}) }
+
+// reopen restarts the engine, and waits until each group is ready or has halted at the command that pending names. A group
+// that has no snapshot since an earlier skip replays that panic, and the engine is ready while the group resumes. That a
+// group shows no panic is not enough: it may be about to halt.
+func (s *incidentSale) reopen(pending engine.SkipRequest) {
 	s.e = reopen(s.t, s.e, s.cfg)
-	eventually(s.t, "all groups have resumed", func() bool {
-		return !slices.ContainsFunc(s.e.Status(), func(g engine.GroupStatus) bool { return g.Panic != nil })
+	eventually(s.t, "all groups have replayed their logs", func() bool {
+		return !slices.ContainsFunc(s.e.Status(), func(g engine.GroupStatus) bool {
+			return !g.Ready && (g.Panic == nil || g.Group != pending.Group || g.Panic.Entry != pending.Entry)
+		})
 	})
 }
 
@@ -177,7 +183,7 @@ func (s *incidentSale) panicAndSkip() {
 	skip := haltGroupOf(s.t, s.e, s.events[halted])
 	wantIs(s.t, "a read of the halted group", errOf(s.e.SeatMap(s.t.Context(), s.events[halted], 0)), engine.ErrHalted)
 	if s.rng.IntN(2) == 0 {
-		s.e = reopen(s.t, s.e, s.cfg)
+		s.reopen(skip)
 		s.seen["restart while halted"]++
 	}
 	s.claim(other)
