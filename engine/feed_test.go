@@ -142,6 +142,19 @@ func TestFeedOrder(t *testing.T) {
 	}
 }
 
+// awaitChange long-polls the feed. It continues after an empty page with More: the capture may replace a booking's first
+// change while that is being read.
+func awaitChange(ctx context.Context, e *engine.Engine, q engine.FeedQuery) (engine.FeedPage, error) {
+	q.Wait = 30 * time.Second
+	for {
+		page, err := e.Feed(ctx, q)
+		if err != nil || len(page.Items) > 0 || !page.More {
+			return page, err
+		}
+		q.After = page.Next
+	}
+}
+
 func TestFeedWaits(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 2, Replicas: 3})
@@ -155,7 +168,7 @@ func TestFeedWaits(t *testing.T) {
 	}
 	got := make(chan answer, 1)
 	go func() {
-		page, err := e.Feed(t.Context(), engine.FeedQuery{After: s.place, Wait: 30 * time.Second})
+		page, err := awaitChange(t.Context(), e, engine.FeedQuery{After: s.place})
 		got <- answer{page, err}
 	}()
 	b := bookFor(t, e, "ada", id, "A-3")
@@ -202,10 +215,7 @@ func TestSalesWakeOnlyTheirOwnReaders(t *testing.T) {
 		ctx := &wakeCounter{Context: t.Context()}
 		wakes = append(wakes, ctx)
 		readers.Go(func() {
-			page, err := engine.FeedPage{More: true}, error(nil)
-			for page.More && len(page.Items) == 0 { // the capture may have replaced the booking's first change
-				page, err = e.Feed(ctx, engine.FeedQuery{Scope: scope, After: page.Next, Wait: 30 * time.Second})
-			}
+			page, err := awaitChange(ctx, e, engine.FeedQuery{Scope: scope})
 			if err != nil || len(page.Items) != 1 || page.Items[0].EventID != own {
 				t.Errorf("the reader of %+v got %+v, %v", scope, page, err)
 			}
