@@ -94,12 +94,14 @@ func (x *Run) covered(d *deposit) int64 {
 }
 
 // refuseDisputed judges a new refund. After a loss the provider would make it, so only Usher prevents paying twice.
-func (t *fakeProvider) refuseDisputed(d *deposit) error {
+func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
 	case c.Status == dispute.Open:
 		return payment.ErrDisputed
 	case c.Status == dispute.Lost && t.x.covered(d) < c.Amount:
 		t.fail("payment %s is refunded, though only %d of its chargeback of %d were deducted", d.id, t.x.covered(d), c.Amount)
+	case c.Status == dispute.Lost && d.refunded+d.returning+amount+c.Amount > d.captured:
+		t.fail("payment %s of %d is paid back twice: %d is refunded, after refunds of %d and a chargeback of %d", d.id, d.captured, amount, d.refunded+d.returning, c.Amount)
 	}
 	return nil
 }

@@ -41,7 +41,7 @@ func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 	case c.Amount.Amount < 0 || c.Amount.Amount > d.captured-d.refunded-d.returning:
 		return nil, payment.ErrRejected
 	}
-	if err := t.refuseDisputed(d); err != nil && c.Amount.Amount > 0 {
+	if err := t.refuseDisputed(d, c.Amount.Amount); err != nil && c.Amount.Amount > 0 {
 		return nil, err
 	}
 	r := &refund{amount: c.Amount.Amount, state: refundOnItsWay}
