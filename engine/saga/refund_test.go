@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
 )
 
 // TestRefundBesideOthers: staff refunded 5.00 directly at the provider. Less is left than must be
@@ -66,6 +67,19 @@ func TestRefundBeginsWithALookup(t *testing.T) {
 		}
 		if step := saga.Next(hold, c, &m, saga.Times{}); step.Ask != saga.Lookup {
 			t.Errorf("after state %d the first call is %v", before, step.Ask)
+		}
+	}
+}
+
+// TestDisputeReplacesARefundByALookup: that holds even if the memory has no doubt. The model in proptest/checkout cannot show it,
+// since its drivers look up a payment after every change of its disputes.
+func TestDisputeReplacesARefundByALookup(t *testing.T) {
+	t.Parallel()
+	for disputes, want := range map[dispute.Totals]saga.Ask{{}: saga.Refund, {Open: true}: saga.Lookup, {Credit: 1}: saga.Lookup} {
+		m, c := saga.Fresh(), record(shard.CheckoutRefunding)
+		c.Disputes = disputes
+		if step := saga.Next(hold, c, &m, saga.Times{}); step.Ask != want {
+			t.Errorf("with the disputes %+v the call is %v, want %v", disputes, step.Ask, want)
 		}
 	}
 }

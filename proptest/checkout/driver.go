@@ -172,6 +172,10 @@ func (x *Run) begin(l *process, j *job) bool {
 	if j.mustLookUp && j.step.Ask != saga.Lookup && j.step.Ask != saga.Void {
 		x.provider.fail("checkout %d, %s: %v is asked without a look at what there is", j.n, checkoutNames[j.info.State], j.step.Ask)
 	}
+	// The provider refuses such a refund while the dispute is open, but would make it if the dispute were lost meanwhile.
+	if d := j.info.Disputes; j.step.Ask == saga.Refund && (d.Open || d.Credit > 0) {
+		x.provider.fail("checkout %d, %s: a refund is sent, though the log has a dispute: %+v", j.n, checkoutNames[j.info.State], d)
+	}
 	x.tally[j.step.Ask.String()+" in "+checkoutNames[j.info.State]]++
 	x.call(j)
 	return true
