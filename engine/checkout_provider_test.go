@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
@@ -72,6 +73,7 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	for _, b := range sold {
 		awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	}
+	enginetest.Drain(t, e) // a driver that began for a buyer would keep that place for the refund
 	e.FewAtWork(2)
 	var cancelled sync.WaitGroup
 	for _, b := range sold {
