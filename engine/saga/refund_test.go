@@ -71,7 +71,7 @@ func TestRefundBeginsWithALookup(t *testing.T) {
 	}
 }
 
-// TestDisputeReplacesARefundByALookup: that holds even if the memory has no doubt. The model in proptest/checkout cannot show it,
+// TestDisputeReplacesARefundByALookup covers a driver that has no other reason for a lookup. The model in proptest/checkout has none,
 // since its drivers look up a payment after every change of its disputes.
 func TestDisputeReplacesARefundByALookup(t *testing.T) {
 	t.Parallel()
