@@ -48,7 +48,7 @@ func TestMarkdown(t *testing.T) {
 		"beside Redis 7.0.15, nginx 1.22.1.",
 		"| claims of 4,096 callers | 250 /s (200–300) | Redis, pipelined by 128: 150 /s (100–200) | 2 × (1–3) | ≥ 2 × |\n",
 		"| one caller's claim, median | 3 ms | the limit of disk and network: 2 ms | 1.5 × | ≤ 1.2 ×, missed |\n",
-		"| attempts at leases of 4,096 callers | 340,000 /s | published, a whole cluster: 680,000 /s | 0.5 × | ≥ 1 ×, missed |\n",
+		"| attempts at leases of 4,096 callers | 340,000 /s | fixed target: 680,000 /s | 0.5 × | ≥ 1 ×, missed |\n",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)

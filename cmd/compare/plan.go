@@ -41,12 +41,12 @@ const (
 	latency              // the median in milliseconds: less is better
 )
 
-// rival is what Usher is compared with: a load that is measured in the same rounds, a published rate, or the limit that
+// rival is what Usher is compared with: a load that is measured in the same rounds, a fixed rate, or the limit that
 // Usher's benchmark finds by itself.
 type rival struct {
-	name      string
-	load      *load.Load
-	published float64
+	name   string
+	load   *load.Load
+	target float64 // per second
 	// goal is the ratio of Usher's number to this one: at least so much for a rate, at most for a latency.
 	goal float64
 }
@@ -142,15 +142,15 @@ func newPlan(size size) *plan {
 			mapRow("small-map", 10_000),
 			{
 				id: "lease", work: "attempts at leases of 4,096 callers", usher: usherLeases("Usher, leases", leases),
-				rivals: []rival{{name: "published, a whole cluster", published: 680_000, goal: 1}},
+				rivals: []rival{{name: "fixed target", target: 680_000, goal: 1}},
 			}, {
 				id: "leases", work: "many attempts at leases in one call",
 				usher:  usherLeases("Usher, leases, attempts in a call: 256", leases, "--clients", "64", "--batch", "256"),
-				rivals: []rival{{name: "published, a whole cluster", published: 680_000, goal: 1}},
+				rivals: []rival{{name: "fixed target", target: 680_000, goal: 1}},
 			}, {
 				id: "queue", work: "joining a lobby", maxBytes: 48,
 				usher:  load.UsherBench{Args: []string{"queue", "--tickets", strconv.Itoa(tickets)}, Rate: "joins_per_second"}.Load("Usher, lobby"),
-				rivals: []rival{{name: "published, a whole cluster", published: 1_400_000, goal: 1}},
+				rivals: []rival{{name: "fixed target", target: 1_400_000, goal: 1}},
 			}, {
 				id: "hot", work: "attempts on 500 seats", usher: usherHot(500),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},

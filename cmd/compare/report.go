@@ -50,8 +50,8 @@ func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	switch {
 	case o.load != nil:
 		return r.value.of(round[o.load.Name])
-	case o.published > 0:
-		return o.published
+	case o.target > 0:
+		return o.target
 	case r.value == rate:
 		return round[r.usher.Name].RateLimit
 	}
