@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
@@ -56,6 +55,7 @@ func TestOneProviderHoldsUpNoOther(t *testing.T) {
 func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	t.Parallel()
 	e, id, p := withProvider(t)
+	e.FewAtWork(2)
 	slow, done := context.WithCancel(t.Context())
 	defer done()
 	p.refund = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
@@ -73,8 +73,6 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	for _, b := range sold {
 		awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	}
-	enginetest.Drain(t, e) // a driver that began for a buyer would keep that place for the refund
-	e.FewAtWork(2)
 	var cancelled sync.WaitGroup
 	for _, b := range sold {
 		cancelled.Go(func() {
@@ -90,6 +88,36 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	done()
 	for _, b := range sold {
 		awaitMoney(t, e, b.BookingID, engine.PaymentRefunded)
+	}
+}
+
+// TestCapturesHoldUpNoBuyer: slow captures do not delay the next buyers, although each of these checkouts began with a
+// buyer who waited for it.
+func TestCapturesHoldUpNoBuyer(t *testing.T) {
+	t.Parallel()
+	e, id, p := withProvider(t)
+	e.FewAtWork(2)
+	slow, done := context.WithCancel(t.Context())
+	defer done()
+	p.capture = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
+		select {
+		case <-slow.Done():
+			return p.Sandbox.Capture(ctx, c)
+		case <-ctx.Done():
+			return payment.Payment{}, ctx.Err()
+		}
+	}
+	var sold []engine.Booking
+	for _, seat := range []string{"A-1", "A-2", "A-3", "A-4"} {
+		sold = append(sold, book(t, e, hold(t, e, id, seat)))
+		eventually(t, "a capture is at work", func() bool { return p.count("capture") > 0 })
+	}
+	if n := p.count("capture"); n != 1 {
+		t.Errorf("%d captures have begun, and the first one still blocks", n)
+	}
+	done()
+	for _, b := range sold {
+		awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	}
 }
 

@@ -46,7 +46,9 @@ type driver struct {
 	updated   bool   // the provider has reported an update that no lookup has seen yet
 	watched   string // the charge under which pendingPayments has the driver; empty: it does not
 
-	startedForBuyer bool // guarded by the service's mu: paying was set when the driver started to work
+	// forBuyer says that the driver's place among those at work does not count in providerQueue.withoutBuyer. It changes
+	// only under the service's mu: while the driver is queued, or on the runner that has it.
+	forBuyer bool
 
 	// Guarded by the worker's mu.
 	heapIndex int     // index in the worker's resting heap; -1: the driver works, or is queued
@@ -81,6 +83,10 @@ func (d *driver) run() {
 			stopped = d.end()
 			continue
 		}
+		if d.forBuyer && !d.paying && !d.w.s.continueWithoutBuyer(d) {
+			d.requeue()
+			return
+		}
 		var more bool
 		d.w.runners.mayBlock(func() { more = d.step(&d.report.before) })
 		switch {
@@ -94,6 +100,15 @@ func (d *driver) run() {
 		}
 	}
 	d.w.s.finished(d)
+}
+
+// requeue gives the driver's place to the next one, and queues the driver again. The caller must not use it any more.
+func (d *driver) requeue() {
+	d.endTurn()
+	d.watch(nil)
+	d.report = nil
+	d.w.s.finished(d)
+	d.w.s.begin(d)
 }
 
 // read writes the present state of the checkout to info. busy is false if this process has nothing to do

@@ -155,7 +155,7 @@ func (s *Service) finished(d *driver) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := s.providerQueueOf(d.method)
-	if q.atWork--; !d.startedForBuyer {
+	if q.atWork--; !d.forBuyer {
 		q.withoutBuyer--
 	}
 	s.beginNext(q)
@@ -165,16 +165,32 @@ func (s *Service) finished(d *driver) {
 func (s *Service) beginNext(q *providerQueue) {
 	for len(q.queue) > 0 && q.atWork < s.atWork {
 		next := q.queue[0]
-		if next.startedForBuyer = next.paying; !next.startedForBuyer {
-			if q.withoutBuyer >= (s.atWork+1)/2 {
-				return // no buyer waits for the drivers behind it either
-			}
-			q.withoutBuyer++
+		if next.forBuyer = next.paying; !next.forBuyer && !s.admitWithoutBuyer(q) {
+			return // no buyer waits for the drivers behind it either
 		}
 		heap.Pop(&q.queue)
 		q.atWork++
 		next.w.runners.add(next)
 	}
+}
+
+// continueWithoutBuyer reports whether a driver may keep its place now that its buyer has a result. Without this check,
+// slow captures would take one place after the other until none is left for buyers.
+func (s *Service) continueWithoutBuyer(d *driver) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	d.forBuyer = !s.admitWithoutBuyer(s.providerQueueOf(d.method))
+	return !d.forBuyer
+}
+
+// admitWithoutBuyer counts one more driver for which no buyer waits. It returns false if those already have half of the
+// places. The caller holds mu.
+func (s *Service) admitWithoutBuyer(q *providerQueue) bool {
+	if q.withoutBuyer >= (s.atWork+1)/2 {
+		return false
+	}
+	q.withoutBuyer++
+	return true
 }
 
 // Alarm tells operators that money and seats may not agree. It writes to the log and counts in a
