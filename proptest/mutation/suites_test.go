@@ -3,8 +3,10 @@
 package mutation
 
 import (
+	"bytes"
 	"errors"
 	"math/rand/v2"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -66,18 +68,41 @@ func (s suite) run(t *testing.T, mutant Mutant) (out []byte, failed bool) {
 	m, bin := openRepository(t), filepath.Join(t.TempDir(), s.name)
 	build, pkg, args := m.Build, "./proptest/mutation/gate", []string{"-seeds", s.seeds, s.name}
 	if s.tests != "" {
-		build, pkg, args = m.BuildTests, "./proptest/"+s.name, []string{"-test.run", s.tests, "-test.failfast", "-test.timeout", "3m"}
+		build, pkg, args = m.BuildTests, "./proptest/"+s.name, []string{"-test.run", s.tests, "-test.failfast", "-test.timeout", "10m"}
 	}
 	if err := build(bin, pkg, mutant); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(bin, args...)
 	cmd.Env = append(cmd.Environ(), strings.Fields(s.env)...)
-	out, err := cmd.CombinedOutput()
-	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
-		t.Fatal(err)
+	out, failed, err := verdict(cmd)
+	if err != nil {
+		t.Fatalf("%v\n%.1500s", err, out)
 	}
-	return out, err != nil
+	return out, failed
+}
+
+var errNoVerdict = errors.New("the suite was stopped before it had passed or failed")
+
+// verdict runs a suite's program, and reports whether the suite failed. A timeout or a signal is errNoVerdict: if it counted
+// as a failure, a slow machine would kill every mutant.
+func verdict(cmd *exec.Cmd) (out []byte, failed bool, err error) {
+	out, err = cmd.CombinedOutput()
+	switch exit, exited := errors.AsType[*exec.ExitError](err); {
+	case !exited:
+		return out, false, err
+	case !exit.Exited() || bytes.Contains(out, []byte("panic: test timed out")):
+		return out, false, errNoVerdict
+	}
+	return out, true, nil
+}
+
+func TestTimeoutKillsNoMutant(t *testing.T) {
+	t.Parallel()
+	out, failed, err := verdict(exec.Command(os.Args[0], "-test.run", "^TestMutantsCompile$", "-test.timeout", "1ms"))
+	if failed || !errors.Is(err, errNoVerdict) {
+		t.Errorf("failed %t, error %v, want %v\n%.300s", failed, err, errNoVerdict, out)
+	}
 }
 
 // TestMutantsCompile finds the code of every mutant in the source, and type-checks the result.
