@@ -26,8 +26,11 @@ func (w *world) changeHold() {
 	if !ok {
 		return
 	}
-	if chance.OneIn(w, 4) {
+	switch w.Roll(8) {
+	case 0, 1:
 		w.changeSettings()
+	case 2:
+		w.raiseBookingFee(old.night())
 	}
 	var admission engine.Place
 	if !chance.OneIn(w, 5) {

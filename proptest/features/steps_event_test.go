@@ -32,6 +32,20 @@ func (w *world) changeSettings() {
 	default:
 		n.prices = randomPrices(w)
 	}
+	w.sendSettings(n)
+}
+
+// raiseBookingFee makes orders more expensive, but none of their tickets. Random prices almost never do that.
+func (w *world) raiseBookingFee(n *night) {
+	if n.cancelled {
+		return
+	}
+	n.prices = new(*n.prices) // orders keep the list of their sale
+	n.prices.bookingFee += 50
+	w.sendSettings(n)
+}
+
+func (w *world) sendSettings(n *night) {
 	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, prices %+v", n.id, n.limit, n.childRule, *n.prices))
 	w.changeEvent(n, n.apply)
 }
@@ -115,9 +129,17 @@ func (w *world) cancelEvent(n *night) {
 	w.log("cancel the event", n.id)
 	must(w.e.CancelEvent(staff, engine.EventCancellation{EventID: n.id, Reason: "flood"}))
 	n.cancelled = true
-	for _, o := range where(w.orders, func(o *order) bool {
+	orders := where(w.orders, func(o *order) bool {
 		return slices.ContainsFunc(o.tickets, func(t *ticket) bool { return t.night == n })
-	}) {
+	})
+	// The scans come first, while the cancellation is still on its way to the other night.
+	for _, o := range where(orders, (*order).isBooked) {
+		for _, t := range where(o.with(valid), func(t *ticket) bool { return t.night != n }) {
+			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})
+			need(err != nil, "a ticket of the cancelled booking %s admits to %s", o.bookingID, t.night.id)
+		}
+	}
+	for _, o := range orders {
 		if o.hold == engine.HoldHeld {
 			if slices.ContainsFunc(o.tickets, (*ticket).isRemote) { // a hold that another group decides outlasts the event
 				check(w.e.Release(buyer(o.holder), engine.ReleaseRequest{HoldID: o.holdID}))
@@ -128,13 +150,6 @@ func (w *world) cancelEvent(n *night) {
 			continue
 		}
 		w.saw("event ends", o)
-		// The cancellation is still on its way through the groups. From the moment it shows in a booking, no ticket of that admits.
-		if must(w.e.BookingByID(staff, o.bookingID)).Status == engine.BookingCancelled {
-			for _, t := range o.with(valid) {
-				_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})
-				need(err != nil, "a ticket of the cancelled booking %s admits to %s", o.bookingID, t.night.id)
-			}
-		}
 		o.cancel()
 	}
 	w.pass(time.Minute)
