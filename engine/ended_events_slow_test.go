@@ -13,10 +13,15 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
-// A node needs at most 1,000 bytes for each event that has ended, everything counted, while it runs and after a restart.
-// The first list of events adds an index, with at most 400 bytes for each.
+// A node needs at most 1,000 bytes for each event that has ended, while it runs and after a restart. The first list of events
+// adds an index, with at most 400 bytes for each.
 func TestEndedEventsLeaveMemory(t *testing.T) {
-	const events = 10_000
+	const (
+		events = 10_000
+		// logBuffers is an allowance, in bytes, for the latest entries and the spare buffers that the logs keep until a restart.
+		// Their size depends on how requests happened to be batched, not on the number of events.
+		logBuffers = 1_000_000
+	)
 	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
 	nothing := heapInUse()
 	y := openYears(t, dir, clock)
@@ -46,7 +51,7 @@ func TestEndedEventsLeaveMemory(t *testing.T) {
 		return each
 	}
 	y.endAll()
-	want("after their end", 1000)
+	want("after their end", 1000+logBuffers/events)
 	y.close()
 	y = openYears(t, dir, clock)
 	restarted := want("after a restart", 1000)
