@@ -50,6 +50,18 @@ func TestOneProviderHoldsUpNoOther(t *testing.T) {
 	waiting.Wait()
 }
 
+// blockedUntil returns a provider call that waits for release before it makes call.
+func blockedUntil(release <-chan struct{}, call func(context.Context, payment.Call) (payment.Payment, error)) func(context.Context, payment.Call) (payment.Payment, error) {
+	return func(ctx context.Context, c payment.Call) (payment.Payment, error) {
+		select {
+		case <-release:
+			return call(ctx, c)
+		case <-ctx.Done():
+			return payment.Payment{}, ctx.Err()
+		}
+	}
+}
+
 // TestRefundsHoldUpNoBuyer: slow refunds of a whole event do not delay buyers who pay with the same
 // provider.
 func TestRefundsHoldUpNoBuyer(t *testing.T) {
@@ -58,14 +70,7 @@ func TestRefundsHoldUpNoBuyer(t *testing.T) {
 	e.FewAtWork(2)
 	slow, done := context.WithCancel(t.Context())
 	defer done()
-	p.refund = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
-		select {
-		case <-slow.Done():
-			return p.Sandbox.Refund(ctx, c)
-		case <-ctx.Done():
-			return payment.Payment{}, ctx.Err()
-		}
-	}
+	p.refund = blockedUntil(slow.Done(), p.Sandbox.Refund)
 	var sold []engine.Booking
 	for _, seat := range []string{"A-1", "A-2", "A-3", "A-4"} {
 		sold = append(sold, book(t, e, hold(t, e, id, seat)))
@@ -99,14 +104,7 @@ func TestCapturesHoldUpNoBuyer(t *testing.T) {
 	e.FewAtWork(2)
 	slow, done := context.WithCancel(t.Context())
 	defer done()
-	p.capture = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
-		select {
-		case <-slow.Done():
-			return p.Sandbox.Capture(ctx, c)
-		case <-ctx.Done():
-			return payment.Payment{}, ctx.Err()
-		}
-	}
+	p.capture = blockedUntil(slow.Done(), p.Sandbox.Capture)
 	var sold []engine.Booking
 	for _, seat := range []string{"A-1", "A-2", "A-3", "A-4"} {
 		sold = append(sold, book(t, e, hold(t, e, id, seat)))
