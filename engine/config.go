@@ -22,6 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/engine/router"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/shard"
 )
@@ -107,7 +108,8 @@ type Config struct {
 	// then see every event as quiet.
 	HeatOff bool
 
-	inMemory bool // set by enginetest: the engine has no data directory
+	inMemory bool            // set by enginetest: the engine has no data directory
+	tuning   *raftfsm.Tuning // set by the simulator
 }
 
 // Validate returns the [InvalidError] with which [Open] would refuse the configuration, or nil. It opens no file and no port, so

@@ -113,6 +113,9 @@ func (e *Engine) open(ctx context.Context) error {
 		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalog.SettingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise,
 		MaxPending: e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter, EraseWithin: e.cfg.EraseWithin,
 	}
+	if e.cfg.tuning != nil {
+		node.Tuning = *e.cfg.tuning
+	}
 	var err error
 	add := e.registered.Add
 	if e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames()); err == nil {
@@ -180,6 +183,7 @@ func (e *Engine) startJobs() {
 
 func init() {
 	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
+	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
 	testhook.Jobs = func(engine any) *jobs.Scheduler { return engine.(*Engine).jobs.Scheduler }
 	testhook.Groups = func(engine any) (all []testhook.Group) {
 		for _, n := range engine.(*Engine).replicas.Nodes() {

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/raftfsm/tracing"
 )
@@ -94,8 +95,20 @@ type Config struct {
 	// spreadAfter is how long all nodes must have been up before the planner spreads leadership evenly. 0 means 30 s;
 	// tests set less.
 	spreadAfter time.Duration
-	// fileSystem lets tests set the free space; nil asks the real file system.
-	fileSystem func(folder string) (disk.FileSystem, error)
+	Tuning
+}
+
+// Tuning is what only tests change, so that a short run reaches what takes a real node hours. Its zero value is for production.
+type Tuning struct {
+	// TrailingLogs, SnapshotEntries and SnapshotInterval replace trailingLogs, snapshotEntries and snapshotInterval.
+	TrailingLogs, SnapshotEntries uint64
+	SnapshotInterval              time.Duration
+	// SegmentBytes is the size of a segment of the log: see store.Open.
+	SegmentBytes int
+	// FileSystem returns the free space; nil asks the real file system.
+	FileSystem func(dir string) (disk.FileSystem, error)
+	// OnApplied is called after each entry, under the rules of machine.FSMConfig.OnApplied.
+	OnApplied func(group int, index uint64, m machine.Machine)
 }
 
 func (c *Config) fill() error {
@@ -119,7 +132,7 @@ func (c *Config) fill() error {
 	if c.InMemory {
 		c.DiskReserve = -1
 		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // Stand elects it at once, and no other node can take over
-		c.fileSystem = func(string) (disk.FileSystem, error) { return disk.FileSystem{}, nil }
+		c.FileSystem = func(string) (disk.FileSystem, error) { return disk.FileSystem{}, nil }
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -146,6 +159,8 @@ func (c *Config) fill() error {
 	c.ArchiveAfter = cmp.Or(c.ArchiveAfter, archiveAfter)
 	c.EraseWithin = cmp.Or(c.EraseWithin, EraseWithin)
 	c.spreadAfter = cmp.Or(c.spreadAfter, spreadAfter)
+	c.TrailingLogs, c.SnapshotEntries = cmp.Or(c.TrailingLogs, trailingLogs), cmp.Or(c.SnapshotEntries, snapshotEntries)
+	c.SnapshotInterval = cmp.Or(c.SnapshotInterval, snapshotInterval)
 	if c.CommitLimit <= 0 {
 		c.CommitLimit = commitLimit
 	}

@@ -40,6 +40,8 @@ const (
 	// snapshotEntries and snapshotBytes: a snapshot is made when the log has grown by more than either.
 	snapshotEntries = 16384
 	snapshotBytes   = 256 << 20
+	// snapshotInterval is how often raft compares the log with snapshotEntries, plus a random time of up to as much again.
+	snapshotInterval = 30 * time.Second
 	// logCache is how many entries are kept in memory for followers that are nearly caught up.
 	logCache = 32
 
@@ -121,7 +123,7 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	if _, err := os.Stat(dir); cfg.MustExist && errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: %s is missing, so entries that this replica acknowledged are lost", disk.ErrDamaged, dir)
 	}
-	if g.stores, err = store.Open(dir, cfg.LogStore, 0, false, store.WithLogger(logging.New(cfg.Logger, fmt.Sprintf("group.%d.log", g.no)))); err != nil {
+	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(logging.New(cfg.Logger, fmt.Sprintf("group.%d.log", g.no)))); err != nil {
 		return nil, err
 	}
 	return store.OpenSnapshots(dir, logging.New(cfg.Logger, fmt.Sprintf("group.%d.snapshot", g.no)), func(err error) {
@@ -162,6 +164,9 @@ func (g *Group) open(dir string) error {
 	}
 	if cfg.OnCheckoutsChanged != nil {
 		fc.OnCheckoutsChanged = func() { cfg.OnCheckoutsChanged(g.no) }
+	}
+	if cfg.OnApplied != nil {
+		fc.OnApplied = func(index uint64, m machine.Machine) { cfg.OnApplied(g.no, index, m) }
 	}
 	if fc.Recovery, err = g.openRecovery(dir, snaps); err != nil {
 		return err
@@ -231,7 +236,7 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 	// passes too easily on a machine whose cores are all busy.
 	c.LeaderLeaseTimeout = cfg.Heartbeat
 	c.CommitTimeout = min(c.CommitTimeout, cfg.Heartbeat/10)
-	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = snapshotEntries, 30*time.Second, trailingLogs
+	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = cfg.SnapshotEntries, cfg.SnapshotInterval, cfg.TrailingLogs
 	c.Logger = logging.New(cfg.Logger, fmt.Sprintf("group.%d", g.no))
 	stable := store.NewFencedStable(g.stores.Stable, g.fence)
 	known, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)

@@ -95,7 +95,7 @@ func (n *Node) newSpace() *disk.Space {
 	if n.cfg.SameProcess && n.cfg.NodeID != n.cfg.Voters[0] {
 		log = slog.New(slog.DiscardHandler)
 	}
-	return disk.NewSpace(n.cfg.Dir, n.cfg.DiskReserve, n.cfg.fileSystem, log)
+	return disk.NewSpace(n.cfg.Dir, n.cfg.DiskReserve, n.cfg.FileSystem, log)
 }
 
 // openPort uses the cluster's port, which is already open, or opens one for a fixed list of nodes.

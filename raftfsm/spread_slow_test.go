@@ -76,9 +76,9 @@ func (h *spreadCluster) open(i int) {
 	n, err := OpenNode(Config{
 		Dir: fmt.Sprint(h.dir, "/", i), NodeID: fmt.Sprint("n", i), Groups: spreadGroups, Logger: slog.New(slog.NewTextHandler(h.t.Output(), nil)),
 		Heartbeat: 3 * time.Second, votesHeld: 1, // a short standstill causes no election
-		spreadAfter: 2 * time.Second, fileSystem: func(string) (disk.FileSystem, error) {
+		spreadAfter: 2 * time.Second, Tuning: Tuning{FileSystem: func(string) (disk.FileSystem, error) {
 			return disk.FileSystem{Free: h.free[i].Load(), Total: 20 << 30}, nil
-		},
+		}},
 		Cluster: &ClusterConfig{Port: port, Joined: h.joined, Selling: func(g int) bool { return h.selling.Load()>>g&1 == 1 }},
 	})
 	if err != nil {

@@ -42,12 +42,14 @@ type FSMConfig struct {
 	OnCheckoutsChanged func()
 	// OnSnapshot is called after each written snapshot, with the time it took and its size in bytes. It may be nil.
 	OnSnapshot func(time.Duration, int64)
+	// OnApplied is called after each entry that raft has committed, while the FSM's lock is held. It must only read the machine. It may be nil.
+	OnApplied func(index uint64, m Machine)
 }
 
 // NewFSM returns the state machine of a replica.
 func NewFSM(c FSMConfig) *FSM {
 	return &FSM{
-		group: c.Group, clock: c.Clock, results: c.Results, machine: c.Machine, recovery: c.Recovery, skips: c.Skips, onHalt: c.OnHalt,
+		group: c.Group, clock: c.Clock, results: c.Results, machine: c.Machine, recovery: c.Recovery, skips: c.Skips, onHalt: c.OnHalt, onApplied: c.OnApplied,
 		onSeatsChanged: c.OnSeatsChanged, onSettingsChanged: c.OnSettingsChanged, onCheckoutsChanged: c.OnCheckoutsChanged, onSnapshot: c.OnSnapshot,
 	}
 }
@@ -58,7 +60,7 @@ func NewFSM(c FSMConfig) *FSM {
 type FSM struct {
 	group              int
 	clock              *clock.Logical
-	results            *ResultTable // from here to the five functions: see FSMConfig
+	results            *ResultTable // from here to the last function: see FSMConfig
 	recovery           Recovery
 	skips              Skips
 	onSeatsChanged     func([]uint32)
@@ -66,6 +68,7 @@ type FSM struct {
 	onCheckoutsChanged func()
 	onHalt             func(error)
 	onSnapshot         func(time.Duration, int64)
+	onApplied          func(uint64, Machine)
 	halted             atomic.Pointer[error] // why the replica has halted; nil if it has not
 	applied            atomic.Uint64         // index of the last applied entry; stays as it is after a halt
 	term               atomic.Uint64         // term of that entry; stored after applied
@@ -146,6 +149,9 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 	if err != nil {
 		f.signal.raise() // wakes the waiters, which then see that the replica has halted
 		return err
+	}
+	if f.onApplied != nil {
+		f.onApplied(l.Index, f.machine)
 	}
 	f.applied.Store(l.Index)
 	f.term.Store(l.Term)

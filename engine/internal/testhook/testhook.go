@@ -5,11 +5,16 @@
 // forgets what it sold.
 package testhook
 
-import "github.com/usherhq/usher/raftfsm/jobs"
+import (
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
+)
 
 var (
 	// InMemory makes an *engine.Config open an engine that keeps its logs only in memory.
 	InMemory func(config any)
+	// Tune gives an *engine.Config the settings that only tests change.
+	Tune func(config any, t raftfsm.Tuning)
 	// Jobs returns the scheduler of an *engine.Engine's background work.
 	Jobs func(engine any) *jobs.Scheduler
 	// Groups returns all replicas of all groups of an *engine.Engine.
