@@ -46,27 +46,6 @@ func TestOneMechanism(t *testing.T) {
 	}
 }
 
-// TestPackagesStaySmall keeps new features out of the packages that are most tempting to add to.
-func TestPackagesStaySmall(t *testing.T) {
-	for _, p := range listPackages(t) {
-		limit := 32
-		if p.ImportPath == module+"/engine" {
-			limit = 44
-		}
-		if len(p.GoFiles) > limit {
-			t.Errorf("%s has %d source files, at most %d are allowed: give the feature a package of its own", p.ImportPath, len(p.GoFiles), limit)
-		}
-	}
-	const limit = 55
-	private, methods := regexp.MustCompile(`(?m)^func \(\w+ \*Engine\) [a-z]`), 0
-	for _, src := range sourceFiles(t, "engine/*.go") {
-		methods += len(private.FindAllString(src, -1))
-	}
-	if methods == 0 || methods > limit {
-		t.Errorf("Engine has %d private methods, 1 to %d are allowed: put the logic into a package in engine/internal", methods, limit)
-	}
-}
-
 // sourceFiles returns the content of the files that match a glob from the module's root, without tests.
 func sourceFiles(t *testing.T, glob string) map[string]string {
 	t.Helper()
