@@ -19,6 +19,7 @@ import (
 type call struct {
 	method, path string // the path as in the route
 	query, body  string
+	mediaType    string // of body; empty means JSON
 	header       map[string]string
 	operators    bool              // to the operations listener
 	keep         map[string]string // field of the response → name for later calls; items.x is x of the first item
@@ -36,6 +37,16 @@ const onSale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-04","
 "prices":{"stalls":{"amount":5000,"currency":"EUR"}},"ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},
 "fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}}},"vouchers":{"FRIEND":{"percent":10,"uses":1}},
 "waiting_room":{"max_active":10,"new_per_minute":60}}`
+
+// drawn is a chart with a drawing, display names and a table.
+const drawn = `{"name":"Club","categories":[{"name":"front","display_name":"Front"}],"sections":[{"name":"main","display_name":"Main room","rows":[{"name":"T","kind":"table","seats":[
+{"seat_id":"T-1","number":"1","category":"front","x":0,"y":0},{"seat_id":"T-2","number":"2","category":"front","x":10,"y":0}]}]}],
+"focal_points":[{"x":5,"y":-40}],"drawings":[{"kind":"rect","role":"stage","x":5,"y":-40,"width":60,"height":20,"text":"Stage"}]}`
+
+// atCounter is an event that staff sell, and that asks buyers for their details.
+const atCounter = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-06","prices":{"stalls":{"amount":5000,"currency":"EUR"},"pit":{"amount":3000,"currency":"EUR"}},
+"ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},"ticket_type_info":{"child":{"display_name":"Child under 14"}},
+"fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"},"display_name":"Service fee"}},"checkout":{"name":"required","terms_url":"/terms"}}`
 
 var admitted = map[string]string{"Admission-Token": "{admission}"}
 
@@ -76,6 +87,8 @@ var script = []call{
 	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{gated}","seat_ids":["A-2"],"holder_id":"dan"}`}, // not admitted
 	{method: "GET", path: "/v1/events/{gated}/room"},
 	{method: "PATCH", path: "/v1/events/{gated}/room", body: `{"new_per_minute":30,"reason":"slower"}`},
+	{method: "PATCH", path: "/v1/events/{gated}/room", body: `{"message":"Doors open at eight"}`},
+	{method: "GET", path: "/v1/events/{gated}/room/progress", until: `"message"`},
 	{method: "GET", path: "/v1/events/{gated}/room/draw"},
 	{method: "GET", path: "/v1/events/{gated}/room/entrants"},
 	{method: "DELETE", path: "/v1/queue/{ticket}"},
@@ -87,6 +100,7 @@ var script = []call{
 	{method: "GET", path: "/v1/queue/{ticket}", until: `"admitted"`},
 	{method: "DELETE", path: "/v1/events/{invited}/room/invitations/{code}"},
 	{method: "GET", path: "/v1/events/{invited}/room/invitations"},
+	{method: "GET", path: "/v1/events/{invited}/onsale"}, // an event with claims would have a latency only at times
 
 	{method: "POST", path: "/v1/events", body: onSale, keep: map[string]string{"event_id": "real"}},
 	{method: "POST", path: "/v1/events/{real}/queue", body: `{"holder_id":"hal"}`, keep: map[string]string{"ticket": "ticket"}},
@@ -121,8 +135,93 @@ var script = []call{
 	{method: "POST", path: "/v1/events/{full}/waitlist", body: `{"holder_id":"ida","quantity":2}`, keep: map[string]string{"entry_id": "entry_id"}},
 	{method: "GET", path: "/v1/events/{full}/waitlist"},
 	{method: "GET", path: "/v1/waitlist/{entry_id}"},
+	{method: "GET", path: "/v1/waitlist", query: "?event_id={full}&holder_id=ida"},
+	{method: "PUT", path: "/v1/waitlist/{entry_id}/tickets", body: `{"holder_id":"ida","ticket_types":{}}`},
 	{method: "DELETE", path: "/v1/waitlist/{entry_id}"},
 	{method: "POST", path: "/v1/events/{full}/cancel", body: `{"reason":"storm"}`},
+
+	{method: "POST", path: "/v1/events", body: atCounter, keep: map[string]string{"event_id": "counter"}},
+	{method: "POST", path: "/v1/events/{counter}/seats", body: `{"action":"block","areas":[{"area_id":"pit","quantity":2}],"until":"2099-05-01 12:00"}`},
+	{method: "GET", path: "/v1/events/{counter}/blocks"},
+	{method: "POST", path: "/v1/events/{counter}/vouchers", body: `{"items":[{"code":"GIFT-1","percent":25,"uses":1,"tickets":4,"valid_until":"2099-05-01"},{"code":"GIFT-2","percent":10},{"code":"SEASON-2","percent":10}]}`},
+	{method: "POST", path: "/v1/events/{counter}/vouchers/withdraw", body: `{"items":[{"code":"GIFT-2"},{"code":"GIFT-9"}]}`},
+	{method: "DELETE", path: "/v1/events/{counter}/vouchers/{code}"},
+	{method: "POST", path: "/v1/quotes", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-1"}`},
+	{method: "GET", path: "/v1/counter"},
+	{method: "POST", path: "/v1/counter/quotes", body: `{"event_id":"{counter}","seat_ids":["A-1"],"areas":[{"area_id":"pit","quantity":1}]}`},
+	{method: "POST", path: "/v1/counter/reservations", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-1","holder_id":"jan"}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "PATCH", path: "/v1/reservations/{hold_id}", body: `{"seat_ids":["A-1","A-2","A-3"]}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "GET", path: "/v1/events/{counter}/vouchers"},
+	{method: "POST", path: "/v1/bookings", body: `{"hold_id":"{hold_id}","payment":{"method":"cash"},"seller":"till 1","buyer_name":"Jan","accepted_terms":["/terms"]}`, keep: map[string]string{"booking_id": "booking_id"}},
+	{method: "GET", path: "/v1/bookings/{booking_id}", until: `"captured"`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/move/preview", body: `{"seats":{"A-1":"A-8"}}`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/cancel/preview", body: `{"seat_ids":["A-3"],"keep":{"amount":500,"currency":"EUR"}}`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/cancel", body: `{"seat_ids":["A-3"],"keep":{"amount":500,"currency":"EUR"}}`},
+	{method: "GET", path: "/v1/bookings/{booking_id}", until: `"owed":3500`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/payout", body: `{"by":"till 1","with":"cash"}`},
+	{method: "POST", path: "/v1/bookings/{booking_id}/reissue", body: `{}`},
+	{method: "GET", path: "/v1/bookings/{booking_id}/tickets", keep: map[string]string{"items.ticket": "signed"}},
+	{method: "POST", path: "/v1/checkins", body: `{"ticket":"{signed}","door":"north"}`},
+	{method: "POST", path: "/v1/checkins", body: `{"ticket":"{signed}","door":"north","exit":true}`},
+	{method: "GET", path: "/v1/events/{counter}/door-list"},
+	{method: "GET", path: "/v1/events/{counter}/attendance"},
+	{method: "GET", path: "/v1/till/report", query: "?seller=till+1", keep: map[string]string{"to": "now"}},
+	{method: "POST", path: "/v1/till/closings", body: `{"seller":"till 1","to":"{now}","counts":[{"method":"cash","currency":"EUR","float":10000,"counted":18500}]}`},
+	{method: "GET", path: "/v1/till/closings", query: "?seller=till+1"},
+	{method: "POST", path: "/v1/bookings/{booking_id}/disputes", body: `{"dispute_id":"case-1","status":"open","reason":"fraudulent"}`},
+	{method: "GET", path: "/v1/disputes"},
+	{method: "GET", path: "/v1/bookings/{booking_id}/history"},
+	{method: "POST", path: "/v1/bookings/import-file", query: "?event_id={counter}", mediaType: "text/csv", body: "Order,Seat ID,Name,Price\nold-2,A-6,Kim,60.00 EUR\n"},
+	{method: "GET", path: "/v1/events/{counter}/report", query: "?by=category"},
+	{method: "GET", path: "/v1/venues/{venue_id}/report", query: "?from=2099-05-06&to=2099-05-06"},
+	{method: "POST", path: "/v1/erasures", body: `{"holder_id":"jan"}`, keep: map[string]string{"erasure_id": "erasure_id"}},
+	{method: "GET", path: "/v1/erasures/{erasure_id}"},
+
+	{method: "PUT", path: "/v1/charts/{other}/draft", body: `{"name":"Club","seats":2,"edited":true,"design":{"sections":[]}}`},
+	{method: "GET", path: "/v1/charts/{other}/draft"},
+	{method: "GET", path: "/v1/drafts"},
+	{method: "DELETE", path: "/v1/charts/{other}/draft"},
+	{method: "PUT", path: "/v1/charts/{other}", body: drawn},
+	{method: "GET", path: "/v1/charts/{other}"},
+	{method: "GET", path: "/v1/charts/{other}/versions"},
+	{method: "GET", path: "/v1/charts"},
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"{other}","chart_id":"{other}","event_date":"2099-05-07","unpublished":true}`, keep: map[string]string{"event_id": "unsold"}},
+	{method: "GET", path: "/v1/venues"},
+	{method: "PATCH", path: "/v1/venues/{other}/quota", body: `{"events":10}`},
+	{method: "GET", path: "/v1/venues/{other}/usage"},
+	{method: "DELETE", path: "/v1/events/{unsold}"},
+	{method: "DELETE", path: "/v1/charts/{other}"},
+
+	// This venue has no bookings, so its webhook gets no message.
+	{method: "POST", path: "/v1/venues/{other}/webhooks", body: `{"url":"{api}/first"}`, keep: map[string]string{"webhook_id": "webhook_id"}},
+	{method: "GET", path: "/v1/venues/{other}/webhooks"},
+	{method: "PATCH", path: "/v1/venues/{other}/webhooks/{webhook_id}", body: `{"url":"{api}/second","imported":true}`},
+	{method: "POST", path: "/v1/venues/{other}/webhooks/{webhook_id}/rotate-secret", body: `{"overlap_seconds":3600}`},
+	{method: "GET", path: "/v1/venues/{other}/webhooks/{webhook_id}"},
+	{method: "GET", path: "/v1/venues/{other}/webhooks/{webhook_id}/dead-letters"},
+	{method: "POST", path: "/v1/venues/{other}/webhooks/{webhook_id}/dead-letters/retry", body: `{"all":true}`},
+	{method: "POST", path: "/v1/venues/{other}/webhooks/{webhook_id}/dead-letters/drop", body: `{"all":true}`},
+	{method: "DELETE", path: "/v1/venues/{other}/webhooks/{webhook_id}"},
+	{method: "PUT", path: "/v1/venues/{other}/origins", body: `{"origins":["https://shop.example"]}`},
+	{method: "GET", path: "/v1/venues/{other}/origins"},
+
+	{method: "GET", path: "/v1/sign-in"},
+	{method: "POST", path: "/v1/sign-in/oidc"}, // there is no identity provider
+	{method: "POST", path: "/v1/sessions", body: `{"name":"North gate","role":"door","venues":["hall"]}`, keep: map[string]string{"session_id": "session_id", "token": "link"}},
+	{method: "POST", path: "/v1/sign-in", body: `{"link":"{link}"}`},
+	{method: "GET", path: "/v1/sessions"},
+	{method: "DELETE", path: "/v1/sign-in"},
+	{method: "DELETE", path: "/v1/sessions/{session_id}"},
+
+	{method: "GET", path: "/v1/admin/doctor"},
+	{method: "GET", path: "/v1/admin/cluster"},
+	{method: "GET", path: "/v1/admin/backup/status"},
+	{method: "GET", path: "/v1/admin/backup"}, // not where callers are trusted
+	{method: "GET", path: "/v1/admin/payments/open"},
+	{method: "POST", path: "/v1/admin/payments/end", body: `{"checkout_id":"hold_x","by":"ann","reason":"in cash"}`},
+	{method: "GET", path: "/v1/admin/hooks/failed"},
+	{method: "POST", path: "/v1/admin/hooks/retry", body: `{"all":true}`},
+	{method: "POST", path: "/v1/admin/hooks/drop", body: `{"all":true}`},
 
 	{method: "POST", path: "/v1/batch", body: `{"calls":[{"id":1,"call":"POST /v1/reservations","body":{"event_id":"{event_id}","seat_ids":["A-6"],"holder_id":"gil"}}]}`},
 	{method: "GET", path: "/v1/charts/{chart_id}", query: "?format=compact"},
@@ -143,12 +242,14 @@ var script = []call{
 	{method: "POST", path: "/cluster/nodes/{node_id}/remove", operators: true},
 	{method: "POST", path: "/cluster/transfer", query: "?group=0", operators: true},
 	{method: "POST", path: "/cluster/spread", operators: true},
+	{method: "POST", path: "/cluster/skip", query: "?group=1&entry=1&command=1", operators: true}, // no group has halted
 	{method: "GET", path: "/doctor", operators: true},
 	{method: "GET", path: "/hooks/failed", operators: true},
 	{method: "POST", path: "/hooks/retry", body: `{"all":true}`, operators: true},
 	{method: "POST", path: "/hooks/drop", body: `{"all":true}`, operators: true},
 	{method: "GET", path: "/payments/open", operators: true},
 	{method: "GET", path: "/payments/ended", operators: true},
+	{method: "GET", path: "/payments/mismatches", query: "?since=2020-01-01T00:00:00Z", operators: true},
 	{method: "POST", path: "/payments/end", body: `{"checkout_id":"hold_x","by":"ann","reason":"in cash"}`, operators: true},
 	{method: "GET", path: "/rooms/{gated}/keys", operators: true},
 	{method: "GET", path: "/backup", operators: true},
@@ -169,6 +270,7 @@ func (p *pair) missing(format string, args ...any) {
 func (p *pair) calls() error {
 	for _, s := range []*server{p.old, p.now} {
 		s.kept["chart_id"], s.kept["method"], s.kept["node_id"], s.kept["code"] = "hall", "sandbox", "x", "SEASON-2"
+		s.kept["venue_id"], s.kept["other"] = "hall", "club" // other is a venue and its chart
 	}
 	for i := range script {
 		c := &script[i]
@@ -245,7 +347,7 @@ func (p *pair) compare(what string, before, after []byte) {
 }
 
 // growingLists names, by call, the list in its response to which a release may add items.
-var growingLists = map[string]string{"POST /v1/events": "warnings", "GET /v1/audit": "items", "GET /doctor": "findings"}
+var growingLists = map[string]string{"POST /v1/events": "warnings", "GET /v1/audit": "items", "GET /doctor": "findings", "GET /v1/admin/doctor": "findings"}
 
 // dropAdded removes the items that a new response has added to a list. All old items must still be there, in their order.
 func dropAdded(list string, old, now any) {
@@ -266,7 +368,7 @@ func dropAdded(list string, old, now any) {
 
 var (
 	letters   = regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`)
-	randomID  = regexp.MustCompile(`^(key_[a-z]{12}|[a-f]{8,})$`) // about 8 % of the ids of keys have no digit
+	randomID  = regexp.MustCompile(`^((key|ses|wh|erase)_[a-z]{12,}|[a-f]{8,})$`) // about 8 % of the ids of keys have no digit
 	fieldName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 )
 
@@ -338,6 +440,9 @@ func (p *pair) allRoutes(source string) error {
 				continue // a line with several lists routes that are defined elsewhere
 			}
 			m := all[0]
+			if strings.Contains(line, "forAdmins(") {
+				m[2] = "/v1/admin" + m[2] // that function adds the prefix
+			}
 			if m[1] != "" {
 				routes[m[1]+route(m[2])] = true
 			}

@@ -58,13 +58,14 @@ type server struct {
 }
 
 func startServer(t *testing.T, binary string) *server {
-	c := process.Start(t, process.Config{Alone: true, Shards: 1, Binary: binary, Flags: []string{"--trust-callers"}})
-	return &server{c.Nodes[0], map[string]string{}}
+	flags := []string{"--trust-callers", "--webhook-network", "127.0.0.0/8"} // the script's webhook has the server's own address
+	n := process.Start(t, process.Config{Alone: true, Shards: 1, Binary: binary, Flags: flags}).Nodes[0]
+	return &server{n, map[string]string{"api": n.API}}
 }
 
 func (s *server) send(c *call) (process.Response, error) {
 	api := s.Public()
-	r := process.Request{Method: c.method, Path: s.fill(c.path + c.query), Body: s.fill(c.body), Header: map[string]string{}}
+	r := process.Request{Method: c.method, Path: s.fill(c.path + c.query), Body: s.fill(c.body), MediaType: c.mediaType, Header: map[string]string{}}
 	if c.operators {
 		api, r.Header["Usher-Operator"] = s.Admin(), "released"
 	}
