@@ -37,13 +37,14 @@ start() { # start FOLDER METHODS [FLAG…]
 has() { grep "$1" >/dev/null; } # reads to the end, or who writes would fail
 stop() { kill -INT $server && wait $server; }
 hooked() { start data "$1" --hook http://127.0.0.1:$port/usher --hook-secret-file secret; }
-post() { curl -sSf "$api$1" -H 'Content-Type: application/json' -d "$2"; }
+send() { curl -sSf -X "$1" "$api$2" -H 'Content-Type: application/json' -d "$3"; }
+post() { send POST "$1" "$2"; }
 field() { python3 -c 'import json,sys; print(json.load(sys.stdin)[sys.argv[1]])' "$1"; }
 hold() { post /v1/reservations "$1" | field hold_id; }
 pay() { post /v1/bookings "{\"hold_id\":\"$1\",\"payment\":$2}"; }
 buy() { pay "$(hold "$1")" "$2" | field booking_id; }
 settled() { # every payment has come to its end
-    until "$usher" payments open | has '^No payment is open'; do sleep 0.1; done
+    until curl -sSf "$ops/payments/open" | has '"items":\[\]'; do sleep 0.1; done
 }
 
 cat >hall.json <<'J'
@@ -135,12 +136,99 @@ wait $asked
 until curl -sSf "$ops/metrics" | has '^usher_hook_lag{hook="0"} 0'; do sleep 0.1; done
 stop
 
+# A second venue, with what the cluster versions from 9 on have added. A continuous backup begins before it, so that its log has all that.
+cat >backup.key <<'K'
+# public key: age1fl03nfp4mam2m6qsscmzcywdhu4pr30dzrsyl9py29k4qd2wlyxqrg80qz
+AGE-SECRET-KEY-1USNVFPHWFZ6UF4Y9RX3H0KMZC8VYX5K8ZJX0VQSPE55ZPPP0F4TQVF33RE
+K
+start data external,sandbox,cash,card --webhook-network 127.0.0.1/32 \
+    --backup-to "file://$work/store" --backup-public-key "$(grep -o 'age1.*' backup.key)"
+until curl -sSf "$api/v1/admin/backup/status" | has '"restorable":true'; do sleep 0.1; done
+club() { # club CATEGORY ROW: prints a chart. The seats of row B have that category, and that name for their row
+    seats() { for n in $(seq "$2"); do printf '{"seat_id":"%s-%s","number":"%s","category":"%s","x":%s0,"y":%s},' "$1" "$n" "$n" "$3" "$n" "$4"; done | sed 's/,$//'; }
+    cat <<J
+{"name":"Club","categories":[{"name":"front","display_name":"Front rows"},$([ "$1" = front ] || echo '{"name":"'$1'"},'){"name":"bar"}],
+ "sections":[{"name":"main","unnamed":true,"floor":"Ground","view":"/main.jpg","rows":[{"name":"A","seats":[$(seats A 10 front 0)]}]},
+  {"name":"upper","display_name":"Gallery","floor":"First","rows":[{"name":"$2","kind":"box","seats":[$(seats B 2 "$1" 20)]}]}],
+ "areas":[{"area_id":"bar","name":"Bar","capacity":10,"category":"bar","floor":"Ground","x":50,"y":60}],
+ "focal_points":[{"x":50,"y":-40}],"drawings":[{"kind":"rect","role":"stage","x":50,"y":-40,"width":120,"height":30,"text":"Stage"}]}
+J
+}
+eur() { echo '{"amount":'$1',"currency":"EUR"}'; }
+gala=club:2099-06-01 merged=club:2099-06-02 hidden=club:2099-06-03 deleted=club:2099-06-04
+club_event() { post /v1/events '{"venue_id":"club","chart_id":"club","event_date":"'${1#club:}'","prices":{"front":'$(eur 5000)',"side":'$(eur 4000)',"bar":'$(eur 2000)'}'"${2:-}"'}'; }
+version=$(send PUT /v1/charts/club "$(club side B)" | field sha256)
+send PATCH /v1/venues/club/quota '{"events":10}'
+send PUT /v1/venues/club/origins '{"origins":["https://club.example"]}'
+club_event $gala ',"ticket_types":{"child":{"front":'$(eur 2500)'},"crew":{"front":'$(eur 0)'}},"reserved_types":{"crew":{}},
+ "ticket_type_info":{"child":{"display_name":"Child under 14"}},"fees":{"service":{"per":"ticket","amount":'$(eur 250)',"display_name":"Service fee"}},
+ "checkout":{"name":"optional","terms_url":"/terms"},"limits":{"max_hold_seconds":7200}'
+club_event $merged ',"ticket_types":{"child":{"front":'$(eur 2500)'}}'
+club_event $hidden ',"unpublished":true,"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":60}'
+send PATCH "/v1/events/$hidden/room" '{"message":"Doors open at eight"}'
+club_event $deleted
+curl -sSf -X DELETE "$api/v1/events/$deleted"
+post "/v1/events/$gala/vouchers" '{"items":[{"code":"GIFT-1","percent":20,"tickets":4,"valid_until":"2099-05-01"},{"code":"GIFT-2","percent":10}]}'
+post "/v1/events/$gala/vouchers/withdraw" '{"items":[{"code":"GIFT-2"}]}'
+post "/v1/events/$gala/seats" '{"action":"block","seat_ids":["A-10"],"areas":[{"area_id":"bar","quantity":2}],"reason":"camera","until":"2099-05-01 12:00"}'
+post "/v1/events/$gala/seats" '{"action":"allot","areas":[{"area_id":"bar","quantity":3}],"channel":"press","channel_key":"press-key-1"}'
+
+# At the counter Uli changes his hold, pays in cash, gives a ticket back for a fee, gets new tickets, and goes in and out.
+held=$(post /v1/counter/reservations '{"event_id":"'$gala'","seat_ids":["A-1","A-2"],"voucher":"GIFT-1","holder_id":"uli"}' | field hold_id)
+changed=$(send PATCH "/v1/reservations/$held" '{"seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"},{"seat_id":"A-3"}]}' | field hold_id)
+uli=$(post /v1/bookings '{"hold_id":"'$changed'","payment":{"method":"cash"},"seller":"till-1","buyer_name":"Uli","accepted_terms":["/terms"]}' | field booking_id)
+settled
+post "/v1/bookings/$uli/cancel" '{"seat_ids":["A-3"],"keep":'$(eur 500)'}'
+settled
+post "/v1/bookings/$uli/payout" '{"by":"till-1","with":"cash"}'
+post "/v1/bookings/$uli/reissue" '{}'
+signed=$("$usher" tickets show "$uli" | sed -n '/^eyJ/p' | sed -n 1p)
+post /v1/checkins '{"ticket":"'$signed'","door":"north"}'
+post /v1/checkins '{"ticket":"'$signed'","door":"north","exit":true}'
+closed=$(curl -sSf "$api/v1/till/report?seller=till-1" | field to)
+post /v1/till/closings '{"seller":"till-1","to":"'$closed'","counts":[{"method":"cash","currency":"EUR","float":10000,"counted":16950}]}'
+
+# A chargeback, an imported booking, and a buyer who is erased.
+val=$(buy '{"event_id":"'$gala'","seat_ids":["A-4"],"areas":[{"area_id":"bar","quantity":2}],"holder_id":"val"}' '{"method":"external","reference":"shop-9"}')
+wes=$(post /v1/bookings '{"hold_id":"'$(hold '{"event_id":"'$gala'","seat_ids":["A-5"],"holder_id":"wes"}')'","payment":{"method":"sandbox"},"email":"wes@example.org"}' | field booking_id)
+settled
+post "/v1/bookings/$val/disputes" '{"dispute_id":"case-1","status":"open","reason":"fraudulent"}'
+curl -sSf "$api/v1/bookings/import-file?event_id=$gala" -H 'Content-Type: text/csv' --data-binary $'Order,Seat ID,Name,Price\nold-1,A-6,Xia,60.00 EUR\n'
+post /v1/erasures '{"holder_id":"wes"}'
+until curl -sSf "$api/v1/bookings/$wes" | has '"holder_id":"erased-'; do sleep 0.1; done
+
+# A second version of the chart relabels sold seats, and merges the category that Zoe waits for into another. Then a draft of a third.
+yan=$(buy '{"event_id":"'$merged'","seat_ids":["B-1","B-2"],"holder_id":"yan"}' '{"method":"sandbox"}')
+post "/v1/events/$merged/seats" '{"action":"block","seat_ids":["A-1","A-2","A-3","A-4","A-5","A-6","A-7","A-8","A-9","A-10"]}'
+zoe=$(post "/v1/events/$merged/waitlist" '{"holder_id":"zoe","quantity":2,"category":"side","ticket_types":{"child":1}}' | field entry_id)
+settled
+version=$(send PUT "/v1/charts/club?if_sha256=$version" "$(club front Royal)" | field sha256)
+post "/v1/events/$merged/chart" '{"chart_id":"club","renamed_categories":{"side":"front"}}'
+picture=data:image/png\;base64,iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==
+send PUT /v1/charts/club/draft '{"base_sha256":"'$version'","name":"Club","seats":12,"edited":true,"design":{"sections":[]},"pictures":{"plan":"'$picture'"}}'
+
+# A session, an unused link and a revoked one. They expire by the wall clock, so only the digests cover them.
+link() { post /v1/sessions '{"name":"'$1'","role":"door","venues":["club"]}' | field "$2"; }
+post /v1/sign-in '{"link":"'$(link north token)'"}'
+link south token
+curl -sSf -X DELETE "$api/v1/sessions/$(link west session_id)"
+
+# A webhook of the venue with a rotated secret, whose receiver has got all messages.
+hook=/v1/venues/club/webhooks/$(post /v1/venues/club/webhooks '{"url":"http://127.0.0.1:'$port'/club","imported":true}' | field webhook_id)
+post "$hook/rotate-secret" '{"overlap_seconds":0}'
+while curl -sSf "$api$hook" | has pending_since; do sleep 0.1; done
+stop
+
 # What was stored, beside what it answers once all is as it will stay.
 answers() { # answers FILE: a line an answer, with its address
     for path in /v1/charts/hall /v1/events "/v1/events/$first" "/v1/events/$second" "/v1/events/$third" "/v1/events/$first/seats?versions=1" "/v1/events/$second/seats?versions=1" \
         "/v1/events/$first/blocks" "/v1/bookings?event_id=$first" "/v1/bookings?event_id=$second" "/v1/bookings?holder_id=fay" "/v1/bookings/$cyd" "/v1/bookings/$eve" \
         "/v1/queue/$ida" "/v1/queue/$jan" "/v1/queue/$max" "/v1/events/$invited/room/invitations" "/v1/bookings?event_id=$over" /v1/feed \
-        /v1/events/{$real,$open}{,/seats?versions=1,/vouchers} /v1/bookings?event_id={$real,$open} /v1/reservations?holder_id=ray\&event_id={$real,$open}; do
+        /v1/events/{$real,$open}{,/seats?versions=1,/vouchers} /v1/bookings?event_id={$real,$open} /v1/reservations?holder_id=ray\&event_id={$real,$open} \
+        /v1/charts{,/club,/club/versions,/club/draft} /v1/drafts /v1/venues{,/club/origins,/club/webhooks} \
+        /v1/events/{$gala,$merged,$hidden}{,/seats?versions=1,/blocks} /v1/events/$gala/{vouchers,checkins,attendance,report?by=category} \
+        /v1/bookings?event_id={$gala,$merged} /v1/bookings/{$uli,$val,$yan}/history "/v1/waitlist/$zoe" /v1/disputes \
+        "/v1/till/report?seller=till-1&from=2020-01-01T00:00:00Z&to=$closed" /v1/till/closings?seller=till-1; do
         printf 'api %s %s\n' "$path" "$(curl -sSf "$api$path")"
     done >"$1"
     printf 'ops %s %s\n' /payments/ended "$(curl -sSf "$ops/payments/ended")" >>"$1"
@@ -152,9 +240,10 @@ answers "$to/data.answers"
 "$usher" backup --out "$to/backup"
 stop
 "$usher" check --data data --json | grep -o '"digest":"[0-9a-f]*"' >"$to/data.digests"
-cp admin.key shop.key revoked.key "$to"
+cp admin.key shop.key revoked.key backup.key "$to"
 cp retries "$to/data.retries"
 tar -C data --owner 0 --group 0 --numeric-owner -cz --exclude LOCK . >"$to/data.tar.gz"
+tar -C store --owner 0 --group 0 --numeric-owner -cz . >"$to/store.tar.gz"
 
 # The same with snapshots, and a log after them.
 "$usher" restore --file "$to/backup" --data again
