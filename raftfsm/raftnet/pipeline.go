@@ -6,9 +6,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipelineAnswers bounds the responses that a pipeline buffers while Raft is not reading them. Each belongs to a
-// request that Raft sent after it stopped reading. Raft sends very few of these, as it checks before each whether to
-// stop.
+// pipelineAnswers bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
+// replica's own disk. Only a leadership transfer, in which Raft sends without a break, makes that many. The pipeline then
+// ends, and Raft falls back to one request at a time.
 const pipelineAnswers = 1024
 
 // AppendEntriesPipeline opens a pipeline that Fence cuts as well, and that cannot deadlock.
@@ -73,18 +73,19 @@ func (p *safePipeline) relay() {
 		}
 	}
 	for {
-		in, out, next := p.AppendPipeline.Consumer(), p.answers, raft.AppendFuture(nil)
+		if len(queue) == pipelineAnswers {
+			_ = p.AppendPipeline.Close() // Raft's next send fails, and it calls Close
+			return
+		}
+		out, next := p.answers, raft.AppendFuture(nil)
 		if len(queue) > 0 {
 			next = queue[0]
 		}
 		if len(queue) == 0 || held {
 			out = nil
 		}
-		if len(queue) == pipelineAnswers {
-			in = nil
-		}
 		select {
-		case f := <-in:
+		case f := <-p.AppendPipeline.Consumer():
 			if queue = append(queue, f); len(queue) == 1 {
 				look()
 			}

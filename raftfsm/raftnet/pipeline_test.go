@@ -1,6 +1,8 @@
 package raftnet
 
 import (
+	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,6 +55,27 @@ func TestTransportPipelineCannotBeWedged(t *testing.T) {
 	}
 	testkit.Close(t, pipe)
 	testkit.Close(t, pipe)
+}
+
+// During a leadership transfer Raft sends without a break, and reads nothing while this replica's own disk lacks an entry.
+func TestTransportPipelineEndsWhenResponsesPileUp(t *testing.T) {
+	defer goleak.VerifyNone(t)
+	p := newTwoPeers(t, TransportConfig{}, respondOK)
+	defer p.close(t)
+	p.a.cfg.Storing = func(uint64) (<-chan struct{}, error) { return nil, errors.New("the write failed") }
+	pipe, err := p.a.AppendEntriesPipeline("b", p.b.LocalAddr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer testkit.Close(t, pipe)
+	var ended atomic.Bool
+	go func() {
+		defer ended.Store(true)
+		for req, err := appendOf(&raft.Log{Index: 1, Term: 1, Type: raft.LogNoop}), error(nil); err == nil; {
+			_, err = pipe.AppendEntries(req, new(raft.AppendEntriesResponse))
+		}
+	}()
+	testkit.Eventually(t, "the sender gets an error", ended.Load)
 }
 
 // Close ends a call of AppendEntries that waits for a silent peer.
