@@ -239,7 +239,7 @@ func orBackground(ctx context.Context) context.Context {
 func (e *Engine) isOpened() bool { return e != nil && e.done != nil }
 
 // Done returns a channel that is closed when the engine has stopped, by Close or by an error; see Err. An
-// engine that stopped by an error must still be closed.
+// engine that stopped by an error has left its groups to the other nodes, but must still be closed.
 func (e *Engine) Done() <-chan struct{} {
 	if !e.isOpened() {
 		return neverOpened
@@ -247,7 +247,7 @@ func (e *Engine) Done() <-chan struct{} {
 	return e.done
 }
 
-// Err returns nil while the engine runs, ErrClosed after Close, or the error that stopped the engine.
+// Err returns nil while the engine runs, ErrClosed after Close, or the error that stopped the engine, which matches ErrHalted.
 func (e *Engine) Err() error {
 	if !e.isOpened() {
 		return errNotOpened

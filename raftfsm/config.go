@@ -7,6 +7,8 @@ import (
 	"net"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/usherhq/usher/raftfsm/calmlog"
 	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/clock"
@@ -95,6 +97,8 @@ type Config struct {
 	// spreadAfter is how long all nodes must have been up before the planner spreads leadership evenly. 0 means 30 s;
 	// tests set less.
 	spreadAfter time.Duration
+	// wrapLog, if not nil, lets tests inject faults into the log of each group.
+	wrapLog func(raft.LogStore) raft.LogStore
 	Tuning
 }
 

@@ -22,7 +22,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/logging"
 	"github.com/usherhq/usher/raftfsm/machine"
-	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/raftnet"
 	"github.com/usherhq/usher/raftfsm/store"
@@ -64,6 +63,7 @@ type Group struct {
 	snapshots  raft.SnapshotStore
 	trans      *raftnet.Transport
 	raft       *raft.Raft
+	shutdown   func() raft.Future // raft.Shutdown, whose future waits only for its first caller
 	proposer   *propose.Proposer
 	keeper     *clock.Keeper // nil in memory
 	metrics    *groupMetrics
@@ -98,6 +98,7 @@ func openGroup(n *Node, no int) (*Group, error) {
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
 		g.trans.Stand() // before anything is proposed, in case that the timeout was faster: the replica then leads anew
 	}
+	context.AfterFunc(n.faulted, g.withdraw)
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
 	if no > 0 {
 		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) {
@@ -138,7 +139,11 @@ func (g *Group) open(dir string) error {
 		return err
 	}
 	g.snapshots = snaps
-	g.sealedLog = store.NewSealedLog(g.stores.Log, command.CheckEntry, g.fence)
+	log := g.stores.Log
+	if cfg.wrapLog != nil {
+		log = cfg.wrapLog(log)
+	}
+	g.sealedLog = store.NewSealedLog(log, command.CheckEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
 	var running atomic.Pointer[raft.Raft]
 	g.aheadLog = store.NewAheadLog(g.watchedLog, func() bool { return raftnet.LeadsOthers(running.Load()) })
@@ -186,6 +191,7 @@ func (g *Group) open(dir string) error {
 		return err
 	}
 	running.Store(g.raft)
+	g.shutdown = sync.OnceValue(g.raft.Shutdown)
 	// NewRaft has restored the snapshot. Later entries may have been applied by now.
 	g.fsm.RaiseApplied(g.snapshotIndex())
 	g.sealedLog.Started()
@@ -337,23 +343,6 @@ func (g *Group) unlessDiskFull(err error) error {
 	return err
 }
 
-// fail stops the node, because this replica cannot go on.
-func (g *Group) fail(err error) { g.node.fail(fmt.Errorf("group %d: %w", g.no, err)) }
-
-// fence stops everything that this replica sends, serves or reads, and then the node. The stores call it on raft's own
-// goroutine when stored data is corrupt or cannot be written: from then on nothing from this replica can be trusted. It
-// must not read the log.
-func (g *Group) fence(err error) {
-	if g.fsm != nil {
-		g.fsm.Halt(fmt.Errorf("%w: %w: %w", outcome.ErrHalted, disk.ErrDamaged, err))
-	}
-	if g.trans != nil {
-		g.trans.Fence(err)
-	}
-	g.sealedLog.Refuse(err)
-	g.fail(err)
-}
-
 // No returns the group's number; 0 is the directory.
 func (g *Group) No() int { return g.no }
 
@@ -453,7 +442,7 @@ func (g *Group) close() error {
 		g.node.cfg.Metrics.hide(g)
 		g.cancel()
 		g.proposer.Close()
-		err = g.raft.Shutdown().Error()
+		err = g.shutdown().Error()
 		g.proposer.Wait()
 		g.wg.Wait()
 		g.jobs.Close()

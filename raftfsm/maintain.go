@@ -1,7 +1,6 @@
 package raftfsm
 
 import (
-	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/jobs"
-	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
@@ -35,7 +33,6 @@ func (g *Group) maintain() {
 	defer g.leadership.Set(0)
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
-	ended := g.node.Done()
 	var starting, snapshots <-chan error // nil unless one is in flight
 	var snapshotFrom time.Time           // the earliest time of the next snapshot
 	for mayStart := true; ; {
@@ -52,11 +49,6 @@ func (g *Group) maintain() {
 		select {
 		case <-g.ctx.Done():
 			return
-		case <-ended:
-			ended = nil
-			if err := g.node.Err(); !errors.Is(err, outcome.ErrClosed) {
-				g.proposer.Fail(err)
-			}
 		case err := <-starting:
 			if starting, mayStart = nil, false; err == nil {
 				g.becomeReady()
@@ -150,9 +142,7 @@ func (g *Group) watchCommits() {
 				}
 			}()
 		case propose.EndNode:
-			err := fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: restart the node", w.Stuck)
-			g.fail(err)
-			g.proposer.Fail(err) // for the other groups maintain does this, but here it may hang too
+			g.fail(fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: restart the node", w.Stuck))
 			return
 		}
 	}

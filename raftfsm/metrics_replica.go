@@ -2,6 +2,7 @@ package raftfsm
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strconv"
 	"sync"
@@ -134,7 +135,8 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 func (s *seenReplicas) add(g *Group) {
 	s.lag = max(s.lag, g.lag.Load())
 	s.term = max(s.term, g.Term())
-	if g.fsm.HaltedErr() != nil {
+	// A replica that has only withdrawn with its node must not raise the alert about replicas that differ.
+	if err := g.fsm.HaltedErr(); err != nil && err != context.Cause(g.node.faulted) {
 		s.halted, s.panicked = 1, cmp.Or(s.panicked, g.Panic())
 	}
 	if g.IsLeader() {

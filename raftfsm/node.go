@@ -56,6 +56,9 @@ type Node struct {
 	err     error
 	ended   bool
 	closed  sync.Once
+
+	faulted  context.Context // ends at the first call of fail, with an *outcome.Fault as its cause
+	setFault context.CancelCauseFunc
 }
 
 // OpenNode opens the data directory, or creates it, and starts all groups. It returns before they are ready: see Ready.
@@ -63,6 +66,7 @@ type Node struct {
 func OpenNode(cfg Config) (*Node, error) {
 	n := &Node{cfg: cfg, lock: cfg.Lock, started: time.Now(), done: make(chan struct{})}
 	n.life, n.endLife = context.WithCancel(context.Background())
+	n.faulted, n.setFault = context.WithCancelCause(context.Background())
 	if err := n.prepare(); err != nil {
 		return nil, errors.Join(err, n.closeGiven(), n.unlock())
 	}
@@ -229,25 +233,10 @@ func (n *Node) groupsReady() error {
 	return nil
 }
 
-// fail stops the node because of err; only the first call counts. It may be called from any goroutine and does not
-// wait. It closes Done, and the owner then calls Close.
-func (n *Node) fail(err error) {
-	err = n.disk.Explain(err)
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.ended {
-		return
-	}
-	n.err, n.ended = err, true
-	n.cfg.Logger.Error("usher: node stops", "node", n.cfg.NodeID, "err", err)
-	close(n.done)
-	n.endLife()
-}
-
 // Done returns a channel that is closed when the node was closed or had to stop; Err tells why.
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Err returns nil while the node runs, and then the reason for its end.
+// Err returns nil while the node runs, and then the reason for its end: outcome.ErrClosed or an *outcome.Fault.
 func (n *Node) Err() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()

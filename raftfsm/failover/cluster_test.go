@@ -106,7 +106,7 @@ func (c *cluster) start(id string, servers raft.Configuration) *replica {
 func (c *cluster) ask(ctx context.Context, from, to string) (Report, error) {
 	r := c.replicas[to].Report()
 	switch {
-	case r.State == raft.Shutdown, r.State == raft.Leader && c.fake.Load():
+	case c.replicas[to].Raft.State() == raft.Shutdown, r.State == raft.Leader && c.fake.Load():
 		return Report{}, fmt.Errorf("%w: %w", peer.ErrNotSent, syscall.ECONNREFUSED)
 	case c.resetting.Load() && c.drops(from, to):
 		return Report{}, fmt.Errorf("%w: %w", peer.ErrNotSent, syscall.ECONNRESET)

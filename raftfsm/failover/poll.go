@@ -20,6 +20,9 @@ type Report struct {
 
 // Report returns this replica's report. It does not wait for Raft's main loop.
 func (w *Watcher) Report() Report {
+	if w.Transport.Fenced() { // it neither leads nor votes, whatever its Raft believes
+		return Report{State: raft.Shutdown}
+	}
 	// In the order in which an election changes them, so that none goes unnoticed.
 	_, stance := w.Transport.Contact()
 	return Report{Stance: stance, State: w.Raft.State(), Term: w.Raft.CurrentTerm(), Log: raftnet.LastEntry(w.Raft)}

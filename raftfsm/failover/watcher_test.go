@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -40,6 +41,19 @@ func TestCrashedLeaderIsReplacedAfterTheVoteHold(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The Raft of a fenced leader goes on believing that it leads, and its node still responds.
+func TestFencedLeaderIsReplacedAfterTheVoteHold(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, 3)
+		old := c.leader()
+		commit(t, old)
+		old.Transport.Fence(errors.New("the disk has failed"))
+		if _, took := c.awaitLeader(old.Node); took < voteHold || took > voteHold+slack {
+			t.Errorf("the failover took %v, want %v", took, voteHold)
+		}
+	})
 }
 
 func commit(t *testing.T, leader *replica) {

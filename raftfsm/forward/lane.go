@@ -239,6 +239,9 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		if bad != nil {
 			return i, bad
 		}
+		if callErr != nil && outcome.Number(callErr) == 0 { // a failed leader of an earlier release sends the error of its disk
+			callErr = RemoteError(&outcome.Error{Outcome: outcome.Of(callErr), Err: &outcome.Fault{Cause: callErr}})
+		}
 		r.Finish(callErr)
 	}
 	return len(b.requests), a.end()

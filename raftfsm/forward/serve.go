@@ -60,5 +60,9 @@ func RemoteError(err error) error {
 	if err == nil || !errors.Is(err, outcome.ErrClosed) && !errors.Is(err, outcome.ErrHalted) && !errors.Is(err, outcome.ErrStarting) {
 		return err
 	}
-	return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: the leader cannot respond: %v", outcome.ErrNoQuorum, err)}
+	why := err.Error()
+	if fault, ok := errors.AsType[*outcome.Fault](err); ok {
+		why = fault.Redacted()
+	}
+	return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: the leader cannot respond: %s", outcome.ErrNoQuorum, why)}
 }

@@ -27,6 +27,17 @@ var (
 	ErrBadBatch = errors.New("the batch of forwarded commands cannot be read")
 )
 
+// Fault is the error of a node that cannot go on, e.g. because a write to its disk has failed. It matches ErrHalted, so
+// that callers retry at another node, and also its Cause.
+type Fault struct{ Cause error }
+
+func (f *Fault) Error() string { return f.Cause.Error() }
+
+func (f *Fault) Unwrap() []error { return []error{ErrHalted, f.Cause} }
+
+// Redacted returns the text for callers outside this process. The cause is for operators: it may name files.
+func (*Fault) Redacted() string { return "the node has stopped because of a fault" }
+
 // Outcome says what became of a write that returned an error.
 type Outcome string
 

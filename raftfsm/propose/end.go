@@ -124,6 +124,8 @@ func failure(err error) *outcome.Error {
 		return &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	case errors.Is(err, raft.ErrRaftShutdown):
 		return &outcome.Error{Outcome: outcome.Unknown, Err: outcome.ErrClosed}
+	case errors.Is(err, raft.ErrLeadershipLost), errors.Is(err, raft.ErrAbortedByRestore):
+		return &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: %w", outcome.ErrNoQuorum, err)}
 	}
-	return &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: %w", outcome.ErrNoQuorum, err)}
+	return &outcome.Error{Outcome: outcome.Unknown, Err: &outcome.Fault{Cause: err}} // the log's own error, which stops the node
 }

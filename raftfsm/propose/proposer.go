@@ -3,6 +3,7 @@ package propose
 import (
 	"cmp"
 	"context"
+	"errors"
 	"runtime"
 	"slices"
 	"sync"
@@ -390,6 +391,8 @@ func (p *Proposer) answer(e *entry, err error) {
 	defer p.requestsMu.Unlock()
 	if err == nil {
 		err = p.deliver(e)
+	} else if errors.Is(err, raft.ErrRaftShutdown) {
+		err = cmp.Or(p.fsm.HaltedErr(), err) // a fault shuts raft down too
 	}
 	if err != nil {
 		p.entries.Drop(e.head.Sequence)

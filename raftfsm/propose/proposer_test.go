@@ -280,7 +280,7 @@ func TestFailureOutcomes(t *testing.T) {
 		raft.ErrLeadershipLost:               {outcome.Unknown, outcome.ErrNoQuorum},
 		raft.ErrAbortedByRestore:             {outcome.Unknown, outcome.ErrNoQuorum},
 		raft.ErrRaftShutdown:                 {outcome.Unknown, outcome.ErrClosed},
-		errors.New("disk full"):              {outcome.Unknown, outcome.ErrNoQuorum},
+		errors.New("disk full"):              {outcome.Unknown, outcome.ErrHalted},
 		outcome.ErrHalted:                    {outcome.Unknown, outcome.ErrHalted},
 	} {
 		got := failure(err)

@@ -18,7 +18,7 @@ const (
 	defaultMaxEntryBytes    = 1 << 20
 )
 
-var errFenced = errors.New("this replica has stopped because of a fault")
+var errFenced = errors.New("this replica has stopped")
 
 // TransportConfig configures a Transport.
 type TransportConfig struct {
@@ -141,6 +141,9 @@ func (t *Transport) Fence(err error) {
 	}
 	t.streams.cut(err)
 }
+
+// Fenced reports whether Fence was called.
+func (t *Transport) Fenced() bool { return t.fenced() != nil }
 
 func (t *Transport) fenced() error {
 	if p := t.cut.Load(); p != nil {
@@ -277,7 +280,7 @@ func (t *Transport) admit(cmd any) error {
 // or they would be parsed as the next request (hashicorp/raft #212). That can take long, so a separate goroutine does
 // it and other peers need not wait.
 func (t *Transport) refuse(rpc raft.RPC, err error) {
-	if !errors.Is(err, errVoteHeld) && !errors.Is(err, errOvertaken) {
+	if !errors.Is(err, errVoteHeld) && !errors.Is(err, errOvertaken) && !errors.Is(err, errFenced) {
 		t.cfg.Logger.Warn("a Raft message from another node was refused", "type", fmt.Sprintf("%T", rpc.Command), "error", err)
 	}
 	if rpc.Reader == nil {

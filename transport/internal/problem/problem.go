@@ -199,6 +199,12 @@ func BadField(field, what string) *Problem {
 	return &Problem{Kind: BadRequest, Detail: field + ": " + what, Extra: map[string]any{"field": field}}
 }
 
+// redacted is an error whose own text is only for operators, such as that of a failed disk.
+type redacted interface {
+	error
+	Redacted() string
+}
+
 // Of returns the problem document for an error.
 func Of(err error) *Problem {
 	var p *Problem
@@ -225,6 +231,9 @@ func Of(err error) *Problem {
 		if errors.Is(err, kinds[i].err) {
 			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
 			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
+			if fault, ok := errors.AsType[redacted](err); ok && kinds[i].err == engine.ErrHalted {
+				p.Detail = fault.Redacted()
+			}
 			return p
 		}
 	}

@@ -1,0 +1,61 @@
+package raftfsm
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// fail stops the node because of err; only the first call counts. It may be called from any goroutine and does not
+// wait. All replicas withdraw from their groups, whether or not the owner calls Close after Done.
+func (n *Node) fail(err error) {
+	n.setFault(&outcome.Fault{Cause: err}) // first: the logger may write to the disk that hangs, and Close may have begun
+	err = n.disk.Explain(err)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.ended {
+		return
+	}
+	n.err, n.ended = &outcome.Fault{Cause: err}, true
+	n.cfg.Logger.Error("usher: node stops", "node", n.cfg.NodeID, "err", err)
+	close(n.done)
+	n.endLife()
+}
+
+// fail stops the node, because this replica cannot go on.
+func (g *Group) fail(err error) { g.node.fail(fmt.Errorf("group %d: %w", g.no, err)) }
+
+// fence stops everything that this replica sends, serves or reads, and then the node. The stores call it on raft's own
+// goroutine when stored data is corrupt or cannot be written: from then on nothing from this replica can be trusted. It
+// must not read the log.
+func (g *Group) fence(err error) {
+	fault := &outcome.Fault{Cause: fmt.Errorf("%w: %w: %w", outcome.ErrHalted, disk.ErrDamaged, err)}
+	if g.fsm != nil {
+		g.fsm.Halt(fault)
+	}
+	if g.trans != nil {
+		g.trans.Fence(err)
+	}
+	g.sealedLog.Refuse(err)
+	g.fail(err)
+}
+
+// withdraw ends this replica's part in its group after the node has failed: callers get the fault, and the other nodes
+// elect a leader. It has a goroutine of its own, and waits neither for raft, nor for the disk, nor for the state machine.
+func (g *Group) withdraw() {
+	fault := context.Cause(g.node.faulted)
+	if !g.Halted() { // else keep the more specific reason, such as a panic
+		g.fsm.HaltQuietly(fault)
+	}
+	g.proposer.Fail(fault)
+	g.leave(fault)
+}
+
+// leave begins raft's shutdown, and cuts the replica off. The shutdown alone would not end the heartbeats while raft's
+// main loop is blocked.
+func (g *Group) leave(why error) {
+	g.shutdown()
+	g.trans.Fence(why)
+}

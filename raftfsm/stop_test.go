@@ -1,0 +1,105 @@
+package raftfsm
+
+import (
+	"errors"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// faultyLog is a log whose writes call fault instead, once that is set.
+type faultyLog struct {
+	raft.LogStore
+	fault *atomic.Pointer[func() error]
+}
+
+func (l faultyLog) StoreLogs(logs []*raft.Log) error {
+	if fault := l.fault.Load(); fault != nil {
+		return (*fault)()
+	}
+	return l.LogStore.StoreLogs(logs)
+}
+
+// newFaultyCluster returns a cluster with an event in group 1, and a function that sets the fault of a node's logs.
+func newFaultyCluster(t *testing.T, nodes int) (c *testCluster, event uint32, inject func(n *Node, fault func() error)) {
+	faults := map[string]*atomic.Pointer[func() error]{}
+	c = newTestCluster(t, nodes, 1, func(cfg *Config) {
+		fault := new(atomic.Pointer[func() error])
+		faults[cfg.NodeID] = fault
+		cfg.wrapLog = func(l raft.LogStore) raft.LogStore { return faultyLog{l, fault} }
+	})
+	return c, c.event(1, "a:2026-01-01", 10), func(n *Node, fault func() error) { faults[n.ID()].Store(&fault) }
+}
+
+// awaitSilence waits until a node leads no group, and its heartbeats cannot reach the others.
+func awaitSilence(t *testing.T, n *Node) {
+	t.Helper()
+	for _, g := range n.groups {
+		eventually(t, "the replica is cut off", func() bool { return !g.IsLeader() && g.trans.Fenced() })
+	}
+}
+
+var errDisk = errors.New("input/output error")
+
+// TestFailedWriteEndsLeadership: nobody closes the failed node until the others sell again.
+func TestFailedWriteEndsLeadership(t *testing.T) {
+	t.Parallel()
+	c, ev, inject := newFaultyCluster(t, 3)
+	leader, followers := c.roles(1)
+	failed := c.nodes[leader]
+	inject(failed, func() error { return errDisk })
+	_, err := c.forward(followers[0], 1, holdOf(ev, 1))
+	if !errors.Is(err, outcome.ErrNoQuorum) || outcome.Of(err) != outcome.Unknown || strings.Contains(err.Error(), errDisk.Error()) {
+		t.Fatalf("a healthy node's caller was told %v", err)
+	}
+	awaitSilence(t, failed)
+	err = failed.Group(1).Propose(t.Context(), request(holdOf(ev, 2)))
+	if !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.NotApplied {
+		t.Errorf("the failed node's caller was told %v", err)
+	}
+	<-failed.Done()
+	wantIs(t, "Ready", failed.Ready(), outcome.ErrHalted)
+	wantIs(t, "Err", failed.Err(), errDisk)
+	c.nodes[leader] = nil
+	c.apply(holdOf(ev, 2))
+	noError(t, failed.Close())
+}
+
+// TestFailedWriteOfOnlyVoter: here the error reaches the caller through raft, which waits for the disk.
+func TestFailedWriteOfOnlyVoter(t *testing.T) {
+	t.Parallel()
+	c, ev, inject := newFaultyCluster(t, 1)
+	inject(c.nodes[0], func() error { return errDisk })
+	err := c.nodes[0].Propose(t.Context(), 1, request(holdOf(ev, 1)))
+	if !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.Unknown {
+		t.Errorf("the caller was told %v", err)
+	}
+}
+
+// TestHungWriteEndsLeadership: raft's main loop waits for the disk, so raft cannot end its heartbeats.
+func TestHungWriteEndsLeadership(t *testing.T) {
+	t.Parallel()
+	c, ev, inject := newFaultyCluster(t, 3)
+	g := c.leader(1)
+	release := make(chan struct{})
+	defer close(release)
+	inject(g.node, func() error { <-release; return errDisk })
+	var callers sync.WaitGroup
+	for seat := range uint32(3) { // one entry is being written, raft waits with the second, and the proposer with the third
+		callers.Go(func() {
+			err := g.Propose(t.Context(), request(holdOf(ev, seat)))
+			if !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.Unknown {
+				t.Errorf("caller %d was told %v", seat, err)
+			}
+		})
+		eventually(t, "the entry is proposed", func() bool { return g.proposer.Progress().InFlight > int64(seat) })
+	}
+	g.fail(errors.New("the disk is stalled")) // as store.WatchedLog does after HangLimit
+	awaitSilence(t, g.node)
+	callers.Wait()
+}
