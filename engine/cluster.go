@@ -232,7 +232,8 @@ func (e *Engine) setNode(ctx context.Context, c NodeChange, s directory.MemberSt
 }
 
 // TransferLead transfers the leadership of a group to the node named by to. With group −1, it transfers all groups led
-// by the node named by from. An empty to means the most up-to-date node. It returns the groups whose leader changed.
+// by the node named by from. An empty to means any voter that is up to date. It returns the groups whose leader changed.
+// The error is ErrNoQuorum if the target does not respond or is behind; the group's writes are not delayed then.
 func (e *Engine) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
 	if err := e.check(ctx); err != nil {
 		return nil, err

@@ -83,7 +83,7 @@ func TestFullDiskOfLeader(t *testing.T) {
 	full := c.nodes[0].Group(1)
 	eventually(t, "the node with the small disk leads", func() bool {
 		if !full.IsLeader() {
-			_ = c.leader(1).transfer(c.nodes[0].ID()) // repeated until it works
+			_ = c.leader(1).transfer(t.Context(), c.nodes[0].ID()) // repeated until it works
 		}
 		return full.IsLeader()
 	})

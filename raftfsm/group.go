@@ -180,6 +180,7 @@ func (g *Group) open(dir string) error {
 	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.fail)
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: command.CheckEntry,
+		TransferTimeout: cfg.Heartbeat, LastEntry: func() raftnet.Position { return raftnet.LastEntry(running.Load()) },
 		Storing: g.aheadLog.Storing, Logger: logging.New(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
 		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader) io.Reader {
 			g.metrics.installs.Inc()

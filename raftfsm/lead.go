@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/raftnet"
 )
@@ -19,15 +21,15 @@ type transferCall struct {
 	To    string
 }
 
-// Transfer makes another node lead a group: node to, or with "" the most up-to-date one. It may be called on any
-// node.
+// Transfer makes another node lead a group: node to, or with "" any voter that is up to date. It may be called on
+// any node.
 func (n *Node) Transfer(ctx context.Context, group int, to string) error {
 	g, err := n.groupByNumber(group)
 	if err != nil {
 		return err
 	}
 	if g.IsLeader() {
-		return g.transfer(to)
+		return g.transfer(ctx, to)
 	}
 	leader := g.Leader()
 	if leader == "" {
@@ -36,34 +38,109 @@ func (n *Node) Transfer(ctx context.Context, group int, to string) error {
 	return n.ask(ctx, leader, callTransfer, transferCall{group, to}, nil)
 }
 
-func (n *Node) answerTransfer(_ context.Context, _ string, t transferCall) (any, error) {
+func (n *Node) answerTransfer(ctx context.Context, _ string, t transferCall) (any, error) {
 	g, err := n.groupByNumber(t.Group)
 	if err != nil {
 		return nil, err
 	}
-	return nil, g.transfer(t.To)
+	return nil, g.transfer(ctx, t.To)
 }
 
-// transfer hands this replica's leadership to node to, or with "" to the most up-to-date one. It suspends the leader
-// lease first: in a transfer, the new leader and its voters do not wait for the timeout on which the lease relies.
-func (g *Group) transfer(to string) error {
+// transfer hands this replica's leadership to node to, or with "" to any voter that is up to date. It returns within four
+// heartbeat timeouts, even if raft is blocked.
+func (g *Group) transfer(ctx context.Context, to string) error {
 	if !g.IsLeader() {
 		return fmt.Errorf("group %d: %w", g.no, outcome.ErrNotLeader)
 	}
 	if to == g.node.cfg.NodeID {
 		return nil
 	}
-	defer g.proposer.SuspendEvidence()()
-	var err error
-	if to == "" {
-		err = g.raft.LeadershipTransfer().Error()
-	} else {
-		err = g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to)).Error()
+	successor, err := g.findSuccessor(ctx, to)
+	if err == nil {
+		err = g.handOver(successor)
+	} else if !g.IsLeader() {
+		err = outcome.ErrNotLeader
 	}
 	if err != nil {
-		return fmt.Errorf("group %d: leadership could not be transferred to %s: %w", g.no, cmp.Or(to, "another node"), err)
+		return fmt.Errorf("group %d: leadership could not be transferred to %s: %w", g.no, cmp.Or(successor, to, "another node"), err)
 	}
 	return nil
+}
+
+// findSuccessor returns the first other voter that can take over at once; unless only is "", it asks only that one. Writes
+// go on meanwhile, whereas raft would refuse them while it waits for a target that is silent or behind.
+func (g *Group) findSuccessor(ctx context.Context, only string) (string, error) {
+	voters := slices.DeleteFunc(g.voterIDs(), func(id string) bool { return id == g.node.cfg.NodeID || only != "" && id != only })
+	if len(voters) == 0 {
+		return "", errors.New("there is no such voter")
+	}
+	ctx, cancel := context.WithTimeout(ctx, g.node.cfg.Heartbeat)
+	defer cancel()
+	found := make(chan string, len(voters)) // "" for each voter that cannot
+	for _, id := range voters {
+		go func() {
+			if !g.awaitFollower(ctx, id) {
+				id = ""
+			}
+			found <- id
+		}()
+	}
+	for range voters {
+		select {
+		case id := <-found:
+			if id != "" {
+				return id, nil
+			}
+		case <-ctx.Done():
+		}
+	}
+	return "", fmt.Errorf("%w: it does not respond, or is not up to date", outcome.ErrNoQuorum)
+}
+
+// followerPoll is the interval between the questions of awaitFollower.
+const followerPoll = 20 * time.Millisecond
+
+// awaitFollower waits until a node has caught up with this leader, and its raft has just handled a message. It returns false
+// when ctx ends, and at once for a node that is down or has stopped.
+func (g *Group) awaitFollower(ctx context.Context, id string) bool {
+	recent := g.node.cfg.Heartbeat * 3 / 10 // raft's heartbeats are up to two tenths apart
+	for g.IsLeader() {
+		commit := g.raft.CommitIndex()
+		all, err := g.node.statusOf(ctx, id)
+		if err != nil || g.no >= len(all.Groups) || all.Groups[g.no].State == raft.Shutdown.String() {
+			return false
+		}
+		if r := &all.Groups[g.no]; r.follows(g.node.cfg.NodeID, commit) && r.Contact <= recent.Milliseconds() {
+			return true
+		}
+		if !clock.Sleep(ctx, followerPoll) {
+			break
+		}
+	}
+	return false
+}
+
+// handOver lets raft transfer the leadership. It suspends the leader lease first: in a transfer, the new leader and its
+// voters do not wait for the timeout on which the lease relies.
+func (g *Group) handOver(to string) error {
+	done := make(chan error, 1)
+	go func() { // nothing waits for it: raft never responds if it is blocked, or shuts down before it has begun
+		resume := g.proposer.SuspendEvidence()
+		err := g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to)).Error()
+		resume()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		if err != nil {
+			return fmt.Errorf("%w: %w", outcome.ErrNoQuorum, err)
+		}
+		return nil
+	case <-g.node.faulted.Done():
+		return context.Cause(g.node.faulted)
+	case <-time.After(3 * g.node.cfg.Heartbeat): // raft's own limit is two
+		return fmt.Errorf("%w: this node's Raft does not respond", outcome.ErrNoQuorum)
+	}
 }
 
 // transferAllLeads hands over the groups that this node leads before the node closes, so that nobody waits for an
@@ -80,7 +157,7 @@ func (n *Node) transferAllLeads() {
 			if err != nil || len(have.voters) < 2 || !g.IsLeader() || g.fsm.HaltedErr() != nil {
 				return
 			}
-			if err := g.transfer(""); err != nil && !errors.Is(err, outcome.ErrNotLeader) {
+			if err := g.transfer(g.ctx, ""); err != nil && !errors.Is(err, outcome.ErrNotLeader) {
 				failed[i] = err
 			}
 		})

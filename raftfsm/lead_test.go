@@ -1,7 +1,9 @@
 package raftfsm
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"slices"
 	"testing"
 	"time"
@@ -9,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -76,6 +79,29 @@ func TestMemberDoesNotStandAlone(t *testing.T) {
 	if first, second := terms(), terms(); !slices.Equal(first, second) {
 		t.Errorf("the groups are in terms %v, and after another start in %v", first, second)
 	}
+}
+
+// TestTransferAvoidsASilentNode: raft refuses writes during a transfer, so none begins unless its target responds.
+func TestTransferAvoidsASilentNode(t *testing.T) {
+	t.Parallel()
+	c := newTestCluster(t, 3, 1)
+	ev := c.event(1, "a:2026-01-01", 10)
+	c.sameEverywhere(1)
+	leader, followers := c.roles(1)
+	n, silent := c.nodes[leader], c.nodes[followers[0]].ID() // the one that raft would choose
+	frozen := must(net.Listen("tcp", "127.0.0.1:0"))(t)
+	defer frozen.Close()
+	c.mu.Lock()
+	c.addrs[silent] = frozen.Addr().String()
+	c.mu.Unlock()
+	c.close(followers[0])
+
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	wantIs(t, "a transfer to the silent node", n.Transfer(ctx, 1, silent), outcome.ErrNoQuorum)
+	noError(t, n.Propose(t.Context(), 1, request(holdOf(ev, 1))))
+	noError(t, n.Transfer(t.Context(), 1, ""))
+	eventually(t, "the other follower leads", c.nodes[followers[1]].Group(1).IsLeader)
 }
 
 func TestLeaderChanges(t *testing.T) {

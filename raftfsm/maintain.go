@@ -137,7 +137,7 @@ func (g *Group) watchCommits() {
 		case propose.GiveLeadAway:
 			g.warn("this node leads a group but commits nothing: another node should take over", fmt.Errorf("nothing committed for %v", w.Stuck))
 			go func() {
-				if err := g.transfer(""); err != nil {
+				if err := g.transfer(g.ctx, ""); err != nil {
 					g.warn("the leadership of a group could not be transferred", err)
 				}
 			}()

@@ -201,7 +201,7 @@ func (r *recovery) findSurvivor(p *machine.Panic) {
 			r.warnUnrecorded(r.Witness(id, s.FSM))
 		}
 		if s.Problem == "" && slices.Contains(have.voters, id) && g.IsLeader() && g.Panic() == p {
-			if err := g.transfer(id); err != nil {
+			if err := g.transfer(g.ctx, id); err != nil {
 				g.warn("the leadership of a halted group could not be transferred to a node that has not halted", err)
 			}
 		}

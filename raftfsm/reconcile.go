@@ -170,14 +170,14 @@ func (g *Group) awaitChange(f raft.IndexFuture, what string) error {
 
 func (g *Group) demote(ctx context.Context, w *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
-		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(g.nextLeader(ctx, w))
+		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, w))
 	}
 	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
 }
 
 func (g *Group) removeServer(ctx context.Context, w *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
-		return "node " + id + " transfers its leadership, because it was removed", g.transfer(g.nextLeader(ctx, w))
+		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, w))
 	}
 	return "node " + id + " is removed", g.awaitChange(g.raft.RemoveServer(raft.ServerID(id), 0, changeTimeout), "removing "+id)
 }
@@ -206,9 +206,13 @@ func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows,
 	if a.err != nil || g.no >= len(a.status.Groups) {
 		return false, a.err == nil
 	}
-	commit, r := g.raft.CommitIndex(), &a.status.Groups[g.no]
-	votes := r.Problem == "" || r.Panic != nil // a panic leaves the log intact
-	return r.Leader == g.node.cfg.NodeID && votes && r.Applied+caughtUpWithin >= commit, true
+	return a.status.Groups[g.no].follows(g.node.cfg.NodeID, g.raft.CommitIndex()), true
+}
+
+// follows reports whether the replica can vote, knows this leader, and has nearly all entries up to commit.
+func (s *Status) follows(leader string, commit uint64) bool {
+	votes := s.Problem == "" || s.Panic != nil // a panic leaves the log intact
+	return s.Leader == leader && votes && s.Applied+caughtUpWithin >= commit
 }
 
 func (n *Node) isSelling(group int) bool {

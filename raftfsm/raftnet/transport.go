@@ -29,6 +29,10 @@ type TransportConfig struct {
 	VoteHold time.Duration
 	// Timeout bounds each send and each wait for a response; 0 is 10 s. A snapshot gets that much time for every 256 KiB.
 	Timeout time.Duration
+	// TransferTimeout bounds the wait for the target of a leadership transfer; 0 is Timeout.
+	TransferTimeout time.Duration
+	// LastEntry, if not nil, returns the end of this replica's log. It is called during a leadership transfer.
+	LastEntry func() Position
 	// MaxPool is how many idle connections to keep for a peer; 0 is 3.
 	MaxPool int
 	// MaxEntryBytes bounds an entry's data; 0 is 1 MiB.
@@ -51,6 +55,9 @@ type TransportConfig struct {
 func (c *TransportConfig) fill() {
 	if c.Timeout == 0 {
 		c.Timeout = defaultTransportTimeout
+	}
+	if c.TransferTimeout == 0 {
+		c.TransferTimeout = c.Timeout
 	}
 	if c.MaxPool == 0 {
 		c.MaxPool = defaultTransportPool
@@ -208,11 +215,6 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	return t.unfenced(func() error { return t.NetworkTransport.InstallSnapshot(id, target, args, resp, data) })
 }
 
-// TimeoutNow sends the RPC, see AppendEntries.
-func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	return t.unfenced(func() error { return t.NetworkTransport.TimeoutNow(id, target, args, resp) })
-}
-
 // filter passes on the RPCs that Raft may see, and refuses the others.
 func (t *Transport) filter() {
 	defer close(t.done)
@@ -258,7 +260,7 @@ func (t *Transport) admit(cmd any) error {
 	case *raft.RequestPreVoteRequest:
 		return t.votes.admitPreVote()
 	case *raft.TimeoutNowRequest:
-		t.votes.standing(true)
+		t.votes.standing(new(transferEnd(req)))
 	case *raft.AppendEntriesRequest:
 		if err := checkAppend(req, t.cfg.MaxEntryBytes, t.cfg.Check); err != nil {
 			return err

@@ -32,6 +32,10 @@ const (
 // even to itself, for TransportConfig.VoteHold. The only exception is a leadership transfer, before which the leader
 // drops its lease.
 //
+// The exception holds only while the candidate's log ends no later than the leader's did in the transfer. A lease that
+// begins after a failed transfer rests on a later entry, which a majority has. A candidate without that entry cannot win,
+// and one with it is not exempt.
+//
 // Entries and vote requests pass the gate on one goroutine, in the order in which Raft handles them. So entries either
 // come before a vote request and hold it off, or come after it, when Raft has a newer term and rejects them.
 type voteGate struct {
@@ -41,7 +45,7 @@ type voteGate struct {
 	mu       sync.Mutex
 	contact  Contact
 	stance   Stance
-	transfer bool // the last request to stand came from another node
+	transfer *Position // the end of the leader's log, if the last request to stand came from another node
 }
 
 // heard records a message from a leader, before Raft handles it.
@@ -83,7 +87,7 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 }
 
 // standing records a request to stand, before Raft handles it.
-func (g *voteGate) standing(transfer bool) {
+func (g *voteGate) standing(transfer *Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.transfer, g.stance = transfer, Electing
@@ -98,7 +102,8 @@ func (g *voteGate) soliciting(req raft.RequestVoteRequest) (_ *raft.RequestVoteR
 	if req.Term > g.contact.Term {
 		g.stance = Electing
 	}
-	if req.LeadershipTransfer = req.LeadershipTransfer && g.transfer; req.LeadershipTransfer {
+	exempt := g.transfer != nil && g.transfer.Compare(Position{req.LastLogTerm, req.LastLogIndex}) >= 0
+	if req.LeadershipTransfer = req.LeadershipTransfer && exempt; req.LeadershipTransfer {
 		return &req, 0
 	}
 	return &req, g.heldFor()
@@ -142,14 +147,7 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 // returns when Raft has received the request, so Raft must be running. It has no effect on a replica that is already a
 // candidate.
 func (t *Transport) Stand() {
-	t.votes.standing(false)
+	t.votes.standing(nil)
 	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
 	t.pass(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})
-}
-
-// AskToStand asks a node to start an election at once, as a transfer of leadership does. No leader may have a lease. The
-// message may get lost.
-func (t *Transport) AskToStand(node raft.ServerAddress) {
-	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	_ = t.TimeoutNow(raft.ServerID(node), node, &req, &raft.TimeoutNowResponse{})
 }

@@ -75,7 +75,7 @@ func TestCandidateWithholdsItsOwnVote(t *testing.T) {
 		if req, wait := tr.votes.soliciting(fromRaft); !req.LeadershipTransfer || wait > 0 {
 			t.Errorf("asked by the leader: transfer %v, after %v", req.LeadershipTransfer, wait)
 		}
-		tr.votes.standing(false)
+		tr.votes.standing(nil)
 		if req, wait := tr.votes.soliciting(fromRaft); req.LeadershipTransfer || wait != testHold*2/3 {
 			t.Errorf("on its own: transfer %v, after %v", req.LeadershipTransfer, wait)
 		}

@@ -189,7 +189,7 @@ paths:
       - {$ref: '#/components/parameters/Operator'}
       - {name: group, in: query, description: The group whose leadership to transfer., schema: {type: integer, format: int64, minimum: 0}, example: 3}
       - {name: from, in: query, description: The node that should give up leadership of all its groups., schema: {type: string}}
-      - {name: to, in: query, description: 'The new leader. Defaults to the most up-to-date node.', schema: {type: string}, example: n2}
+      - {name: to, in: query, description: 'The new leader. Defaults to a voter that is up to date.', schema: {type: string}, example: n2}
       responses:
         '200':
           description: The groups whose leader changed

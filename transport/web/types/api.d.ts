@@ -7917,7 +7917,7 @@ export interface operations {
                 group?: number;
                 /** The node that should give up leadership of all its groups. */
                 from?: string;
-                /** The new leader. Defaults to the most up-to-date node. */
+                /** The new leader. Defaults to a voter that is up to date. */
                 to?: string;
             };
             header: {

@@ -1,0 +1,55 @@
+package raftnet
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+var errNoResponse = errors.New("the node has not responded in time")
+
+// TimeoutNow asks a node to stand for election, to transfer leadership to it. Raft refuses all writes until the call
+// returns, so it waits only for TransferTimeout. The request may still arrive later, when this replica has a lease again.
+// It therefore carries the end of this replica's log: see voteGate.
+func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
+	req, own := *args, new(raft.TimeoutNowResponse)
+	if t.cfg.LastEntry != nil {
+		end := t.cfg.LastEntry()
+		req.Addr = fmt.Appendf(nil, transferFormat, end.Term, end.Index)
+	}
+	sent := make(chan error, 1)
+	go func() { // ends after Timeout or with Close
+		sent <- t.unfenced(func() error { return t.NetworkTransport.TimeoutNow(id, target, &req, own) })
+	}()
+	select {
+	case err := <-sent:
+		*resp = *own
+		return err
+	case <-time.After(t.cfg.TransferTimeout):
+		return errNoResponse
+	}
+}
+
+// transferFormat encodes a Position in the Addr of a TimeoutNowRequest. Raft's request has no field for it, and neither
+// Raft nor earlier releases read that one.
+const transferFormat = "term %d, entry %d"
+
+// transferEnd returns where the sender's log ended. A request of an earlier release does not say, and so has no limit.
+func transferEnd(req *raft.TimeoutNowRequest) (end Position) {
+	if _, err := fmt.Sscanf(string(req.Addr), transferFormat, &end.Term, &end.Index); err != nil {
+		return Position{math.MaxUint64, math.MaxUint64}
+	}
+	return end
+}
+
+// AskToStand asks a node to start an election at once, as a transfer of leadership does. No leader may have a lease. The
+// message may get lost.
+func (t *Transport) AskToStand(node raft.ServerAddress) {
+	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	_ = t.unfenced(func() error {
+		return t.NetworkTransport.TimeoutNow(raft.ServerID(node), node, &req, &raft.TimeoutNowResponse{})
+	})
+}
