@@ -150,7 +150,7 @@ func (c *clusterRemoveCmd) Run(ctx context.Context, t *term.Term) error {
 type clusterTransferCmd struct {
 	Group int    `default:"-1" placeholder:"N" help:"The group to move."`
 	From  string `placeholder:"NODE" help:"Move all groups that this node leads."`
-	To    string `placeholder:"NODE" help:"The new leader. Default: the node that is most up to date."`
+	To    string `placeholder:"NODE" help:"The new leader. Default: a voter that is up to date."`
 	client.AdminWrite
 }
 
