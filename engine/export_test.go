@@ -29,6 +29,9 @@ func (e *Engine) FewAtWork(n int) {
 	e.payments.SetAtWork(n)
 }
 
+// StartJob starts background work that Close waits for.
+func (e *Engine) StartJob(job func()) { e.jobs.Go(job) }
+
 // Halt stops the replicas of a group, with a command that is invalid there.
 func (e *Engine) Halt(ctx context.Context, group int) error {
 	r := propose.NewRequest()

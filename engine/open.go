@@ -206,7 +206,8 @@ func (e *Engine) endIfStopped(n *raftfsm.Node) {
 
 // Close stops the engine. Pending calls return an error with their outcome, later ones ErrClosed. When any
 // call of Close has returned, the data directory is unlocked and the engine's caches are freed. Further
-// calls do nothing.
+// calls do nothing. Close waits for the disk and for your own code, such as a payment provider. A node of a
+// cluster gives up its leadership even if these never return.
 func (e *Engine) Close() (err error) {
 	if !e.isOpened() {
 		return errNotOpened
@@ -216,9 +217,26 @@ func (e *Engine) Close() (err error) {
 	return err
 }
 
+// If Close is blocked for this long, e.g. by a payment provider that ignores its context, a node of a cluster leaves its groups
+// to the others without waiting further.
+const (
+	flushGrace = 5 * time.Second // for the audit log and the continuous backup; longer than their own timeouts together
+	jobsGrace  = time.Second     // for cancelled jobs, which may still commit their results
+)
+
+// leaveCluster stops a node of a cluster. Other replicas are left running, since no other process could take over.
+func (e *Engine) leaveCluster() {
+	if nodes := e.replicas.Nodes(); !e.replicas.Alone() && len(nodes) > 0 {
+		nodes[0].Stop()
+	}
+}
+
 func (e *Engine) close() error {
+	blocked := time.AfterFunc(flushGrace, e.leaveCluster)
+	defer blocked.Stop()
 	e.access.AwaitEnds()
 	e.shipper.Finish()
+	blocked.Reset(jobsGrace)
 	e.end(ErrClosed)
 	e.cancel()
 	e.leaderJobs.Close()

@@ -80,10 +80,9 @@ type Group struct {
 	lag           atomic.Uint64
 	installed     atomic.Uint64 // the log up to here may have entries that were never committed, see noteInstall
 	opened        time.Time
-	ctx           context.Context // ends with close
+	ctx           context.Context // ends with stop
 	cancel        context.CancelFunc
 	wg            sync.WaitGroup
-	closed        sync.Once
 }
 
 // openGroup opens the stores, lets raft replay them, and starts the group's goroutines.
@@ -436,23 +435,17 @@ func (g *Group) Snapshot() error {
 	return err
 }
 
-// close stops the group. New requests are refused, and each request in flight gets its outcome.
+// close follows stop. It waits for the group's goroutines, and closes the stores.
 func (g *Group) close() error {
-	var err error
-	g.closed.Do(func() {
-		g.node.cfg.Metrics.hide(g)
-		g.cancel()
-		g.proposer.Close()
-		err = g.shutdown().Error()
-		g.proposer.Wait()
-		g.wg.Wait()
-		g.jobs.Close()
-		if g.keeper != nil {
-			err = errors.Join(err, g.unlessDiskFull(g.keeper.Close()))
-		}
-		err = errors.Join(err, g.closeStores())
-		g.fsm.Release(machine.New(g.no, g.node.cfg.Groups))
-	})
+	g.node.cfg.Metrics.hide(g)
+	err := g.shutdown().Error()
+	g.wg.Wait()
+	g.jobs.Close()
+	if g.keeper != nil {
+		err = errors.Join(err, g.unlessDiskFull(g.keeper.Close()))
+	}
+	err = errors.Join(err, g.closeStores())
+	g.fsm.Release(machine.New(g.no, g.node.cfg.Groups))
 	return err
 }
 

@@ -144,10 +144,10 @@ func (g *Group) handOver(to string) error {
 }
 
 // transferAllLeads hands over the groups that this node leads before the node closes, so that nobody waits for an
-// election timeout. Failures are only logged: the node closes anyway.
-func (n *Node) transferAllLeads() {
+// election timeout.
+func (n *Node) transferAllLeads() error {
 	if n.cfg.Cluster == nil {
-		return
+		return nil
 	}
 	var wg sync.WaitGroup
 	failed := make([]error, len(n.groups))
@@ -163,9 +163,7 @@ func (n *Node) transferAllLeads() {
 		})
 	}
 	wg.Wait()
-	if err := errors.Join(failed...); err != nil {
-		n.cfg.Logger.Warn("usher: the leadership of some groups could not be transferred before this node stops: their writes wait for an election", "err", err)
-	}
+	return errors.Join(failed...)
 }
 
 // sameProcessHeartbeat is how long nodes of one process may stand still, with their machine or disk, before an

@@ -55,6 +55,7 @@ type Node struct {
 	mu      sync.Mutex
 	err     error
 	ended   bool
+	stopped sync.Once
 	closed  sync.Once
 
 	faulted  context.Context // ends at the first call of fail, with an *outcome.Fault as its cause
@@ -247,15 +248,8 @@ func (n *Node) Err() error {
 func (n *Node) Close() error {
 	var errs []error
 	n.closed.Do(func() {
-		n.mu.Lock()
-		if !n.ended {
-			n.err, n.ended = outcome.ErrClosed, true
-			close(n.done)
-			n.endLife()
-		}
-		n.mu.Unlock()
+		n.Stop()
 		n.purger.stop()
-		n.transferAllLeads()
 		results := make(chan error, len(n.groups))
 		for _, g := range n.groups {
 			go func() { results <- g.close() }()

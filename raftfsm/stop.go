@@ -3,10 +3,42 @@ package raftfsm
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
+
+// Stop is the first half of Close: the node hands over its leadership, and leaves all groups. That takes a few heartbeat
+// timeouts at most, whatever is blocked. An owner that cannot call Close yet may call Stop before.
+func (n *Node) Stop() {
+	n.stopped.Do(func() {
+		n.mu.Lock()
+		if !n.ended {
+			n.err, n.ended = outcome.ErrClosed, true
+			close(n.done)
+			n.endLife()
+		}
+		n.mu.Unlock()
+		err := n.transferAllLeads()
+		var wg sync.WaitGroup
+		for _, g := range n.groups {
+			wg.Go(g.stop)
+		}
+		wg.Wait()
+		if err != nil {
+			n.cfg.Logger.Warn("usher: the leadership of some groups could not be transferred before this node stops: their writes wait for an election", "err", err)
+		}
+	})
+}
+
+// stop leaves the group. New requests are refused, and each request in flight gets its outcome.
+func (g *Group) stop() {
+	g.cancel()
+	g.proposer.Close()
+	g.leave(outcome.ErrClosed)
+	g.proposer.Wait()
+}
 
 // fail stops the node because of err; only the first call counts. It may be called from any goroutine and does not
 // wait. All replicas withdraw from their groups, whether or not the owner calls Close after Done.

@@ -103,3 +103,14 @@ func TestHungWriteEndsLeadership(t *testing.T) {
 	awaitSilence(t, g.node)
 	callers.Wait()
 }
+
+func TestBlockedCloseEndsLeadership(t *testing.T) {
+	t.Parallel()
+	c := newTestCluster(t, 3, 1)
+	n := c.leader(1).node
+	release, closed := make(chan struct{}), make(chan error)
+	n.purger.jobs.Go(func() { <-release })
+	go func() { closed <- n.Close() }()
+	defer func() { close(release); noError(t, <-closed) }()
+	awaitSilence(t, n)
+}

@@ -22,10 +22,10 @@ func (p *Proposer) Close() {
 	p.endsWithin(drainWait)
 }
 
-// futuresWait is how long Wait waits for raft's last futures after raft has ended.
+// futuresWait is how long Wait waits for raft's last futures.
 const futuresWait = 2 * time.Second
 
-// Wait waits until the proposer's goroutines have ended. It is called after raft has shut down. raft never completes
+// Wait waits until the proposer's goroutines have ended. It is called once raft is shutting down. raft never completes
 // the future of an entry that was committed but not yet applied at shutdown. The callers of such an entry get an error
 // with outcome.Unknown, and the goroutine of awaitEntries, which waits for that future, never ends.
 func (p *Proposer) Wait() {
