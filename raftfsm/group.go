@@ -244,7 +244,7 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 	c.CommitTimeout = min(c.CommitTimeout, cfg.Heartbeat/10)
 	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = cfg.SnapshotEntries, cfg.SnapshotInterval, cfg.TrailingLogs
 	c.Logger = logging.New(cfg.Logger, fmt.Sprintf("group.%d", g.no))
-	stable := store.NewFencedStable(g.stores.Stable, g.fence)
+	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
 	known, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
 	if err != nil {
 		return asDamaged(err)

@@ -28,16 +28,22 @@ type WatchedLog struct {
 	onFail  func(error)
 	observe func(d time.Duration, entries, bytes int)
 
-	epoch   time.Time    // storing and pruning count from here
+	epoch   time.Time    // storing and others count from here
 	storing atomic.Int64 // when the current StoreLogs began, in nanoseconds since epoch; 0: none
 	mu      sync.Mutex
-	pruning []int64 // the same for each DeleteRange in flight
+	others  []write // the other writes in flight, oldest first
 	hung    sync.Once
 	failed  atomic.Pointer[error]
 
 	stop chan struct{}
 	done chan struct{}
 	once sync.Once
+}
+
+// write is a write in flight.
+type write struct {
+	what  string
+	began int64 // nanoseconds since WatchedLog.epoch
 }
 
 var _ raft.MonotonicLogStore = (*WatchedLog)(nil)
@@ -101,27 +107,53 @@ func (w *WatchedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	if p := w.failed.Load(); p != nil {
 		return *p
 	}
-	began := int64(time.Since(w.epoch))
-	w.mu.Lock()
-	w.pruning = append(w.pruning, began)
-	w.mu.Unlock()
-	defer func() {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		i := slices.Index(w.pruning, began)
-		w.pruning = slices.Delete(w.pruning, i, i+1)
-	}()
+	defer w.begin("DeleteRange")()
 	return w.LogStore.DeleteRange(minIndex, maxIndex)
 }
 
-// oldestPruning returns the start time of the longest-running DeleteRange, or 0 if there is none.
-func (w *WatchedLog) oldestPruning() int64 {
+// begin watches a write until end is called.
+func (w *WatchedLog) begin(what string) (end func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.pruning) == 0 {
-		return 0
+	this := write{what, int64(time.Since(w.epoch))}
+	w.others = append(w.others, this)
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		i := slices.Index(w.others, this)
+		w.others = slices.Delete(w.others, i, i+1)
 	}
-	return slices.Min(w.pruning)
+}
+
+// oldestOther returns the longest-running write that was passed to begin; began is 0 if there is none.
+func (w *WatchedLog) oldestOther() (what string, began int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.others) == 0 {
+		return "", 0
+	}
+	return w.others[0].what, w.others[0].began
+}
+
+// WatchStable wraps the store of Raft's term and vote, so that its writes have the same limit. A leader that steps down
+// sends heartbeats until it has stored the new term.
+func (w *WatchedLog) WatchStable(inner raft.StableStore) raft.StableStore {
+	return watchedStable{inner, w}
+}
+
+type watchedStable struct {
+	raft.StableStore
+	log *WatchedLog
+}
+
+func (s watchedStable) Set(key, val []byte) error {
+	defer s.log.begin(string(key))()
+	return s.StableStore.Set(key, val)
+}
+
+func (s watchedStable) SetUint64(key []byte, val uint64) error {
+	defer s.log.begin(string(key))()
+	return s.StableStore.SetUint64(key, val)
 }
 
 // Close stops the watchdog. The store stays open.
@@ -152,7 +184,7 @@ func (w *WatchedLog) watch() {
 			return
 		case <-tick.C:
 			w.checkHang("StoreLogs", w.storing.Load())
-			w.checkHang("DeleteRange", w.oldestPruning())
+			w.checkHang(w.oldestOther())
 		}
 	}
 }

@@ -112,6 +112,22 @@ func TestWatchedLogHangBesideAnother(t *testing.T) {
 	})
 }
 
+// slowStable is a store that takes a minute to write a number.
+type slowStable struct{ raft.StableStore }
+
+func (slowStable) SetUint64([]byte, uint64) error { time.Sleep(time.Minute); return nil }
+
+func TestWatchedLogHangOfAVote(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var told atomic.Bool
+		w := NewWatchedLog(&slowLog{}, 0, func(error) { told.Store(true) })
+		defer testkit.Close(t, w)
+		if err := w.WatchStable(slowStable{}).SetUint64([]byte(voteTermKey), 2); err != nil || !told.Load() {
+			t.Errorf("%v; told of the hang: %v", err, told.Load())
+		}
+	})
+}
+
 func TestWatchedLogFailureIsFinal(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	inner := &slowLog{err: errors.New("no space left on device")}
