@@ -77,13 +77,13 @@ type Config struct {
 	// votesHeld is how long the node gives no vote after its start; 0 means Heartbeat. A shorter time is safe only
 	// if no leader elected earlier can still be leading: in tests, and with SameProcess.
 	votesHeld time.Duration
-	// HangLimit is how long a write to the log may take before the node stops; 0 means 10 s.
+	// HangLimit is how long a write to the log, or of a term or vote, may take before the node stops; 0 means 10 s.
 	HangLimit time.Duration
 	// ChecksumEvery is how often the leader of a group compares its replicas, if anything was applied since. 0
 	// means 1 min; negative means never.
 	ChecksumEvery time.Duration
-	// CommitLimit is how long a leader may fail to commit anything before it hands over its leadership. After half
-	// that time again the node stops. 0 means 20 s.
+	// CommitLimit is how long a leader may fail to commit anything before it hands over its leadership. If that
+	// fails, the node stops; an only voter waits half that time again first. 0 means 20 s.
 	CommitLimit time.Duration
 	// DiskReserve is how many bytes should be free for the data directory. A node with less warns, and leads no group that
 	// another node can lead. 0 means 512 MiB, or a tenth of the file system if that is less. Negative means that nothing

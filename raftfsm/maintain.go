@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/raftnet"
 )
 
 const (
@@ -124,8 +125,7 @@ const (
 )
 
 // watchCommits runs the watchdog for a leader that commits nothing. The watchdog first tries to hand over the
-// leadership. That call into raft may hang forever, so it has a goroutine of its own, for which nothing waits, not even
-// close.
+// leadership, and then stops the node.
 func (g *Group) watchCommits() {
 	limit := g.node.cfg.CommitLimit
 	w := propose.Watchdog{Limit: limit, Step: limit / commitChecks}
@@ -136,11 +136,10 @@ func (g *Group) watchCommits() {
 		switch w.Advise(g.IsLeader(), g.proposer.Progress()) {
 		case propose.GiveLeadAway:
 			g.warn("this node leads a group but commits nothing: another node should take over", fmt.Errorf("nothing committed for %v", w.Stuck))
-			go func() {
-				if err := g.transfer(g.ctx, ""); err != nil {
-					g.warn("the leadership of a group could not be transferred", err)
-				}
-			}()
+			if err := g.transfer(g.ctx, ""); err != nil && raftnet.LeadsOthers(g.raft) {
+				g.warn("the leadership of a group could not be transferred", err)
+				w.TransferFailed()
+			}
 		case propose.EndNode:
 			g.fail(fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: restart the node", w.Stuck))
 			return

@@ -13,6 +13,7 @@ type Watchdog struct {
 	done         uint64
 	refused      uint64
 	gaveLeadAway bool
+	keptLead     bool // see TransferFailed
 }
 
 // Advice is what the caller of a Watchdog should do.
@@ -21,7 +22,7 @@ type Advice uint8
 const (
 	DoNothing    Advice = iota
 	GiveLeadAway        // transfer leadership to another node
-	EndNode             // stop this node: half of Limit after GiveLeadAway, still nothing is committed
+	EndNode             // stop this node: still nothing is committed after TransferFailed, or half of Limit after GiveLeadAway
 )
 
 // Advise returns what to do now. It must be called once every Step.
@@ -31,7 +32,7 @@ func (w *Watchdog) Advise(leads bool, p Progress) Advice {
 	w.done, w.refused = p.Done, p.Refused
 	switch {
 	case moved:
-		w.Stuck, w.gaveLeadAway = 0, false
+		w.Stuck, w.gaveLeadAway, w.keptLead = 0, false, false
 		return DoNothing
 	case !wanted:
 		return DoNothing // no requests: Stuck keeps its value
@@ -43,8 +44,12 @@ func (w *Watchdog) Advise(leads bool, p Progress) Advice {
 	case !w.gaveLeadAway:
 		w.gaveLeadAway = true
 		return GiveLeadAway
-	case w.Stuck >= w.Limit+w.Limit/2:
+	case w.keptLead, w.Stuck >= w.Limit+w.Limit/2:
 		return EndNode
 	}
 	return DoNothing
 }
+
+// TransferFailed reports that GiveLeadAway has failed, although the group has other voters. They can elect a leader as soon
+// as this node stops, so the watchdog waits no longer.
+func (w *Watchdog) TransferFailed() { w.keptLead = true }

@@ -34,6 +34,16 @@ func TestWatchdogEndsALeaderThatHangs(t *testing.T) {
 	}
 }
 
+func TestWatchdogEndsALeaderThatCannotTransfer(t *testing.T) {
+	t.Parallel()
+	p, w := Progress{InFlight: 1}, newWatchdog()
+	look(w, 20, true, &p, nil)
+	w.TransferFailed()
+	if got := w.Advise(true, p); got != EndNode {
+		t.Errorf("advised %v", got)
+	}
+}
+
 // TestWatchdogEndsALeaderThatRefuses tests a leader whose raft refuses every entry at once.
 func TestWatchdogEndsALeaderThatRefuses(t *testing.T) {
 	t.Parallel()
