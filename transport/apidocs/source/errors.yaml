@@ -741,7 +741,7 @@ halted:
   group: Servers
   retryable: true
   of: every
-  cause: 'This node''s replica of the event''s group halted on a log entry that it cannot apply. Other groups are not affected.'
+  cause: 'This node''s replica of the event''s group halted on a log entry that it cannot apply, which does not affect other groups. Or the whole node has stopped because of a fault, such as a failed write to its disk.'
   do: 'Try another node, and otherwise retry later with the same idempotency key. The operator can [resume the group](/docs/operations/panics).'
 overloaded:
   status: 503
