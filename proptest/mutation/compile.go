@@ -29,12 +29,17 @@ func (m *Module) BuildTests(bin, pkg string, mutants ...Mutant) error {
 	return m.compile([]string{"test", "-c", "-vet=off"}, bin, pkg, mutants)
 }
 
-// compile runs a command of go with the changed files in place of those on disk.
 func (m *Module) compile(command []string, bin, pkg string, mutants []Mutant) error {
 	changed, err := m.Apply(mutants...)
 	if err != nil {
 		return err
 	}
+	return BuildWith(m.root, changed, bin, pkg, command...)
+}
+
+// BuildWith runs a command of go in the directory root, with the changed files in place of those on disk. It writes further files
+// beside bin.
+func BuildWith(root string, changed map[string][]byte, bin, pkg string, command ...string) error {
 	replace := map[string]string{}
 	for i, path := range slices.Sorted(maps.Keys(changed)) {
 		replace[path] = fmt.Sprintf("%s.%d.go", bin, i)
@@ -50,7 +55,7 @@ func (m *Module) compile(command []string, bin, pkg string, mutants []Mutant) er
 		return err
 	}
 	cmd := exec.Command("go", append(command, "-overlay", bin+".json", "-o", bin, pkg)...)
-	cmd.Dir = m.root
+	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("it does not build: %w\n%s", err, out)
 	}

@@ -24,6 +24,7 @@ type Module struct {
 type file struct {
 	path    string // absolute
 	text    []byte
+	pkg     string
 	decls   []decl
 	imports map[string]bool // names of imported packages
 }
@@ -78,7 +79,7 @@ func (m *Module) read(path string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{path: path, text: text, imports: map[string]bool{}}
+	f := &file{path: path, text: text, pkg: tree.Name.Name, imports: map[string]bool{}}
 	for _, im := range tree.Imports {
 		p := strings.Trim(im.Path.Value, `"`)
 		name := p[strings.LastIndex(p, "/")+1:]

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -49,11 +50,11 @@ func (n *Node) Watch(t testing.TB, event string, since LiveMap) *Watcher {
 	w := &Watcher{At: n, Event: event, now: LiveMap{Epoch: since.Epoch, Version: since.Version, Seats: slices.Clone(since.Seats)}}
 	go func() {
 		for err := error(nil); err == nil; {
-			var f liveFrame
-			err = ws.ReadJSON(&f)
+			var frame []byte
+			_, frame, err = ws.ReadMessage()
 			w.mu.Lock()
 			if err == nil {
-				err = w.now.apply(&f)
+				err = w.now.Apply(frame)
 			}
 			w.now.Err = err
 			w.mu.Unlock()
@@ -80,8 +81,12 @@ type liveFrame struct {
 	Recovered, Stale, Fresh, Error any
 }
 
-// apply returns an error for a refusal, a gap, or a version that goes back within its epoch.
-func (m *LiveMap) apply(f *liveFrame) error {
+// Apply applies a text frame. It returns an error for a refusal, a gap, or a version that goes back within its epoch.
+func (m *LiveMap) Apply(frame []byte) error {
+	var f liveFrame
+	if err := json.Unmarshal(frame, &f); err != nil {
+		return err
+	}
 	switch s, d := f.Snapshot, f.Delta; {
 	case f.Error != nil:
 		return fmt.Errorf("refused: %v", f.Error)

@@ -1,0 +1,175 @@
+//go:build linux
+
+package kernel
+
+import (
+	"bytes"
+	"io"
+	"math"
+	"net"
+	"os"
+	"syscall"
+	"time"
+)
+
+// sendWindow is how many packets may be unread before Write blocks.
+const sendWindow = 256
+
+const never = time.Duration(math.MaxInt64)
+
+// conn is one end of a TCP connection: bytes arrive in order and late, and wait while their link is blocked.
+type conn struct {
+	process *Process
+	peer    *conn
+	addr    net.Addr
+	in      []packet
+	closed  bool
+	broken  bool // it was reset
+
+	readBy, writeBy time.Duration // the deadlines, in true time
+	reader, writer  *time.Timer   // each fires when a blocked call should check again
+}
+
+// packet has data, or the error that ends the connection.
+type packet struct {
+	at   time.Duration
+	data []byte
+	err  error
+}
+
+func newConn(p *Process, addr net.Addr) *conn {
+	return &conn{process: p, addr: addr, readBy: never, writeBy: never, reader: time.NewTimer(never), writer: time.NewTimer(never)}
+}
+
+// arm makes a timer fire at a true time.
+func arm(t *time.Timer, at time.Duration) {
+	if at != never {
+		outside(func() { t.Reset(at - Now()) })
+	}
+}
+
+// nextArrival returns when the next packet can be read.
+func (c *conn) nextArrival() time.Duration {
+	if len(c.in) == 0 || c.in[0].at > 0 && !c.peer.process.Host.reaches(c.process.Host) {
+		return never
+	}
+	return c.in[0].at
+}
+
+func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
+
+func (c *conn) send(data []byte, err error) {
+	to := c.peer
+	if to.in = append(to.in, packet{Now() + latency(c.process.Host, to.process.Host), data, err}); len(to.in) == 1 {
+		to.armReader()
+	}
+}
+
+func (c *conn) Read(b []byte) (int, error) {
+	for {
+		switch {
+		case c.closed:
+			return 0, &net.OpError{Op: "read", Net: "tcp", Err: net.ErrClosed}
+		case Now() >= c.readBy:
+			return 0, &net.OpError{Op: "read", Net: "tcp", Err: os.ErrDeadlineExceeded}
+		case Now() >= c.nextArrival():
+			return c.take(b)
+		}
+		c.armReader()
+		<-c.reader.C
+	}
+}
+
+// take reads the packets that have arrived.
+func (c *conn) take(b []byte) (n int, err error) {
+	if len(c.in) >= sendWindow {
+		arm(c.peer.writer, 0)
+	}
+	for n < len(b) && Now() >= c.nextArrival() && c.in[0].err == nil {
+		p := &c.in[0]
+		copied := copy(b[n:], p.data)
+		if n, p.data = n+copied, p.data[copied:]; len(p.data) == 0 {
+			c.in = c.in[1:]
+		}
+	}
+	if n == 0 {
+		err = c.in[0].err
+	}
+	return n, err
+}
+
+func (c *conn) Write(b []byte) (int, error) {
+	for {
+		switch {
+		case c.closed:
+			return 0, &net.OpError{Op: "write", Net: "tcp", Err: net.ErrClosed}
+		case c.broken || c.peer.closed && Now() >= c.nextArrival() && c.in[0].err != nil:
+			return 0, &net.OpError{Op: "write", Net: "tcp", Err: syscall.EPIPE}
+		case Now() >= c.writeBy:
+			return 0, &net.OpError{Op: "write", Net: "tcp", Err: os.ErrDeadlineExceeded}
+		case len(b) == 0 || c.peer.closed:
+			return len(b), nil
+		case len(c.peer.in) < sendWindow:
+			tracePacket(c.process, c.peer.process, b)
+			c.send(bytes.Clone(b), nil)
+			return len(b), nil
+		}
+		Counters["full send buffer"]++
+		arm(c.writer, c.writeBy)
+		<-c.writer.C
+	}
+}
+
+func (c *conn) Close() error {
+	c.close()
+	return nil
+}
+
+func (c *conn) close() {
+	if !c.closed {
+		c.closed, c.in = true, nil
+		c.send(nil, io.EOF)
+		c.wake()
+		arm(c.peer.writer, 0)
+	}
+}
+
+// reset needs no link: its packet has no time of arrival.
+func (c *conn) reset() {
+	c.broken, c.in = true, []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}
+	c.wake()
+}
+
+func (c *conn) wake() {
+	arm(c.reader, 0)
+	arm(c.writer, 0)
+}
+
+// trueDeadline converts a deadline by the caller's clock. It ignores the drift until then.
+func trueDeadline(t time.Time) time.Duration {
+	if t.IsZero() {
+		return never
+	}
+	return Now() + min(max(time.Until(t), 0), 24*time.Hour)
+}
+
+func (c *conn) SetReadDeadline(t time.Time) error {
+	c.readBy = trueDeadline(t)
+	c.armReader()
+	return nil
+}
+
+func (c *conn) SetWriteDeadline(t time.Time) error {
+	if c.writeBy = trueDeadline(t); len(c.peer.in) >= sendWindow {
+		arm(c.writer, c.writeBy)
+	}
+	return nil
+}
+
+func (c *conn) SetDeadline(t time.Time) error {
+	_ = c.SetReadDeadline(t)
+	return c.SetWriteDeadline(t)
+}
+
+func (c *conn) LocalAddr() net.Addr  { return c.addr }
+func (c *conn) RemoteAddr() net.Addr { return c.peer.addr }

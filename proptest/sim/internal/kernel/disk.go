@@ -1,0 +1,202 @@
+//go:build linux
+
+package kernel
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const sectorSize = 512
+
+// Disk is a directory of real files, which play the page cache, so that bbolt can map them. Beside them it remembers what a power
+// loss could bring back: see power.go.
+type Disk struct {
+	Dir      string
+	SyncTime time.Duration // about how long an fsync takes
+	// The rest is set by faults.
+	Delay      time.Duration // added to each fsync
+	HangsUntil time.Duration // no fsync ends before this time
+	WriteError error         // of each call that needs space
+	SyncFails  bool          // as in Linux, the writes then stay in the page cache, and no later fsync stores them
+	OnSync     func()        // called during each fsync, outside the process; it may kill the process
+
+	files map[inode]*unsynced
+	dirs  map[inode]*directory
+	kept  map[inode]bool // the files that have a link in the attic
+}
+
+type inode = uint64
+
+// unsynced is what the disk has of a file, where that differs from the page cache.
+type unsynced struct {
+	size    int64
+	sectors map[int64][]byte // by offset
+	lost    map[int64]bool   // the sectors whose fsync has failed
+}
+
+// NewDisk creates an empty disk in the directory dir.
+func NewDisk(dir string, syncTime time.Duration) *Disk {
+	d := &Disk{Dir: dir, SyncTime: syncTime}
+	d.Wipe()
+	return d
+}
+
+// Wipe deletes all files. No process may use the disk.
+func (d *Disk) Wipe() {
+	outside(func() {
+		d.forget()
+		must(os.RemoveAll(d.Dir))
+		must(os.Mkdir(d.Dir, 0o700))
+	})
+}
+
+// onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call.
+func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, err error) {
+	p := current()
+	d := p.Host.Disk
+	switch {
+	case d == nil || op == "open" && off&(syscall.O_CREAT|syscall.O_TRUNC) == 0:
+		return false, nil
+	case op == "lock": // a dead process never closes its files
+		return true, nil
+	case op == "sync":
+		replaced, err = true, d.sync(fd)
+	default:
+		if path != "" && fd != unix.AT_FDCWD {
+			path = filepath.Join(pathOf(fd), path)
+		}
+		outside(func() { replaced, err = d.change(op, fd, path, off, n) })
+	}
+	p.DiskFailed = p.DiskFailed || err != nil
+	return replaced, err
+}
+
+func pathOf(fd int) string { return fmt.Sprint("/proc/self/fd/", fd) }
+
+// change records what a call is about to overwrite.
+func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bool, err error) {
+	switch {
+	case op == "unlink":
+		d.noteNames(filepath.Dir(path))
+	case op == "truncate" && path == "":
+		d.noteTruncation(pathOf(fd), off)
+	case op == "truncate":
+		d.noteTruncation(path, off)
+	case op == "open" && exists(path):
+		if off&syscall.O_TRUNC != 0 {
+			d.noteTruncation(path, 0)
+		}
+	case d.WriteError != nil:
+		return true, d.WriteError
+	case op == "allocate": // a sparse file saves memory
+		d.noteWrite(fd, 0, 0)
+		return true, syscall.Ftruncate(fd, max(stat(fd).Size, off+n))
+	case op == "write":
+		if off < 0 {
+			off, _ = syscall.Seek(fd, 0, io.SeekCurrent) // noteWrite ignores what is no file
+		}
+		d.noteWrite(fd, off, n)
+	}
+	return false, nil
+}
+
+func exists(path string) bool { return syscall.Access(path, 0) == nil }
+
+func stat(fd int) (st syscall.Stat_t) {
+	must(syscall.Fstat(fd, &st))
+	return st
+}
+
+// noteWrite remembers the sectors of a range as the disk has them.
+func (d *Disk) noteWrite(fd int, off, n int64) {
+	st := stat(fd)
+	if st.Mode&syscall.S_IFMT != syscall.S_IFREG {
+		return
+	}
+	u := d.files[st.Ino]
+	if u == nil {
+		u = &unsynced{st.Size, map[int64][]byte{}, map[int64]bool{}}
+		d.files[st.Ino] = u
+	}
+	first := off / sectorSize * sectorSize
+	old := make([]byte, (off+n-first+sectorSize-1)/sectorSize*sectorSize)
+	if first < st.Size && n > 0 {
+		readAt(fd, old, first)
+	}
+	for at := first; len(old) > 0; at, old = at+sectorSize, old[sectorSize:] {
+		if delete(u.lost, at); u.sectors[at] == nil {
+			u.sectors[at] = old[:sectorSize]
+		}
+	}
+}
+
+// readAt also reads a file that is only open for writing.
+func readAt(fd int, b []byte, off int64) {
+	_, err := syscall.Pread(fd, b, off)
+	if err == syscall.EBADF {
+		fd, err = syscall.Open(pathOf(fd), syscall.O_RDONLY, 0)
+		must(err)
+		defer syscall.Close(fd)
+		_, err = syscall.Pread(fd, b, off)
+	}
+	must(err)
+}
+
+func (d *Disk) noteTruncation(path string, size int64) {
+	fd, err := syscall.Open(path, syscall.O_RDONLY, 0)
+	if err != nil {
+		return // the call fails too
+	}
+	defer syscall.Close(fd)
+	if cut := stat(fd).Size - size; cut > 0 {
+		d.noteWrite(fd, size, cut)
+	} else {
+		d.noteWrite(fd, 0, 0)
+	}
+}
+
+// sync makes a file's content, or the names in a directory, durable. It does not make a new file's name durable: POSIX does not
+// promise that.
+func (d *Disk) sync(fd int) (err error) {
+	// Another goroutine may close the file meanwhile, but package os keeps the descriptor open until this call returns.
+	time.Sleep(Between(d.SyncTime/4, 2*d.SyncTime) + d.Delay)
+	for Now() < d.HangsUntil {
+		time.Sleep(d.HangsUntil - Now() + Between(0, d.SyncTime))
+	}
+	if d.OnSync != nil {
+		if outside(d.OnSync); current().Dead() {
+			select {}
+		}
+	}
+	outside(func() {
+		st := stat(fd)
+		u := d.files[st.Ino]
+		switch {
+		case d.SyncFails:
+			if err = syscall.EIO; u != nil {
+				for at := range u.sectors {
+					u.lost[at] = true
+				}
+			}
+		case st.Mode&syscall.S_IFMT == syscall.S_IFDIR:
+			d.syncNames(pathOf(fd))
+		case u != nil && len(u.lost) == 0:
+			delete(d.files, st.Ino)
+		case u != nil:
+			u.size = st.Size
+			for at := range u.sectors {
+				if !u.lost[at] {
+					delete(u.sectors, at)
+				}
+			}
+		}
+	})
+	return err
+}

@@ -1,0 +1,154 @@
+//go:build linux
+
+package kernel
+
+import (
+	"context"
+	"math/rand/v2"
+	"net"
+	"net/netip"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// link is the way from a host to another one. A fault blocks it silently, or like a firewall that rejects new connections.
+type link struct {
+	to     *Host
+	reject bool
+}
+
+var (
+	conns     []*conn
+	listeners = map[string]*listener{}
+	nextPort  = 20000
+)
+
+// Block holds back the packets from h to another host, until heal is called. With reject, new connections are refused at once.
+func (h *Host) Block(to *Host, reject bool) (heal func()) {
+	if h.blocks == nil {
+		h.blocks = map[link]int{}
+	}
+	h.blocks[link{to, reject}]++
+	return func() {
+		h.blocks[link{to, reject}]--
+		rewire()
+	}
+}
+
+func (h *Host) reaches(to *Host) bool {
+	return !h.off && !to.off && h.blocks[link{to, false}] == 0 && h.blocks[link{to, true}] == 0
+}
+
+// latency returns the delay of one packet.
+func latency(from, to *Host) time.Duration {
+	return Between(100*time.Microsecond, 500*time.Microsecond+from.Latency+to.Latency)
+}
+
+// Reset resets the connections between h and another host. Both ends learn of it at once, and what was in flight is lost.
+func (h *Host) Reset(other *Host) {
+	for _, c := range conns {
+		if c.process.Host == h && c.peer.process.Host == other {
+			c.reset()
+			c.peer.reset()
+		}
+	}
+}
+
+// rewire wakes the readers whose links have changed.
+func rewire() {
+	conns = slices.DeleteFunc(conns, func(c *conn) bool { return c.closed && c.peer.closed })
+	for _, c := range conns {
+		c.armReader()
+	}
+}
+
+// closeSockets does what Linux does when a process ends.
+func closeSockets(p *Process) {
+	for _, c := range conns {
+		if c.process == p {
+			c.close()
+		}
+	}
+}
+
+// dropUndelivered loses what a host has sent, but has not arrived yet.
+func dropUndelivered(h *Host) {
+	for _, c := range conns {
+		if c.peer.process.Host == h {
+			c.in = slices.DeleteFunc(c.in, func(p packet) bool { return p.err == nil && (p.at > Now() || !h.reaches(c.process.Host)) })
+		}
+	}
+}
+
+type listener struct {
+	process *Process
+	addr    net.Addr
+	backlog chan *conn
+	done    chan struct{}
+	closed  bool
+}
+
+// listen replaces net.Listen. The address must have an IP address and a port.
+func listen(address string) (net.Listener, error) {
+	addr, err := netip.ParseAddrPort(address)
+	if err != nil {
+		return nil, err
+	}
+	if listeners[address].isOpen() {
+		return nil, &net.OpError{Op: "listen", Net: "tcp", Err: syscall.EADDRINUSE}
+	}
+	l := &listener{process: current(), addr: net.TCPAddrFromAddrPort(addr), backlog: make(chan *conn, 1024), done: make(chan struct{})}
+	listeners[address] = l
+	return l, nil
+}
+
+func (l *listener) isOpen() bool { return l != nil && !l.closed && !l.process.Dead() }
+
+func (l *listener) Addr() net.Addr { return l.addr }
+
+func (l *listener) Accept() (net.Conn, error) {
+	select {
+	case c := <-l.backlog:
+		return c, nil
+	case <-l.done:
+		return nil, net.ErrClosed
+	}
+}
+
+func (l *listener) Close() error {
+	if !l.closed {
+		l.closed = true
+		close(l.done)
+	}
+	for len(l.backlog) > 0 {
+		(<-l.backlog).close()
+	}
+	return nil
+}
+
+// dial replaces net.Dial. A SYN without a response is sent again each second.
+func dial(ctx context.Context, address string) (net.Conn, error) {
+	from := current()
+	for wait := 200*time.Microsecond + rand.N(time.Millisecond+from.Host.Latency); ; wait = time.Second {
+		select {
+		case <-ctx.Done():
+			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: ctx.Err()}
+		case <-time.After(wait):
+		}
+		l := listeners[address]
+		rejected := l != nil && from.Host.blocks[link{l.process.Host, true}] > 0
+		if l != nil && !rejected && !(from.Host.reaches(l.process.Host) && l.process.Host.reaches(from.Host)) {
+			continue
+		}
+		if rejected || !l.isOpen() || len(l.backlog) == cap(l.backlog) {
+			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
+		}
+		nextPort++
+		client, server := newConn(from, &net.TCPAddr{IP: net.ParseIP(from.Host.IP), Port: nextPort}), newConn(l.process, l.addr)
+		client.peer, server.peer = server, client
+		conns = append(conns, client, server)
+		l.backlog <- server
+		return client, nil
+	}
+}

@@ -1,0 +1,140 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"time"
+)
+
+// Kind is a kind of fault.
+type Kind string
+
+// The kinds of faults. Unless its comment says otherwise, each lasts for Fault.For.
+const (
+	Isolate   Kind = "isolate"  // no packet passes between the target and the other servers; clients still reach it
+	Mute      Kind = "mute"     // likewise, but only its own packets are held back
+	Deaf      Kind = "deaf"     // likewise, but only the packets to it
+	CutLink   Kind = "cut-link" // likewise, between the target and one other node
+	Firewall  Kind = "firewall" // like Isolate, but connections are reset and refused, which looks like a crash
+	Delay     Kind = "delay"    // its packets are late by up to a twentieth of For
+	Reset     Kind = "reset"    // its connections are reset, once
+	Pause     Kind = "pause"    // SIGSTOP
+	Restart   Kind = "restart"  // SIGTERM, and a start after For
+	Kill      Kind = "kill"     // SIGKILL, and a start after For
+	PowerLoss Kind = "power-loss"
+
+	KillInSync  Kind = "kill-in-fsync"       // like Kill, during one of the next fsyncs
+	PowerInSync Kind = "power-loss-in-fsync" // likewise for PowerLoss
+	SlowDisk    Kind = "slow-disk"           // each fsync takes a tenth of For
+	HungDisk    Kind = "hung-disk"           // no fsync returns
+	FullDisk    Kind = "full-disk"           // writes fail with ENOSPC
+	LowDisk     Kind = "low-disk"            // the free space is below the reserve
+	FailedSync  Kind = "failed-fsync"        // fsync fails with EIO, and its data is never stored
+	FlipBit     Kind = "flip-bit"            // one bit of a file changes; the node restarts after For
+	LoseDisk    Kind = "lose-disk"           // the node dies, and starts with an empty disk after For
+
+	ClockJump Kind = "clock-jump" // the wall clock is wrong by up to ten minutes
+	Transfer  Kind = "transfer"   // an operator makes the target lead a group: G for follower:G, else any
+	Join      Kind = "join"       // a new node joins, and gets its share of the votes
+	Leave     Kind = "leave"      // an operator removes the target, if enough nodes remain
+
+	ProviderDown Kind = "provider-down"
+	StoreDown    Kind = "store-down"    // the backup's object store
+	ReceiverDown Kind = "receiver-down" // of the webhooks
+)
+
+// kindRule says how a kind of fault is drawn.
+type kindRule struct {
+	kind    Kind
+	weight  int
+	targets string // a regular expression
+}
+
+const (
+	oneNode   = `n\d+|(leader|follower):\d+`
+	anyNodes  = oneNode + "|all"
+	anyServer = oneNode + "|gateway"
+)
+
+var kinds = []kindRule{
+	{Isolate, 6, anyServer}, {Mute, 3, anyServer}, {Deaf, 3, anyServer}, {CutLink, 3, anyServer}, {Firewall, 4, anyServer},
+	{Delay, 3, anyServer + "|all"}, {Reset, 3, anyServer + "|all"}, {Pause, 5, anyServer + "|all"},
+	{Restart, 4, anyNodes}, {Kill, 5, anyServer + "|all"}, {PowerLoss, 6, anyNodes}, {KillInSync, 4, anyNodes}, {PowerInSync, 5, anyNodes},
+	{SlowDisk, 3, anyNodes}, {HungDisk, 1, oneNode}, {FullDisk, 3, oneNode}, {LowDisk, 1, oneNode},
+	{FailedSync, 1, oneNode}, {FlipBit, 1, oneNode}, {LoseDisk, 1, oneNode},
+	{ClockJump, 2, oneNode}, {Transfer, 3, oneNode}, {Join, 1, ""}, {Leave, 1, oneNode},
+	{ProviderDown, 1, ""}, {StoreDown, 1, ""}, {ReceiverDown, 1, ""},
+}
+
+func (k kindRule) accepts(target string) bool {
+	return regexp.MustCompile("^(" + k.targets + ")$").MatchString(target)
+}
+
+// Kinds returns all kinds of faults.
+func Kinds() (all []Kind) {
+	for _, k := range kinds {
+		all = append(all, k.kind)
+	}
+	return all
+}
+
+func byTime(a, b Fault) int { return cmp.Compare(a.At, b.At) }
+
+func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
+
+// Draw returns the plan of a seed.
+func Draw(seed uint64) Plan {
+	r := rand.New(rand.NewPCG(seed, 0))
+	const ms = time.Millisecond
+	p := Plan{
+		Seed: seed, Nodes: oneOf(r, 3, 3, 3, 4, 5), Voters: 3, Groups: oneOf(r, 1, 2, 2, 2, 3), LogStore: oneOf(r, "wal", "wal", "wal", "bolt"),
+		SnapshotEntries: oneOf(r, 16, 64, 256, 8192), TrailingLogs: oneOf(r, 4, 32, 256), SegmentKiB: oneOf(r, 64, 64, 256),
+		SyncTime: oneOf(r, ms/10, ms, 5*ms, 20*ms), Latency: oneOf(r, 0, 0, ms, 10*ms),
+		DriftPPM:   oneOf(r, 0, 100, 45_000), // two clocks may differ in speed by less than a tenth
+		YieldEvery: oneOf(r, 4, 16, 64), StallEvery: oneOf(r, 0, 1000, 10_000),
+		Length: 30 * time.Second, Buyers: oneOf(r, 4, 8, 12), Timeout: oneOf(r, time.Second, 3*time.Second, 20*time.Second),
+		CloseDelay: oneOf(r, 0, 0, 3*time.Second), EarlyFaults: r.IntN(8) == 0,
+	}
+	if p.Nodes == 5 {
+		p.Voters = oneOf(r, 3, 5)
+	}
+	for _, on := range []*bool{&p.Room, &p.Gateway, &p.Backup, &p.Webhooks, &p.Erasure} {
+		*on = r.IntN(5) < 2
+	}
+	// Each run leaves out half of the kinds, so that the others meet more often (Groce et al., "Swarm Testing").
+	var pool []kindRule
+	for len(pool) == 0 {
+		for _, k := range kinds {
+			if r.IntN(2) == 0 {
+				pool = append(pool, slices.Repeat([]kindRule{k}, k.weight)...)
+			}
+		}
+	}
+	var at time.Duration
+	for range oneOf(r, 5, 10, 20) {
+		// A fault often follows another closely, so that it hits the recovery.
+		if at += time.Duration(r.Int64N(int64(2 * time.Second))); r.IntN(3) > 0 || at > p.Length {
+			at = time.Duration(r.Int64N(int64(p.Length)))
+		}
+		p.Faults = append(p.Faults, p.drawFault(r, oneOf(r, pool...), at.Round(ms)))
+	}
+	slices.SortStableFunc(p.Faults, byTime)
+	return p
+}
+
+func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {
+	f := Fault{At: at, Kind: k.kind, For: time.Duration(20+r.IntN(400<<r.IntN(6))) * time.Millisecond}
+	if k.kind == HungDisk {
+		f.For += 8 * time.Second // around the limit of 10 s
+	}
+	node, leader := fmt.Sprint("n", 1+r.IntN(p.Nodes)), fmt.Sprint("leader:", r.IntN(p.Groups+1))
+	targets := []string{node, node, node, leader, leader, "leader:1", "all", ""}
+	if p.Gateway {
+		targets = append(targets, "gateway")
+	}
+	f.Target = oneOf(r, slices.DeleteFunc(targets, func(t string) bool { return !k.accepts(t) })...)
+	return f
+}

@@ -1,0 +1,185 @@
+// Package plan has what the simulator's two programs exchange: the Plan of a run, which Draw makes from a seed and people write as
+// a script, and its Result.
+package plan
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Plan determines a run completely.
+type Plan struct {
+	Seed uint64 // of the scheduler, the clients and all else that is random during the run
+
+	Nodes, Voters, Groups int
+	LogStore              string
+	SnapshotEntries       int // a group takes a snapshot after so many entries,
+	TrailingLogs          int // and keeps so many behind it
+	SegmentKiB            int
+
+	SyncTime, Latency      time.Duration // of an fsync; added to each packet
+	DriftPPM               int           // the most by which a node's clock runs fast or slow
+	YieldEvery, StallEvery int           // see kernel.Config
+
+	Length      time.Duration // of the sale
+	Buyers      int           // arrive in a second
+	Timeout     time.Duration // of one attempt of a call
+	CloseDelay  time.Duration // between a node's failure and its owner's call of Close
+	EarlyFaults bool          // the faults' times count from the first boot, not from the start of the sale
+
+	Room, Gateway, Backup, Webhooks, Erasure bool // the optional workloads
+
+	Faults []Fault // in the order of their times
+	Wants  []Want
+}
+
+// Fault is one thing that goes wrong.
+type Fault struct {
+	At   time.Duration
+	Kind Kind
+	// Target is a node such as n2, leader:G or follower:G of a group, gateway, or all nodes. It is empty for the kinds that
+	// need none.
+	Target string
+	For    time.Duration
+}
+
+func (f Fault) String() string {
+	return strings.Join(strings.Fields(fmt.Sprint("at ", f.At, " ", f.Kind, " ", f.Target, " for ", f.For)), " ")
+}
+
+// Want is a script's bound on a counter of the Result.
+type Want struct {
+	Counter string
+	AtMost  bool // else at least
+	N       int
+}
+
+func (w Want) String() string {
+	if w.AtMost {
+		return fmt.Sprint("want ", w.Counter, " <= ", w.N)
+	}
+	return fmt.Sprint("want ", w.Counter, " >= ", w.N)
+}
+
+// Holds reports whether the counter's value is within the bound.
+func (w Want) Holds(value int) bool { return value == w.N || w.AtMost == (value < w.N) }
+
+// Default returns the settings that a script does not mention.
+func Default() Plan {
+	return Plan{
+		Seed: 1, Nodes: 3, Voters: 3, Groups: 2, LogStore: "wal", SnapshotEntries: 8192, TrailingLogs: 4096, SegmentKiB: 256,
+		SyncTime: time.Millisecond, YieldEvery: 16, Length: 10 * time.Second, Buyers: 8, Timeout: 3 * time.Second,
+	}
+}
+
+// settings binds the names in a script to the fields.
+func (p *Plan) settings() *flag.FlagSet {
+	s := flag.NewFlagSet("", flag.ContinueOnError)
+	s.Uint64Var(&p.Seed, "seed", p.Seed, "")
+	s.StringVar(&p.LogStore, "log-store", p.LogStore, "")
+	for name, v := range map[string]*int{
+		"nodes": &p.Nodes, "voters": &p.Voters, "groups": &p.Groups, "snapshot-entries": &p.SnapshotEntries, "trailing-logs": &p.TrailingLogs,
+		"segment-kib": &p.SegmentKiB, "drift-ppm": &p.DriftPPM, "yield-every": &p.YieldEvery, "stall-every": &p.StallEvery, "buyers": &p.Buyers,
+	} {
+		s.IntVar(v, name, *v, "")
+	}
+	for name, v := range map[string]*time.Duration{
+		"sync-time": &p.SyncTime, "latency": &p.Latency, "length": &p.Length, "timeout": &p.Timeout, "close-delay": &p.CloseDelay,
+	} {
+		s.DurationVar(v, name, *v, "")
+	}
+	for name, v := range map[string]*bool{
+		"early-faults": &p.EarlyFaults, "room": &p.Room, "gateway": &p.Gateway, "backup": &p.Backup, "webhooks": &p.Webhooks, "erasure": &p.Erasure,
+	} {
+		s.BoolVar(v, name, *v, "")
+	}
+	return s
+}
+
+// String returns the plan as a script. It leaves out the settings that have their defaults.
+func (p Plan) String() string {
+	var b strings.Builder
+	defaults := new(Default()).settings()
+	p.settings().VisitAll(func(f *flag.Flag) {
+		if f.DefValue != defaults.Lookup(f.Name).DefValue {
+			fmt.Fprintln(&b, f.Name, f.DefValue)
+		}
+	})
+	for _, f := range p.Faults {
+		fmt.Fprintln(&b, f)
+	}
+	for _, w := range p.Wants {
+		fmt.Fprintln(&b, w)
+	}
+	return b.String()
+}
+
+// Parse reads a script. Each line is a comment, a setting, a fault or a bound:
+//
+//	# The leader's disk fills up.
+//	groups 1
+//	at 2s full-disk leader:1 for 5s
+//	want longest pause in ms <= 1000
+func Parse(script string) (Plan, error) {
+	p := Default()
+	settings := p.settings()
+	for i, line := range strings.Split(script, "\n") {
+		var err error
+		switch words := strings.Fields(line); {
+		case len(words) == 0 || words[0][0] == '#':
+		case words[0] == "at":
+			err = p.parseFault(words)
+		case words[0] == "want":
+			err = p.parseWant(words)
+		default:
+			err = settings.Set(words[0], strings.Join(words[1:], " "))
+		}
+		if err != nil {
+			return p, fmt.Errorf("line %d, %q: %w", i+1, line, err)
+		}
+	}
+	slices.SortStableFunc(p.Faults, byTime)
+	return p, nil
+}
+
+func (p *Plan) parseFault(words []string) error {
+	if len(words) == 5 {
+		words = slices.Insert(words, 3, "")
+	}
+	if len(words) != 6 || words[4] != "for" {
+		return errors.New("a fault is written as: at TIME KIND [TARGET] for TIME")
+	}
+	f := Fault{Kind: Kind(words[2]), Target: words[3]}
+	i := slices.IndexFunc(kinds, func(k kindRule) bool { return k.kind == f.Kind })
+	if i < 0 {
+		return fmt.Errorf("the kinds of faults are %v", Kinds())
+	}
+	if !kinds[i].accepts(f.Target) {
+		return fmt.Errorf("%s cannot have the target %q", f.Kind, f.Target)
+	}
+	var errAt, errFor error
+	f.At, errAt = time.ParseDuration(words[1])
+	f.For, errFor = time.ParseDuration(words[5])
+	p.Faults = append(p.Faults, f)
+	return errors.Join(errAt, errFor)
+}
+
+func (p *Plan) parseWant(words []string) error {
+	last := len(words) - 1
+	if last < 3 || words[last-1] != "<=" && words[last-1] != ">=" {
+		return errors.New("a bound is written as: want COUNTER <= N, or with >=")
+	}
+	w := Want{Counter: strings.Join(words[1:last-1], " "), AtMost: words[last-1] == "<="}
+	if !slices.Contains(RarePaths(), w.Counter) && !slices.Contains(Measures, w.Counter) {
+		return fmt.Errorf("the counters are %q", append(RarePaths(), Measures...))
+	}
+	var err error
+	w.N, err = strconv.Atoi(words[last])
+	p.Wants = append(p.Wants, w)
+	return err
+}

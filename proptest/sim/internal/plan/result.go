@@ -1,0 +1,49 @@
+package plan
+
+import "time"
+
+// Result is the outcome of a run.
+type Result struct {
+	TraceHash uint64 // of all calls, log lines and packets, with their times
+	Simulated time.Duration
+	Counters  map[string]int
+	Failure   *Failure // nil if the run has passed
+}
+
+// Failure is the first check that has failed.
+type Failure struct {
+	Check   string // its name, such as "linearizability"
+	Message string
+	History []string // the last faults, starts, stops, elections and warnings
+}
+
+// Counters that are not about a rare path.
+const (
+	Calls        = "calls"
+	Faults       = "faults"
+	Elections    = "elections"           // since the start of the sale
+	LongestPause = "longest pause in ms" // between two sales of an event. It is measured only for a script that bounds it
+	Recovery     = "recovery in ms"      // from the end of the faults until every node sells every event
+)
+
+// Measures lists them.
+var Measures = []string{Calls, Faults, Elections, LongestPause, Recovery}
+
+// RarePaths returns the counters that a long run must raise. If one stays at 0, the simulator no longer tests what it counts.
+func RarePaths() []string {
+	paths := []string{
+		// the kernel
+		"lost write", "torn write", "lost directory change", "full send buffer",
+		// the nodes
+		"snapshot installed", "snapshot restored", "log suffix replaced", "early election", "node stopped itself", "corruption detected",
+		"disk replaced", "node joined", "node left", "digests compared",
+		// the workloads
+		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",
+		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
+		"admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
+	}
+	for _, k := range kinds {
+		paths = append(paths, string(k.kind))
+	}
+	return paths
+}

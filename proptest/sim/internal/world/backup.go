@@ -1,0 +1,145 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/objectstore/storetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+	"github.com/usherhq/usher/raftfsm"
+)
+
+const restoredName = "restored"
+
+// bucket is the object store of the continuous backup.
+var bucket = new(storetest.Memory)
+
+// startServices starts what the plan has besides the cluster.
+func startServices() {
+	bucket.SetFault(func(context.Context, storetest.Op, string) error {
+		if time.Sleep(kernel.Between(time.Millisecond, 50*time.Millisecond)); outages[plan.StoreDown] > 0 || kernel.OneIn(50) {
+			return errors.New("the object store is down")
+		}
+		return nil
+	})
+	if script.Webhooks {
+		startReceiver()
+	}
+	if script.Gateway {
+		startGateway()
+	}
+}
+
+// checkRestores restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut.
+func checkRestores() {
+	eventually("backup", func() error {
+		return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error { return e.FlushBackup(ctx) })
+	})
+	store := bucket.Clone()
+	for _, n := range members() { // to save time
+		n.gone = true
+		n.process.Kill()
+	}
+	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest.Sub(kernel.Start)
+	if oldest < saleEnd && !hasFault(plan.ClockJump) { // moments are by the wall clock of whichever node shipped
+		at := kernel.Between(max(oldest, saleEnd-script.Length), saleEnd)
+		restore(engine.BackupSource{Store: store, At: kernel.Start.Add(at)}, func(ctx context.Context, e *engine.Engine) error { return checkCut(ctx, e, at) })
+		count("restore to a moment")
+	}
+}
+
+// restore opens a restored node, and waits until it passes a check. It cannot reach the provider, so its payments stay as they are.
+func restore(from engine.BackupSource, check func(context.Context, *engine.Engine) error) *engine.RestoreReport {
+	outages[plan.ProviderDown]++
+	n := &node{server: server{Host: &kernel.Host{Name: restoredName, Disk: kernel.NewDisk(restoredName, script.SyncTime)}}}
+	dir := n.Disk.Dir + "/data"
+	var report *engine.RestoreReport
+	n.process = n.NewProcess()
+	n.process.Go(func() {
+		var err error
+		if report, err = engine.RestoreFrom(context.Background(), from, dir, engine.RestoreOptions{}); err != nil {
+			fail("restore", "to %v: %v", from.At, err)
+		}
+		note("restored to %v", report.Cut.Sub(kernel.Start))
+		n.process.Kill()
+	})
+	<-n.process.Ended()
+	n.PowerOff() // what the restore has reported must be on the disk
+	n.PowerOn()
+	n.process = n.NewProcess()
+	n.process.Go(func() {
+		c := engine.Config{Dir: dir, Clock: n.process, Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank}}
+		enginetest.WithTuning(raftfsm.Tuning{FileSystem: n.fileSystem})(&c)
+		e, err := engine.Open(context.Background(), c)
+		if err != nil {
+			fail("restore", "to %v: the data directory does not open: %v", report.Cut, err)
+		}
+		n.engine = e
+	})
+	until("the restored node is ready", func() bool { return n.running() != nil })
+	eventually("restore", func() error { return inspect(n, check) })
+	n.process.Kill()
+	return report
+}
+
+// checkCut checks that a restore has a prefix of each event's bookings, none from after the moment, and for each event exactly the
+// booked seats of these bookings: no night of a multi-event booking is there without the others.
+func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error {
+	booked := map[string][]string{} // seats, by event
+	missing := map[string]*buyer{}  // by event, the booking that was acknowledged first of those that the restore lacks
+	var kept []*buyer
+	for _, ev := range events {
+		page, err := e.Bookings(ctx, engine.BookingQuery{EventID: ev.id, Status: engine.BookingBooked, Limit: 1000})
+		if err != nil {
+			return err
+		}
+		for _, b := range page.Items {
+			for _, p := range partsOf(b.Items, engine.HoldItem{EventID: b.EventID, SeatIDs: b.SeatIDs}) {
+				booked[p.EventID] = append(booked[p.EventID], p.SeatIDs...)
+			}
+		}
+	}
+	for _, ev := range events {
+		m, err := ev.seatMap(ctx, e)
+		if err != nil {
+			return err
+		}
+		for no := range seatCount {
+			if inBooking := slices.Contains(booked[ev.id], seatID(no)); inBooking != (m.Status(no) == engine.SeatBooked) {
+				return fmt.Errorf("at %v, seat %s of %s is %s, but the bookings have %v", moment, seatID(no), ev.id, m.Status(no), booked[ev.id])
+			}
+		}
+	}
+	for _, b := range buyers {
+		if b.booking.BookingID == "" {
+			continue
+		}
+		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
+		case err == nil:
+			kept = append(kept, b)
+		case !errors.Is(err, engine.ErrUnknownBooking):
+			return err
+		case missing[b.booking.EventID] == nil || b.booked.end < missing[b.booking.EventID].booked.end:
+			missing[b.booking.EventID] = b
+		}
+	}
+	for _, b := range kept {
+		if b.booked.start > moment {
+			return fmt.Errorf("the restore to %v has %s's booking, which began at %v", moment, b.holder, b.booked.start)
+		}
+		if m := missing[b.booking.EventID]; m != nil && m.booked.end < b.booked.start {
+			return fmt.Errorf("the restore to %v has %s's booking, but lacks the earlier one of %s", moment, b.holder, m.holder)
+		}
+	}
+	return enginetest.Check(e)
+}

@@ -1,0 +1,271 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+)
+
+const (
+	// hotSeats is how many seats, from the first, most buyers want.
+	hotSeats = 4
+	// maxBuyers bounds the buyers that pile up during an outage, since each costs the linearizability check time.
+	maxBuyers = 40
+	shortTTL  = 2 * time.Second
+)
+
+// buyer makes one claim, and then releases, abandons or books it.
+type buyer struct {
+	holder  string
+	request engine.HoldRequest
+	hold    engine.Hold    // zero if the claim was rejected
+	booking engine.Booking // as last changed; zero without one
+	booked  span
+
+	// What the buyer has in the end.
+	parts  []engine.HoldItem
+	status engine.SeatStatus
+
+	// A rejected claim or move that began at this time may have taken effect all the same; see span.unsure.
+	unsureClaim, unsureMove time.Duration
+	tryMove                 func() (span, error) // sends the move, and records its result
+	erasure                 string               // its id
+}
+
+var buyers []*buyer
+
+func newBuyer() *buyer {
+	b := &buyer{holder: fmt.Sprint("b", len(buyers)+1)}
+	buyers = append(buyers, b)
+	return b
+}
+
+// runBuyers lets buyers arrive until the end of the sale, and returns when all have left.
+func runBuyers() {
+	var wg sync.WaitGroup
+	for active := 0; script.Buyers > 0 && kernel.Now() < saleEnd; time.Sleep(rand.N(2 * time.Second / time.Duration(script.Buyers))) {
+		if active < maxBuyers {
+			active++
+			wg.Go(func() {
+				if b := newBuyer(); b.claim(randomClaim(nights[rand.N(len(nights))], true)) {
+					b.proceed()
+				}
+				active--
+			})
+		}
+	}
+	wg.Wait()
+}
+
+func think() { time.Sleep(rand.N(400 * time.Millisecond)) }
+
+func pair(first int) []string { return []string{seatID(first), seatID(first + 1)} }
+
+// randomClaim returns a claim of two places, mostly with a child's ticket, as at a real on-sale.
+func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
+	r := engine.HoldRequest{EventID: ev.id, TTL: time.Hour}
+	switch kind := rand.N(10); {
+	case kind < 2 && manyNights:
+		r.EventID = ""
+		for _, i := range rand.Perm(len(nights)) {
+			r.Items = append(r.Items, engine.ItemRequest{EventID: nights[i].id, SeatIDs: []string{seatID(firstShared + rand.N(5))}})
+		}
+	case kind < 4:
+		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
+	case kind < 6:
+		r.Best, r.Tickets = &engine.BestRequest{Quantity: 2}, []engine.TicketRequest{{Type: "child"}}
+	default:
+		r.SeatIDs = pair(rand.N([]int{hotSeats - 1, seatCount - 1}[rand.N(2)]))
+		r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: r.SeatIDs[1]}}
+	}
+	if kernel.OneIn(10) {
+		r.TTL = shortTTL
+	}
+	return r
+}
+
+// send makes a claim, through the gateway or at the nodes.
+func (b *buyer) send(r engine.HoldRequest) (engine.Hold, span, error) {
+	what := fmt.Sprint(r.IdempotencyKey, " claims ", r.EventID, r.SeatIDs)
+	if script.Gateway && len(r.Items) == 0 && r.Best == nil && kernel.OneIn(3) {
+		return retry(what, func() (engine.Hold, string, error) {
+			h, err := holdAtGateway(r)
+			return h, gateway.Name, err
+		})
+	}
+	return call(what, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
+}
+
+// claim reports whether the buyer has got a hold.
+func (b *buyer) claim(r engine.HoldRequest) bool {
+	r.HolderID, r.IdempotencyKey = b.holder, b.holder
+	b.request = r
+	h, s, err := b.send(r)
+	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](err); ok {
+		b.rejected(taken, s)
+		return false
+	}
+	expect(b.holder+"'s claim", err)
+	b.hold = h
+	b.got(h, s.start, s.end)
+	for _, p := range b.parts {
+		eventByID(p.EventID).acknowledge(p.Version)
+	}
+	if r.TTL == shortTTL {
+		b.abandon(s.start)
+	}
+	return r.TTL != shortTTL
+}
+
+func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
+	if s.unsure {
+		b.unsureClaim = s.start
+	}
+	ev := eventByID(taken.EventID)
+	ev.checkFresh("the rejection of "+b.holder, taken.Version, s.lastAttempt)
+	for _, c := range taken.Conflicts {
+		count("seat contested")
+		ev.saw(b.holder, seatNumber(c.SeatID), c.Status, s.lastAttempt, s.end)
+	}
+	if len(taken.Areas) > 0 {
+		count("area sold out")
+	}
+	if len(b.request.Items) > 0 && script.Groups > 1 {
+		count("multi-group rejection")
+	}
+}
+
+// partsOf returns what a hold or a booking has in each event.
+func partsOf(items []engine.HoldItem, only engine.HoldItem) []engine.HoldItem {
+	if len(items) > 0 {
+		return items
+	}
+	return []engine.HoldItem{only}
+}
+
+func places(areas []engine.AreaRequest) (n int) {
+	for _, a := range areas {
+		n += a.Quantity
+	}
+	return n
+}
+
+// got records a hold that was granted between two times.
+func (b *buyer) got(h engine.Hold, start, end time.Duration) {
+	b.status = engine.SeatHeld
+	b.parts = partsOf(h.Items, engine.HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas, FencingToken: h.FencingToken, Version: h.Version})
+	for _, p := range b.parts {
+		ev := eventByID(p.EventID)
+		ev.record(p.SeatIDs, operation{holder: b.holder, verb: hold, token: p.FencingToken, start: start, end: end})
+		if b.request.TTL == shortTTL {
+			continue // it may have expired already
+		}
+		if ev.inPit += places(p.Areas); ev.inPit > pitCapacity {
+			fail("oversold", "%s got places in the pit of %s, where buyers now have %d of %d", b.holder, ev.id, ev.inPit, pitCapacity)
+		}
+	}
+}
+
+// did records an operation on all the buyer's seats. The other groups of a multi-event hold follow its home group, perhaps
+// after the response.
+func (b *buyer) did(v verb, start, end time.Duration) {
+	if len(b.parts) > 1 {
+		end = never
+	}
+	for _, p := range b.parts {
+		eventByID(p.EventID).record(p.SeatIDs, operation{holder: b.holder, verb: v, start: start, end: end})
+	}
+	if v == free {
+		b.parts = nil
+	}
+}
+
+// countInPit must be called with -1 before a call that may free the buyer's places, and with 1 if it has not.
+func (b *buyer) countInPit(sign int) {
+	for _, p := range b.parts {
+		eventByID(p.EventID).inPit += sign * places(p.Areas)
+	}
+}
+
+// abandon lets the hold expire, which it must not do early.
+func (b *buyer) abandon(claimed time.Duration) {
+	count("hold expired")
+	if !timeMayJump() {
+		claimed += shortTTL * 9 / 10 // the clocks drift
+	}
+	b.did(free, claimed, never)
+}
+
+// timeMayJump reports whether a group's time may jump ahead. A node has only its wall clock to tell how long it was off.
+func timeMayJump() bool {
+	return hasFault(plan.ClockJump) && (script.EarlyFaults || hasFault(plan.PowerLoss, plan.PowerInSync, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join))
+}
+
+// proceed does something with the hold. Most buyers free their seats in the end, so that the hall does not sell out.
+func (b *buyer) proceed() {
+	think()
+	if kernel.OneIn(8) {
+		b.retryLate()
+	}
+	if len(b.parts) == 1 && b.request.AdmissionToken == "" && kernel.OneIn(12) {
+		b.exceedLimit()
+	}
+	if kernel.OneIn(2) && b.pay() {
+		b.changeBooking()
+		return
+	}
+	if b.parts != nil {
+		b.release()
+	}
+}
+
+// retryLate sends the claim again, and expects the first response.
+func (b *buyer) retryLate() {
+	count("late retry")
+	again, _, err := b.send(b.request)
+	if err != nil || again.HoldID != b.hold.HoldID || again.FencingToken != b.hold.FencingToken {
+		fail("idempotency", "%s got the hold %s, but a retry got %q: %v", b.holder, b.hold.HoldID, again.HoldID, err)
+	}
+}
+
+// exceedLimit asks for more than the holder may have besides the hold. A late attempt may win, but nothing else uses its area.
+func (b *buyer) exceedLimit() {
+	r := engine.HoldRequest{
+		EventID: b.hold.EventID, HolderID: b.holder, IdempotencyKey: b.holder + "-more", TTL: time.Second,
+		Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: holderLimit - 1}},
+	}
+	_, _, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
+	if _, ok := errors.AsType[*engine.LimitError](err); !ok {
+		fail("limit", "%s has two places, and a claim of %d more got: %v", b.holder, holderLimit-1, err)
+	}
+	count("limit enforced")
+}
+
+func (b *buyer) release() {
+	b.countInPit(-1)
+	_, s := mustCall(b.holder+" releases", func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, IdempotencyKey: b.holder + "-release"})
+	})
+	b.did(free, s.start, s.end)
+}
+
+// resolveClaim finds out whether a rejected claim has won after all, when no attempt can be in flight any more. Its retry gets the
+// hold that an earlier attempt has won, a new one, or a rejection.
+func (b *buyer) resolveClaim() {
+	h, _, err := b.send(b.request)
+	if expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired); err != nil {
+		return
+	}
+	if b.got(h, b.unsureClaim, never); b.request.TTL == shortTTL {
+		b.abandon(b.unsureClaim)
+	}
+}

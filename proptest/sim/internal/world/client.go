@@ -1,0 +1,132 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+)
+
+var (
+	errRefused    = errors.New("connection refused")
+	errNoResponse = errors.New("no response")
+)
+
+// retryable lists the errors after which Usher's clients retry: those that get no response or a 503 over HTTP, and a payment that
+// is pending. Any other error is a final response, and fails the run unless the workload expects it.
+var retryable = []error{
+	errRefused, errNoResponse, context.DeadlineExceeded,
+	engine.ErrStarting, engine.ErrNoQuorum, engine.ErrOverloaded, engine.ErrClosed, engine.ErrHalted, engine.ErrPaymentPending,
+}
+
+func isAny(err error, kinds ...error) bool {
+	return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
+}
+
+func anyNode() *node {
+	all := members()
+	return all[rand.N(len(all))]
+}
+
+// attempt calls f in a node's process. A node that is paused calls it late, as it would read a request from its socket.
+func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error)) (v T, err error) {
+	time.Sleep(kernel.Between(100*time.Microsecond, time.Millisecond))
+	e, p := n.running(), n.process
+	if e == nil {
+		return v, errRefused
+	}
+	type response struct {
+		v   T
+		err error
+	}
+	done := make(chan response, 1)
+	p.Go(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), script.Timeout)
+		defer cancel()
+		v, err := f(ctx, e)
+		done <- response{v, err}
+	})
+	timeout := time.NewTimer(script.Timeout)
+	defer timeout.Stop()
+	select {
+	case r := <-done:
+		return r.v, r.err
+	case <-p.Ended():
+	case <-timeout.C:
+	}
+	return v, errNoResponse
+}
+
+// span is the time of a call, with all its attempts.
+type span struct {
+	start, lastAttempt, end time.Duration
+	// unsure means that an attempt may yet take effect, or did so although the last one was rejected. Usher does not remember
+	// rejections, so a delayed attempt can win after its retry has lost.
+	unsure bool
+}
+
+// retry repeats a call, with backoff, until it has a final response. A write must have an idempotency key.
+func retry[T any](what string, try func() (v T, where string, err error)) (T, span, error) {
+	s, w := span{start: kernel.Now()}, wait(what)
+	for backoff := 100 * time.Millisecond; ; backoff = min(2*backoff, 2*time.Second) {
+		s.lastAttempt = kernel.Now()
+		v, where, err := try()
+		*w = kernel.Trace("%s at %s: %v", what, where, err)
+		count(plan.Calls)
+		if !isAny(err, retryable...) {
+			s.end, *w = kernel.Now(), ""
+			return v, s, err
+		}
+		if isAny(err, errNoResponse, context.DeadlineExceeded) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+			count("unknown outcome")
+			s.unsure = true
+		}
+		time.Sleep(kernel.Between(backoff/2, backoff))
+	}
+}
+
+// call is retry for a call of the engine, each time at a random node.
+func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, span, error) {
+	return retry(what, func() (T, string, error) {
+		n := anyNode()
+		v, err := attempt(n, f)
+		if n.leaving && errors.Is(err, engine.ErrNodeRemoved) {
+			err = fmt.Errorf("%w: %w", errNoResponse, err)
+		}
+		return v, n.Name, err
+	})
+}
+
+// mustCall is call for a request that must succeed.
+func mustCall[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, span) {
+	v, s, err := call(what, f)
+	expect(what, err)
+	return v, s
+}
+
+// read is mustCall for a linearizable read.
+func read[T any](what string, f func(context.Context, *engine.Engine) (T, error)) T {
+	v, _ := mustCall(what, linearizable(f))
+	return v
+}
+
+func linearizable[T any](f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
+	return func(ctx context.Context, e *engine.Engine) (T, error) {
+		return f(engine.WithConsistency(ctx, engine.Linearizable), e)
+	}
+}
+
+// expect fails the run unless err is nil or one of allowed.
+func expect(what string, err error, allowed ...error) {
+	if err != nil && !isAny(err, allowed...) {
+		fail("response", "%s: %v", what, err)
+	}
+}

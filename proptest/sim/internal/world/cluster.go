@@ -1,0 +1,253 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/transport"
+)
+
+const (
+	maxNodes = 6
+	// closeLimit is how long Engine.Close may take. It may wait for a hung disk, or a slow one.
+	closeLimit = 90 * time.Second
+)
+
+// server is a host that runs one program, and starts it again when it ends, as systemd does.
+type server struct {
+	*kernel.Host
+	process  *kernel.Process
+	keptDown int // by so many faults
+	poweroff int // likewise
+	gone     bool
+}
+
+// supervise runs a program until the server is gone. When the program returns, its process ends.
+func (s *server) supervise(program func(*kernel.Process)) {
+	for {
+		if until(s.Name+" may start", func() bool { return s.keptDown == 0 }); s.gone {
+			return
+		}
+		p := s.NewProcess()
+		s.process = p
+		note("%s starts", s.Name)
+		p.Go(func() {
+			program(p)
+			p.Kill()
+		})
+		<-p.Ended()
+		if s.keptDown == 0 {
+			time.Sleep(time.Second)
+		}
+	}
+}
+
+// node is a server of the cluster.
+type node struct {
+	server
+	engine *engine.Engine     // of the process; nil while it opens
+	stop   context.CancelFunc // SIGTERM
+
+	lowDisk      int           // so many faults take its free space
+	stalledUntil time.Duration // a fault may have made a write hang until then
+	corrupt      bool          // its files may be corrupt, through no fault of Usher's
+	joining      bool          // it is new, or has a new disk, and does not vote yet
+	leaving      bool
+}
+
+var nodes []*node // including those that are gone
+
+func nodeIP(i int) string       { return fmt.Sprint("127.0.0.", 11+i) }
+func peerAddr(ip string) string { return ip + ":7000" }
+func apiAddr(ip string) string  { return ip + ":8080" }
+
+func startCluster() {
+	for range script.Nodes {
+		addNode()
+	}
+}
+
+func addNode() *node {
+	name := fmt.Sprint("n", len(nodes)+1)
+	n := &node{server: server{Host: &kernel.Host{
+		Name: name, IP: nodeIP(len(nodes)), Disk: kernel.NewDisk(name, script.SyncTime), Latency: script.Latency / 2,
+		Drift: int(kernel.Between(-1, 1)) * script.DriftPPM,
+	}}}
+	nodes = append(nodes, n)
+	go n.supervise(n.serve)
+	return n
+}
+
+// members returns the nodes that are not gone.
+func members() []*node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n.gone })
+}
+
+// running returns the node's engine; nil if it is down or still opens.
+func (n *node) running() *engine.Engine {
+	if n.process == nil || n.process.Dead() {
+		return nil
+	}
+	return n.engine
+}
+
+func (n *node) config(p *kernel.Process) engine.Config {
+	c := engine.Config{
+		Dir: n.Disk.Dir + "/data", Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
+		Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank},
+		Cluster: &engine.Cluster{
+			NodeID: n.Name, Listener: listen(peerAddr(n.IP)), Insecure: true, BootstrapExpect: script.Nodes, Voters: script.Voters, ReplaceLost: true,
+		},
+	}
+	for i := range script.Nodes {
+		c.Cluster.Join = append(c.Cluster.Join, peerAddr(nodeIP(i)))
+	}
+	if script.Webhooks {
+		c.Hooks = []engine.Hook{receiverHook()}
+	}
+	if script.Backup {
+		c.Backup = &engine.ContinuousBackup{Store: bucket, SnapshotEvery: 15 * time.Second}
+	}
+	if script.Erasure {
+		c.EraseWithin = 16 * time.Second
+	}
+	enginetest.WithTuning(raftfsm.Tuning{
+		SnapshotEntries: uint64(script.SnapshotEntries), TrailingLogs: uint64(script.TrailingLogs), SnapshotInterval: 2 * time.Second,
+		SegmentBytes: script.SegmentKiB << 10, FileSystem: n.fileSystem, OnApplied: n.compareDigest,
+	})(&c)
+	return c
+}
+
+func (n *node) fileSystem(string) (disk.FileSystem, error) {
+	if n.lowDisk > 0 {
+		return disk.FileSystem{Total: 1 << 40}, nil
+	}
+	return disk.FileSystem{Free: 1 << 39, Total: 1 << 40}, nil
+}
+
+// serve is the node's program: an application that embeds the engine.
+func (n *node) serve(p *kernel.Process) {
+	started := kernel.Now()
+	p.OnPanic = func(report string) { n.stopped(p, started, fmt.Errorf("%w: %s", errPanic, report)) }
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	n.engine, n.stop = nil, stop
+	e, err := engine.Start(ctx, n.config(p))
+	if err == nil {
+		n.engine = e
+		stopAPI := serveAPI(e, apiAddr(n.IP))
+		select {
+		case <-ctx.Done():
+		case <-e.Done():
+			err = e.Err()
+			time.Sleep(script.CloseDelay)
+		}
+		stopAPI()
+		hangs := time.AfterFunc(closeLimit, func() { fail("liveness", "%s: Engine.Close has not returned after %v", n.Name, closeLimit) })
+		err = errors.Join(err, e.Close())
+		hangs.Stop()
+	} else if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		err = nil
+	}
+	n.stopped(p, started, err)
+}
+
+var errPanic = errors.New("the process has crashed")
+
+// stopped checks that a process had a reason to end with err.
+func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
+	if err == nil {
+		note("%s has stopped", n.Name)
+		return
+	}
+	note("%s has stopped: %s", n.Name, firstLine(err.Error()))
+	sound := !errors.Is(err, errPanic)
+	switch {
+	case n.leaving && errors.Is(err, engine.ErrNodeRemoved):
+		n.gone = true
+	case sound && p.DiskFailed, sound && started < n.stalledUntil && !errors.Is(err, engine.ErrDamaged):
+		count("node stopped itself")
+	case n.corrupt:
+		count("corruption detected")
+		n.keptDown++
+		kernel.Go(func() { replaceCorruptDisk(n) })
+	default:
+		fail("node stops", "%s: %v", n.Name, err)
+	}
+}
+
+func listen(addr string) net.Listener {
+	l, err := net.Listen("tcp", addr)
+	must(err)
+	return l
+}
+
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	return line
+}
+
+// serveAPI serves HTTP, if there is a gateway to call it.
+func serveAPI(e *engine.Engine, addr string) (stop func()) {
+	if !script.Gateway {
+		return func() {}
+	}
+	s, err := transport.New(transport.Config{Engine: transport.View(e)})
+	must(err)
+	l := listen(addr)
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan error)
+	go func() { done <- s.Serve(ctx, l, nil) }()
+	return func() {
+		cancel()
+		must(<-done)
+	}
+}
+
+// logPosition is an entry of a group's log.
+type logPosition struct {
+	group int
+	index uint64
+}
+
+type nodeDigest struct {
+	node   string
+	digest uint64
+}
+
+// digests has the first digest that any replica had at a position.
+var digests = map[logPosition]nodeDigest{}
+
+// digestEvery spares the time for most digests. A difference stays, so it shows at the next one.
+const digestEvery = 8
+
+func (n *node) compareDigest(group int, index uint64, m machine.Machine) {
+	if index%digestEvery != 0 {
+		return
+	}
+	at, digest := logPosition{group, index}, m.Digest()
+	first, ok := digests[at]
+	switch {
+	case !ok:
+		digests[at] = nodeDigest{n.Name, digest}
+	case first.digest != digest:
+		fail("digests", "after entry %d of group %d, %s has the digest %016x, but %s had %016x", index, group, n.Name, digest, first.node, first.digest)
+	default:
+		count("digests compared")
+	}
+}

@@ -1,0 +1,289 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+)
+
+var (
+	// outages counts the faults that keep each outside service down.
+	outages = map[plan.Kind]int{}
+	// faulted has a server once for each fault that it is under.
+	faulted []*server
+)
+
+// injectFaults returns when all faults have ended. A fault draws no random number before its time, so leaving it out of a script does
+// not change what happens before then.
+func injectFaults() {
+	var active sync.WaitGroup
+	start := kernel.Now()
+	for _, f := range script.Faults {
+		time.Sleep(start + f.At - kernel.Now())
+		switch f.Kind {
+		case plan.ProviderDown, plan.StoreDown, plan.ReceiverDown:
+			active.Go(func() {
+				announce(f, "")
+				outages[f.Kind]++
+				time.Sleep(f.For)
+				outages[f.Kind]--
+			})
+		case plan.Join:
+			join(f)
+		default:
+			for _, s := range targets(f.Target) {
+				active.Go(func() { harm(s, f) })
+			}
+		}
+	}
+	active.Wait()
+}
+
+func hasFault(kinds ...plan.Kind) bool {
+	return slices.ContainsFunc(script.Faults, func(f plan.Fault) bool { return slices.Contains(kinds, f.Kind) })
+}
+
+func announce(f plan.Fault, target string) {
+	count(plan.Faults)
+	count(string(f.Kind))
+	note("FAULT %s for %v", strings.TrimSpace(string(f.Kind)+" "+target), f.For)
+}
+
+// targets returns the servers that a fault's target names now.
+func targets(target string) (all []*server) {
+	if target == "gateway" && gateway != nil {
+		return []*server{gateway}
+	}
+	role, group, _ := strings.Cut(target, ":")
+	for _, n := range members() {
+		leads := leaders[group] == n.Name
+		if target == "all" || target == n.Name || role == "leader" && leads || role == "follower" && !leads && all == nil {
+			all = append(all, &n.server)
+		}
+	}
+	return all
+}
+
+// otherServers returns all nodes but s, and the gateway.
+func otherServers(s *server) []*server {
+	return slices.DeleteFunc(append(targets("all"), targets("gateway")...), func(o *server) bool { return o == s })
+}
+
+func nodeOf(s *server) *node {
+	return nodes[slices.IndexFunc(nodes, func(n *node) bool { return &n.server == s })]
+}
+
+// harm applies a fault to a server, and returns when it has ended.
+func harm(s *server, f plan.Fault) {
+	switch f.Kind {
+	case plan.FailedSync, plan.FlipBit, plan.LoseDisk, plan.Leave:
+		if !beginRisk(nodeOf(s), f.Kind) {
+			return
+		}
+	}
+	announce(f, s.Name)
+	faulted = append(faulted, s)
+	switch f.Kind {
+	case plan.Isolate, plan.Mute, plan.Deaf, plan.CutLink, plan.Firewall, plan.Delay, plan.Reset:
+		s.harmNetwork(f)
+	case plan.Pause, plan.Kill, plan.PowerLoss:
+		s.harmProcess(f)
+	default:
+		nodeOf(s).harm(f)
+	}
+	i := slices.Index(faulted, s)
+	faulted = slices.Delete(faulted, i, i+1)
+	kernel.Trace("%s of %s ends", f.Kind, s.Name)
+}
+
+func (s *server) harmNetwork(f plan.Fault) {
+	others := otherServers(s)
+	switch f.Kind {
+	case plan.Delay:
+		s.Latency += f.For / 20
+		time.Sleep(f.For)
+		s.Latency -= f.For / 20
+		return
+	case plan.CutLink:
+		others = []*server{others[rand.N(len(others))]}
+		note("the link between %s and %s is cut", s.Name, others[0].Name)
+	}
+	reject := f.Kind == plan.Firewall
+	for _, o := range others {
+		if f.Kind == plan.Reset || reject {
+			s.Reset(o.Host)
+		}
+		if f.Kind != plan.Reset && f.Kind != plan.Deaf {
+			defer s.Block(o.Host, reject)()
+		}
+		if f.Kind != plan.Reset && f.Kind != plan.Mute {
+			defer o.Block(s.Host, reject)()
+		}
+	}
+	if f.Kind != plan.Reset {
+		time.Sleep(f.For)
+	}
+}
+
+func (s *server) harmProcess(f plan.Fault) {
+	if f.Kind != plan.Pause {
+		s.crash(f.Kind == plan.PowerLoss, f.For)()
+		return
+	}
+	if s != gateway {
+		nodeOf(s).stall(f.For)
+	}
+	if p := s.process; p != nil {
+		p.Pause()
+		defer p.Resume()
+	}
+	time.Sleep(f.For)
+}
+
+// crash kills the server's process without blocking. The function that it returns waits for d, and then lets the server start.
+func (s *server) crash(power bool, d time.Duration) (await func()) {
+	s.keptDown++
+	if power {
+		s.poweroff++
+		s.PowerOff()
+	} else if s.process != nil {
+		s.process.Kill()
+	}
+	return func() {
+		time.Sleep(d)
+		if s.keptDown--; power {
+			if s.poweroff--; s.poweroff == 0 {
+				s.PowerOn()
+			}
+		}
+	}
+}
+
+// stall records that the node's writes may take longer for d, so that it may stop as for a hung disk.
+func (n *node) stall(d time.Duration) { n.stalledUntil = max(n.stalledUntil, kernel.Now()+d) }
+
+func (n *node) harm(f plan.Fault) {
+	d := n.Disk
+	switch f.Kind {
+	case plan.Restart:
+		n.restart(f.For)
+	case plan.KillInSync, plan.PowerInSync:
+		await := func() {}
+		d.OnSync = func() {
+			if kernel.OneIn(8) {
+				note("%s dies in an fsync", n.Name)
+				d.OnSync, await = nil, n.crash(f.Kind == plan.PowerInSync, f.For/2)
+			}
+		}
+		time.Sleep(min(f.For/2, time.Second))
+		d.OnSync = nil
+		await()
+	case plan.SlowDisk:
+		n.stall(f.For)
+		d.Delay += f.For / 10
+		time.Sleep(f.For)
+		d.Delay -= f.For / 10
+	case plan.HungDisk:
+		n.stall(f.For)
+		d.HangsUntil = max(d.HangsUntil, kernel.Now()+f.For)
+		time.Sleep(f.For)
+	case plan.FullDisk, plan.LowDisk:
+		if n.lowDisk++; f.Kind == plan.FullDisk {
+			d.WriteError = syscall.ENOSPC
+		}
+		time.Sleep(f.For)
+		n.lowDisk, d.WriteError = n.lowDisk-1, nil
+	case plan.FailedSync:
+		d.SyncFails = true
+		time.Sleep(f.For)
+		d.SyncFails = false
+	case plan.FlipBit:
+		flipBit(d.Dir)
+		time.Sleep(f.For)
+		n.crash(false, 0)()
+	case plan.LoseDisk:
+		await := n.crash(true, f.For)
+		replaceDisk(n)
+		await()
+	case plan.Leave:
+		go remove(n)
+	case plan.ClockJump:
+		jump := kernel.Between(-10*time.Minute, 10*time.Minute)
+		n.Skew += jump
+		time.Sleep(f.For)
+		n.Skew -= jump
+	case plan.Transfer:
+		group := rand.N(script.Groups + 1)
+		if number, ok := strings.CutPrefix(f.Target, "follower:"); ok {
+			group, _ = strconv.Atoi(number) // the plan has checked it
+		}
+		go func() { // it may well fail
+			_, err := attempt(anyNode(), func(ctx context.Context, e *engine.Engine) ([]int, error) {
+				return e.TransferLead(ctx, group, "", n.Name)
+			})
+			note("transfer of group %d to %s: %v", group, n.Name, err)
+		}()
+	}
+}
+
+// restart stops the node with SIGTERM, and keeps it down for d.
+func (n *node) restart(d time.Duration) {
+	n.keptDown++
+	if n.stop != nil {
+		n.stop()
+		<-n.process.Ended()
+	}
+	time.Sleep(d)
+	n.keptDown--
+}
+
+// flipBit flips a bit in one of the files below dir, in a byte that is not zero: most of a preallocated file is unused.
+func flipBit(dir string) {
+	files := filesBelow(dir)
+	for _, i := range rand.Perm(len(files)) {
+		data, err := os.ReadFile(files[i])
+		must(err)
+		var used []int
+		for at, b := range data {
+			if b != 0 {
+				used = append(used, at)
+			}
+		}
+		if len(used) == 0 {
+			continue
+		}
+		at := used[rand.N(len(used))]
+		note("a bit flips in byte %d of %s", at, files[i])
+		f, err := os.OpenFile(files[i], os.O_WRONLY, 0)
+		must(err)
+		_, err = f.WriteAt([]byte{data[at] ^ 1<<rand.N(8)}, int64(at))
+		must(err)
+		must(f.Close())
+		return
+	}
+}
+
+// filesBelow returns the paths of a node's files, except the lock file, which has the real process's id.
+func filesBelow(dir string) (files []string) {
+	must(filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() && e.Name() != "LOCK" {
+			files = append(files, path)
+		}
+		return err
+	}))
+	return files
+}

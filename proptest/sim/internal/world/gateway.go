@@ -1,0 +1,169 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	gateways "github.com/usherhq/usher/transport/gateway"
+)
+
+const gatewayIP = "127.0.0.2"
+
+var (
+	gateway    *server // nil unless the plan has that workload
+	httpClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: maxBuyers}}
+)
+
+func startGateway() {
+	gateway = &server{Host: &kernel.Host{Name: "gateway", IP: gatewayIP}}
+	go gateway.supervise(func(*kernel.Process) {
+		var c gateways.Config
+		c.Server.Logger = slog.New(&logHandler{source: gateway.Name})
+		for i := range script.Nodes {
+			c.Upstreams = append(c.Upstreams, "http://"+apiAddr(nodeIP(i)))
+		}
+		g, err := gateways.New(c)
+		must(err)
+		fail("gateway stops", "%v", g.Serve(context.Background(), listen(apiAddr(gatewayIP)), nil))
+	})
+}
+
+// holdAtGateway makes one attempt of a claim over HTTP, and returns the engine's result for the response.
+func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
+	fields := map[string]any{"event_id": r.EventID, "holder_id": r.HolderID, "ttl_seconds": r.TTL.Seconds()}
+	if r.AdmissionToken != "" {
+		fields["admission_token"] = r.AdmissionToken
+	}
+	if len(r.Areas) > 0 {
+		fields["areas"] = r.Areas
+	} else {
+		fields["seat_ids"], fields["tickets"] = r.SeatIDs, []any{map[string]string{"type": r.Tickets[0].Type, "seat_id": r.Tickets[0].SeatID}}
+	}
+	status, body, err := post("/v1/reservations", r.IdempotencyKey, fields)
+	if err != nil {
+		return h, fmt.Errorf("%w: %w", errNoResponse, err)
+	}
+	if status == http.StatusCreated {
+		count("claim through gateway")
+		return h, json.Unmarshal(body, &h)
+	}
+	var problem struct {
+		Code, Outcome string
+		Retryable     bool
+		Version       uint64
+		Conflicts     []engine.SeatConflict
+	}
+	must(json.Unmarshal(body, &problem))
+	switch {
+	case problem.Code == "seats_unavailable":
+		return h, &engine.SeatsUnavailableError{EventID: r.EventID, Version: problem.Version, Conflicts: problem.Conflicts}
+	case problem.Code == "admission_replayed":
+		return h, engine.ErrAdmissionReplayed
+	case problem.Code == "admission_expired":
+		return h, engine.ErrAdmissionExpired
+	case problem.Retryable && problem.Outcome == string(engine.OutcomeNotApplied):
+		return h, fmt.Errorf("%w: %s", errRefused, problem.Code)
+	case problem.Retryable:
+		return h, fmt.Errorf("%w: %s", errNoResponse, problem.Code)
+	}
+	return h, fmt.Errorf("status %d: %s", status, body)
+}
+
+func post(path, key string, fields any) (status int, body []byte, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), script.Timeout)
+	defer cancel()
+	body, err = json.Marshal(fields)
+	must(err)
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+apiAddr(gatewayIP)+path, bytes.NewReader(body))
+	must(err)
+	req.Header.Set("Idempotency-Key", key)
+	res, err := httpClient.Do(req)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer res.Body.Close()
+	body, err = io.ReadAll(res.Body)
+	return res.StatusCode, body, err
+}
+
+// watcher follows a seat map at the gateway, and resumes after a lost connection, as the JavaScript client does.
+type watcher struct {
+	event *event
+	live  process.LiveMap
+}
+
+var watchers []*watcher
+
+func startWatchers() {
+	for _, ev := range events {
+		w := &watcher{event: ev}
+		watchers = append(watchers, w)
+		go func() {
+			for {
+				kernel.Trace("the watcher of %s: %v", ev.id, w.follow())
+				time.Sleep(kernel.Between(100*time.Millisecond, time.Second))
+			}
+		}()
+	}
+}
+
+// follow returns when the connection or the subscription has ended.
+func (w *watcher) follow() error {
+	ws, _, err := (&websocket.Dialer{HandshakeTimeout: 10 * time.Second}).Dial("ws://"+apiAddr(gatewayIP)+"/v1/live", nil)
+	if err != nil {
+		return err
+	}
+	defer ws.Close()
+	subscribe := map[string]any{"event_id": w.event.id}
+	if w.live.Epoch != "" {
+		subscribe["since"] = map[string]any{"epoch": w.live.Epoch, "version": w.live.Version}
+	}
+	if err := ws.WriteJSON(map[string]any{"id": 1, "subscribe": subscribe}); err != nil {
+		return err
+	}
+	for w.live.Stale, w.live.Recovered = false, false; ; {
+		_, frame, err := ws.ReadMessage()
+		if err != nil {
+			return err
+		}
+		var refusal struct{ Error *struct{ Retryable bool } }
+		if must(json.Unmarshal(frame, &refusal)); refusal.Error != nil && refusal.Error.Retryable {
+			return fmt.Errorf("%s", frame)
+		}
+		before := w.live
+		if err := w.live.Apply(frame); err != nil {
+			fail("watchers", "the watcher of %s: %v: %s", w.event.id, err, frame)
+		}
+		w.event.sawMap("a watcher", w.live.Version, w.live.Seats)
+		if w.live.Recovered && !before.Recovered {
+			count("watcher resumed")
+		}
+		if w.live.Stale && !before.Stale {
+			count("watcher stale")
+		}
+	}
+}
+
+// checkWatchers checks that each watcher has ended with its event's map, and knows that it is current.
+func checkWatchers() error {
+	for _, w := range watchers {
+		m := read("the map of "+w.event.id, w.event.seatMap)
+		if w.live.Version != m.Version || !bytes.Equal(w.live.Seats, m.Packed) || w.live.Stale {
+			return fmt.Errorf("the watcher of %s has %+v, but version %d is %v", w.event.id, w.live, m.Version, m.Packed)
+		}
+	}
+	return nil
+}

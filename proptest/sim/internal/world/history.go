@@ -1,0 +1,205 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// never is the end of an operation that takes effect at an unknown time after its start.
+const never = time.Duration(math.MaxInt64)
+
+type verb string
+
+const (
+	hold      verb = "holds"
+	book      verb = "books"
+	maybeBook verb = "may book" // the booking is cancelled at once, and the buyer may not be told of it
+	free      verb = "frees"
+	see       verb = "sees"
+)
+
+// operation is what a call has done with one seat.
+type operation struct {
+	holder     string
+	verb       verb
+	token      uint64            // of a hold; 0 if it is unknown
+	status     engine.SeatStatus // that was seen. A claim never loses to its own hold, so that is another holder's
+	start, end time.Duration
+}
+
+func (o operation) String() string {
+	text := fmt.Sprintf("%10.6f to %10.6f  %s %s it", o.start.Seconds(), o.end.Seconds(), o.holder, o.verb)
+	if o.end == never {
+		text = fmt.Sprintf("%10.6f or later       %s %s it", o.start.Seconds(), o.holder, o.verb)
+	}
+	switch o.verb {
+	case hold:
+		return fmt.Sprint(text, " with token ", o.token)
+	case see:
+		return fmt.Sprint(text, " ", o.status)
+	}
+	return text
+}
+
+type seatHistory []operation
+
+type seatState struct {
+	status engine.SeatStatus
+	holder string
+	token  uint64 // the highest so far
+}
+
+// step returns the seat's state after an operation, and whether the operation is possible.
+func (s seatState) step(o operation) (seatState, bool) {
+	own := s.holder == o.holder
+	switch o.verb {
+	case hold:
+		return seatState{engine.SeatHeld, o.holder, max(s.token, o.token)}, s.status == engine.SeatAvailable && (o.token == 0 || o.token > s.token)
+	case book, maybeBook:
+		if own && s.status == engine.SeatHeld {
+			return seatState{engine.SeatBooked, s.holder, s.token}, true
+		}
+		return s, o.verb == maybeBook
+	case free:
+		return seatState{engine.SeatAvailable, "", s.token}, own
+	}
+	return s, s.status == o.status && !own
+}
+
+var seatModel = porcupine.Model{
+	Init: func() any { return seatState{status: engine.SeatAvailable} },
+	Step: func(state, input, _ any) (bool, any) {
+		next, ok := state.(seatState).step(input.(operation))
+		return ok, next
+	},
+}
+
+// isLinearizable reports whether a seat that does one thing after the other can explain all operations.
+func (h seatHistory) isLinearizable() bool {
+	ops := make([]porcupine.Operation, len(h))
+	for i, o := range h {
+		ops[i] = porcupine.Operation{Input: o, Call: int64(o.start), Return: int64(o.end)}
+	}
+	return porcupine.CheckOperations(seatModel, ops)
+}
+
+// String lists the last operations.
+func (h seatHistory) String() string {
+	var b strings.Builder
+	for _, o := range h.sorted()[max(0, len(h)-16):] {
+		fmt.Fprint(&b, "\n", o)
+	}
+	return b.String()
+}
+
+func (h seatHistory) sorted() seatHistory {
+	return slices.SortedStableFunc(slices.Values(h), func(a, b operation) int { return cmp.Compare(a.start, b.start) })
+}
+
+// contradiction returns the history up to the first response that cannot be explained.
+func (h seatHistory) contradiction() seatHistory {
+	h = h.sorted()
+	for _, last := range h {
+		upTo := slices.DeleteFunc(slices.Clone(h), func(o operation) bool { return o.start > last.end })
+		// The operations that end later may depend on those that were cut off, so only what they see is left out.
+		if !slices.DeleteFunc(slices.Clone(upTo), func(o operation) bool { return o.verb == see && o.end > last.end }).isLinearizable() {
+			return upTo
+		}
+	}
+	return h
+}
+
+func checkLinearizability() {
+	for _, ev := range events {
+		for no, h := range ev.seats {
+			if !h.isLinearizable() {
+				fail("linearizability", "no order explains the responses about seat %s of %s:%v", seatID(no), ev.id, h.contradiction())
+			}
+		}
+	}
+}
+
+// record adds an operation to the history of each seat.
+func (ev *event) record(seatIDs []string, o operation) {
+	for _, id := range seatIDs {
+		no := seatNumber(id)
+		ev.seats[no] = append(ev.seats[no], o)
+	}
+}
+
+// saw records a seat's status in a response. A multi-event claim that loses holds some of its seats for a while, and does not
+// say which, so seeing one of those held proves nothing.
+func (ev *event) saw(holder string, no int, status engine.SeatStatus, start, end time.Duration) {
+	if status != engine.SeatHeld || no/seatsPerRow != firstShared/seatsPerRow {
+		ev.seats[no] = append(ev.seats[no], operation{holder: holder, verb: see, status: status, start: start, end: end})
+	}
+}
+
+type versionAt struct {
+	version uint64
+	at      time.Duration
+}
+
+// acknowledge records the version in a write's response. While a server is under a fault, that is the moment to catch a stale
+// read at it.
+func (ev *event) acknowledge(version uint64) {
+	if n := len(ev.acknowledged); n == 0 || ev.acknowledged[n-1].version < version {
+		ev.acknowledged = append(ev.acknowledged, versionAt{version, kernel.Now()})
+	}
+	for _, n := range members() {
+		if slices.Contains(faulted, &n.server) || kernel.OneIn(16) {
+			go ev.readAt(n)
+		}
+	}
+}
+
+// checkFresh checks that a response has all writes that were acknowledged before its request.
+func (ev *event) checkFresh(what string, version uint64, requested time.Duration) {
+	before := ev.acknowledged[:sort.Search(len(ev.acknowledged), func(i int) bool { return ev.acknowledged[i].at >= requested })]
+	if n := len(before); n > 0 && before[n-1].version > version {
+		fail("stale response", "%s began at %v, and has version %d of %s, but version %d was acknowledged at %v",
+			what, requested, version, ev.id, before[n-1].version, before[n-1].at)
+	}
+}
+
+// sawMap checks that everybody sees the same seats at a version.
+func (ev *event) sawMap(who string, version uint64, packed []byte) {
+	if first, ok := ev.maps[version]; ok && first != string(packed) {
+		fail("seat map", "%s has the seats %x at version %d of %s, but somebody had %x", who, packed, version, ev.id, first)
+	}
+	ev.maps[version] = string(packed)
+}
+
+// readAt tries a linearizable read of the seat map at a node.
+func (ev *event) readAt(n *node) {
+	start, what := kernel.Now(), "a linearizable read at "+n.Name
+	m, err := attempt(n, linearizable(ev.seatMap))
+	if err != nil {
+		if !n.leaving {
+			expect(what, err, retryable...)
+		}
+		return
+	}
+	ev.checkFresh(what, m.Version, start)
+	ev.sawMap(n.Name, m.Version, m.Packed)
+	for no := range hotSeats {
+		ev.saw("a reader at "+n.Name, no, m.Status(no), start, kernel.Now())
+	}
+}
+
+func (ev *event) seatMap(ctx context.Context, e *engine.Engine) (*engine.SeatMap, error) {
+	return e.SeatMap(ctx, ev.id, 0)
+}

@@ -1,0 +1,64 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+)
+
+// leaders has the node that has won each group's latest election.
+var leaders = map[string]string{}
+
+// rareMessages maps a part of a log message to the counter of its rare path.
+var rareMessages = [][2]string{
+	{"Installed remote snapshot", "snapshot installed"},
+	{"restored from snapshot", "snapshot restored"},
+	{"clearing log suffix", "log suffix replaced"},
+	{"has lost its leader", "early election"},
+}
+
+// logHandler writes a server's log to the trace, and its warnings to the history.
+type logHandler struct {
+	source string
+	attrs  string
+}
+
+func (h *logHandler) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelDebug }
+func (h *logHandler) WithGroup(string) slog.Handler                { return h }
+
+func (h *logHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	with := *h
+	for _, a := range attrs {
+		with.attrs += " " + a.String()
+	}
+	return &with
+}
+
+func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
+	line := h.source + " " + r.Level.String() + " " + r.Message + h.attrs
+	r.Attrs(func(a slog.Attr) bool {
+		line += " " + a.String()
+		return true
+	})
+	for _, m := range rareMessages {
+		if strings.Contains(r.Message, m[0]) {
+			count(m[1])
+		}
+	}
+	switch group, ok := strings.CutPrefix(h.attrs, " component=group."); {
+	case ok && r.Message == "election won" && h.source != restoredName:
+		leaders[group] = h.source
+		count(plan.Elections)
+		note("%s leads group %s", h.source, group)
+	case r.Level >= slog.LevelWarn:
+		note("%.200s", firstLine(line))
+	default:
+		kernel.Trace("%s", line)
+	}
+	return nil
+}

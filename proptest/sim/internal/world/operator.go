@@ -1,0 +1,129 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/proptest/sim/internal/plan"
+)
+
+// The operator follows docs/operations/cluster.md, and changes one node at a time. Raft promises nothing if a majority loses its data,
+// so a fault that destroys data is left out while another node's data is in doubt.
+var operatorBusy bool
+
+// mayChange reports whether every node but except has all its data and its votes.
+func mayChange(except *node) bool {
+	return saleEnd > 0 && !operatorBusy && !slices.ContainsFunc(nodes, func(n *node) bool { return n.corrupt && n != except })
+}
+
+// beginRisk reports whether a fault may now corrupt, wipe or remove the node, and records that it does.
+func beginRisk(n *node, kind plan.Kind) bool {
+	if !mayChange(n) || kind == plan.Leave && (len(members()) <= script.Voters || n.corrupt) {
+		return false
+	}
+	operatorBusy = kind == plan.Leave || kind == plan.LoseDisk
+	n.corrupt = !operatorBusy
+	return true
+}
+
+// replaceCorruptDisk is called for a node that has refused its data, and is kept down.
+func replaceCorruptDisk(n *node) {
+	operatorBusy = true
+	<-n.process.Ended()
+	replaceDisk(n)
+	n.keptDown--
+}
+
+// replaceDisk gives a node that is down an empty disk. It joins under a new id.
+func replaceDisk(n *node) {
+	note("%s gets a new disk", n.Name)
+	n.Disk.Wipe()
+	n.Disk.SyncFails, n.corrupt, n.joining = false, false, true
+	go finishChange(n, "disk replaced")
+}
+
+func join(f plan.Fault) {
+	if !mayChange(nil) || len(nodes) == maxNodes {
+		return
+	}
+	operatorBusy = true
+	n := addNode()
+	n.joining = true
+	announce(f, n.Name)
+	go func() {
+		until(n.Name+" has joined", func() bool { return n.running() != nil })
+		operate("add "+n.Name, func(ctx context.Context, e *engine.Engine) error {
+			return e.AddNode(ctx, engine.NodeChange{NodeID: n.Name, DuringSales: true})
+		})
+		finishChange(n, "node joined")
+	}()
+}
+
+func remove(n *node) {
+	n.leaving = true
+	operate("remove "+n.Name, func(ctx context.Context, e *engine.Engine) error {
+		v, err := e.ClusterStatus(ctx)
+		if err != nil {
+			return err
+		}
+		for _, m := range v.Nodes { // its id changes with its disk
+			if m.Addr == peerAddr(n.IP) && m.State != "removed" {
+				return e.RemoveNode(ctx, engine.NodeChange{NodeID: m.NodeID, DuringSales: true})
+			}
+		}
+		return nil
+	})
+	until(n.Name+" has learned of its removal", func() bool { return n.gone })
+	finishChange(nil, "node left")
+}
+
+// finishChange waits until the node, if any, votes, and all groups have their planned voters.
+func finishChange(n *node, counter string) {
+	if n != nil {
+		w := wait("")
+		for {
+			_, err := attempt(n, func(_ context.Context, e *engine.Engine) (any, error) { return nil, e.Voting() })
+			if *w = fmt.Sprintf("%s votes: %v", n.Name, err); err == nil {
+				break
+			}
+			time.Sleep(500 * time.Millisecond)
+		}
+		*w, n.joining = "", false
+	}
+	operate("all groups have their voters", func(ctx context.Context, e *engine.Engine) error {
+		v, err := e.ClusterStatus(ctx)
+		if err != nil {
+			return err
+		}
+		for _, g := range v.Groups {
+			if len(g.Voters) != script.Voters || len(g.Wanted) > 0 || !g.Quorum {
+				err = errors.Join(err, fmt.Errorf("group %d has the voters %v, and wants %v", g.Group, g.Voters, g.Wanted))
+			}
+		}
+		return err
+	})
+	note("operator: %s", counter)
+	count(counter)
+	operatorBusy = false
+}
+
+// operate repeats an operator's command until it succeeds, whatever its error.
+func operate(what string, f func(context.Context, *engine.Engine) error) {
+	w := wait(what)
+	for {
+		n := anyNode()
+		_, err := attempt(n, func(ctx context.Context, e *engine.Engine) (any, error) { return nil, f(ctx, e) })
+		if *w = kernel.Trace("operator: %s at %s: %v", what, n.Name, err); err == nil {
+			break
+		}
+		time.Sleep(500 * time.Millisecond)
+	}
+	*w = ""
+}

@@ -1,0 +1,159 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/csv"
+	"encoding/hex"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/waitroom"
+)
+
+const (
+	fanCount  = 24
+	maxActive = 4
+	lobbyTime = 8 * time.Second // from the event's creation to the draw
+)
+
+// fan is a buyer who goes through the waiting room.
+type fan struct {
+	*buyer
+	place engine.Place // the latest
+}
+
+var (
+	fans       []*fan
+	commitment string // to the draw's seed, from before anybody has joined
+	// lastAdmitted is the highest place that a fan has been told is admitted. All before it are admitted too.
+	lastAdmitted int
+	inside       int // fans that are certainly admitted
+)
+
+func withRoom(spec *engine.EventSpec) {
+	spec.OnsaleAt = new(kernel.Start.Add(kernel.Now() + lobbyTime))
+	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: maxActive, NewPerMinute: 6000, FirstUseSeconds: 300, SessionSeconds: 3600}
+}
+
+func readDraw() engine.Draw {
+	return read("the draw", func(ctx context.Context, e *engine.Engine) (engine.Draw, error) { return e.DrawOf(ctx, roomEvent.id) })
+}
+
+// runFans lets fans join around the opening, and returns when all have left.
+func runFans() {
+	commitment = readDraw().Commitment
+	var wg sync.WaitGroup
+	for range fanCount {
+		f := &fan{buyer: newBuyer()}
+		fans = append(fans, f)
+		wg.Go(f.visit)
+	}
+	wg.Wait()
+}
+
+func (f *fan) visit() {
+	time.Sleep(rand.N(lobbyTime * 3 / 2))
+	f.join()
+	for f.place.State != engine.QueueAdmitted {
+		if f.place.State == engine.QueueExpired && timeMayJump() {
+			return
+		}
+		time.Sleep(kernel.Between(time.Second/2, 2*time.Second))
+		if kernel.OneIn(8) {
+			f.join()
+		} else {
+			f.poll()
+		}
+	}
+	count("admission")
+	lastAdmitted = max(lastAdmitted, f.place.Drawn)
+	if inside++; inside > maxActive && !timeMayJump() {
+		fail("waiting room", "%s is admitted while %d others are inside", f.holder, maxActive)
+	}
+	r := randomClaim(roomEvent, false)
+	r.AdmissionToken = f.place.AdmissionToken
+	held := f.claim(r)
+	if inside--; held { // a booking ends the admission
+		f.proceed()
+	}
+	mustCall(f.holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.LeaveQueue(ctx, f.place.Ticket)
+	})
+}
+
+func (f *fan) join() {
+	p, _ := mustCall(f.holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.Join(ctx, engine.JoinRequest{EventID: roomEvent.id, HolderID: f.holder})
+	})
+	f.update(p)
+}
+
+func (f *fan) poll() {
+	admitted := lastAdmitted
+	p := read(f.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.QueuePlace(ctx, f.place.Ticket)
+	})
+	if p.State == engine.QueueWaiting && p.Drawn < admitted {
+		fail("waiting room", "%s still waits at place %d, after place %d was admitted", f.holder, p.Drawn, admitted)
+	}
+	f.update(p)
+}
+
+// update checks that the fan keeps the ticket and the place, and has them alone.
+func (f *fan) update(p engine.Place) {
+	if old := f.place; old.Ticket != "" && old.Ticket != p.Ticket || old.Drawn != 0 && p.Drawn != old.Drawn {
+		fail("waiting room", "%s had ticket %s at place %d, and now has %s at %d", f.holder, old.Ticket, old.Drawn, p.Ticket, p.Drawn)
+	}
+	for _, other := range fans {
+		if other != f && p.Drawn != 0 && other.place.Drawn == p.Drawn {
+			fail("waiting room", "%s and %s both have place %d", f.holder, other.holder, p.Drawn)
+		}
+	}
+	f.place = p
+}
+
+// checkDraw repeats the draw from its public data, and compares it with the places that the fans were told.
+func checkDraw() {
+	draw := readDraw()
+	list := read("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
+		var text bytes.Buffer
+		if err := e.WriteEntrants(ctx, roomEvent.id, &text); err != nil {
+			return nil, err
+		}
+		return csv.NewReader(&text).ReadAll()
+	})[1:]
+	entrants := make([]waitroom.DrawEntry, len(list))
+	for i, row := range list {
+		entrants[i].ID = [16]byte(fromHex(row[0]))
+	}
+	seed := fromHex(draw.Seed)
+	digest := waitroom.Redraw([32]byte(seed), entrants)
+	if sum := sha256.Sum256(seed); hex.EncodeToString(sum[:]) != commitment || hex.EncodeToString(digest[:]) != draw.Digest {
+		fail("waiting room", "the draw %+v does not match its entrants, or the commitment %s", draw, commitment)
+	}
+	drawn := map[string]int{}
+	for i, row := range list {
+		drawn[row[0]] = int(entrants[i].Place)
+	}
+	for _, f := range fans {
+		if want, ok := drawn[f.place.Entrant]; ok && want != f.place.Drawn || !ok && f.place.Drawn <= len(list) {
+			fail("waiting room", "%s has place %d, but the draw of %d entrants gives %d", f.holder, f.place.Drawn, len(list), want)
+		}
+	}
+	if len(list) > 1 {
+		count("draw verified")
+	}
+}
+
+func fromHex(text string) []byte {
+	b, err := hex.DecodeString(text)
+	must(err)
+	return b
+}
