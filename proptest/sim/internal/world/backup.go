@@ -62,7 +62,7 @@ func checkRestores() {
 func restore(from engine.BackupSource, check func(context.Context, *engine.Engine) error) *engine.RestoreReport {
 	outages[plan.ProviderDown]++
 	n := &node{server: server{Host: &kernel.Host{Name: restoredName, Disk: kernel.NewDisk(restoredName, script.SyncTime)}}}
-	dir := n.Disk.Dir + "/data"
+	dir := n.dataDir()
 	var report *engine.RestoreReport
 	n.process = n.NewProcess()
 	n.process.Go(func() {
@@ -114,7 +114,7 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 		if err != nil {
 			return err
 		}
-		for no := range seatCount {
+		for no := range firstMoveTarget { // a move that waits for its capture has booked a seat that is in no booking yet
 			if inBooking := slices.Contains(booked[ev.id], seatID(no)); inBooking != (m.Status(no) == engine.SeatBooked) {
 				return fmt.Errorf("at %v, seat %s of %s is %s, but the bookings have %v", moment, seatID(no), ev.id, m.Status(no), booked[ev.id])
 			}

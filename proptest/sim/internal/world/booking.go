@@ -98,7 +98,7 @@ func (b *buyer) giveUp(seat string, s span) {
 
 // move exchanges a ticket for a seat that may cost more or less.
 func (b *buyer) move() {
-	from, to := b.parts[0].SeatIDs[rand.N(2)], seatID(firstPremium-seatsPerRow+rand.N(2*seatsPerRow))
+	from, to := b.parts[0].SeatIDs[rand.N(2)], seatID(firstMoveTarget+rand.N(2*seatsPerRow))
 	if slices.Contains(b.parts[0].SeatIDs, to) {
 		return
 	}

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -106,9 +108,11 @@ func (n *node) running() *engine.Engine {
 	return n.engine
 }
 
+func (n *node) dataDir() string { return filepath.Join(n.Disk.Dir, "data") }
+
 func (n *node) config(p *kernel.Process) engine.Config {
 	c := engine.Config{
-		Dir: n.Disk.Dir + "/data", Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
+		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
 		Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank},
 		Cluster: &engine.Cluster{
 			NodeID: n.Name, Listener: listen(peerAddr(n.IP)), Insecure: true, BootstrapExpect: script.Nodes, Voters: script.Voters, ReplaceLost: true,
@@ -147,6 +151,8 @@ func (n *node) serve(p *kernel.Process) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	n.engine, n.stop = nil, stop
+	// A dead process keeps its lock. Unlike that of bbolt, this one does not pass through package syscall.
+	_ = os.Remove(filepath.Join(n.dataDir(), disk.LockFile))
 	e, err := engine.Start(ctx, n.config(p))
 	if err == nil {
 		n.engine = e

@@ -19,12 +19,13 @@ import (
 
 // The hall, which all events share. Seats are numbered in chart order.
 const (
-	seatsPerRow  = 10
-	seatCount    = 80
-	firstShared  = 10 // multi-event holds take only the seats of this row, B
-	firstPremium = 60
-	pitCapacity  = 6
-	holderLimit  = 4
+	seatsPerRow     = 10
+	seatCount       = 80
+	firstShared     = 10 // multi-event holds take only the seats of this row, B
+	firstMoveTarget = 50 // tickets move to this row and the next
+	firstPremium    = 60
+	pitCapacity     = 6
+	holderLimit     = 4
 )
 
 // Prices in cents. Each ticket also costs the fee.

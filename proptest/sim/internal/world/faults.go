@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 var (
@@ -280,7 +281,7 @@ func flipBit(dir string) {
 // filesBelow returns the paths of a node's files, except the lock file, which has the real process's id.
 func filesBelow(dir string) (files []string) {
 	must(filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err == nil && !e.IsDir() && e.Name() != "LOCK" {
+		if err == nil && !e.IsDir() && e.Name() != disk.LockFile {
 			files = append(files, path)
 		}
 		return err

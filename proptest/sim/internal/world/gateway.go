@@ -44,15 +44,16 @@ func startGateway() {
 // holdAtGateway makes one attempt of a claim over HTTP, and returns the engine's result for the response.
 func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
 	fields := map[string]any{"event_id": r.EventID, "holder_id": r.HolderID, "ttl_seconds": r.TTL.Seconds()}
-	if r.AdmissionToken != "" {
-		fields["admission_token"] = r.AdmissionToken
-	}
 	if len(r.Areas) > 0 {
 		fields["areas"] = r.Areas
 	} else {
-		fields["seat_ids"], fields["tickets"] = r.SeatIDs, []any{map[string]string{"type": r.Tickets[0].Type, "seat_id": r.Tickets[0].SeatID}}
+		fields["seats"] = []map[string]string{{"seat_id": r.SeatIDs[0]}, {"seat_id": r.SeatIDs[1], "ticket_type": r.Tickets[0].Type}}
 	}
-	status, body, err := post("/v1/reservations", r.IdempotencyKey, fields)
+	header := http.Header{"Idempotency-Key": {r.IdempotencyKey}}
+	if r.AdmissionToken != "" {
+		header.Set("Admission-Token", r.AdmissionToken)
+	}
+	status, body, err := post("/v1/reservations", header, fields)
 	if err != nil {
 		return h, fmt.Errorf("%w: %w", errNoResponse, err)
 	}
@@ -64,12 +65,20 @@ func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
 		Code, Outcome string
 		Retryable     bool
 		Version       uint64
-		Conflicts     []engine.SeatConflict
+		Conflicts     []struct {
+			SeatID string `json:"seat_id"`
+			Status string
+		}
 	}
 	must(json.Unmarshal(body, &problem))
 	switch {
 	case problem.Code == "seats_unavailable":
-		return h, &engine.SeatsUnavailableError{EventID: r.EventID, Version: problem.Version, Conflicts: problem.Conflicts}
+		taken := &engine.SeatsUnavailableError{EventID: r.EventID, Version: problem.Version}
+		for _, c := range problem.Conflicts {
+			status := map[string]engine.SeatStatus{"held": engine.SeatHeld, "booked": engine.SeatBooked}[c.Status]
+			taken.Conflicts = append(taken.Conflicts, engine.SeatConflict{SeatID: c.SeatID, Status: status})
+		}
+		return h, taken
 	case problem.Code == "admission_replayed":
 		return h, engine.ErrAdmissionReplayed
 	case problem.Code == "admission_expired":
@@ -82,14 +91,14 @@ func holdAtGateway(r engine.HoldRequest) (h engine.Hold, err error) {
 	return h, fmt.Errorf("status %d: %s", status, body)
 }
 
-func post(path, key string, fields any) (status int, body []byte, err error) {
+func post(path string, header http.Header, fields any) (status int, body []byte, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), script.Timeout)
 	defer cancel()
 	body, err = json.Marshal(fields)
 	must(err)
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+apiAddr(gatewayIP)+path, bytes.NewReader(body))
 	must(err)
-	req.Header.Set("Idempotency-Key", key)
+	req.Header = header
 	res, err := httpClient.Do(req)
 	if err != nil {
 		return 0, nil, err
