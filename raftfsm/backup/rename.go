@@ -36,7 +36,7 @@ func renameVoter(dir string, kind store.Kind, nodeID string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, store.SnapshotsKept, logging.New(nil, "rename"))
+	snaps, err := store.OpenSnapshots(dir, logging.New(nil, "rename"), func(error) {})
 	if err != nil {
 		return err
 	}

@@ -213,7 +213,7 @@ func (f *NewFolder) writeGroup(no int, index uint64, m machine.Machine) error {
 const restoredTerm = 1
 
 func (f *NewFolder) writeSnapshot(dir string, index uint64, m machine.Machine) error {
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, store.SnapshotsKept, logging.New(nil, "restore"))
+	snaps, err := store.OpenSnapshots(dir, logging.New(nil, "restore"), func(error) {})
 	if err != nil {
 		return err
 	}

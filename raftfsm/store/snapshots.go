@@ -24,7 +24,8 @@ const (
 )
 
 // SnapshotStore is raft's file store, with these additions. It removes unfinished snapshots, which raft never cleans up
-// after a full disk or a crash, so that each attempt would fill the disk further. And it passes the result of each
+// after a full disk or a crash, so that each attempt would fill the disk further. It syncs the directories that raft
+// creates, without which a power loss could take the snapshot after the log was cut. And it passes the result of each
 // snapshot to wrote, because raft only logs it. On Windows, a reader of an old snapshot does not fail a new one.
 type SnapshotStore struct {
 	*raft.FileSnapshotStore
@@ -35,7 +36,7 @@ type SnapshotStore struct {
 // OpenSnapshots opens or creates the snapshots in a group's directory. wrote gets the result of each later one.
 func OpenSnapshots(groupDir string, logger hclog.Logger, wrote func(error)) (*SnapshotStore, error) {
 	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), wrote: wrote}
-	if err := s.remove("*"); err != nil {
+	if err := errors.Join(disk.MakeDir(s.dir), s.remove("*")); err != nil {
 		return nil, err
 	}
 	var err error
@@ -57,6 +58,11 @@ func (s *SnapshotStore) remove(ids string) error {
 // Create begins a snapshot.
 func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, t raft.Transport) (raft.SnapshotSink, error) {
 	sink, err := s.FileSnapshotStore.Create(v, index, term, c, at, t)
+	if err == nil { // both files exist by now
+		if err = disk.SyncDir(filepath.Join(s.dir, sink.ID()+unfinishedSnapshot)); err != nil {
+			_ = sink.Cancel() // it closes the file; remove reports what is left
+		}
+	}
 	if err != nil {
 		err = errors.Join(err, s.remove(fmt.Sprintf("%d-%d-*", term, index)))
 		s.wrote(err)
