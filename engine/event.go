@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/events"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/internal/vouchers"
@@ -188,7 +189,7 @@ func (e *Engine) describe(ctx context.Context, ref *catalog.Event, reader txn.Re
 	if cancelled.Refund {
 		refunds, err := events.CountRefunds(e.ctx, e.payments.Service, ref, cancelled.At)
 		if err != nil {
-			return Event{}, err
+			return Event{}, replicas.AsClosed(err)
 		}
 		ev.Refunds = (*RefundCounts)(refunds)
 	}

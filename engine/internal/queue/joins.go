@@ -155,7 +155,7 @@ func (s *joinSenders) start(r *Room) {
 func (r *Room) sendWaiting() {
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
 		joined, err := r.sendBatch(batch)
-		answer(batch, joined, err)
+		answer(batch, joined, replicas.AsClosed(err))
 	}
 }
 

@@ -141,6 +141,14 @@ func MaybeApplied(err error) error {
 	return &outcome.Error{Outcome: outcome.Unknown, Err: err}
 }
 
+// AsClosed converts the error of work that ran with the engine's context, for a caller whose own context has not ended.
+func AsClosed(err error) error {
+	if !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed}
+}
+
 // AfterSteps marks the error of an operation with several writes, so many of which have taken effect. Once one has, the
 // operation's outcome is unknown, whatever that of the failed step is.
 func AfterSteps(done int, err error) error {
