@@ -172,6 +172,9 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Reservation, group int) er
 // giveUp gives up the bundle and releases its holds. It returns why, wrapped to tell whether the
 // reservation may have been applied.
 func (c *Coordinator) giveUp(ctx context.Context, r *Reservation, why error) error {
+	if errors.Is(why, shard.ErrBundleEnded) { // after WaitToDecide, or by an earlier attempt with the same key. A retry begins anew
+		why = fmt.Errorf("%w: the reservation's groups did not respond in time", outcome.ErrNoQuorum)
+	}
 	ctx, cancel := context.WithTimeout(replicas.WithoutCaller(context.WithoutCancel(ctx)), replicas.ElectionWait)
 	defer cancel()
 	res, err := c.Decide(ctx, r.Home(), &shard.Decide{Bundle: r.bundle})
@@ -204,11 +207,7 @@ func (c *Coordinator) commit(ctx context.Context, r *Reservation) (shard.Result,
 		return shard.Result{}, replicas.MaybeApplied(err)
 	}
 	if res.Err != nil {
-		why := res.Err
-		if errors.Is(why, shard.ErrBundleEnded) {
-			why = fmt.Errorf("%w: its groups did not respond within %v", outcome.ErrNoQuorum, WaitToDecide)
-		}
-		return shard.Result{}, c.giveUp(ctx, r, why)
+		return shard.Result{}, c.giveUp(ctx, r, res.Err)
 	}
 	c.TellGroups(ctx, r.Home(), r.bundle)
 	return res, nil
