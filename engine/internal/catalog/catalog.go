@@ -107,7 +107,7 @@ func (c *Catalog) Prune() {
 
 // Current returns an event with the settings that its group's leader has, once this replica has caught up.
 func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
-	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Leader); err != nil {
+	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return nil, err
 	}
 	return c.Local(ctx, ref)
@@ -199,10 +199,10 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 		return ref, err
 	}
 	// One of the two events with this id is deleted, and a replica does not know it yet.
-	if err := c.Replicas.CatchUp(ctx, 0, replicas.Leader); err != nil {
+	if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return nil, err
 	}
-	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Leader); err != nil {
+	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return nil, err
 	}
 	c.SettingsChanged(ref.Group, []uint32{ref.No})

@@ -75,7 +75,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	id := set.EventID()
 	var p *directory.Placement
 	var sum [32]byte
-	if err := cmp.Or(m.Replicas.CatchUp(ctx, 0, replicas.Leader), m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	if err := cmp.Or(m.Replicas.CatchUp(ctx, 0, replicas.Linearizable), m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		p = d.Placement(id)
 		sum, _ = d.ChartNamed(set.ChartID)
 	})); err != nil {
@@ -298,7 +298,7 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 
 // exists reports whether a group has the event that the command creates, rather than another one with its id.
 func (m *Manager) exists(ctx context.Context, group int, create *shard.CreateEvent) (same bool) {
-	err := cmp.Or(m.Replicas.CatchUp(ctx, group, replicas.Leader), m.Replicas.Reader(group).View(func(s *shard.State) {
+	err := cmp.Or(m.Replicas.CatchUp(ctx, group, replicas.Linearizable), m.Replicas.Reader(group).View(func(s *shard.State) {
 		no, found := s.Find(create.ID)
 		same = found && s.Event(no).Secret() == create.Secret
 	}))

@@ -21,7 +21,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, "deletions"); err != nil {
 		return err
 	}
-	if err := m.Replicas.CatchUp(ctx, 0, replicas.Leader); err != nil {
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return err
 	}
 	cmd := &boxoffice.DeleteEvent{ID: id, Key: key.OfSubject(id)}
@@ -57,7 +57,7 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 		return err
 	}
 	// The directory must know which charts the events are on, also those that moved before the cluster was upgraded.
-	if err := m.Replicas.CatchUp(ctx, 0, replicas.Leader); err != nil {
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return err
 	}
 	for group := 1; group < m.Replicas.Groups(); group++ {
@@ -104,14 +104,14 @@ func (m *Manager) forget(ctx context.Context, id string, group int) error {
 
 // finishDeletion removes an event from the directory if its group has deleted it, and reports whether the id is free.
 func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err error) {
-	if err := m.Replicas.CatchUp(ctx, 0, replicas.Leader); err != nil {
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return false, err
 	}
 	l, err := m.listed(id)
 	if err != nil || l == nil {
 		return err == nil, err
 	}
-	if err := m.Replicas.CatchUp(ctx, int(l.Group), replicas.Leader); err != nil {
+	if err := m.Replicas.CatchUp(ctx, int(l.Group), replicas.Linearizable); err != nil {
 		return false, err
 	}
 	var cmd boxoffice.DeleteEvent

@@ -103,7 +103,7 @@ func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
 
 // cancelBundle cancels a multi-event booking in the group that decides about it.
 func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) error {
-	if err := m.Replicas.CatchUp(ctx, home, replicas.Leader); err != nil {
+	if err := m.Replicas.CatchUp(ctx, home, replicas.Linearizable); err != nil {
 		return err
 	}
 	var first shard.Part

@@ -155,7 +155,7 @@ func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choic
 		if which != nil && !slices.ContainsFunc(which, func(id messageID) bool { return id.group() == group }) {
 			continue
 		}
-		if err := o.Replicas.CatchUp(ctx, group, replicas.Leader); errors.Is(err, outcome.ErrHalted) {
+		if err := o.Replicas.CatchUp(ctx, group, replicas.Linearizable); errors.Is(err, outcome.ErrHalted) {
 			halted = err
 			continue
 		} else if err != nil {

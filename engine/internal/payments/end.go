@@ -45,7 +45,7 @@ func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
 func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
 	ref, c, err := s.catalog.Checkout(ctx, charge)
 	if err == nil && c.Number == 0 { // completed long ago, or not on this replica yet
-		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Leader); err == nil {
+		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err == nil {
 			ref, c, err = s.catalog.Checkout(ctx, charge)
 		}
 	}

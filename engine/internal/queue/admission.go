@@ -34,7 +34,7 @@ func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission
 	if !errors.Is(err, replicas.ErrNotHere) {
 		return a, err
 	}
-	if err := r.q.Replicas.CatchUp(ctx, r.Group, replicas.Leader); err != nil {
+	if err := r.q.Replicas.CatchUp(ctx, r.Group, replicas.Linearizable); err != nil {
 		return a, err
 	}
 	if a, err = r.ReadLocal(event, holder, token); err == errBehind {

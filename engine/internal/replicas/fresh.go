@@ -108,7 +108,8 @@ func (s *Set) AwaitWrites(ctx context.Context, group int) error {
 }
 
 // CatchUp waits until Reader shows what the group's leader has now. It waits out elections. l is
-// Leader or Linearizable. With Linearizable the leader first confirms that it still leads.
+// Leader or Linearizable. With Linearizable the leader first confirms that it still leads. A call that acts on the absence of
+// something needs that: a deposed leader lacks what its successor has acknowledged.
 func (s *Set) CatchUp(ctx context.Context, group int, l Level) (err error) {
 	pause(ctx)
 	ctx, wait := s.BeginWait(ctx, timing.CatchUp, group)
