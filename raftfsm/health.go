@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -20,7 +21,11 @@ const (
 	healthWait  = 2 * time.Second // limits one round of questions
 )
 
-func (n *Node) answerHealth(context.Context, string, []byte) ([]byte, error) {
+// answerHealth also tells a node that it was removed. Its own replica of the directory may never get that entry.
+func (n *Node) answerHealth(_ context.Context, from string, _ []byte) ([]byte, error) {
+	if m := n.member(from); m != nil && m.State == directory.MemberRemoved {
+		return nil, directory.ErrNodeRemoved
+	}
 	return json.Marshal(health.Report{Certificate: n.certificate()})
 }
 
@@ -74,6 +79,9 @@ func (n *Node) askHealth(ctx context.Context) map[string]health.Answer {
 		wg.Go(func() {
 			var a health.Answer
 			a.Err = n.ask(ctx, m.NodeID, callHealth, nil, &a.Report)
+			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from answerHealth, or from allow
+				n.fail(fmt.Errorf("node %q: %w", n.cfg.NodeID, directory.ErrNodeRemoved))
+			}
 			if errors.Is(a.Err, peer.ErrUnknownCall) || errors.Is(a.Err, outcome.ErrOverload) {
 				a.Err = nil // it is there, but busy or an older release
 			}

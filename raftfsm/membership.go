@@ -91,13 +91,16 @@ func (n *Node) startMembership() {
 	n.jobs.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
 }
 
+// member returns a node's entry in this replica of the directory; nil if there is none, or the replica has halted.
+func (n *Node) member(id string) (m *directory.Member) {
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { m = d.Member(id) })
+	return m
+}
+
 // allow refuses connections of removed nodes, and of nodes whose data directory is not the one registered for their id.
 func (n *Node) allow(node string, incarnation [16]byte) error {
-	var m *directory.Member
-	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { m = d.Member(node) }); err != nil || m == nil {
-		return nil // not in this replica of the directory: the node knows the cluster's id, so another node has admitted it
-	}
-	switch {
+	switch m := n.member(node); {
+	case m == nil: // the node knows the cluster's id, so another node has admitted it
 	case m.State == directory.MemberRemoved:
 		return fmt.Errorf("node %q: %w", node, directory.ErrNodeRemoved)
 	case m.Incarnation != directory.ID128(incarnation):
