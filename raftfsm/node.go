@@ -161,7 +161,7 @@ func (n *Node) closeGiven() error {
 // openGroups opens all groups in parallel, because most of the time they wait for fsync.
 func (n *Node) openGroups() error {
 	if !n.cfg.InMemory {
-		if err := disk.MakeDir(filepath.Join(n.cfg.Dir, "groups")); err != nil {
+		if err := n.syncDataDir(); err != nil {
 			return err
 		}
 	}
@@ -180,6 +180,17 @@ func (n *Node) openGroups() error {
 		}
 	}
 	return err
+}
+
+// syncDataDir makes everything durable that the groups will find. The last process may have been killed before an fsync, and a replica
+// acknowledges the entries and repeats the votes that it finds.
+func (n *Node) syncDataDir() error {
+	groups := filepath.Join(n.cfg.Dir, "groups")
+	if err := disk.MakeDir(groups); err != nil {
+		return err
+	}
+	_ = disk.SyncDir(filepath.Join(n.cfg.Dir, "..")) // this user may not read it, and then has not created Dir
+	return errors.Join(disk.SyncTree(groups), disk.SyncDir(n.cfg.Dir))
 }
 
 func (n *Node) dial(ctx context.Context, id string) (net.Conn, error) {

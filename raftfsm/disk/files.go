@@ -2,8 +2,11 @@ package disk
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // ErrDamaged means that stored data is corrupt or partly missing.
@@ -46,6 +49,35 @@ func MakeDir(dir string) error {
 		return err
 	}
 	return SyncDir(parent)
+}
+
+// SyncTree syncs dir and everything below it. What a killed process has written is in the page cache, where its successor cannot
+// tell it from what is on the disk.
+func SyncTree(dir string) error {
+	var syncs errgroup.Group
+	syncs.SetLimit(16)
+	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case e.IsDir():
+			syncs.Go(func() error { return SyncDir(path) })
+		case e.Type().IsRegular():
+			syncs.Go(func() error { return syncFile(path) })
+		}
+		return err
+	})
+	return errors.Join(err, syncs.Wait())
+}
+
+func syncFile(path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0) // Windows flushes only through a handle that may write
+	if errors.Is(err, os.ErrPermission) {
+		return nil // so this user has not written it
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
 }
 
 // Exists reports whether there is anything at path.
