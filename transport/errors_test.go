@@ -46,6 +46,7 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		{"Hold", engine.ErrOverloaded, 503, "overloaded", retryable},
 		{"Hold", engine.ErrClosed, 503, "closing", retryable},
 		{"Hold", &outcome.Fault{Cause: errors.New("an internal secret")}, 503, "halted", retryable},
+		{"Hold", &outcome.Fault{Cause: engine.ErrNodeRemoved}, 503, "halted", retryable},
 		{"Hold", errors.New("an internal secret"), 500, "internal", fields{"outcome": "unknown"}},
 		{"Hold", engine.ErrIdempotencyFull, 503, "idempotency_full", retryable},
 		{"Hold", engine.ErrIdempotencyMismatch, 422, "idempotency_mismatch", nil},

@@ -54,6 +54,7 @@ var (
 	NoIdentityProvider = Kind{502, "identity_provider_failed", "The identity provider has failed", false}
 	NotReached         = Kind{503, "version_not_reached", "The version has not been reached", true}
 	timedOut           = Kind{503, "no_quorum", "The request timed out", true}
+	halted             = Kind{503, "halted", "This replica has halted", true}
 	Unauthenticated    = Kind{401, "unauthenticated", "Unauthorized", false}
 	Forbidden          = Kind{403, "forbidden", "Forbidden", false}
 	RateLimited        = Kind{429, "rate_limited", "Too Many Requests", true}
@@ -159,7 +160,7 @@ var kinds = []struct {
 	{engine.ErrStarting, Kind{503, "starting", "This node is still catching up", true}},
 	{engine.ErrNoQuorum, Kind{503, "no_quorum", "No quorum or leader before the timeout", true}},
 	{engine.ErrClosed, Kind{503, "closing", "This node is shutting down", true}},
-	{engine.ErrHalted, Kind{503, "halted", "This replica has halted", true}},
+	{engine.ErrHalted, halted},
 	{engine.ErrDamaged, Kind{500, "damaged", "Stored data is corrupt", false}},
 	{payment.ErrBadNotice, BadNotice},
 	{access.ErrUnauthenticated, Unauthenticated},
@@ -227,13 +228,13 @@ func Of(err error) *Problem {
 	if errors.As(err, &bad) {
 		return chartProblem(bad)
 	}
+	if fault, ok := errors.AsType[redacted](err); ok { // whatever its cause, such as the node's removal, another node can respond
+		return &Problem{Kind: halted, Detail: fault.Redacted(), Cause: err}
+	}
 	for i := range kinds {
 		if errors.Is(err, kinds[i].err) {
 			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
 			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
-			if fault, ok := errors.AsType[redacted](err); ok && kinds[i].err == engine.ErrHalted {
-				p.Detail = fault.Redacted()
-			}
 			return p
 		}
 	}
