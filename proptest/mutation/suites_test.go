@@ -112,6 +112,15 @@ func TestMutantsCompile(t *testing.T) {
 			t.Error(err)
 		}
 	})
+	t.Run("sim", func(t *testing.T) { // the simulator runs its mutants itself
+		mutants, err := Read("../sim/testdata/mutants.diff")
+		if err == nil {
+			err = openRepository(t).Check(mutants...)
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // TestMutantsAreKilled fails if a suite passes with a mutant. A build takes seconds, so it tries one random mutant of each

@@ -35,8 +35,9 @@ var (
 
 // job is a plan, with the argument that names it.
 type job struct {
-	name string
-	plan plan.Plan
+	name  string
+	plan  plan.Plan
+	kills []string // the mutants that a script must fail with
 }
 
 func main() {
@@ -100,7 +101,7 @@ func parseArgument(arg string) (jobs []job, err error) {
 		return nil, fmt.Errorf("%s: a range has 1 to %d seeds", arg, maxSeeds)
 	}
 	for n := first; n <= last; n++ {
-		jobs = append(jobs, job{fmt.Sprint(n), plan.Draw(n)})
+		jobs = append(jobs, job{fmt.Sprint(n), plan.Draw(n), nil})
 	}
 	return jobs, nil
 }
@@ -121,7 +122,7 @@ func readScripts(path string) (jobs []job, err error) {
 		}
 		p.Seed = cmp.Or(*seed, p.Seed)
 		for range *variants {
-			jobs = append(jobs, job{file, p})
+			jobs = append(jobs, job{file, p, killedBy(string(text))})
 			p.Seed++
 		}
 	}

@@ -2,11 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/proptest/mutation"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
@@ -36,27 +38,61 @@ func (w *world) addMutants(root, pattern string, files map[string][]byte) error 
 	return err
 }
 
-// killMutants runs the jobs with each mutant, until one fails that passes without it.
-func (w *world) killMutants(ctx context.Context, jobs []job) error {
-	survivors := 0
-	for _, m := range w.mutants {
-		failures := make([]*plan.Failure, len(jobs))
-		inParallel(ctx, len(jobs), func(i int) bool {
-			if f := w.run(ctx, jobs[i].plan, mutation.Switch+"="+m.Name).Failure; f != nil && w.run(ctx, jobs[i].plan).Failure == nil {
-				failures[i] = f
-			}
-			return failures[i] == nil
-		})
-		if i := slices.IndexFunc(failures, func(f *plan.Failure) bool { return f != nil }); i >= 0 {
-			fmt.Printf("killed in %3d runs  %-58s %v: %s\n", i+1, m.Name, jobs[i], failures[i].Check)
-		} else if ctx.Err() == nil {
-			survivors++
-			fmt.Printf("SURVIVED %d runs  %s\n", len(jobs), m.Name)
+// killedBy returns the mutants that a script names.
+func killedBy(script string) (names []string) {
+	for line := range strings.Lines(script) {
+		if name, ok := strings.CutPrefix(line, "# Kills:"); ok {
+			names = append(names, strings.TrimSpace(name))
 		}
 	}
-	fmt.Printf("mutants: %d passed, %d failed\n", len(w.mutants)-survivors, survivors)
-	if survivors > 0 {
-		return fmt.Errorf("%d mutants have survived", survivors)
+	return names
+}
+
+// killMutants checks that each mutant fails every script that names it, in one of its variants. A mutant that no script names
+// must fail one of the seeds.
+func (w *world) killMutants(ctx context.Context, jobs []job) error {
+	killed, survived := 0, 0
+	for _, m := range w.mutants {
+		rounds := map[string][]job{}
+		for _, j := range jobs {
+			if slices.Contains(j.kills, m.Name) {
+				rounds[j.name] = append(rounds[j.name], j)
+			}
+		}
+		if len(rounds) == 0 {
+			rounds["the seeds"] = slices.DeleteFunc(slices.Clone(jobs), job.isScript)
+		}
+		for _, name := range slices.Sorted(maps.Keys(rounds)) {
+			if i, f := w.firstKill(ctx, m, rounds[name]); f != nil {
+				killed++
+				fmt.Printf("killed in run %3d  %-62s %s, %v\n", i+1, m.Name, f.Check, rounds[name][i])
+			} else if ctx.Err() == nil {
+				survived++
+				fmt.Printf("SURVIVED %3d runs  %-62s %s\n", len(rounds[name]), m.Name, name)
+			}
+		}
+	}
+	fmt.Printf("mutants: %d passed, %d failed\n", killed, survived)
+	if survived > 0 {
+		return errors.New("some mutants have survived")
 	}
 	return nil
+}
+
+// firstKill returns the first job that fails a check with the mutant, and passes without it. A crash or a timeout is no kill.
+func (w *world) firstKill(ctx context.Context, m mutation.Mutant, jobs []job) (int, *plan.Failure) {
+	failures := make([]*plan.Failure, len(jobs))
+	inParallel(ctx, len(jobs), func(i int) bool {
+		f := w.run(ctx, jobs[i].plan, mutation.Switch+"="+m.Name).Failure
+		if f != nil && f.Check != crash && w.run(ctx, jobs[i].plan).Failure == nil {
+			failures[i] = f
+		}
+		return failures[i] == nil
+	})
+	for i, f := range failures {
+		if f != nil {
+			return i, f
+		}
+	}
+	return 0, nil
 }

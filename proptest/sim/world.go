@@ -24,6 +24,9 @@ import (
 // runLimit ends a run in which a goroutine spins, or virtual time has stopped. A run takes a few seconds.
 const runLimit = time.Minute
 
+// crash is the check of a run that has ended without a result.
+const crash = "crash"
+
 // world is the program internal/world, built with the overlay.
 type world struct {
 	binary  string
@@ -71,7 +74,7 @@ func (w *world) remove() { _ = os.RemoveAll(filepath.Dir(w.binary)) }
 func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Result) {
 	dir, err := os.MkdirTemp("/dev/shm", "usher-sim-") // in memory, which is much faster
 	if err != nil {
-		return plan.Result{Failure: &plan.Failure{Check: "setup", Message: err.Error()}}
+		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}
 	defer os.RemoveAll(dir)
 	ctx, cancel := context.WithTimeout(ctx, runLimit)
@@ -92,7 +95,7 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 		err = json.Unmarshal(out, &r)
 	}
 	if err != nil {
-		r.Failure = &plan.Failure{Check: "crash", Message: fmt.Sprintf("%v\n%.3000s", errors.Join(ctx.Err(), err), withoutIdleGoroutines(stderr.String()))}
+		r.Failure = &plan.Failure{Check: crash, Message: fmt.Sprintf("%v\n%.3000s", errors.Join(ctx.Err(), err), withoutIdleGoroutines(stderr.String()))}
 	}
 	return r
 }

@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -98,9 +97,6 @@ func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)
 	return retry(what, func() (T, string, error) {
 		n := anyNode()
 		v, err := attempt(n, f)
-		if n.leaving && errors.Is(err, engine.ErrNodeRemoved) {
-			err = fmt.Errorf("%w: %w", errNoResponse, err)
-		}
 		return v, n.Name, err
 	})
 }

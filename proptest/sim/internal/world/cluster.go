@@ -69,6 +69,7 @@ type node struct {
 	stalledUntil time.Duration // a fault may have made a write hang until then
 	corrupt      bool          // its files may be corrupt, through no fault of Usher's
 	joining      bool          // it is new, or has a new disk, and does not vote yet
+	replaced     int           // so many times, its disk
 	leaving      bool
 }
 

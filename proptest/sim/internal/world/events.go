@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -121,9 +122,10 @@ func probe(n *node, ev *event) error {
 	}
 	_, err := attempt(n, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
 	kernel.Trace("probe of %s at %s: %v", ev.id, n.Name, err)
-	if !n.leaving {
-		expect("a probe at "+n.Name, err, retryable...)
+	if errors.Is(err, engine.ErrNotOnSale) { // the room has not opened yet
+		return nil
 	}
+	expect("a probe at "+n.Name, err, retryable...)
 	return err
 }
 

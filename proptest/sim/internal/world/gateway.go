@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -116,6 +117,9 @@ type watcher struct {
 
 var watchers []*watcher
 
+// passingErrors are the refusals after which that client subscribes again.
+var passingErrors = []string{"starting", "no_quorum", "overloaded", "closing", "halted"}
+
 func startWatchers() {
 	for _, ev := range events {
 		w := &watcher{event: ev}
@@ -148,8 +152,8 @@ func (w *watcher) follow() error {
 		if err != nil {
 			return err
 		}
-		var refusal struct{ Error *struct{ Retryable bool } }
-		if must(json.Unmarshal(frame, &refusal)); refusal.Error != nil && refusal.Error.Retryable {
+		var refusal struct{ Error struct{ Code string } }
+		if must(json.Unmarshal(frame, &refusal)); slices.Contains(passingErrors, refusal.Error.Code) {
 			return fmt.Errorf("%s", frame)
 		}
 		before := w.live

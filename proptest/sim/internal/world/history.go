@@ -188,9 +188,7 @@ func (ev *event) readAt(n *node) {
 	start, what := kernel.Now(), "a linearizable read at "+n.Name
 	m, err := attempt(n, linearizable(ev.seatMap))
 	if err != nil {
-		if !n.leaving {
-			expect(what, err, retryable...)
-		}
+		expect(what, err, retryable...)
 		return
 	}
 	ev.checkFresh(what, m.Version, start)

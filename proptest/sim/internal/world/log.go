@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"log/slog"
+	"regexp"
 	"strings"
 
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
@@ -21,6 +22,9 @@ var rareMessages = [][2]string{
 	{"clearing log suffix", "log suffix replaced"},
 	{"has lost its leader", "early election"},
 }
+
+// addresses matches pointers, which raft logs, and which depend on the collector.
+var addresses = regexp.MustCompile(`0x[0-9a-f]{6,}`)
 
 // logHandler writes a server's log to the trace, and its warnings to the history.
 type logHandler struct {
@@ -45,6 +49,9 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 		line += " " + a.String()
 		return true
 	})
+	if strings.Contains(line, "0x") {
+		line = addresses.ReplaceAllString(line, "0x…")
+	}
 	for _, m := range rareMessages {
 		if strings.Contains(r.Message, m[0]) {
 			count(m[1])

@@ -46,7 +46,16 @@ func replaceDisk(n *node) {
 	note("%s gets a new disk", n.Name)
 	n.Disk.Wipe()
 	n.Disk.SyncFails, n.corrupt, n.joining = false, false, true
+	n.replaced++
 	go finishChange(n, "disk replaced")
+}
+
+// id returns the node's id in the cluster: n1, and with new disks n1.2, n1.3 and so on.
+func (n *node) id() string {
+	if n.replaced == 0 {
+		return n.Name
+	}
+	return fmt.Sprint(n.Name, ".", n.replaced+1)
 }
 
 func join(f plan.Fault) {
@@ -69,16 +78,10 @@ func join(f plan.Fault) {
 func remove(n *node) {
 	n.leaving = true
 	operate("remove "+n.Name, func(ctx context.Context, e *engine.Engine) error {
-		v, err := e.ClusterStatus(ctx)
-		if err != nil {
+		if err := e.RemoveNode(ctx, engine.NodeChange{NodeID: n.id(), DuringSales: true}); !errors.Is(err, engine.ErrNodeRemoved) {
 			return err
 		}
-		for _, m := range v.Nodes { // its id changes with its disk
-			if m.Addr == peerAddr(n.IP) && m.State != "removed" {
-				return e.RemoveNode(ctx, engine.NodeChange{NodeID: m.NodeID, DuringSales: true})
-			}
-		}
-		return nil
+		return nil // an earlier attempt has succeeded
 	})
 	until(n.Name+" has learned of its removal", func() bool { return n.gone })
 	finishChange(nil, "node left")

@@ -122,6 +122,9 @@ func (f *fan) update(p engine.Place) {
 // checkDraw repeats the draw from its public data, and compares it with the places that the fans were told.
 func checkDraw() {
 	draw := readDraw()
+	if !draw.Done && fans[0].place.OpensAt == nil { // faults have delayed the event's creation beyond its opening
+		return
+	}
 	list := read("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
 		var text bytes.Buffer
 		if err := e.WriteEntrants(ctx, roomEvent.id, &text); err != nil {
