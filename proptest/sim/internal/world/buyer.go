@@ -52,7 +52,8 @@ func newBuyer() *buyer {
 // runBuyers lets buyers arrive until the end of the sale, and returns when all have left.
 func runBuyers() {
 	var wg sync.WaitGroup
-	for active := 0; script.Buyers > 0 && kernel.Now() < saleEnd; time.Sleep(rand.N(2 * time.Second / time.Duration(script.Buyers))) {
+	active := 0
+	for ; script.Buyers > 0 && kernel.Now() < saleEnd; time.Sleep(rand.N(2 * time.Second / time.Duration(script.Buyers))) {
 		if active < maxBuyers {
 			active++
 			wg.Go(func() {

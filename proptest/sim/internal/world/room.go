@@ -32,6 +32,7 @@ type fan struct {
 var (
 	fans       []*fan
 	commitment string // to the draw's seed, from before anybody has joined
+	lobbyUsed  bool
 	// lastAdmitted is the highest place that a fan has been told is admitted. All before it are admitted too.
 	lastAdmitted int
 	inside       int // fans that are certainly admitted
@@ -116,13 +117,13 @@ func (f *fan) update(p engine.Place) {
 			fail("waiting room", "%s and %s both have place %d", f.holder, other.holder, p.Drawn)
 		}
 	}
-	f.place = p
+	f.place, lobbyUsed = p, lobbyUsed || p.State == engine.QueueLobby
 }
 
 // checkDraw repeats the draw from its public data, and compares it with the places that the fans were told.
 func checkDraw() {
 	draw := readDraw()
-	if !draw.Done && fans[0].place.OpensAt == nil { // faults have delayed the event's creation beyond its opening
+	if !draw.Done && !lobbyUsed { // faults have delayed all joins beyond the opening
 		return
 	}
 	list := read("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
