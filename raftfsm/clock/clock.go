@@ -37,18 +37,24 @@ const (
 	// adoptBeyond is how far a restarted replica may be ahead of the log's time without being corrected:
 	// about the time from an entry's stamp until it is applied here.
 	adoptBeyond = time.Second
+	// followBeyond is the same for a running replica. followDivisor bounds its correction: clocks differ in speed by less than a tenth.
+	followBeyond  = 100 * time.Millisecond
+	followDivisor = 10
 )
 
 // Logical is a group's time in unix milliseconds. It advances with the log and, between two entries, with
 // this machine's monotonic clock. A wall clock that jumps does not move it, and a new leader continues from
 // the last entry.
 //
-// Only the FSM's goroutine calls Applied. Any goroutine may call the other methods.
+// Only the FSM's goroutine calls Applied and Follow. Any goroutine may call the other methods.
 type Logical struct {
 	clock  Clock
 	anchor atomic.Pointer[anchor]
 	last   atomic.Int64 // the highest time returned so far; none may be lower
 	adopt  atomic.Bool  // the next entry is the first since the start that is not replayed
+
+	replayed atomic.Bool
+	followed time.Duration // the monotonic clock at the last Follow
 }
 
 // anchor ties a logical time to a reading of the monotonic clock. It is replaced, never changed.
@@ -71,8 +77,30 @@ func NewLogical(c Clock, start int64) *Logical {
 // EndReplay must be called when the entries that were in the log at the start have been applied. The next entry has the
 // cluster's time. If the time from Load is more than a second ahead of it (the wall clock was wrong while this machine
 // was down), the entry's time replaces it. Otherwise this replica would expire everybody's holds once it becomes the
-// leader. Only here can Now go back.
-func (l *Logical) EndReplay() { l.adopt.Store(true) }
+// leader.
+func (l *Logical) EndReplay() {
+	l.adopt.Store(true)
+	l.replayed.Store(true)
+}
+
+// Follow is called before Applied, for an entry that another process has stamped. It sets back a clock that runs faster than the
+// leader's, whose lead would otherwise grow for as long as it follows, and expire holds early once this replica is elected. An entry
+// that is only late looks the same, so the correction is at most what a fast clock can have gained since the previous one.
+func (l *Logical) Follow(stamp int64) {
+	mono := l.clock.Monotonic()
+	gain := (mono - l.followed) / followDivisor
+	l.followed = mono
+	a := l.anchor.Load()
+	excess := time.Duration(a.at(mono)-stamp)*time.Millisecond - followBeyond
+	if excess <= 0 || !l.replayed.Load() {
+		return
+	}
+	// Moving the reading instead of the time keeps corrections of less than a millisecond.
+	next := &anchor{a.logical, min(a.mono+min(excess, gain), mono)}
+	if l.anchor.CompareAndSwap(a, next) {
+		l.last.Store(next.at(mono))
+	}
+}
 
 // Applied advances the clock to the time of an entry that was just applied, in unix milliseconds. An earlier time
 // changes nothing, except for the first entry after EndReplay. An entry is always older than the present, so treating
@@ -96,7 +124,7 @@ func (l *Logical) Applied(stamp int64) {
 	}
 }
 
-// Now returns the time in unix milliseconds. It never goes back, except after EndReplay.
+// Now returns the time in unix milliseconds. It never goes back, except after EndReplay and in Follow.
 func (l *Logical) Now() int64 {
 	return l.rise(l.anchor.Load().at(l.clock.Monotonic()))
 }

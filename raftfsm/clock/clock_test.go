@@ -93,6 +93,33 @@ func TestClockFailoverLosesNoTime(t *testing.T) {
 	}
 }
 
+func TestClockFollowsASlowerLeader(t *testing.T) {
+	a, b := clocktest.New(), clocktest.New()
+	leader, follower := NewLogical(a, 0), NewLogical(b, 0)
+	follower.EndReplay()
+	apply := func(stamp int64) {
+		follower.Follow(stamp)
+		follower.Applied(stamp)
+	}
+	for _, interval := range []time.Duration{time.Millisecond, time.Second, time.Hour} {
+		for range 10_000 {
+			a.Pass(interval)
+			b.Pass(interval * 109 / 100)
+			follower.Now()
+			apply(leader.Stamp())
+		}
+		if ahead := follower.Now() - leader.Now(); ahead < 0 || ahead > followBeyond.Milliseconds()+1 {
+			t.Errorf("with an entry every %v, the follower is %d ms ahead", interval, ahead)
+		}
+	}
+	late := leader.Stamp()
+	a.Pass(20 * time.Second)
+	b.Pass(20 * time.Second)
+	if apply(late); leader.Now()-follower.Now() > 2000 {
+		t.Errorf("an entry that was 20 s late has set the follower back by %d ms", leader.Now()-follower.Now())
+	}
+}
+
 // On a busy leader, entries are old by the time they are applied. If their time were taken for now, time
 // would stop.
 func TestClockApplyLagDoesNotSlow(t *testing.T) {
