@@ -77,7 +77,7 @@ var routine = []string{
 }
 
 // passing lists transient errors that need no action: the next attempt succeeds, or the node is stopping.
-var passing = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now"}
+var passing = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now", raft.ErrNothingNewToSnapshot.Error()}
 
 func isRoutine(msg string, args []any) bool {
 	if slices.ContainsFunc(routine, func(r string) bool { return strings.HasPrefix(msg, r) }) {
