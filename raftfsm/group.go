@@ -180,10 +180,12 @@ func (g *Group) open(dir string) error {
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: command.CheckEntry,
 		TransferTimeout: cfg.Heartbeat, LastEntry: func() raftnet.Position { return raftnet.LastEntry(running.Load()) },
-		Storing: g.aheadLog.Storing, Logger: logging.New(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
-		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader) io.Reader {
-			g.metrics.installs.Inc()
-			g.noteInstall(req)
+		Raft: running.Load, Log: g.sealedLog, Storing: g.aheadLog.Storing, Logger: logging.New(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
+		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader {
+			if needed {
+				g.metrics.installs.Inc()
+				g.noteInstall(req)
+			}
 			return installs.Follow(req, body)
 		},
 	})

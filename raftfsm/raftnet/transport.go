@@ -41,8 +41,12 @@ type TransportConfig struct {
 	// checks nothing.
 	Check func(data []byte) error
 	// Installing, if not nil, gets the bytes of each incoming snapshot and returns the reader that Raft uses
-	// instead.
-	Installing func(req *raft.InstallSnapshotRequest, body io.Reader) io.Reader
+	// instead. A snapshot that is not needed is read, but not installed.
+	Installing func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader
+	// Raft, if not nil, returns the replica's Raft, or nil until that runs. Log then has the entries that are on its disk. With them, the
+	// transport recognizes what a leader sends twice.
+	Raft func() *raft.Raft
+	Log  raft.LogStore
 	// Storing, if not nil, tells whether this replica's own disk has the entry with this index. See
 	// store.AheadLog.Storing.
 	Storing func(index uint64) (<-chan struct{}, error)
@@ -58,6 +62,9 @@ func (c *TransportConfig) fill() {
 	}
 	if c.TransferTimeout == 0 {
 		c.TransferTimeout = c.Timeout
+	}
+	if c.Raft == nil {
+		c.Raft = func() *raft.Raft { return nil }
 	}
 	if c.MaxPool == 0 {
 		c.MaxPool = defaultTransportPool
@@ -233,8 +240,12 @@ func (t *Transport) handle(rpc raft.RPC) {
 		t.refuse(rpc, err)
 		return
 	}
-	if req, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok && t.cfg.Installing != nil {
-		rpc.Reader = t.cfg.Installing(req, rpc.Reader)
+	switch req := rpc.Command.(type) {
+	case *raft.InstallSnapshotRequest:
+		t.handleSnapshot(rpc, req)
+		return
+	case *raft.AppendEntriesRequest:
+		t.skipApplied(req)
 	}
 	t.pass(rpc)
 }
@@ -278,15 +289,20 @@ func (t *Transport) admit(cmd any) error {
 	return nil
 }
 
-// refuse responds with err. A snapshot's bytes follow its request on the same connection. They must be drained first,
-// or they would be parsed as the next request (hashicorp/raft #212). That can take long, so a separate goroutine does
-// it and other peers need not wait.
+// refuse responds with err.
 func (t *Transport) refuse(rpc raft.RPC, err error) {
 	if !errors.Is(err, errVoteHeld) && !errors.Is(err, errOvertaken) && !errors.Is(err, errFenced) {
 		t.cfg.Logger.Warn("a Raft message from another node was refused", "type", fmt.Sprintf("%T", rpc.Command), "error", err)
 	}
+	t.respond(rpc, nil, err)
+}
+
+// respond responds in Raft's place. A snapshot's bytes follow its request on the same connection. They must be drained first,
+// or they would be parsed as the next request (hashicorp/raft #212). That can take long, so a separate goroutine does
+// it and other peers need not wait.
+func (t *Transport) respond(rpc raft.RPC, response any, err error) {
 	if rpc.Reader == nil {
-		rpc.Respond(nil, err)
+		rpc.Respond(response, err)
 		return
 	}
 	t.drain.Add(1)
@@ -295,6 +311,6 @@ func (t *Transport) refuse(rpc raft.RPC, err error) {
 		if _, cerr := io.Copy(io.Discard, rpc.Reader); cerr != nil {
 			err = errors.Join(err, cerr) // the connection is gone, nobody reads this
 		}
-		rpc.Respond(nil, err)
+		rpc.Respond(response, err)
 	}()
 }

@@ -1,0 +1,74 @@
+package raftnet
+
+import (
+	"errors"
+	"io"
+
+	"github.com/hashicorp/raft"
+)
+
+// A leader that has missed a replica's responses sends again what the replica already has. Raft copes with that only while both logs
+// still reach back that far. Otherwise the leader ends up sending a snapshot, and Raft installs it whatever it has: it takes the state
+// back in time, deletes the later entries, which it has acknowledged, and panics when it misses them. The Raft paper has the replica
+// keep them (figure 13, step 6).
+
+var errHasSnapshot = errors.New("this replica already has the snapshot's entries")
+
+// skipApplied makes Raft accept a request that begins with applied entries, which its log may no longer have. They are committed, so
+// they match those of any leader that Raft accepts.
+func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
+	r := t.cfg.Raft()
+	if r == nil || req.PrevLogEntry == 0 && len(req.Entries) == 0 {
+		return
+	}
+	if applied := r.AppliedIndex(); req.PrevLogEntry <= applied {
+		end := req.PrevLogEntry + uint64(len(req.Entries))
+		req.Entries = req.Entries[min(applied, end)-req.PrevLogEntry:]
+		req.PrevLogEntry, req.PrevLogTerm = 0, 0                // Raft then compares no previous entry
+		req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // later entries here may be a deposed leader's
+	}
+}
+
+// hasSnapshot reports whether this replica has all entries of a snapshot from the current leader.
+func (t *Transport) hasSnapshot(req *raft.InstallSnapshotRequest) bool {
+	r := t.cfg.Raft()
+	if r == nil || req.Term != r.CurrentTerm() {
+		return false
+	}
+	var last raft.Log
+	return req.LastLogIndex <= r.AppliedIndex() || t.cfg.Log.GetLog(req.LastLogIndex, &last) == nil && last.Term == req.LastLogTerm
+}
+
+// handleSnapshot passes a snapshot on to Raft, or acknowledges it if the replica does not need it.
+func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotRequest) {
+	needed := !t.hasSnapshot(req)
+	if needed {
+		rpc.Reader = &recheck{Reader: rpc.Reader, has: func() bool { return t.hasSnapshot(req) }}
+	}
+	if t.cfg.Installing != nil {
+		rpc.Reader = t.cfg.Installing(req, rpc.Reader, needed)
+	}
+	if needed {
+		t.pass(rpc)
+		return
+	}
+	t.respond(rpc, &raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: req.ProtocolVersion}, Term: req.Term, Success: true}, nil)
+}
+
+// recheck fails an install whose entries have arrived while it waited for Raft's main goroutine, which does the reading. The leader
+// then sends the snapshot again.
+type recheck struct {
+	io.Reader
+	has     func() bool
+	checked bool
+}
+
+func (r *recheck) Read(b []byte) (int, error) {
+	if !r.checked {
+		if r.checked = true; r.has() {
+			_, err := io.Copy(io.Discard, r.Reader) // see respond
+			return 0, errors.Join(errHasSnapshot, err)
+		}
+	}
+	return r.Reader.Read(b)
+}
