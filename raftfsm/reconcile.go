@@ -23,7 +23,9 @@ const (
 // reconcileGroups changes the groups that this node leads into what the directory wants, one step at a time.
 func (n *Node) reconcileGroups() {
 	ctx := n.life
+	confirmed := make([]uint64, len(n.groups)) // see confirmDirectory
 	for clock.Sleep(ctx, reconcileEvery) {
+		n.confirmDirectory(ctx, confirmed)
 		want := n.wanted()
 		if want == nil {
 			continue
@@ -32,7 +34,7 @@ func (n *Node) reconcileGroups() {
 			if ctx.Err() != nil {
 				return
 			}
-			if !g.IsLeader() || !g.hasStarted() {
+			if !g.IsLeader() || !g.hasStarted() || confirmed[g.no] != g.Term() {
 				g.settled.Store(false)
 				continue
 			}
@@ -46,6 +48,25 @@ func (n *Node) reconcileGroups() {
 				n.cfg.Logger.Info("usher: the replicas or voters of a group change", "group", g.no, "step", step)
 			}
 		}
+	}
+}
+
+// confirmDirectory brings this replica of the directory up to date, once for each term in which the node leads a group, and records
+// these terms by group. A new leader with an older plan than its predecessor's would undo that one's changes.
+func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
+	terms := slices.Clone(confirmed)
+	for _, g := range n.groups {
+		if term := g.Term(); g.IsLeader() {
+			terms[g.no] = term
+		}
+	}
+	if slices.Equal(terms, confirmed) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, startupAsk)
+	defer cancel()
+	if index, err := n.ReadIndex(ctx, 0, true); err == nil && n.Group(0).WaitApplied(ctx, index) == nil {
+		copy(confirmed, terms)
 	}
 }
 
