@@ -13,7 +13,8 @@
 //	erasure    erased personal data leaves all bytes of the data directories
 //	growth     how long one command takes, with the largest inputs and states
 //	playbook   four typical sales with high demand, on a real engine
-//	cluster    nodes that are killed, paused and disconnected under load
+//	sim        whole clusters with all kinds of faults, on virtual time and replayed from a seed; a program, not a test
+//	cluster    real processes that are killed, upgraded and starved under load
 //	bank       the same during payments
 //	neighbors  a sale beside hostile callers: no call of it fails
 //	reports    sums of sales and attendance agree with the ledgers, whatever has happened to the bookings
@@ -27,7 +28,7 @@
 // The first five are simulations: they start no process and wait for no clock. Two packages help the others:
 //
 //	chance     random numbers, and how many rounds a test runs
-//	process    starts the real binary as nodes, kills and disconnects them, and sends requests
+//	process    starts the real binary as nodes, kills them, and sends requests
 //
 // This directory itself tests the imports between packages, and runs the commands and programs of the README and the manual.
 //

@@ -1,4 +1,5 @@
-// Package cluster has tests of real processes. It exports nothing.
+// Package cluster has tests of real processes. It exports nothing. Partitions, pauses and failing disks are left to the
+// simulator in package sim.
 //
 // TestKill kills the binary of one node under load, restarts it, and asks for everything that it had acknowledged.
 //
@@ -14,14 +15,9 @@
 // have the right price, and no holder's limit and no voucher's uses may be exceeded at any time.
 //
 //	TestClusterLeaderKilled      SIGKILL of the hot event's leader, repeatedly
-//	TestClusterLeaderPaused      SIGSTOP, and writes that wait until the leader continues
-//	TestClusterLeaderSilent      all its traffic is held back; it must reject no claim from memory once it has a successor
-//	TestClusterConnectionsReset  all connections between the nodes, repeatedly, which must depose nobody
 //	TestClusterUnderPressure     bursts of CPU and disk load; counts the elections
-//	TestClusterOneWay            one direction is cut, then the other; proxies between the nodes
 //	TestClusterRollingRestart    SIGTERM one by one: every client gets a response
 //	TestClusterGrowsAndShrinks   a fourth and a fifth node join, the first is removed: every client gets a response
-//	TestClusterLaggingFollowerGetsSnapshot
 //	TestClusterWipedNode         refused under its old id, accepted under a new one
 //	TestSeatModelDetectsEveryFault, TestUnansweredTriesStayOpen   the checker itself
 //
@@ -54,13 +50,9 @@
 //
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterStays          likewise
-//	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderSilent   cuts
 //	USHER_PROPTEST_PRESSURE=3600 go test -tags slow ./proptest/cluster -v -run ClusterUnderPressure -timeout 2h   seconds
 //	GORACE=halt_on_error=1 go test -tags slow ./proptest/cluster -race    nodes with the race detector
-//	USHER_PROPTEST_PAUSE=10 go test -tags slow ./proptest/cluster -v -run ClusterLeaderPaused   seconds
-//	USHER_PROPTEST_CUT=20 go test -tags slow ./proptest/cluster -v -run ClusterOneWay           seconds for each direction
 //	USHER_PROPTEST_ROLLS=5 go test -tags slow ./proptest/cluster -v -run ClusterRolling         times around
-//	USHER_PROPTEST_ENTRIES=20000 go test -tags slow ./proptest/cluster -v -run ClusterLagging   entries that are missed
 //	USHER_PROPTEST_KEEP=/tmp/nodes go test -tags slow ./proptest/cluster -run Cluster           data and logs stay there
 //
 // Begin reading at alone_test.go (one node), then kill_test.go (a cluster).

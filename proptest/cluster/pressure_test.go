@@ -88,3 +88,18 @@ func burst(t *testing.T, length time.Duration) {
 	}
 	wg.Wait()
 }
+
+// terms returns the sum of the groups' terms, which each election raises by one.
+func (c *cluster) terms() (sum uint64) {
+	c.T.Helper()
+	for group := range c.Shards + 1 {
+		c.Eventually(func() error {
+			all, err := c.Groups(c.Leader(group))
+			if err == nil {
+				sum += all[group].Term
+			}
+			return err
+		})
+	}
+	return sum
+}

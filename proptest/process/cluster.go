@@ -12,11 +12,10 @@ import (
 	"testing"
 )
 
-// Config describes a cluster. The zero value is three nodes of this source, which connect directly and without TLS.
+// Config describes a cluster. The zero value is three nodes of this source, which connect without TLS.
 type Config struct {
 	Alone  bool                     // a single node without a cluster
 	Shards int                      // groups of events; 0 means 2, few enough that heartbeats do not keep the machine busy
-	Wires  *Wires                   // proxies between the nodes
 	Certs  *Certs                   // for TLS between the nodes
 	Peers  func(id string) []string // used if Certs is nil: flags by which a node authenticates the others
 	Flags  []string                 // of the first nodes
@@ -43,11 +42,11 @@ func Start(t testing.TB, cfg Config) *Cluster {
 	flags := append([]string{"--groups", strconv.Itoa(c.Shards)}, c.Flags...)
 	if c.Alone {
 		n := c.place("n1")
-		n.Raft, n.Addr, n.peers = "", "", nil
+		n.Raft, n.peers = "", nil
 		c.Nodes = []*Node{n}
 	} else {
 		c.Nodes = []*Node{c.place("n1"), c.place("n2"), c.place("n3")}
-		c.join = c.Nodes[0].Addr + "," + c.Nodes[1].Addr + "," + c.Nodes[2].Addr
+		c.join = c.Nodes[0].Raft + "," + c.Nodes[1].Raft + "," + c.Nodes[2].Raft
 		flags = append(flags, "--join", c.join, "--bootstrap-expect", "3")
 	}
 	for _, n := range c.Nodes {
@@ -100,10 +99,7 @@ func (c *Cluster) place(id string) *Node {
 		}
 		taken, *addr = append(taken, ln), ln.Addr().String()
 	}
-	n.API, n.Ops, n.Addr = "http://"+n.API, "http://"+n.Ops, n.Raft
-	if c.Wires != nil {
-		n.Addr = c.Wires.before(c.T, id, n.Raft)
-	}
+	n.API, n.Ops = "http://"+n.API, "http://"+n.Ops
 	for _, ln := range taken {
 		if err := ln.Close(); err != nil {
 			c.T.Fatal(err)
@@ -128,9 +124,6 @@ func (c *Cluster) end() {
 	all := slices.Concat(c.Gateways, c.Nodes)
 	for _, n := range all {
 		n.end()
-	}
-	if c.Wires != nil {
-		c.Wires.close()
 	}
 	if !c.T.Failed() {
 		return

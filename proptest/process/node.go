@@ -24,7 +24,6 @@ type Node struct {
 	API    string // http://host:port, like Ops
 	Ops    string
 	Raft   string   // host:port that it listens on for other nodes; empty: no cluster
-	Addr   string   // host:port at which other nodes reach Raft
 	peers  []string // flags by which nodes authenticate each other
 	Flags  []string
 	Secret string // of the key with which Public calls
@@ -54,7 +53,7 @@ func (n *Node) Start(t testing.TB) {
 	}
 	args = append(args, "--listen", HostOf(n.API), "--admin-listen", HostOf(n.Ops))
 	if n.Raft != "" {
-		args = append(args, "--node-id", n.ID, "--raft-listen", n.Raft, "--raft-advertise", n.Addr)
+		args = append(args, "--node-id", n.ID, "--raft-listen", n.Raft)
 	}
 	n.cmd = exec.Command(n.Binary, slices.Concat(args, n.peers, n.Flags)...)
 	n.cmd.Stdout, n.cmd.Stderr = out, out

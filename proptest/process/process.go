@@ -1,5 +1,5 @@
 // Package process runs the real binary for tests. A [Cluster] has nodes that can be killed, paused and started again,
-// [Wires] between them that can be cut, and certificates that can be renewed. An [API] calls a node as a client would.
+// and certificates that can be renewed. An [API] calls a node as a client would.
 //
 // Begin reading at cluster.go, then node.go. A package with such tests calls [Main] in its TestMain. They are skipped on
 // other systems than Linux.
