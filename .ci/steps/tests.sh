@@ -74,6 +74,18 @@ permissions() { go_test_slow ./transport -run '^TestWhoMayCall$'; }
 # cluster kills the leader of three real nodes under load, and checks that the history is linearizable.
 cluster() { go_test_slow ./proptest/cluster -run '^TestClusterLeaderKilled$'; }
 
+# sim runs the simulator's scripts and a fixed set of seeds. Some run twice, which shows that a seed still replays.
+sim() {
+	go run ./proptest/sim -twice 1-5
+	go run ./proptest/sim proptest/sim/testdata/scripts 6-25
+}
+
+# sim_long runs enough seeds to reach every rare path, and checks that the simulator kills its mutants.
+sim_long() {
+	go run ./proptest/sim 1-200
+	go run ./proptest/sim -mutants . -variants 8 proptest/sim/testdata/scripts 1-200
+}
+
 # browser buys seats in Chromium, and follows the console's guide.
 browser() {
 	go_test_slow ./proptest/browser -run '^TestBrowser$'

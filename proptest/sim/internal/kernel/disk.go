@@ -27,15 +27,17 @@ type Disk struct {
 	SyncFails  bool          // as in Linux, the writes then stay in the page cache, and no later fsync stores them
 	OnSync     func()        // called during each fsync, outside the process; it may kill the process
 
-	files map[inode]*unsynced
-	dirs  map[inode]*directory
-	kept  map[inode]bool // the files that have a link in the attic
+	files  map[inode]*unsynced
+	dirs   map[inode]*directory
+	caller *Process       // of the system call that is being recorded
+	kept   map[inode]bool // the files that have a link in the attic
 }
 
 type inode = uint64
 
 // unsynced is what the disk has of a file, where that differs from the page cache.
 type unsynced struct {
+	writer  *Process // of the first of these writes
 	size    int64
 	sectors map[int64][]byte // by offset
 	lost    map[int64]bool   // the sectors whose fsync has failed
@@ -57,6 +59,16 @@ func (d *Disk) Wipe() {
 	})
 }
 
+// Inherited reports whether a file has writes of a dead process that nobody has tried to sync since.
+func (d *Disk) Inherited(path string) bool {
+	var st syscall.Stat_t
+	if syscall.Stat(path, &st) != nil {
+		return false
+	}
+	u := d.files[st.Ino]
+	return u != nil && u.writer.Dead() && len(u.sectors) > len(u.lost)
+}
+
 // onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call.
 func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, err error) {
 	p := current()
@@ -72,6 +84,7 @@ func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, er
 		if path != "" && fd != unix.AT_FDCWD {
 			path = filepath.Join(pathOf(fd), path)
 		}
+		d.caller = p
 		outside(func() { replaced, err = d.change(op, fd, path, off, n) })
 	}
 	p.DiskFailed = p.DiskFailed || err != nil
@@ -122,7 +135,7 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 	}
 	u := d.files[st.Ino]
 	if u == nil {
-		u = &unsynced{st.Size, map[int64][]byte{}, map[int64]bool{}}
+		u = &unsynced{d.caller, st.Size, map[int64][]byte{}, map[int64]bool{}}
 		d.files[st.Ino] = u
 	}
 	first := off / sectorSize * sectorSize

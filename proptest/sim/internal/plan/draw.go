@@ -37,7 +37,7 @@ const (
 	LoseDisk    Kind = "lose-disk"           // the node dies, and starts with an empty disk after For
 
 	ClockJump Kind = "clock-jump" // the wall clock is wrong by up to ten minutes
-	Transfer  Kind = "transfer"   // an operator makes the target lead a group: G for follower:G, else any
+	Transfer  Kind = "transfer"   // an operator makes the target lead all groups, or for follower:G that one
 	Join      Kind = "join"       // a new node joins, and gets its share of the votes
 	Leave     Kind = "leave"      // an operator removes the target, if enough nodes remain
 

@@ -37,7 +37,7 @@ func (b *buyer) pay() bool {
 	case "capture_fail": // the seats are booked before the capture, and freed after it
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
 		count("capture failed")
-		b.did(maybeBook, s.start, never)
+		b.did(book, s.start, never)
 		b.did(free, s.start, never)
 		return false
 	}
@@ -48,8 +48,22 @@ func (b *buyer) pay() bool {
 	eventByID(booking.EventID).acknowledge(booking.Version)
 	if len(b.parts) > 1 && script.Groups > 1 {
 		count("multi-group booking")
+		b.awaitAllNights()
 	}
 	return true
+}
+
+// awaitAllNights waits until the other groups have followed the home group. A cancellation would hide it if they never did.
+func (b *buyer) awaitAllNights() {
+	for _, p := range b.parts {
+		eventually("multi-event booking", func() error {
+			m := read(b.holder+" reads "+p.EventID, eventByID(p.EventID).seatMap)
+			if status := m.Status(seatNumber(p.SeatIDs[0])); status != engine.SeatBooked {
+				return fmt.Errorf("%s has booked %s of %s, but it is %s", b.holder, p.SeatIDs[0], p.EventID, status)
+			}
+			return nil
+		})
+	}
 }
 
 // changeBooking may move a ticket or cancel one, and mostly cancels the booking in the end.

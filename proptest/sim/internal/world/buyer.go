@@ -75,10 +75,10 @@ func pair(first int) []string { return []string{seatID(first), seatID(first + 1)
 func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	r := engine.HoldRequest{EventID: ev.id, TTL: time.Hour}
 	switch kind := rand.N(10); {
-	case kind < 2 && manyNights:
+	case kind < 3 && manyNights:
 		r.EventID = ""
 		for _, i := range rand.Perm(len(nights)) {
-			r.Items = append(r.Items, engine.ItemRequest{EventID: nights[i].id, SeatIDs: []string{seatID(firstShared + rand.N(5))}})
+			r.Items = append(r.Items, engine.ItemRequest{EventID: nights[i].id, SeatIDs: []string{seatID(firstShared + rand.N(seatsPerRow))}})
 		}
 	case kind < 4:
 		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
@@ -210,7 +210,9 @@ func (b *buyer) abandon(claimed time.Duration) time.Duration {
 // checkHeldUntil reads the hold shortly before a time at which it must not have expired.
 func (b *buyer) checkHeldUntil(end time.Duration) {
 	time.Sleep(end - kernel.Now() - kernel.Between(0, 400*time.Millisecond))
-	h := read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.HoldByID(ctx, b.hold.HoldID) })
+	h := read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
+		return e.HoldByID(ctx, b.hold.HoldID)
+	})
 	if h.Status != engine.HoldHeld && kernel.Now() < end {
 		fail("expiry", "%s's hold of %v is %s at least %v early", b.holder, shortTTL, h.Status, end-kernel.Now())
 	}

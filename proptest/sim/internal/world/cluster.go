@@ -156,6 +156,7 @@ func (n *node) serve(p *kernel.Process) {
 	_ = os.Remove(filepath.Join(n.dataDir(), disk.LockFile))
 	e, err := engine.Start(ctx, n.config(p))
 	if err == nil {
+		n.checkSynced()
 		n.engine = e
 		stopAPI := serveAPI(e, apiAddr(n.IP))
 		select {
@@ -174,6 +175,16 @@ func (n *node) serve(p *kernel.Process) {
 	n.stopped(p, started, err)
 }
 
+// checkSynced checks that a node that has opened its groups relies on nothing that only the page cache has. Few schedules would
+// show the loss.
+func (n *node) checkSynced() {
+	for _, file := range filesBelow(filepath.Join(n.dataDir(), "groups")) {
+		if n.Disk.Inherited(file) && !n.corrupt {
+			fail("durability", "%s has started, but what its last process wrote to %s is not synced", n.Name, file)
+		}
+	}
+}
+
 var errPanic = errors.New("the process has crashed")
 
 // stopped checks that a process had a reason to end with err.
@@ -187,7 +198,7 @@ func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 	switch {
 	case n.leaving && errors.Is(err, engine.ErrNodeRemoved):
 		n.gone = true
-	case sound && p.DiskFailed, sound && started < n.stalledUntil && !errors.Is(err, engine.ErrDamaged):
+	case sound && p.DiskFailed, sound && started < n.stalledUntil && strings.Contains(err.Error(), "the disk is stalled"):
 		count("node stopped itself")
 	case n.corrupt:
 		count("corruption detected")

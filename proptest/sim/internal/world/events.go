@@ -54,6 +54,7 @@ type event struct {
 	// acknowledged has the versions that writes have returned, rising in both time and version.
 	acknowledged []versionAt
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
+	lastRead     time.Duration     // the end of the last read of the map in the seats' histories
 	inPit        int               // places that are certainly taken
 }
 

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -228,17 +229,20 @@ func (n *node) harm(f plan.Fault) {
 		time.Sleep(f.For)
 		n.Skew -= jump
 	case plan.Transfer:
-		group := rand.N(script.Groups + 1)
-		if number, ok := strings.CutPrefix(f.Target, "follower:"); ok {
-			group, _ = strconv.Atoi(number) // the plan has checked it
+		for group := range script.Groups + 1 {
+			if only, ok := strings.CutPrefix(f.Target, "follower:"); !ok || only == strconv.Itoa(group) {
+				go n.transferTo(group)
+			}
 		}
-		go func() { // it may well fail
-			_, err := attempt(anyNode(), func(ctx context.Context, e *engine.Engine) ([]int, error) {
-				return e.TransferLead(ctx, group, "", n.Name)
-			})
-			note("transfer of group %d to %s: %v", group, n.Name, err)
-		}()
 	}
+}
+
+// transferTo asks any node to make this one lead a group, which may well fail.
+func (n *node) transferTo(group int) {
+	_, err := attempt(anyNode(), func(ctx context.Context, e *engine.Engine) ([]int, error) {
+		return e.TransferLead(ctx, group, "", n.id())
+	})
+	note("transfer of group %d to %s: %v", group, n.Name, err)
 }
 
 // restart stops the node with SIGTERM, and keeps it down for d.
@@ -283,6 +287,9 @@ func filesBelow(dir string) (files []string) {
 	must(filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() && e.Name() != disk.LockFile {
 			files = append(files, path)
+		}
+		if errors.Is(err, fs.ErrNotExist) { // in a process, other goroutines run meanwhile
+			return nil
 		}
 		return err
 	}))

@@ -24,11 +24,10 @@ const never = time.Duration(math.MaxInt64)
 type verb string
 
 const (
-	hold      verb = "holds"
-	book      verb = "books"
-	maybeBook verb = "may book" // the booking is cancelled at once, and the buyer may not be told of it
-	free      verb = "frees"
-	see       verb = "sees"
+	hold verb = "holds"
+	book verb = "books"
+	free verb = "frees"
+	see  verb = "sees"
 )
 
 // operation is what a call has done with one seat.
@@ -68,11 +67,8 @@ func (s seatState) step(o operation) (seatState, bool) {
 	switch o.verb {
 	case hold:
 		return seatState{engine.SeatHeld, o.holder, max(s.token, o.token)}, s.status == engine.SeatAvailable && (o.token == 0 || o.token > s.token)
-	case book, maybeBook:
-		if own && s.status == engine.SeatHeld {
-			return seatState{engine.SeatBooked, s.holder, s.token}, true
-		}
-		return s, o.verb == maybeBook
+	case book:
+		return seatState{engine.SeatBooked, s.holder, s.token}, own && s.status == engine.SeatHeld
 	case free:
 		return seatState{engine.SeatAvailable, "", s.token}, own
 	}
@@ -193,6 +189,10 @@ func (ev *event) readAt(n *node) {
 	}
 	ev.checkFresh(what, m.Version, start)
 	ev.sawMap(n.Name, m.Version, m.Packed)
+	if start < ev.lastRead { // the time of the check doubles with each read that overlaps the others
+		return
+	}
+	ev.lastRead = kernel.Now()
 	for no := range hotSeats {
 		ev.saw("a reader at "+n.Name, no, m.Status(no), start, kernel.Now())
 	}

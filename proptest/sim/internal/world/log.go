@@ -26,6 +26,21 @@ var rareMessages = [][2]string{
 // addresses matches pointers, which raft logs, and which depend on the collector.
 var addresses = regexp.MustCompile(`0x[0-9a-f]{6,}`)
 
+var (
+	replicaChange = regexp.MustCompile(`command=(\w+) server-id=(\S+)`)
+	removed       = map[[2]string]bool{} // by group and node id
+)
+
+// checkReplicaChange checks that no leader undoes the removal of a replica. Ids are never used again.
+func checkReplicaChange(leader, group, line string) {
+	m := replicaChange.FindStringSubmatch(line)
+	replica := [2]string{group, m[2]}
+	if removed[replica] && strings.HasPrefix(m[1], "Add") {
+		fail("membership", "%s adds %s to group %s, from which it was removed", leader, m[2], group)
+	}
+	removed[replica] = removed[replica] || m[1] == "RemoveServer"
+}
+
 // logHandler writes a server's log to the trace, and its warnings to the history.
 type logHandler struct {
 	source string
@@ -62,6 +77,9 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 		leaders[group] = h.source
 		count(plan.Elections)
 		note("%s leads group %s", h.source, group)
+	case ok && r.Message == "updating configuration":
+		kernel.Trace("%s", line)
+		checkReplicaChange(h.source, group, line)
 	case r.Level >= slog.LevelWarn:
 		note("%.200s", firstLine(line))
 	default:
