@@ -22,7 +22,7 @@ import (
 )
 
 // runLimit ends a run in which a goroutine spins, or virtual time has stopped. A run takes a few seconds.
-const runLimit = time.Minute
+const runLimit = 3 * time.Minute
 
 // crash is the check of a run that has ended without a result.
 const crash = "crash"

@@ -12,9 +12,6 @@ import (
 	"time"
 )
 
-// sendWindow is how many packets may be unread before Write blocks.
-const sendWindow = 256
-
 const never = time.Duration(math.MaxInt64)
 
 // conn is one end of a TCP connection: bytes arrive in order and late, and wait while their link is blocked.
@@ -23,6 +20,7 @@ type conn struct {
 	peer    *conn
 	addr    net.Addr
 	in      []packet
+	unread  int // bytes in in
 	closed  bool
 	broken  bool // it was reset
 
@@ -56,10 +54,14 @@ func (c *conn) nextArrival() time.Duration {
 	return c.in[0].at
 }
 
+// isFull reports whether the peer must wait before it sends more.
+func (c *conn) isFull() bool { return c.unread >= config.SocketBuffer }
+
 func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
 
 func (c *conn) send(data []byte, err error) {
 	to := c.peer
+	to.unread += len(data)
 	if to.in = append(to.in, packet{Now() + latency(c.process.Host, to.process.Host), data, err}); len(to.in) == 1 {
 		to.armReader()
 	}
@@ -82,7 +84,7 @@ func (c *conn) Read(b []byte) (int, error) {
 
 // take reads the packets that have arrived.
 func (c *conn) take(b []byte) (n int, err error) {
-	if len(c.in) >= sendWindow {
+	if c.isFull() {
 		arm(c.peer.writer, 0)
 	}
 	for n < len(b) && Now() >= c.nextArrival() && c.in[0].err == nil {
@@ -92,7 +94,7 @@ func (c *conn) take(b []byte) (n int, err error) {
 			c.in = c.in[1:]
 		}
 	}
-	if n == 0 {
+	if c.unread -= n; n == 0 {
 		err = c.in[0].err
 	}
 	return n, err
@@ -109,7 +111,7 @@ func (c *conn) Write(b []byte) (int, error) {
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: os.ErrDeadlineExceeded}
 		case len(b) == 0 || c.peer.closed:
 			return len(b), nil
-		case len(c.peer.in) < sendWindow:
+		case !c.peer.isFull():
 			tracePacket(c.process, c.peer.process, b)
 			c.send(bytes.Clone(b), nil)
 			return len(b), nil
@@ -160,7 +162,7 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 }
 
 func (c *conn) SetWriteDeadline(t time.Time) error {
-	if c.writeBy = trueDeadline(t); len(c.peer.in) >= sendWindow {
+	if c.writeBy = trueDeadline(t); c.peer.isFull() {
 		arm(c.writer, c.writeBy)
 	}
 	return nil

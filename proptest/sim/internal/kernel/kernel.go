@@ -41,6 +41,8 @@ type Config struct {
 	// One Mutex.Lock in YieldEvery lets other goroutines run first, and one in StallEvery sleeps for up to 128 ms, as on a busy
 	// machine. 0 means never.
 	YieldEvery, StallEvery int
+	// SocketBuffer is how many bytes of a connection may be unread before a write blocks.
+	SocketBuffer int
 	// OnPanic gets a panic outside any process, or in one without its own OnPanic. It must end the program.
 	OnPanic func(report string)
 }

@@ -92,7 +92,7 @@ func Draw(seed uint64) Plan {
 	p := Plan{
 		Seed: seed, Nodes: oneOf(r, 3, 3, 3, 4, 5), Voters: 3, Groups: oneOf(r, 1, 2, 2, 2, 3), LogStore: oneOf(r, "wal", "wal", "wal", "bolt"),
 		SnapshotEntries: oneOf(r, 16, 64, 256, 8192), TrailingLogs: oneOf(r, 4, 32, 256), SegmentKiB: oneOf(r, 64, 64, 256),
-		SyncTime: oneOf(r, ms/10, ms, 5*ms, 20*ms), Latency: oneOf(r, 0, 0, ms, 10*ms),
+		SyncTime: oneOf(r, ms/10, ms, 5*ms, 20*ms), Latency: oneOf(r, 0, 0, ms, 10*ms), SocketKiB: oneOf(r, 4, 1024),
 		DriftPPM:   oneOf(r, 0, 100, 45_000), // two clocks may differ in speed by less than a tenth
 		YieldEvery: oneOf(r, 4, 16, 64), StallEvery: oneOf(r, 0, 1000, 10_000),
 		Length: 30 * time.Second, Buyers: oneOf(r, 4, 8, 12), Timeout: oneOf(r, time.Second, 3*time.Second, 20*time.Second),

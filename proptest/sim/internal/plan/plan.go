@@ -23,6 +23,7 @@ type Plan struct {
 	SegmentKiB            int
 
 	SyncTime, Latency      time.Duration // of an fsync; added to each packet
+	SocketKiB              int           // the buffer of each connection
 	DriftPPM               int           // the most by which a node's clock runs fast or slow
 	YieldEvery, StallEvery int           // see kernel.Config
 
@@ -73,7 +74,7 @@ func (w Want) Holds(value int) bool { return value == w.N || w.AtMost == (value 
 func Default() Plan {
 	return Plan{
 		Seed: 1, Nodes: 3, Voters: 3, Groups: 2, LogStore: "wal", SnapshotEntries: 8192, TrailingLogs: 4096, SegmentKiB: 256,
-		SyncTime: time.Millisecond, YieldEvery: 16, Length: 10 * time.Second, Buyers: 8, Timeout: 3 * time.Second,
+		SyncTime: time.Millisecond, SocketKiB: 1024, YieldEvery: 16, Length: 10 * time.Second, Buyers: 8, Timeout: 3 * time.Second,
 	}
 }
 
@@ -85,6 +86,7 @@ func (p *Plan) settings() *flag.FlagSet {
 	for name, v := range map[string]*int{
 		"nodes": &p.Nodes, "voters": &p.Voters, "groups": &p.Groups, "snapshot-entries": &p.SnapshotEntries, "trailing-logs": &p.TrailingLogs,
 		"segment-kib": &p.SegmentKiB, "drift-ppm": &p.DriftPPM, "yield-every": &p.YieldEvery, "stall-every": &p.StallEvery, "buyers": &p.Buyers,
+		"socket-kib": &p.SocketKiB,
 	} {
 		s.IntVar(v, name, *v, "")
 	}

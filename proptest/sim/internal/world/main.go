@@ -57,7 +57,7 @@ func main() {
 		kernel.TraceTo = os.Stderr
 	}
 	kernel.Run(kernel.Config{
-		Seed: script.Seed, YieldEvery: script.YieldEvery, StallEvery: script.StallEvery,
+		Seed: script.Seed, YieldEvery: script.YieldEvery, StallEvery: script.StallEvery, SocketBuffer: script.SocketKiB << 10,
 		OnPanic: func(report string) { fail("panic", "%s", report) },
 	}, run)
 }
