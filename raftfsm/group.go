@@ -142,6 +142,9 @@ func (g *Group) open(dir string) error {
 	if cfg.wrapLog != nil {
 		log = cfg.wrapLog(log)
 	}
+	if files, ok := snaps.(*store.SnapshotStore); ok {
+		log = store.NewGapLog(log, files.Newest)
+	}
 	g.sealedLog = store.NewSealedLog(log, command.CheckEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
 	var running atomic.Pointer[raft.Raft]

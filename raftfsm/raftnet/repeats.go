@@ -21,12 +21,19 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	if r == nil || req.PrevLogEntry == 0 && len(req.Entries) == 0 {
 		return
 	}
-	if applied := r.AppliedIndex(); req.PrevLogEntry <= applied {
-		end := req.PrevLogEntry + uint64(len(req.Entries))
-		req.Entries = req.Entries[min(applied, end)-req.PrevLogEntry:]
-		req.PrevLogEntry, req.PrevLogTerm = 0, 0                // Raft then compares no previous entry
-		req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // later entries here may be a deposed leader's
+	applied := r.AppliedIndex()
+	if req.PrevLogEntry > applied {
+		return
 	}
+	if believed := r.LastIndex(); believed > applied {
+		if stored, err := t.cfg.Log.LastIndex(); err != nil || stored < believed {
+			return // Raft still counts entries that an install has deleted. InstallWatch must see the snapshots that follow
+		}
+	}
+	end := req.PrevLogEntry + uint64(len(req.Entries))
+	req.Entries = req.Entries[min(applied, end)-req.PrevLogEntry:]
+	req.PrevLogEntry, req.PrevLogTerm = 0, 0                // Raft then compares no previous entry
+	req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // later entries here may be a deposed leader's
 }
 
 // hasSnapshot reports whether this replica has all entries of a snapshot from the current leader.

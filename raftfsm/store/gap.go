@@ -1,0 +1,49 @@
+package store
+
+import "github.com/hashicorp/raft"
+
+// GapLog lets a log that allows no gaps continue after a snapshot from the leader. Raft deletes the old entries only after it has stored
+// and restored that snapshot. If the process ends in between, they stay, and every later append would fail.
+type GapLog struct {
+	raft.LogStore
+	newestSnapshot func() (index uint64, err error)
+}
+
+var _ raft.MonotonicLogStore = GapLog{}
+
+// NewGapLog wraps inner.
+func NewGapLog(inner raft.LogStore, newestSnapshot func() (index uint64, err error)) GapLog {
+	return GapLog{inner, newestSnapshot}
+}
+
+// IsMonotonic reports whether the wrapped store allows no gaps.
+func (g GapLog) IsMonotonic() bool { return isMonotonic(g.LogStore) }
+
+// StoreLog stores one entry.
+func (g GapLog) StoreLog(log *raft.Log) error { return g.StoreLogs([]*raft.Log{log}) }
+
+// StoreLogs stores entries. If a snapshot covers the gap before them, it first deletes the log.
+func (g GapLog) StoreLogs(logs []*raft.Log) error {
+	if len(logs) > 0 && g.IsMonotonic() {
+		if err := g.deleteBeforeGap(logs[0].Index); err != nil {
+			return err
+		}
+	}
+	return g.LogStore.StoreLogs(logs)
+}
+
+func (g GapLog) deleteBeforeGap(next uint64) error {
+	last, err := g.LastIndex()
+	if err != nil || last == 0 || next <= last+1 {
+		return err
+	}
+	snapshot, err := g.newestSnapshot()
+	if err != nil || snapshot+1 < next {
+		return err // the store rejects the entries
+	}
+	first, err := g.FirstIndex()
+	if err != nil {
+		return err
+	}
+	return g.DeleteRange(first, last)
+}
