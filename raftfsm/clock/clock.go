@@ -37,9 +37,9 @@ const (
 	// adoptBeyond is how far a restarted replica may be ahead of the log's time without being corrected:
 	// about the time from an entry's stamp until it is applied here.
 	adoptBeyond = time.Second
-	// followBeyond is the same for a running replica. followDivisor bounds its correction: clocks differ in speed by less than a tenth.
-	followBeyond  = 100 * time.Millisecond
-	followDivisor = 10
+	// followBeyond is the same for a running replica, which must have been further ahead for followFor.
+	followBeyond = 100 * time.Millisecond
+	followFor    = time.Second
 )
 
 // Logical is a group's time in unix milliseconds. It advances with the log and, between two entries, with
@@ -54,7 +54,14 @@ type Logical struct {
 	adopt  atomic.Bool  // the next entry is the first since the start that is not replayed
 
 	replayed atomic.Bool
-	followed time.Duration // the monotonic clock at the last Follow
+	ahead    lead // only for Follow
+}
+
+// lead is a run of entries that the clock was ahead of.
+type lead struct {
+	least int64         // milliseconds beyond followBeyond; 0: there is no such run
+	stamp int64         // of the first entry
+	since time.Duration // when that was applied
 }
 
 // anchor ties a logical time to a reading of the monotonic clock. It is replaced, never changed.
@@ -83,23 +90,38 @@ func (l *Logical) EndReplay() {
 	l.replayed.Store(true)
 }
 
-// Follow is called before Applied, for an entry that another process has stamped. It sets back a clock that runs faster than the
-// leader's, whose lead would otherwise grow for as long as it follows, and expire holds early once this replica is elected. An entry
-// that is only late looks the same, so the correction is at most what a fast clock can have gained since the previous one.
-func (l *Logical) Follow(stamp int64) {
-	mono := l.clock.Monotonic()
-	gain := (mono - l.followed) / followDivisor
-	l.followed = mono
-	a := l.anchor.Load()
-	excess := time.Duration(a.at(mono)-stamp)*time.Millisecond - followBeyond
-	if excess <= 0 || !l.replayed.Load() {
+// Follow is called before Applied, with own set if this process has stamped the entry. It sets back a clock that runs faster than the
+// leader's, whose lead would otherwise grow for as long as it follows, and expire holds early once this replica is elected.
+//
+// An entry that is only late looks the same, as after an outage. So the clock must have been ahead of all entries for followFor, and
+// these must have arrived at about the pace of their stamps, unlike a backlog.
+func (l *Logical) Follow(stamp int64, own bool) {
+	if own || !l.replayed.Load() {
+		l.ahead = lead{}
 		return
 	}
-	// Moving the reading instead of the time keeps corrections of less than a millisecond.
-	next := &anchor{a.logical, min(a.mono+min(excess, gain), mono)}
-	if l.anchor.CompareAndSwap(a, next) {
-		l.last.Store(next.at(mono))
+	mono, a := l.clock.Monotonic(), l.anchor.Load()
+	excess := a.at(mono) - stamp - followBeyond.Milliseconds()
+	if excess <= 0 {
+		l.ahead = lead{}
+		return
 	}
+	if l.ahead.least == 0 {
+		l.ahead = lead{excess, stamp, mono}
+	}
+	l.ahead.least = min(l.ahead.least, excess)
+	elapsed, stamped := (mono - l.ahead.since).Milliseconds(), stamp-l.ahead.stamp
+	if elapsed < followFor.Milliseconds() {
+		return
+	}
+	if 5*max(elapsed-stamped, stamped-elapsed) <= elapsed {
+		now := a.at(mono) - l.ahead.least
+		if l.anchor.CompareAndSwap(a, &anchor{now, mono}) {
+			l.last.Store(now)
+			excess -= l.ahead.least
+		}
+	}
+	l.ahead = lead{excess, stamp, mono}
 }
 
 // Applied advances the clock to the time of an entry that was just applied, in unix milliseconds. An earlier time

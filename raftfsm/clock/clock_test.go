@@ -94,29 +94,46 @@ func TestClockFailoverLosesNoTime(t *testing.T) {
 }
 
 func TestClockFollowsASlowerLeader(t *testing.T) {
-	a, b := clocktest.New(), clocktest.New()
-	leader, follower := NewLogical(a, 0), NewLogical(b, 0)
-	follower.EndReplay()
-	apply := func(stamp int64) {
-		follower.Follow(stamp)
-		follower.Applied(stamp)
-	}
-	for _, interval := range []time.Duration{time.Millisecond, time.Second, time.Hour} {
+	for _, interval := range []time.Duration{5 * time.Millisecond, time.Second, time.Hour} {
+		a, b := clocktest.New(), clocktest.New()
+		leader, follower := NewLogical(a, 0), NewLogical(b, 0)
+		follower.EndReplay()
 		for range 10_000 {
 			a.Pass(interval)
 			b.Pass(interval * 109 / 100)
 			follower.Now()
-			apply(leader.Stamp())
+			stamp := leader.Stamp()
+			follower.Follow(stamp, false)
+			follower.Applied(stamp)
 		}
-		if ahead := follower.Now() - leader.Now(); ahead < 0 || ahead > followBeyond.Milliseconds()+1 {
+		limit := followBeyond + 2*max(interval, followFor)/10
+		if ahead := follower.Now() - leader.Now(); ahead < 0 || ahead > limit.Milliseconds() {
 			t.Errorf("with an entry every %v, the follower is %d ms ahead", interval, ahead)
 		}
 	}
-	late := leader.Stamp()
-	a.Pass(20 * time.Second)
-	b.Pass(20 * time.Second)
-	if apply(late); leader.Now()-follower.Now() > 2000 {
-		t.Errorf("an entry that was 20 s late has set the follower back by %d ms", leader.Now()-follower.Now())
+}
+
+// After an outage, a replica applies entries that are minutes old, at once or as a backlog that takes a while.
+func TestClockLosesNoTimeToLateEntries(t *testing.T) {
+	for _, toApply := range []time.Duration{0, 100 * time.Millisecond} {
+		c := clocktest.New()
+		leader, follower := NewLogical(c, 0), NewLogical(c, 0)
+		follower.EndReplay()
+		c.Pass(time.Hour)
+		var stamps []int64
+		for range 100 {
+			c.Pass(time.Second)
+			stamps = append(stamps, leader.Stamp())
+		}
+		c.Pass(5 * time.Minute)
+		for _, stamp := range stamps {
+			c.Pass(toApply)
+			follower.Follow(stamp, false)
+			follower.Applied(stamp)
+		}
+		if lost := leader.Now() - follower.Now(); lost != 0 {
+			t.Errorf("with %v for each entry, the follower has lost %d ms", toApply, lost)
+		}
 	}
 }
 

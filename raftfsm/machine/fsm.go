@@ -203,9 +203,7 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	if r.Err != nil {
 		return f.haltAt(l, r.Err)
 	}
-	if r.Head.Origin != f.results.Origin {
-		f.clock.Follow(now)
-	}
+	f.clock.Follow(now, r.Head.Origin == f.results.Origin)
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
 	return nil
