@@ -123,6 +123,9 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	if _, err := os.Stat(dir); cfg.MustExist && errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: %s is missing, so entries that this replica acknowledged are lost", disk.ErrDamaged, dir)
 	}
+	if err := disk.SyncTree(dir); err != nil { // the replica acknowledges the entries that it finds
+		return nil, err
+	}
 	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(logging.New(cfg.Logger, fmt.Sprintf("group.%d.log", g.no)))); err != nil {
 		return nil, err
 	}

@@ -182,15 +182,14 @@ func (n *Node) openGroups() error {
 	return err
 }
 
-// syncDataDir makes everything durable that the groups will find. The last process may have been killed before an fsync, and a replica
-// acknowledges the entries and repeats the votes that it finds.
+// syncDataDir syncs the directories above those of the groups. The last process may have been killed before it did.
 func (n *Node) syncDataDir() error {
 	groups := filepath.Join(n.cfg.Dir, "groups")
 	if err := disk.MakeDir(groups); err != nil {
 		return err
 	}
 	_ = disk.SyncDir(filepath.Join(n.cfg.Dir, "..")) // this user may not read it, and then has not created Dir
-	return errors.Join(disk.SyncTree(groups), disk.SyncDir(n.cfg.Dir))
+	return errors.Join(disk.SyncDir(groups), disk.SyncDir(n.cfg.Dir))
 }
 
 func (n *Node) dial(ctx context.Context, id string) (net.Conn, error) {

@@ -51,29 +51,34 @@ func MakeDir(dir string) error {
 	return SyncDir(parent)
 }
 
-// SyncTree syncs dir and everything below it. What a killed process has written is in the page cache, where its successor cannot
-// tell it from what is on the disk.
+// SyncTree syncs dir, which may be missing or a symbolic link, and everything below it. What a killed process has written is in
+// the page cache, where its successor cannot tell it from what is on the disk.
 func SyncTree(dir string) error {
 	var syncs errgroup.Group
 	syncs.SetLimit(16)
-	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+	err := filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 		case e.IsDir():
-			syncs.Go(func() error { return SyncDir(path) })
+			syncs.Go(func() error { return ifWritten(SyncDir(path)) })
 		case e.Type().IsRegular():
-			syncs.Go(func() error { return syncFile(path) })
+			syncs.Go(func() error { return ifWritten(syncFile(path)) })
 		}
-		return err
+		return ifWritten(err)
 	})
 	return errors.Join(err, syncs.Wait())
 }
 
+// ifWritten drops the errors about what this user cannot have written, such as lost+found.
+func ifWritten(err error) error {
+	if errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
 func syncFile(path string) error {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0) // Windows flushes only through a handle that may write
-	if errors.Is(err, os.ErrPermission) {
-		return nil // so this user has not written it
-	}
 	if err != nil {
 		return err
 	}
