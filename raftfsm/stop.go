@@ -46,14 +46,15 @@ func (n *Node) fail(err error) {
 	n.setFault(&outcome.Fault{Cause: err}) // first: the logger may write to the disk that hangs, and Close may have begun
 	err = n.disk.Explain(err)
 	n.mu.Lock()
-	defer n.mu.Unlock()
 	if n.ended {
+		n.mu.Unlock()
 		return
 	}
 	n.err, n.ended = &outcome.Fault{Cause: err}, true
-	n.cfg.Logger.Error("usher: node stops", "node", n.cfg.NodeID, "err", err)
-	close(n.done)
+	n.mu.Unlock()
 	n.endLife()
+	n.cfg.Logger.Error("usher: node stops", "node", n.cfg.NodeID, "err", err)
+	close(n.done) // last, so that the owner does not exit before the reason is logged
 }
 
 // fail stops the node, because this replica cannot go on.
