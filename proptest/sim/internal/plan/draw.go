@@ -26,15 +26,16 @@ const (
 	Kill      Kind = "kill"     // SIGKILL, and a start after For
 	PowerLoss Kind = "power-loss"
 
-	KillInSync  Kind = "kill-in-fsync"       // like Kill, during one of the next fsyncs
-	PowerInSync Kind = "power-loss-in-fsync" // likewise for PowerLoss
-	SlowDisk    Kind = "slow-disk"           // each fsync takes a tenth of For
-	HungDisk    Kind = "hung-disk"           // no fsync returns
-	FullDisk    Kind = "full-disk"           // writes fail with ENOSPC
-	LowDisk     Kind = "low-disk"            // the free space is below the reserve
-	FailedSync  Kind = "failed-fsync"        // fsync fails with EIO, and its data is never stored
-	FlipBit     Kind = "flip-bit"            // one bit of a file changes; the node restarts after For
-	LoseDisk    Kind = "lose-disk"           // the node dies, and starts with an empty disk after For
+	KillInSync     Kind = "kill-in-fsync"       // like Kill, during one of the next fsyncs
+	PowerInSync    Kind = "power-loss-in-fsync" // likewise for PowerLoss
+	CrashInInstall Kind = "crash-in-install"    // Kill, and either of these two again while it installs a snapshot to catch up
+	SlowDisk       Kind = "slow-disk"           // each fsync takes a tenth of For
+	HungDisk       Kind = "hung-disk"           // no fsync returns
+	FullDisk       Kind = "full-disk"           // writes fail with ENOSPC
+	LowDisk        Kind = "low-disk"            // the free space is below the reserve
+	FailedSync     Kind = "failed-fsync"        // fsync fails with EIO, and its data is never stored
+	FlipBit        Kind = "flip-bit"            // one bit of a file changes; the node restarts after For
+	LoseDisk       Kind = "lose-disk"           // the node dies, and starts with an empty disk after For
 
 	ClockJump Kind = "clock-jump" // the wall clock is wrong by up to ten minutes
 	Transfer  Kind = "transfer"   // an operator makes the target lead all groups, or for follower:G that one
@@ -63,7 +64,7 @@ var kinds = []kindRule{
 	{Isolate, 6, anyServer}, {Mute, 3, anyServer}, {Deaf, 3, anyServer}, {CutLink, 3, anyServer}, {Firewall, 4, anyServer},
 	{Delay, 3, anyServer + "|all"}, {Reset, 3, anyServer + "|all"}, {Pause, 5, anyServer + "|all"},
 	{Restart, 4, anyNodes}, {Kill, 5, anyServer + "|all"}, {PowerLoss, 6, anyNodes}, {KillInSync, 4, anyNodes}, {PowerInSync, 5, anyNodes},
-	{SlowDisk, 3, anyNodes}, {HungDisk, 1, oneNode}, {FullDisk, 3, oneNode}, {LowDisk, 1, oneNode},
+	{CrashInInstall, 2, oneNode}, {SlowDisk, 3, anyNodes}, {HungDisk, 1, oneNode}, {FullDisk, 3, oneNode}, {LowDisk, 1, oneNode},
 	{FailedSync, 1, oneNode}, {FlipBit, 1, oneNode}, {LoseDisk, 1, oneNode},
 	{ClockJump, 2, oneNode}, {Transfer, 3, oneNode}, {Join, 1, ""}, {Leave, 1, oneNode},
 	{ProviderDown, 1, ""}, {StoreDown, 1, ""}, {ReceiverDown, 1, ""},
@@ -127,8 +128,8 @@ func Draw(seed uint64) Plan {
 
 func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {
 	f := Fault{At: at, Kind: k.kind, For: time.Duration(20+r.IntN(400<<r.IntN(6))) * time.Millisecond}
-	if k.kind == HungDisk {
-		f.For += 8 * time.Second // around the limit of 10 s
+	if k.kind == HungDisk || k.kind == CrashInInstall {
+		f.For += 8 * time.Second // around the limit for a write, and long enough for the log to be cut
 	}
 	node, leader := fmt.Sprint("n", 1+r.IntN(p.Nodes)), fmt.Sprint("leader:", r.IntN(p.Groups+1))
 	targets := []string{node, node, node, leader, leader, "leader:1", "all", ""}

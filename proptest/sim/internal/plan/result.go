@@ -35,7 +35,7 @@ func RarePaths() []string {
 		// the kernel
 		"lost write", "torn write", "lost directory change", "full send buffer",
 		// the nodes
-		"snapshot installed", "snapshot restored", "log suffix replaced", "early election", "node stopped itself", "corruption detected",
+		"snapshot installed", "crash in an install", "snapshot restored", "log suffix replaced", "early election", "node stopped itself", "corruption detected",
 		"disk replaced", "node joined", "node left", "digests compared",
 		// the workloads
 		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",

@@ -12,7 +12,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
-	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
 const (
@@ -122,7 +121,8 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 		eventByID(p.EventID).acknowledge(p.Version)
 	}
 	if r.TTL == shortTTL {
-		b.checkHeldUntil(b.abandon(s.start))
+		b.abandon(s.start)
+		b.checkExpiry(s)
 	}
 	return r.TTL != shortTTL
 }
@@ -195,32 +195,6 @@ func (b *buyer) countInPit(sign int) {
 	for _, p := range b.parts {
 		eventByID(p.EventID).inPit += sign * places(p.Areas)
 	}
-}
-
-// abandon lets the hold expire, and returns the earliest time at which it may.
-func (b *buyer) abandon(claimed time.Duration) time.Duration {
-	count("hold expired")
-	if !timeMayJump() {
-		claimed += shortTTL*9/10 - 100*time.Millisecond // clocks drift, and a new leader's may be a little ahead
-	}
-	b.did(free, claimed, never)
-	return claimed
-}
-
-// checkHeldUntil reads the hold shortly before a time at which it must not have expired.
-func (b *buyer) checkHeldUntil(end time.Duration) {
-	time.Sleep(end - kernel.Now() - kernel.Between(0, 400*time.Millisecond))
-	h := read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
-		return e.HoldByID(ctx, b.hold.HoldID)
-	})
-	if h.Status != engine.HoldHeld && kernel.Now() < end {
-		fail("expiry", "%s's hold of %v is %s at least %v early", b.holder, shortTTL, h.Status, end-kernel.Now())
-	}
-}
-
-// timeMayJump reports whether a group's time may jump ahead. A node has only its wall clock to tell how long it was off.
-func timeMayJump() bool {
-	return hasFault(plan.ClockJump) && (script.EarlyFaults || hasFault(plan.PowerLoss, plan.PowerInSync, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join))
 }
 
 // proceed does something with the hold. Most buyers free their seats in the end, so that the hall does not sell out.

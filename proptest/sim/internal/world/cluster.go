@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -68,6 +69,7 @@ type node struct {
 	lowDisk      int           // so many faults take its free space
 	stalledUntil time.Duration // a fault may have made a write hang until then
 	corrupt      bool          // its files may be corrupt, through no fault of Usher's
+	onInstall    func()        // called when it has received a snapshot
 	joining      bool          // it is new, or has a new disk, and does not vote yet
 	replaced     int           // so many times, its disk
 	leaving      bool
@@ -114,7 +116,7 @@ func (n *node) dataDir() string { return filepath.Join(n.Disk.Dir, "data") }
 func (n *node) config(p *kernel.Process) engine.Config {
 	c := engine.Config{
 		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
-		Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank},
+		Logger: slog.New(&logHandler{source: n.Name, node: n}), Payments: map[string]payment.Provider{"bank": bank},
 		Cluster: &engine.Cluster{
 			NodeID: n.Name, Listener: listen(peerAddr(n.IP)), Insecure: true, BootstrapExpect: script.Nodes, Voters: script.Voters, ReplaceLost: true,
 		},
@@ -194,13 +196,14 @@ func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 		return
 	}
 	note("%s has stopped: %s", n.Name, firstLine(err.Error()))
-	sound := !errors.Is(err, errPanic)
+	crashed := errors.Is(err, errPanic)
+	says := func(text string) bool { return !crashed && strings.Contains(err.Error(), text) } // some libraries keep only the text
 	switch {
 	case n.leaving && errors.Is(err, engine.ErrNodeRemoved):
 		n.gone = true
-	case sound && p.DiskFailed, sound && started < n.stalledUntil && strings.Contains(err.Error(), "the disk is stalled"):
+	case p.DiskFailed && (says(syscall.ENOSPC.Error()) || says(syscall.EIO.Error())), started < n.stalledUntil && says("the disk is stalled"):
 		count("node stopped itself")
-	case n.corrupt:
+	case n.corrupt && (n.engine == nil || crashed || errors.Is(err, engine.ErrDamaged)): // bbolt panics at a corrupt page
 		count("corruption detected")
 		n.keptDown++
 		kernel.Go(func() { replaceCorruptDisk(n) })

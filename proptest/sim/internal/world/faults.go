@@ -184,16 +184,17 @@ func (n *node) harm(f plan.Fault) {
 	case plan.Restart:
 		n.restart(f.For)
 	case plan.KillInSync, plan.PowerInSync:
-		await := func() {}
-		d.OnSync = func() {
-			if kernel.OneIn(8) {
-				note("%s dies in an fsync", n.Name)
-				d.OnSync, await = nil, n.crash(f.Kind == plan.PowerInSync, f.For/2)
-			}
+		n.crashInSync(f.Kind == plan.PowerInSync, 8, min(f.For/2, time.Second), f.For/2)
+	case plan.CrashInInstall:
+		n.crash(false, f.For)()
+		received := make(chan struct{})
+		n.onInstall = sync.OnceFunc(func() { close(received) })
+		select {
+		case <-received:
+			count("crash in an install")
+			n.crashInSync(kernel.OneIn(2), 5, time.Second, 0)
+		case <-time.After(recoveryLimit): // it has caught up from the log
 		}
-		time.Sleep(min(f.For/2, time.Second))
-		d.OnSync = nil
-		await()
 	case plan.SlowDisk:
 		n.stall(f.For)
 		d.Delay += f.For / 10
@@ -235,6 +236,20 @@ func (n *node) harm(f plan.Fault) {
 			}
 		}
 	}
+}
+
+// crashInSync crashes the node in one of so many fsyncs, if that happens within a time, and keeps it down for a while after that.
+func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
+	await := func() {}
+	n.Disk.OnSync = func() {
+		if kernel.OneIn(oneIn) {
+			note("%s dies in an fsync", n.Name)
+			n.Disk.OnSync, await = nil, n.crash(power, down)
+		}
+	}
+	time.Sleep(within)
+	n.Disk.OnSync = nil
+	await()
 }
 
 // transferTo asks any node to make this one lead a group, which may well fail.

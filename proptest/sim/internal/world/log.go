@@ -44,6 +44,7 @@ func checkReplicaChange(leader, group, line string) {
 // logHandler writes a server's log to the trace, and its warnings to the history.
 type logHandler struct {
 	source string
+	node   *node // nil unless it is one of the cluster
 	attrs  string
 }
 
@@ -72,8 +73,11 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 			count(m[1])
 		}
 	}
+	if r.Message == "snapshot network transfer progress" && h.node.onInstall != nil {
+		h.node.onInstall()
+	}
 	switch group, ok := strings.CutPrefix(h.attrs, " component=group."); {
-	case ok && r.Message == "election won" && h.source != restoredName:
+	case ok && r.Message == "election won" && h.node != nil:
 		leaders[group] = h.source
 		count(plan.Elections)
 		note("%s leads group %s", h.source, group)
