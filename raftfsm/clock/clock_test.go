@@ -119,6 +119,7 @@ func TestClockLosesNoTimeToLateEntries(t *testing.T) {
 		c := clocktest.New()
 		leader, follower := NewLogical(c, 0), NewLogical(c, 0)
 		follower.EndReplay()
+		follower.Applied(leader.Stamp())
 		c.Pass(time.Hour)
 		var stamps []int64
 		for range 100 {

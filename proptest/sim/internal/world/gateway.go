@@ -152,9 +152,16 @@ func (w *watcher) follow() error {
 		if err != nil {
 			return err
 		}
-		var refusal struct{ Error struct{ Code string } }
-		if must(json.Unmarshal(frame, &refusal)); slices.Contains(passingErrors, refusal.Error.Code) {
+		var response struct {
+			ID       int
+			Snapshot any
+			Error    struct{ Code string }
+		}
+		if must(json.Unmarshal(frame, &response)); slices.Contains(passingErrors, response.Error.Code) {
 			return fmt.Errorf("%s", frame)
+		}
+		if response.ID != 0 && response.Snapshot != nil { // a server that stays behind the watcher's version sends its own
+			w.live.Version = 0
 		}
 		before := w.live
 		if err := w.live.Apply(frame); err != nil {
