@@ -13,7 +13,7 @@ const Switch = "USHER_MUTANT"
 // ApplySwitched is like Apply, but each mutant is off unless Switch has its name, so one build serves all of them. A changed function
 // begins by calling a changed copy of its body. So a mutant can change only functions, and each of them only once.
 func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
-	edits := map[*file][]edit{}
+	files, edits := map[string]*file{}, map[string][]edit{} // by path: a file is read again for each directory that mutants name
 	for _, b := range mutants {
 		for _, c := range append([]Mutant{b}, b.Also...) {
 			p, err := m.find(c)
@@ -24,13 +24,13 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 			if !ok {
 				return nil, fmt.Errorf("%s: %s is no function", b.Name, p.in)
 			}
-			edits[p.file] = append(edits[p.file], e)
+			files[p.file.path], edits[p.file.path] = p.file, append(edits[p.file.path], e)
 		}
 	}
 	changed := map[string][]byte{}
-	for f, list := range edits {
-		changed[f.path], _ = apply(f.text, list) // insertions cannot overlap
-		changed[filepath.Join(filepath.Dir(f.path), "active_mutant.go")] =
+	for path, f := range files {
+		changed[path], _ = apply(f.text, edits[path]) // insertions cannot overlap
+		changed[filepath.Join(filepath.Dir(path), "active_mutant.go")] =
 			fmt.Appendf(nil, "package %s\n\nimport \"syscall\"\n\nvar activeMutant, _ = syscall.Getenv(%q)\n", f.pkg, Switch)
 	}
 	return changed, nil
