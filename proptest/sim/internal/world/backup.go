@@ -98,7 +98,12 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 	booked := map[string][]string{} // seats, by event
 	missing := map[string]*buyer{}  // by event, the booking that was acknowledged first of those that the restore lacks
 	var kept []*buyer
+	var created []*event
 	for _, ev := range events {
+		if _, err := e.Event(ctx, ev.id); errors.Is(err, engine.ErrUnknownEvent) { // the cut may be from before the sale
+			continue
+		}
+		created = append(created, ev)
 		page, err := e.Bookings(ctx, engine.BookingQuery{EventID: ev.id, Status: engine.BookingBooked, Limit: 1000})
 		if err != nil {
 			return err
@@ -109,7 +114,7 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			}
 		}
 	}
-	for _, ev := range events {
+	for _, ev := range created {
 		m, err := ev.seatMap(ctx, e)
 		if err != nil {
 			return err
@@ -127,7 +132,7 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
 		case err == nil:
 			kept = append(kept, b)
-		case !errors.Is(err, engine.ErrUnknownBooking):
+		case !isAny(err, engine.ErrUnknownBooking, engine.ErrUnknownEvent):
 			return err
 		case missing[b.booking.EventID] == nil || b.booked.end < missing[b.booking.EventID].booked.end:
 			missing[b.booking.EventID] = b

@@ -42,18 +42,19 @@ func (b *buyer) abandon(claimed time.Duration) {
 
 // checkExpiry reads such a hold shortly before it may expire, and when it must have.
 func (b *buyer) checkExpiry(claimed span) {
-	statusAt := func(at time.Duration) engine.HoldStatus {
+	isOverAt := func(at time.Duration) bool {
 		time.Sleep(at - kernel.Now())
-		return read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
+		h := read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
 			return e.HoldByID(ctx, b.hold.HoldID)
-		}).Status
+		})
+		return h.Status != engine.HoldHeld || !h.ServerTime.Before(h.ExpiresAt) // the status waits for the leader's sweep
 	}
 	least, most := expiryWindow()
 	earliest := claimed.start + least
-	if status := statusAt(earliest - kernel.Between(0, 400*time.Millisecond)); status != engine.HoldHeld && kernel.Now() < earliest {
-		fail("expiry", "%s's hold of %v is %s after %v", b.holder, shortTTL, status, kernel.Now()-claimed.start)
+	if isOverAt(earliest-kernel.Between(0, 400*time.Millisecond)) && kernel.Now() < earliest {
+		fail("expiry", "%s's hold of %v has expired after %v", b.holder, shortTTL, kernel.Now()-claimed.start)
 	}
-	if most < 3*shortTTL && statusAt(claimed.end+most) != engine.HoldExpired { // a longer wait would prolong the run
+	if most < 3*shortTTL && !isOverAt(claimed.end+most) { // a longer wait would prolong the run
 		fail("expiry", "%s's hold of %v has not expired after %v", b.holder, shortTTL, most)
 	}
 }
