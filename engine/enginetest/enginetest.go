@@ -24,7 +24,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/testhook"
-	"github.com/usherhq/usher/raftfsm"
 )
 
 // Option changes the engine that Open opens.
@@ -36,9 +35,6 @@ func WithConfig(c engine.Config) Option { return func(to *engine.Config) { *to =
 
 // WithClock lets the test move the engine's time. Several engines can have the same clock.
 func WithClock(c *Clock) Option { return func(to *engine.Config) { to.Clock = c } }
-
-// WithTuning is for Usher's own simulator. Unlike the rest of this package, its argument may change in any release.
-func WithTuning(t raftfsm.Tuning) Option { return func(to *engine.Config) { testhook.Tune(to, t) } }
 
 // Open returns an engine in memory that is ready. It ends the test if that fails, and closes the engine at the test's end.
 func Open(t testing.TB, options ...Option) *engine.Engine {

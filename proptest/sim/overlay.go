@@ -33,9 +33,6 @@ func fileCall(function, args, result string) patch {
 
 const syscalls = "syscall/zsyscall_linux_" + runtime.GOARCH + ".go"
 
-// addedFiles maps the files that are added to Go to their sources in testdata/overlay.
-var addedFiles = map[string]string{"runtime/sim.go": "runtime.go", "internal/runtime/maps/sim.go": "maps.go"}
-
 var patches = []patch{
 	// One seeded run queue. Nothing is preempted, not even in a system call, except where a goroutine locks a mutex.
 	first("runtime/proc.go", "runqput", "if gp.bubble != nil { simReady.add(gp); return }"),
@@ -116,9 +113,12 @@ var patches = []patch{
 // Go's source directory, and dir that of this package.
 func overlay(src, dir string) (map[string][]byte, error) {
 	files := map[string][]byte{}
-	added := map[string]string{filepath.Join(dir, "internal/kernel/overlay.go"): "kernel.go"}
-	for file, source := range addedFiles {
-		added[filepath.Join(src, file)] = source
+	added := map[string]string{ // with their sources in testdata/overlay
+		filepath.Join(src, "runtime/sim.go"):                     "runtime.go",
+		filepath.Join(src, "internal/runtime/maps/sim.go"):       "maps.go",
+		filepath.Join(dir, "internal/kernel/overlay.go"):         "kernel.go",
+		filepath.Join(dir, "internal/world/overlay.go"):          "world.go",
+		filepath.Join(dir, "../../engine/enginetest/overlay.go"): "enginetest.go",
 	}
 	var err error
 	for path, source := range added {

@@ -79,7 +79,7 @@ func restore(from engine.BackupSource, check func(context.Context, *engine.Engin
 	n.process = n.NewProcess()
 	n.process.Go(func() {
 		c := engine.Config{Dir: dir, Clock: n.process, Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank}}
-		enginetest.WithTuning(raftfsm.Tuning{FileSystem: n.fileSystem})(&c)
+		tune(&c, raftfsm.Tuning{FileSystem: n.fileSystem})
 		e, err := engine.Open(context.Background(), c)
 		if err != nil {
 			fail("restore", "to %v: the data directory does not open: %v", report.Cut, err)

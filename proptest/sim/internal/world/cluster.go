@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/raftfsm"
@@ -113,6 +112,9 @@ func (n *node) running() *engine.Engine {
 
 func (n *node) dataDir() string { return filepath.Join(n.Disk.Dir, "data") }
 
+// tune is set by the overlay.
+var tune func(*engine.Config, raftfsm.Tuning)
+
 func (n *node) config(p *kernel.Process) engine.Config {
 	c := engine.Config{
 		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
@@ -133,10 +135,10 @@ func (n *node) config(p *kernel.Process) engine.Config {
 	if script.Erasure {
 		c.EraseWithin = 16 * time.Second
 	}
-	enginetest.WithTuning(raftfsm.Tuning{
+	tune(&c, raftfsm.Tuning{
 		SnapshotEntries: uint64(script.SnapshotEntries), TrailingLogs: uint64(script.TrailingLogs), SnapshotInterval: 2 * time.Second,
 		SegmentBytes: script.SegmentKiB << 10, FileSystem: n.fileSystem, OnApplied: n.compareDigest,
-	})(&c)
+	})
 	return c
 }
 
