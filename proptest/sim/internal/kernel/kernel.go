@@ -11,8 +11,10 @@
 package kernel
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"runtime"
 	"runtime/debug"
 	"time"
@@ -26,6 +28,16 @@ var rt struct {
 	enter    func(process int32)
 	setState func(process int32, state uint8)
 	setDrift func(process int32, ppm int64)
+	install  func(hooks)
+}
+
+// hooks are the functions that the overlay makes Go call.
+type hooks struct {
+	onLock     func(held int32)
+	onPanic    func(any)
+	dial       func(context.Context, string) (net.Conn, error)
+	listen     func(string) (net.Listener, error)
+	onFileCall func(op string, fd int, path string, off, n int64) (replaced bool, err error)
 }
 
 // The states of a process in the runtime.
@@ -63,6 +75,7 @@ func Run(c Config, f func()) {
 	}
 	runtime.GOMAXPROCS(1)
 	config = c
+	rt.install(hooks{onLock, onPanic, dial, listen, onFileCall})
 	rt.run(c.Seed, func() {
 		time.Sleep(time.Until(Start))
 		f()

@@ -12,6 +12,8 @@ import (
 func init() {
 	rt.run, rt.now = runtime.SimRun, runtime.SimNow
 	rt.process, rt.enter, rt.setState, rt.setDrift = runtime.SimProcess, runtime.SimEnter, runtime.SimSetState, runtime.SimSetDrift
-	runtime.SimOnLock, runtime.SimOnPanic = onLock, onPanic
-	net.SimDial, net.SimListen, syscall.SimFile = dial, listen, onFileCall
+	rt.install = func(h hooks) {
+		runtime.SimOnLock, runtime.SimOnPanic = h.onLock, h.onPanic
+		net.SimDial, net.SimListen, syscall.SimFile = h.dial, h.listen, h.onFileCall
+	}
 }
