@@ -132,7 +132,10 @@ func probe(n *node, ev *event) error {
 
 // checkRecovery checks that every node sells every event within recoveryLimit, except those that the operator is replacing or removing.
 func checkRecovery() {
-	start := kernel.Now()
+	start, limit := kernel.Now(), recoveryLimit
+	if script.Erasure {
+		limit += purgeTime
+	}
 	var wg sync.WaitGroup
 	for _, n := range members() {
 		for _, ev := range events {
@@ -140,8 +143,8 @@ func checkRecovery() {
 				var sold bool
 				var last error
 				for !sold && !n.leaving && !n.joining {
-					if kernel.Now() > start+recoveryLimit {
-						fail("recovery", "%v after the last fault, %s does not sell %s: %v", recoveryLimit, n.Name, ev.id, last)
+					if kernel.Now() > start+limit {
+						fail("recovery", "%v after the last fault, %s does not sell %s: %v", limit, n.Name, ev.id, last)
 					}
 					go func() { // a slow attempt must not hold up the next one
 						last = probe(n, ev)

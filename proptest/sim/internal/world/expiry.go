@@ -30,7 +30,8 @@ func expiryWindow() (least, most time.Duration) {
 	}
 	drift := (shortTTL + 3*time.Second + apart) * 2 * time.Duration(script.DriftPPM) / 1e6
 	const following = 200 * time.Millisecond // a follower's clock is corrected only beyond 100 ms, and entries take a while
-	return max(0, shortTTL-drift-following), shortTTL + drift + delays + 5*following
+	// A replica that has lost the delays may stamp the hold, and one that has not may read it.
+	return max(0, shortTTL-drift-delays-following), shortTTL + drift + delays + 5*following
 }
 
 // abandon lets a hold of shortTTL expire.

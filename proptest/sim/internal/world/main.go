@@ -29,6 +29,9 @@ const (
 	// recoveryLimit is how long after the last fault every node must sell every event again. Raft's backoff for a follower that
 	// was unreachable grows to 10 s.
 	recoveryLimit = 15 * time.Second
+	// purgeTime is added with erasures. A node that starts purges before it is ready: that takes a second, some fsyncs for each
+	// group, and up to 5 s for the backup.
+	purgeTime = 10 * time.Second
 	// settleLimit is how long clients, operators and background work may then take to finish. It allows for the longest backoffs,
 	// which are those of payments and webhooks.
 	settleLimit = 5 * time.Minute
