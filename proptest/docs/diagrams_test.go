@@ -5,6 +5,8 @@ package docs
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
+	"html"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -13,8 +15,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/chromedp/chromedp"
 
 	"github.com/usherhq/usher/docs"
 )
@@ -73,45 +73,51 @@ func TestDiagrams(t *testing.T) {
 	}
 }
 
+// drawingPage draws the diagrams that are put in for %s, and shows the pictures as JSON. Names of elements are taken from the
+// diagram's, so that each run gives the same.
+const drawingPage = `<meta charset="utf-8"><body><script src="package/dist/mermaid.min.js"></script><script type="module">
+	mermaid.initialize({ startOnLoad: false, theme: 'neutral', deterministicIds: true,
+		fontFamily: 'system-ui, sans-serif', flowchart: { wrappingWidth: 420, subGraphTitleMargin: { top: 4, bottom: 10 } }, sequence: { width: 290 } });
+	onerror = (message) => document.body.replaceChildren(message);
+	const pictures = {};
+	for (const [name, text] of Object.entries(%s)) {
+		pictures[name] = (await mermaid.render(name.replace(/\W/g, '-'), text)).svg;
+	}
+	document.body.replaceChildren(JSON.stringify(pictures));
+</script>`
+
 // drawn returns the pictures of diagrams, by name.
-func drawn(t *testing.T, diagrams map[string]string) map[string]string {
+func drawn(t *testing.T, diagrams map[string]string) (pictures map[string]string) {
 	t.Helper()
 	dir := t.TempDir()
-	for _, command := range [][]string{{"npm", "pack", "--silent", mermaid}, {"sh", "-c", "tar xzf *.tgz package/dist/mermaid.min.js"}} {
+	run := func(command ...string) string {
+		var stderr strings.Builder
 		c := exec.CommandContext(t.Context(), command[0], command[1:]...)
-		c.Dir = dir
-		if out, err := c.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %v\n%s", command, err, out)
+		c.Dir, c.Stderr = dir, &stderr
+		out, err := c.Output()
+		if err != nil {
+			t.Fatalf("%v: %v\n%s", command, err, &stderr)
 		}
+		return strings.TrimSpace(string(out))
 	}
-	library, err := os.ReadFile(filepath.Join(dir, "package/dist/mermaid.min.js"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	options := chromedp.DefaultExecAllocatorOptions[:]
-	if os.Geteuid() == 0 {
-		options = append(options, chromedp.NoSandbox) // root cannot run it otherwise
-	}
-	ctx, end := chromedp.NewExecAllocator(t.Context(), options...)
-	defer end()
-	ctx, end = chromedp.NewContext(ctx)
-	defer end()
+	run("tar", "xzf", run("npm", "pack", "--silent", mermaid), "package/dist/mermaid.min.js")
 	list, err := json.Marshal(diagrams)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Pictures cannot have HTML in them. Names of elements are taken from the diagram's, so that each run gives the same.
-	pictures, err := chromedp.Run(ctx, chromedp.Evaluate[map[string]string](string(library)+`;(async () => {
-		mermaid.initialize({ startOnLoad: false, theme: 'neutral', deterministicIds: true,
-			fontFamily: 'system-ui, sans-serif', flowchart: { wrappingWidth: 420, subGraphTitleMargin: { top: 4, bottom: 10 } }, sequence: { width: 290 } });
-		const pictures = {};
-		for (const [name, text] of Object.entries(`+string(list)+`)) {
-			pictures[name] = (await mermaid.render(name.replace(/\W/g, '-'), text)).svg;
-		}
-		return pictures;
-	})()`, chromedp.EvalAwaitPromise))
-	if err != nil {
+	page := filepath.Join(dir, "draw.html")
+	if err := os.WriteFile(page, fmt.Appendf(nil, drawingPage, list), 0o600); err != nil {
 		t.Fatal(err)
+	}
+	// Virtual time passes only while the page is idle, so the budget ends after the drawing, however long that takes.
+	chromium := []string{"chromium", "--headless", "--host-resolver-rules=MAP * ~NOTFOUND", "--no-proxy-server", "--virtual-time-budget=10000", "--dump-dom", page}
+	if os.Geteuid() == 0 {
+		chromium = append(chromium, "--no-sandbox") // root cannot run it otherwise
+	}
+	_, body, _ := strings.Cut(strings.TrimSuffix(run(chromium...), "</body></html>"), "<body>")
+	body = html.UnescapeString(body)
+	if err := json.Unmarshal([]byte(body), &pictures); err != nil {
+		t.Fatalf("Mermaid has failed: %s", body)
 	}
 	return pictures
 }
