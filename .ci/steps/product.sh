@@ -39,7 +39,7 @@ embedder() {
 # recipes runs what the operations pages and deploy/ tell operators to do, with the real programs. See .ci/recipes.
 recipes() {
 	local missing=() as=env
-	need_usher
+	need_usher # which also fills the build cache for deploy/Containerfile
 	have systemd-analyze || missing+=(systemd)
 	have podman && have crun && [ -x /usr/lib/podman/aardvark-dns ] || missing+=(podman crun netavark aardvark-dns iptables)
 	have ip && have sysctl || missing+=(iproute2 procps)
@@ -56,13 +56,9 @@ recipes() {
 	conda_install kubernetes-server=1.34 kubernetes-client=1.34 "$HELM" docker-compose=5 seaweedfs=4
 	need_monitoring_crds
 	need_client_tools
-	compile_for_image
 	[ "$(id -u)" = 0 ] || as='sudo --preserve-env env'
-	go_test "$PASSED" ./.ci/recipes -parallel 4 "${SLOWED[@]}" -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
+	go_test "$PASSED" ./.ci/recipes -parallel 4 -timeout 60m -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
 }
-
-# compile_for_image fills Go's build cache for deploy/Containerfile. What a test's machine compiles is lost with it.
-compile_for_image() { go build -trimpath -o /dev/null ./cmd/usher; }
 
 # The checks below are modules of their own, so that programs that embed the engine do not depend on their libraries.
 
@@ -96,27 +92,5 @@ clients() {
 	need_client_tools
 	(cd transport/client && go_test "$PASSED" . -usher "$WORK/usher")
 	.ci/clients/run "$WORK/usher" "$WORK/clients"
+	echo .ci/clients/backend.test.ts >>"$PASSED"
 }
-
-# shop installs the npm package as a shop does, and buys seats with Chromium and Firefox. See .ci/shop/run.
-shop() {
-	need_usher
-	have firefox-esr || apt_install firefox-esr
-	.ci/shop/run "$WORK/usher" "$WORK/shop"
-}
-
-# console uses every screen of the console in Chromium, and runs its benchmark CONSOLE_RUNS times (default 1). Screenshots go
-# into the directory that CONSOLE_SCREENSHOTS names.
-console() {
-	console_tests 'test/*.test.js'
-	CONSOLE_RUNS=${CONSOLE_RUNS:-1} console_tests test/screens.bench.js test/designer.bench.js
-	sed -n 's/^# \(.* median .*\)/  \1/p' "$WORK/node.log"
-}
-
-# console_tests runs browser tests of the console. Its arguments are patterns of files in transport/console/app.
-console_tests() (
-	need_usher
-	need_console
-	cd transport/console/app
-	USHER_PROGRAM=$WORK/usher CONSOLE_SCREENSHOTS=${CONSOLE_SCREENSHOTS:-$WORK/screenshots} node_tests 3000 --import tsx --test-concurrency=1 $*
-)

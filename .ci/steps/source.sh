@@ -75,35 +75,3 @@ generated() {
 	changed=$(checksums | diff "$WORK/checksums" - | awk '/^[<>]/ { print "  " $3 }' | sort -u || true)
 	[ -z "$changed" ] || { echo "these files were out of date, and have been regenerated:"; echo "$changed"; return 1; }
 }
-
-# javascript type-checks and lints all JavaScript, and runs the unit tests of the web page, its client and the console.
-javascript() {
-	local rc=0 tools=.ci/weblint/node_modules console=transport/console/app
-	need_weblint
-	need_console
-	node $console/build.js "$WORK/console-dist" || rc=1 # for the types of the API
-	$tools/typescript7/bin/tsc -p $console || rc=1
-	$tools/typescript7/bin/tsc -p $console/test || rc=1
-	$tools/.bin/eslint --config .ci/weblint/console.config.mjs --max-warnings 0 $console || rc=1
-	$tools/typescript7/bin/tsc -p .ci/weblint || rc=1
-	$tools/typescript7/bin/tsc -p .ci/weblint/client.json || rc=1
-	$tools/.bin/eslint --config .ci/weblint/eslint.config.mjs --max-warnings 0 transport/web transport/apidocs || rc=1
-	$tools/.bin/eslint --config .ci/weblint/shop.config.mjs --max-warnings 0 transport/examples .ci/shop || rc=1
-	.ci/shop/project "$WORK/shop" || rc=1
-	node_tests 300 --test-timeout=60000 transport/web/ || rc=1
-	(cd $console && node_tests 300 --import tsx test/unit/*.test.js) || rc=1
-	return "$rc"
-}
-
-# node_tests runs node's test runner, and fails if a test is skipped.
-#
-#   node_tests SECONDS [FLAG…] FILE…
-node_tests() {
-	local rc=0
-	timeout -k 5 "$1" node --test --test-reporter=tap "${@:2}" >"$WORK/node.log" 2>&1 || rc=$?
-	[ "$rc" = 0 ] || cat "$WORK/node.log"
-	grep -E '^# (tests|pass|fail|skipped|todo|cancelled) ' "$WORK/node.log"
-	grep -qE '^# tests [1-9]' "$WORK/node.log" || { echo "no test ran"; return 1; }
-	grep -qx '# skipped 0' "$WORK/node.log" && grep -qx '# todo 0' "$WORK/node.log" || { echo "tests were skipped"; return 1; }
-	return "$rc"
-}

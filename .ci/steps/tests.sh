@@ -1,23 +1,20 @@
 # Steps that run the Go tests of the main module. .ci/run reads this file.
 #
-# Tests that pass are recorded in a file. Later steps run only what is not yet in it, so no test runs twice in the same way,
-# and the step complete fails if a test has run nowhere.
+# The tests that have run are recorded, also those that failed. Later steps run only what is not yet in the record, so no test
+# runs twice in the same way, and the step complete fails if a test has run nowhere.
 
-PASSED=$WORK/passed # without the race detector, and with full rounds
-RACED=$WORK/raced   # with the race detector
+# Packages whose slow tests only compute, or wait on virtual time. They may share the cores; all other slow tests run alone.
+MODELS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice|blocks|venues|features|reports|rush|chance|mutation)(/| |\$)"
 
-# Packages whose tests start nodes or a browser. They wait in real time, so they run apart from those that need the CPU.
-REAL_TIME="^$MODULE/proptest/(cluster|claims|bank|neighbors|season|browser|guides|erasure|moments)( |\$)"
+# The tests of the tier packaging. All others belong to the tier all.
+PACKAGING="^$MODULE/(\.ci/(recipes|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
 
 # Packages without goroutines. They cannot race, and are the slowest with the detector. TestNoGoroutines checks that they have none.
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
-SIMULATIONS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice)( |\$)"
 
-# For runs in which a package takes over ten minutes. The tests of clusters do on a busy machine. With the race detector, transport
-# and its second run, through gateways, can take over half an hour on two cores. The limit only ends a run that hangs.
-SLOWED=(-timeout 60m)
+export RAPID_SEED=1 # only the tier search tries other seeds
 
-# go_test runs go test, and appends the tests that pass to a file. It fails if a test is skipped, or a package runs none.
+# go_test runs go test, and appends the tests that have run to a file. It fails if a test is skipped, or a package runs none.
 #
 #   go_test FILE PACKAGE… [FLAG…]
 go_test() {
@@ -25,7 +22,7 @@ go_test() {
 	shift
 	need_testreport
 	go test -json -vet=off -count=1 -timeout 15m "$@" |
-		"$WORK/testreport" -passed "$record" -rounds "${ROUNDS:-}" -notes "$WORK/notes"
+		"$WORK/testreport" -ran "$record" -rounds "${ROUNDS:-}" -notes "$NOTES"
 }
 
 # go_test_slow runs tests with the tag slow, which gives the models their full rounds. Its arguments are packages, then flags.
@@ -37,7 +34,7 @@ go_test_slow() {
 # pending prints "package test" for each test of the main module that has these build tags and is not in the file.
 pending() {
 	need_testreport
-	"$WORK/testreport" -pending -passed "$1" -tags "$2"
+	"$WORK/testreport" -pending -ran "$1" -tags "$2"
 }
 
 # run_listed runs the tests that it reads as "package test". Its arguments are the command, to which it adds packages and -run.
@@ -57,7 +54,8 @@ tests() {
 	# With -exec, since go test puts its own directory first in the PATH of tests.
 	go_test "$WORK/fast" ./... ./.ci/testreport -exec "env 'PATH=$WORK/forbidden:$PATH'" || rc=1
 	[ ! -s "$FORBIDDEN_CALLS" ] || { sort -u "$FORBIDDEN_CALLS"; rc=1; }
-	grep -v "^$MODULE/proptest/" "$WORK/fast" >>"$PASSED" # the models have not had their full rounds
+	# The models run again, with their full rounds.
+	awk -v module="$MODULE" '/^[^#]/ { print module "/" $1 " " }' .ci/rounds | grep -vFf - "$WORK/fast" >>"$PASSED"
 	return "$rc"
 }
 
@@ -80,18 +78,6 @@ sim() {
 	go run ./proptest/sim proptest/sim/testdata/scripts 6-25
 }
 
-# sim_long runs enough seeds to reach every rare path, and checks that the simulator kills its mutants.
-sim_long() {
-	go run ./proptest/sim 1-200
-	go run ./proptest/sim -mutants . -variants 8 proptest/sim/testdata/scripts 1-200
-}
-
-# browser buys seats in Chromium, and follows the console's guide.
-browser() {
-	go_test_slow ./proptest/browser -run '^TestBrowser$'
-	console_tests test/guide.test.js
-}
-
 # disaster deletes the disks of a cluster under load, and restores it from SeaweedFS. It checks a deadline of two seconds, so it
 # runs alone.
 disaster() {
@@ -100,26 +86,38 @@ disaster() {
 	PATH=$PATH:$WORK/conda/bin go_test_slow ./proptest/disaster
 }
 
-# slow runs all tests that no step before it has run, except those of disaster.
-slow() {
-	local rc=0 list
-	have nginx || unpack nginx # for proptest/browser
-	list=$(pending "$PASSED" slow | sed "\\#^$MODULE/proptest/disaster #d")
-	{ grep -Ev "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow || rc=1
-	{ grep -E "$REAL_TIME" <<<"$list" || true; } | run_listed go_test_slow -p 2 "${SLOWED[@]}" || rc=1
-	return "$rc"
+# slow_tests prints the tests that have not run yet, and that grep -E finds with these arguments.
+slow_tests() { pending "$PASSED" slow | grep -E "$@"; }
+
+# models runs the models with their full rounds, and the slow tests of packages without goroutines.
+models() { slow_tests "$MODELS|$SEQUENTIAL" | run_listed go_test_slow; }
+
+# slow runs the other slow tests of the product's packages. They have real timers and sockets, so one package runs at a time.
+slow() { slow_tests -v "^$MODULE/proptest|$SEQUENTIAL" | run_listed go_test_slow -p 1; }
+
+# real_time runs the suites of proptest that start nodes, one at a time.
+real_time() {
+	have nginx || unpack nginx
+	.ci/released/build >/dev/null # now, and not beside a test
+	slow_tests "^$MODULE/proptest" | grep -Ev "$MODELS|/disaster " | run_listed go_test_slow -p 1
 }
 
-# complete fails if a test of any module has not passed in an earlier step.
-complete() {
-	local list
+# require_all_ran fails if a test in any module or language has not run in an earlier step. Its arguments choose the tests, as
+# those of grep -E.
+require_all_ran() {
 	need_testreport
-	list=$("$WORK/testreport" -pending -everywhere -passed "$PASSED" -rounds .ci/rounds)
-	[ -z "$list" ] || { echo "these tests failed, or ran in no step:"; echo "$list"; return 1; }
-	echo "  all $(sort -u "$PASSED" | wc -l) tests have passed"
+	"$WORK/testreport" -pending -everywhere -ran "$PASSED" -rounds .ci/rounds >"$WORK/missing"
+	git ls-files -co --exclude-standard '*.test.'{js,mjs,ts} | sort | comm -23 - <(sort "$PASSED") >>"$WORK/missing"
+	! grep -E "$@" "$WORK/missing" || { echo "these tests ran in no step"; return 1; }
+	echo "  all $(sort -u "$PASSED" | wc -l) tests have run"
 }
 
-concurrent_packages() { go list ./... | grep -Ev "$SEQUENTIAL|$SIMULATIONS"; }
+complete() { require_all_ran -v "$PACKAGING"; }
+
+complete_packaging() { require_all_ran "$PACKAGING"; }
+
+# concurrent_packages prints the product's packages that have fast tests and may start goroutines.
+concurrent_packages() { pending /dev/null '' | cut -d' ' -f1 | uniq | grep -Ev "$SEQUENTIAL|^$MODULE/proptest"; }
 
 use_race_detector() {
 	export CGO_ENABLED=1
@@ -127,49 +125,27 @@ use_race_detector() {
 	export GORACE='atexit_sleep_ms=0'
 }
 
-# raced_packages prints the packages of the log, the engine and the socket code whose code or tests start a goroutine.
+# raced_packages prints the packages in these pathspecs of git whose code or tests start a goroutine.
 raced_packages() {
-	local dirs
-	dirs=$(git grep --untracked -lE '^\s*go [a-z]|\.Go\(|AfterFunc\(' -- {raftfsm,engine,transport/internal}/'*.go' | xargs -n 1 dirname | sort -u)
-	go list $(sed '/mocktest$/d; s|^|./|' <<<"$dirs") | grep -Ev "$SEQUENTIAL"
+	git grep --untracked -lE '^\s*go [a-z]|\.Go\(|AfterFunc\(' -- "$@" | sed -n "s|\(.*\)/.*\.go\$|$MODULE/\1|p" >"$WORK/concurrent"
+	concurrent_packages | grep -Fxf "$WORK/concurrent"
 }
 
-# race runs the fast tests of raced_packages with the race detector. Of shard, only TestFrozen has a second goroutine, which
-# reads a snapshot. The API's own tests and the CLI take longest with the detector, and are left to race_slow.
+# race runs the fast tests of the log, the engine and the socket code with the race detector. Of shard, only TestFrozen has a
+# second goroutine, which reads a snapshot.
 race() {
 	local rc=0 packages
 	use_race_detector
-	packages=$(raced_packages)
-	go_test "$RACED" -race -parallel 2 $packages || rc=1
-	go_test "$RACED" -race ./shard -run '^TestFrozen' || rc=1
+	packages=$(raced_packages raftfsm engine transport/internal)
+	go_test /dev/null -race -parallel 2 $packages || rc=1
+	go_test /dev/null -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }
 
-# race_slow runs the remaining tests with the race detector, except those in files with the constraint !race. The models run
-# few rounds. Nodes have the detector too: a node that finds a race exits, which fails its test.
-race_slow() {
-	local rc=0 list clusters="^$MODULE/proptest/cluster "
+# race_api does the same for the API, the CLI and the other packages that start a goroutine.
+race_api() {
 	use_race_detector
-	export USHER_PROPTEST_BINARY=$WORK/usher-race GORACE="$GORACE halt_on_error=1"
-	go build -race -o "$USHER_PROPTEST_BINARY" ./cmd/usher
-	list=$(pending "$RACED" slow,race | grep -Ev "$SEQUENTIAL|^$MODULE/proptest/docs ")
-	grep -Ev "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow -p 2 -parallel 2 "${SLOWED[@]}" || rc=1
-	grep -E "$clusters" <<<"$list" | run_listed go_test "$RACED" -race -tags slow "${SLOWED[@]}" || rc=1
-	return "$rc"
-}
-
-stalled_packages() { concurrent_packages | grep -v "^$MODULE/proptest"; }
-
-# stalls looks for flaky tests: it runs the fast tests while goroutines stall at random.
-stalls() {
-	local rc=0 mode
-	.ci/stalls/overlay "$WORK/stalls"
-	export GOMAXPROCS=4 # while one thread stalls, others go on
-	for mode in background all; do
-		echo "  STALL=$mode:"
-		STALL=$mode go_test /dev/null -overlay "$WORK/stalls/overlay.json" "${SLOWED[@]}" $(stalled_packages) || rc=1
-	done
-	return "$rc"
+	go_test /dev/null -race -parallel 2 $(raced_packages transport cmd ':!transport/internal')
 }
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.

@@ -20,11 +20,11 @@ apt_install() {
 	"${as[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
-# newer_node installs node 20 for this run. Debian 12 has only 18.
+# newer_node installs node 20 for .ci/run. Debian 12 has only 18.
 newer_node() {
 	echo "node $(node --version) is too old: getting 20 by npm"
 	have npm || apt_install npm
-	npm install --loglevel=error --no-audit --no-fund --prefix "$WORK/node" node@20
+	npm install --loglevel=error --no-audit --no-fund --prefix "$CACHE/node" node@20
 	has_node
 }
 

@@ -1,7 +1,7 @@
 // Testreport shortens the output of `go test -json` to one line for each package, and the output of failed tests. It fails if a
 // test failed or was skipped, or if a package with test files ran no test, because a suite that runs nothing must not pass.
 //
-// With -pending it reads no input, and prints the tests in the source that have not passed yet.
+// With -pending it reads no input, and prints the tests in the source that have not run yet.
 package main
 
 import (
@@ -13,10 +13,10 @@ import (
 )
 
 var (
-	passedFile = flag.String("passed", "", `file with a line "package test" for each test that has passed; new ones are appended`)
+	ranFile    = flag.String("ran", "", `file with a line "package test" for each test that has run; new ones are appended`)
 	roundsFile = flag.String("rounds", "", "file with the minimum number of rounds of property tests")
 	notesFile  = flag.String("notes", "", "file to which a summary of each failure is appended")
-	pending    = flag.Bool("pending", false, "print the tests of the current module that are not in the file -passed")
+	pending    = flag.Bool("pending", false, "print the tests of the current module that are not in the file -ran")
 	tags       = flag.String("tags", "", "with -pending: the build tags, separated by commas")
 	everywhere = flag.Bool("everywhere", false, "with -pending: include all modules, and files with any build tags")
 )
@@ -35,7 +35,7 @@ func run() error {
 		return err
 	}
 	if *pending {
-		passed, err := os.ReadFile(*passedFile)
+		ran, err := os.ReadFile(*ranFile)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -43,11 +43,11 @@ func run() error {
 		if err != nil {
 			return err
 		}
-		return printPending(os.Stdout, tests, string(passed), minimums)
+		return printPending(os.Stdout, tests, string(ran), minimums)
 	}
 	r := newReport(os.Stdout, minimums)
 	err = r.read(os.Stdin)
-	return errors.Join(err, appendTo(*passedFile, r.passed.String()), appendTo(*notesFile, r.notes.String()))
+	return errors.Join(err, appendTo(*ranFile, r.ran.String()), appendTo(*notesFile, r.notes.String()))
 }
 
 func appendTo(file, text string) error {

@@ -17,14 +17,14 @@ import (
 	"strings"
 )
 
-// printPending prints the tests that are no line of passed. It fails if a minimum is for a test that does not exist.
-func printPending(out io.Writer, tests []string, passed string, minimums []minimum) error {
+// printPending prints the tests that are no line of ran. It fails if a minimum is for a test that does not exist.
+func printPending(out io.Writer, tests []string, ran string, minimums []minimum) error {
 	for _, m := range minimums {
 		if !slices.ContainsFunc(tests, m.covers) {
 			return fmt.Errorf("%s has a minimum number of rounds, but is not a test of %s", m.test, m.dir)
 		}
 	}
-	done := strings.Split(passed, "\n")
+	done := strings.Split(ran, "\n")
 	for _, test := range tests {
 		if !slices.Contains(done, test) {
 			fmt.Fprintln(out, test)

@@ -12,6 +12,9 @@ import (
 	"strings"
 )
 
+// slowSeconds is the time from which the report names a test, to show what a tier spends its time on.
+const slowSeconds = 5
+
 // event is one line of `go test -json`; see `go doc test2json`.
 type event struct {
 	Action, Package, Test, Output string
@@ -36,7 +39,7 @@ type report struct {
 	minimums []minimum
 	packages map[string]*pkg
 	problems int
-	passed   strings.Builder // a line "package test" for each test that passed
+	ran      strings.Builder // a line "package test" for each test that has ended, so that no step retries a failed one
 	notes    strings.Builder
 }
 
@@ -115,6 +118,10 @@ func (p *pkg) noteTimeout(line string) {
 
 func (r *report) endTest(p *pkg, e event) {
 	delete(p.running, e.Test)
+	test := e.Package + " " + e.Test
+	if !strings.Contains(e.Test, "/") {
+		fmt.Fprintln(&r.ran, test)
+	}
 	switch {
 	case e.Action == "fail":
 		p.failed = append(p.failed, e.Test)
@@ -129,8 +136,9 @@ func (r *report) endTest(p *pkg, e event) {
 		return
 	}
 	p.passed++
-	test := e.Package + " " + e.Test
-	fmt.Fprintln(&r.passed, test)
+	if e.Elapsed >= slowSeconds {
+		fmt.Fprintf(r.out, "        %s took %.0f s\n", e.Test, e.Elapsed)
+	}
 	for _, m := range r.minimums {
 		if n := p.rounds[m.test+" "+m.measure]; m.covers(test) && n < m.rounds {
 			r.complain("%s: %s was %d, but must be at least %d", test, m.measure, n, m.rounds)

@@ -38,7 +38,7 @@ func TestOnlyACompleteRunPasses(t *testing.T) {
 		if err := r.read(strings.NewReader(in.String())); (err == nil) != tc.ok {
 			t.Errorf("%s: got %v", name, err)
 		}
-		if got := r.passed.String(); tc.ok && got != "example.com/model TestA\n" {
+		if got := r.ran.String(); len(tc.events) > 1 && got != "example.com/model TestA\n" {
 			t.Errorf("%s: recorded %q", name, got)
 		}
 	}
