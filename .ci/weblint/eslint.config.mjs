@@ -1,7 +1,12 @@
 import js from '@eslint/js';
+import hooks from 'eslint-plugin-react-hooks';
 import globals from 'globals';
+import typescript from 'typescript-eslint';
 
-export const rules = {
+const app = 'transport/console/app';
+const untranslated = 'Pass this text to t, so that it can be translated.';
+
+const rules = {
   'array-callback-return': 'error',
   eqeqeq: 'error',
   'no-eval': 'error',
@@ -15,13 +20,29 @@ export const rules = {
 };
 
 export default [
-  { ignores: ['transport/web/dist/**', 'transport/web/backend/calls.js'] }, // generated
+  { ignores: ['transport/web/dist/**', 'transport/web/backend/calls.js', `${app}/generated/**`] }, // generated
   js.configs.recommended,
+  { languageOptions: { ecmaVersion: 2024, globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' }, rules },
   {
-    files: ['transport/**/*.{js,mjs}'],
-    languageOptions: { ecmaVersion: 2024, sourceType: 'module', globals: globals.browser },
-    linterOptions: { reportUnusedDisableDirectives: 'error' },
-    rules,
+    files: ['proptest/browser/**/*.js', 'transport/web/test/**/*.{js,mjs}', `${app}/**/*.js`, 'transport/examples/shop/{start,backend/*,launch/*}.js'],
+    languageOptions: { globals: globals.node },
   },
-  { files: ['transport/web/test/**'], languageOptions: { globals: globals.node } },
+  ...typescript.config({
+    files: [`${app}/**/*.{ts,tsx}`],
+    extends: [typescript.configs.recommended],
+    plugins: { 'react-hooks': hooks },
+    rules: {
+      '@typescript-eslint/no-unused-vars': rules['no-unused-vars'],
+      'react-hooks/rules-of-hooks': 'error',
+      'react-hooks/exhaustive-deps': 'error',
+      'no-restricted-imports': ['error', { name: 'preact/hooks', importNames: ['useId'], message: 'Its ids can repeat. Import it from ui.' }],
+      'no-restricted-syntax': [
+        'error',
+        { selector: 'JSXText[value=/[A-Za-z]{2}/]', message: untranslated },
+        { selector: 'JSXAttribute[name.name=/^(label|title|hint|submit|confirm|alt|aria-label)$/] > Literal[value=/[A-Za-z]{2}/]', message: untranslated },
+        { selector: 'CallExpression[callee.name=/^(t|plural)$/] > :first-child:not(Literal[raw=/^\'/])', message: 'build.js finds only texts that are literals in single quotes.' },
+        { selector: 'JSXAttribute[name.name=dangerouslySetInnerHTML]', message: 'Users\' text must stay text.' },
+      ],
+    },
+  }),
 ];
