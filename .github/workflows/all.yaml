@@ -1,17 +1,22 @@
-# All checks, including the slow ones. They take hours, so they run once a week and on request.
+# The tiers that are too slow for every change. They run twice a week, before a release, and on request.
 name: All checks
 
 on:
   schedule:
-    - cron: "17 2 * * 0"
+    - cron: "17 2 * * 0,3" # GitHub deletes a cache that was not used for a week
   workflow_dispatch:
+  workflow_call: # by release.yaml
 
 permissions:
   contents: read
 
 jobs:
-  all:
+  tier:
     if: github.event_name != 'schedule' || github.repository == 'usherhq/usher' # not in every fork
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [all, packaging, search]
     runs-on: ubuntu-24.04
     timeout-minutes: 360 # the most that GitHub's runners allow
     # Privileged, since the tests of .ci/recipes boot systemd in namespaces and cgroups of their own.
@@ -26,4 +31,23 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run all
+      # The fuzzers' corpus, and where each search stopped. A cache is immutable, so each run saves a new one.
+      - if: matrix.tier == 'search'
+        uses: actions/cache/restore@v4
+        with:
+          path: ~/.cache/usher-ci/search
+          key: search-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: search-
+      - run: .ci/run ${{ matrix.tier }} --minutes 30
+      - if: always() && matrix.tier == 'search'
+        uses: actions/cache/save@v4
+        with:
+          path: ~/.cache/usher-ci/search
+          key: search-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: failure() && matrix.tier == 'search'
+        uses: actions/upload-artifact@v4
+        with:
+          name: failing-inputs
+          path: |
+            **/testdata/fuzz
+            **/testdata/rapid

@@ -16,8 +16,13 @@ jobs:
     permissions:
       contents: read
 
+  tiers:
+    uses: ./.github/workflows/all.yaml
+    permissions:
+      contents: read
+
   draft:
-    needs: checks
+    needs: [checks, tiers]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
