@@ -1,0 +1,30 @@
+// What Usher's own page loads, and from where.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { freePort } from '../harness/index.js';
+import { phone, ProbingBuyer } from './support/buyer.js';
+import { loadSlowly } from './support/network.js';
+import { STADIUM, Venue } from './support/venue.js';
+
+test('a phone needs at most nine files and 200 KB until a seat of a stadium can be chosen', async (t) => {
+  const ada = await ProbingBuyer.start(t, phone(390, 844));
+  const venue = await Venue.start(t);
+  await venue.night(STADIUM);
+  const { files, bytes } = await loadSlowly(ada, venue.server.base);
+  assert.deepEqual(files, [...new Set(files)], `a file is loaded twice; compare it with First in transport/web: ${files}`);
+  assert.ok(files.length <= 9 && bytes > 50_000 && bytes <= 200_000, `${bytes} bytes in ${files}`);
+});
+
+test('the event, its chart and its seats come from the API-only listener, if there is one', async (t) => {
+  const ada = await ProbingBuyer.start(t);
+  const listener = `127.0.0.1:${await freePort()}`;
+  const venue = await Venue.start(t, { flags: ['--api-listen', listener] });
+  const night = await venue.night();
+  await ada.page.goto(venue.server.base);
+  await ada.mapIsReady();
+  await ada.map.matches(night);
+  const urls = await ada.run(() => performance.getEntriesByType('resource').map(({ name }) => name));
+  const from = (origin) => urls.filter((url) => url.startsWith(`${origin}/v1/`));
+  assert.ok(from(`http://${listener}`).length >= 3, `${urls}`);
+  assert.ok(from(venue.server.base).length <= 2, `${urls}`); // the list of events, for the preload and for the script
+});
