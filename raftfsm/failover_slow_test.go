@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -212,6 +213,31 @@ func TestReadyShowsWhatWasDecidedBefore(t *testing.T) {
 	eventually(t, "it is ready", n.Group(1).ready.Load)
 	if has := n.Group(1).Applied(); has < decided {
 		t.Errorf("it is ready at entry %d; entry %d was decided before it started", has, decided)
+	}
+}
+
+// TestLongReplayIsNoHang: a leader's first entry waits for the replay of its log. If that stopped the node, it could never start.
+func TestLongReplayIsNoHang(t *testing.T) {
+	t.Parallel()
+	const (
+		limit   = 3 * time.Second // longer than a slow write to the disk
+		entries = 60
+	)
+	c := newTestCluster(t, 1, 1)
+	ev := c.event(1, "a:2026-01-01", entries)
+	for seat := range uint32(entries) {
+		if err := c.leader(1).Propose(t.Context(), request(holdOf(ev, seat))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.close(0)
+	c.cfgs[0].CommitLimit = limit
+	c.cfgs[0].OnApplied = func(int, uint64, machine.Machine) { time.Sleep(2 * limit / entries) }
+	c.open(0)
+	n := c.nodes[0]
+	eventually(t, "the end of the replay", func() bool { return n.Ready() == nil || n.Err() != nil })
+	if err := n.Err(); err != nil {
+		t.Error(err)
 	}
 }
 

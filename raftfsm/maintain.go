@@ -133,7 +133,9 @@ func (g *Group) watchCommits() {
 		if g.fsm.HaltedErr() != nil {
 			continue // it may resume
 		}
-		switch w.Advise(g.IsLeader(), g.proposer.Progress()) {
+		progress := g.proposer.Progress()
+		progress.Done += g.Applied() // a leader's own entries wait while it replays its log, which may take longer than the limit
+		switch w.Advise(g.IsLeader(), progress) {
 		case propose.GiveLeadAway:
 			g.warn("this node leads a group but commits nothing: another node should take over", fmt.Errorf("nothing committed for %v", w.Stuck))
 			if err := g.transfer(g.ctx, ""); err != nil && raftnet.LeadsOthers(g.raft) {
