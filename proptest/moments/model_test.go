@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -68,30 +69,34 @@ func TestRestoreToRandomMoments(t *testing.T) {
 	first := chance.FromEnv(t, "USHER_PROPTEST_SEED", 1)
 	for seed := range chance.Rounds(t, "USHER_PROPTEST_RESTORES", 1, 20) {
 		t.Run(fmt.Sprint("seed ", first+seed), func(t *testing.T) {
-			s := &sale{t: t, d: chance.Seeded(uint64(first + seed)), clock: enginetest.NewClock(time.Now()), store: new(storetest.Memory)}
-			s.revoked = map[string]bool{}
-			s.cfg = engine.Config{Dir: t.TempDir(), Groups: 3, Clock: s.clock, Backup: fast(s.store)}
-			s.cfg.Backup.SnapshotEvery = 15 * time.Second
-			s.e = enginetest.OpenOnDisk(t, enginetest.WithConfig(s.cfg))
-			for range 3 {
-				s.addEvent()
-			}
-			for s.settle(); len(s.past) < 40; s.settle() {
-				if len(s.past) == 20 { // checkpoints are made in the background, and some restores must begin with a later one
-					s.clock.Advance(s.cfg.Backup.SnapshotEvery)
-					enginetest.Eventually(t, "a second checkpoint", func() bool { return len(s.store.Names("checkpoints/")) >= 2 })
-				}
-				s.clock.Advance(time.Duration(1+s.d.Roll(2000)) * time.Millisecond)
-				s.step()
-			}
-			noError(t, s.e.Close())
-			for i := range s.past {
-				s.verify(i)
-			}
-			for range 2 {
-				s.compare(s.d.Roll(len(s.past)))
-			}
+			synctest.Test(t, func(t *testing.T) { playAndRestore(t, uint64(first+seed)) })
 		})
+	}
+}
+
+func playAndRestore(t *testing.T, seed uint64) {
+	s := &sale{t: t, d: chance.Seeded(seed), clock: enginetest.NewClock(time.Now()), store: new(storetest.Memory)}
+	s.revoked = map[string]bool{}
+	s.cfg = engine.Config{Dir: t.TempDir(), Groups: 3, Clock: s.clock, Backup: fast(s.store)}
+	s.cfg.Backup.SnapshotEvery = 15 * time.Second
+	s.e = enginetest.OpenOnDisk(t, enginetest.WithConfig(s.cfg))
+	for range 3 {
+		s.addEvent()
+	}
+	for s.settle(); len(s.past) < 40; s.settle() {
+		if len(s.past) == 20 { // checkpoints are made in the background, and some restores must begin with a later one
+			s.clock.Advance(s.cfg.Backup.SnapshotEvery)
+			enginetest.Eventually(t, "a second checkpoint", func() bool { return len(s.store.Names("checkpoints/")) >= 2 })
+		}
+		s.clock.Advance(time.Duration(1+s.d.Roll(2000)) * time.Millisecond)
+		s.step()
+	}
+	noError(t, s.e.Close())
+	for i := range s.past {
+		s.verify(i)
+	}
+	for range 2 {
+		s.compare(s.d.Roll(len(s.past)))
 	}
 }
 
