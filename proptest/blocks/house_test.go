@@ -3,21 +3,14 @@ package blocks
 import (
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"github.com/usherhq/usher/proptest/chance"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 func TestBlocksAgainstModel(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		h, err := NewHouse(chance.Rapid(t))
-		if err != nil {
-			t.Fatal(err)
-		}
-		chance.Repeat(t, h, &h.Dice)
-	})
+	chance.Check(t, NewHouse)
 }
 
 // TestBlocksFromSeeds makes longer runs, and shows that the steps reach what they are for.

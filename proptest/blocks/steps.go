@@ -16,7 +16,7 @@ func (h *House) Actions() map[string]func() error {
 	return map[string]func() error{
 		"block": h.block, "block too": h.block, "unblock": h.unblock, "end a channel": h.endChannel, "change chart": h.changeChart,
 		"claim": h.claim, "claim too": h.claim, "change a hold": h.changeHold, "book": h.book, "move": h.move, "give up": h.giveUp,
-		"time passes": h.wait, "restart": h.restart,
+		"time passes": h.wait, "restart": h.Restart,
 	}
 }
 
@@ -50,7 +50,7 @@ func (h *House) someSeatIsTaken(list []uint32) bool {
 }
 
 func (h *House) block() error {
-	c := &shard.Restrict{Label: h.someLabel(), Key: h.newKey()}
+	c := &shard.Restrict{Label: h.someLabel(), Key: h.NewKey()}
 	if c.Seats, c.Places = h.some(); h.Roll(4) > 0 {
 		c.Hash = keyOf(c.Label.Channel)
 	}
@@ -80,7 +80,7 @@ func (h *House) block() error {
 }
 
 func (h *House) unblock() error {
-	c := &shard.Restrict{Unblock: true, Label: chance.Pick(h.Dice, h.spots...).label, Key: h.newKey()}
+	c := &shard.Restrict{Unblock: true, Label: chance.Pick(h.Dice, h.spots...).label, Key: h.NewKey()}
 	c.Seats, c.Places = h.some()
 	var want error
 	if h.someSeatIsTaken(c.Seats) {
@@ -127,7 +127,7 @@ func (h *House) endChannel() error {
 	}
 	delete(h.channels, name)
 	h.Seen["channel ended"]++
-	_, _, err := h.expect(nil, &boxoffice.ChangeEvent{Meta: []byte("1"), Channels: inventory.ChannelChanges{{Name: name, End: true}}, Key: h.newKey()})
+	_, _, err := h.expect(nil, &boxoffice.ChangeEvent{Meta: []byte("1"), Channels: inventory.ChannelChanges{{Name: name, End: true}}, Key: h.NewKey()})
 	return err
 }
 
@@ -135,7 +135,7 @@ func (h *House) endChannel() error {
 func (h *House) changeChart() error {
 	place, capacity := inventory.AreaCode(0, 1), 3+h.Roll(5)
 	inArea := func(s *spot) bool { return s.code == place }
-	chart, plan, err := h.putChart(uint32(capacity), true)
+	chart, plan, err := h.PutChart(h.now, seats, seats, uint32(capacity), places)
 	if err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (h *House) changeChart() error {
 	if len(h.where(func(s *spot) bool { return inArea(s) && s.owner != nil })) > capacity {
 		want = inventory.ErrSeatsUnavailable
 	}
-	key := h.newKey()
+	key := h.NewKey()
 	if _, done, err := h.expect(want, &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("1"), Key: key}); !done {
 		return err
 	}
@@ -205,7 +205,7 @@ func (h *House) changeHold() error {
 	}
 	dropped, added := inventory.Difference(listOf(o.spots), list)
 	spots, enough := h.find(added, o.channel)
-	out, done, err := h.expect(unless(enough), &boxoffice.ChangeHold{Hold: o.hold, Seats: list, Channel: keyOf(o.channel), Key: h.newKey()})
+	out, done, err := h.expect(unless(enough), &boxoffice.ChangeHold{Hold: o.hold, Seats: list, Channel: keyOf(o.channel), Key: h.NewKey()})
 	if done {
 		h.Seen["a channel's hold changed"] += min(o.ofChannel, 1)
 		o.hold = out.Number
@@ -232,7 +232,7 @@ func (h *House) move() error {
 		return nil
 	}
 	from := listOf(o.spots)[:1]
-	c := &boxoffice.MoveBooking{Booking: o.booking, Hold: h.event().Booking(o.booking).Hold, Settings: h.twin.Office.SettingsVersion(0), Key: h.newKey()}
+	c := &boxoffice.MoveBooking{Booking: o.booking, Hold: h.event().Booking(o.booking).Hold, Settings: h.Second.Office.SettingsVersion(0), Key: h.NewKey()}
 	c.Pairs = []boxoffice.Pair{{From: from[0], To: to.code}}
 	o.give(from)
 	o.take([]*spot{to})
@@ -272,10 +272,10 @@ func (h *House) giveUp() (err error) {
 func (h *House) wait() (err error) {
 	h.now += int64(1+h.Roll(3)) * minute
 	h.pass(h.now, h.Seen)
-	if h.twin.State.NextDue() <= h.now {
+	if h.Second.State.NextDue() <= h.now {
 		_, _, err = h.expect(nil, &shard.Expire{Limit: shard.ExpireLimit})
 	}
-	if due := h.twin.State.NextDue(); err == nil && due <= h.now {
+	if due := h.Second.State.NextDue(); err == nil && due <= h.now {
 		err = fmt.Errorf("something is still due at %d, so the leader would sweep forever", due)
 	}
 	return err

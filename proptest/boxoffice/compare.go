@@ -13,16 +13,13 @@ import (
 
 // Verify checks what must hold after each step. It reads from the second replica, which may have to go to its archive for that.
 func (h *House) Verify() error {
-	if err := h.group.Check(); err != nil {
+	if err := h.Check(); err != nil {
 		return err
 	}
-	if a, b := h.group.Digest(), h.twin.Digest(); a != b {
-		return fmt.Errorf("the replicas differ: %016x and %016x", a, b)
-	}
-	if v := h.twin.Office.SettingsVersion(0); v != h.settings {
+	if v := h.Second.Office.SettingsVersion(0); v != h.settings {
 		return fmt.Errorf("the settings have version %d, want %d", v, h.settings)
 	}
-	return errors.Join(h.compareBookings(h.twin), h.compareDoors(h.twin.Office), h.compareVouchers(h.twin.Office), h.compareWaiting())
+	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
 }
 
 // compareBookings checks that exactly the model's bookings stand.
@@ -116,7 +113,7 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 
 // compareWaiting checks who waits, and that the free seats suit none of them, unless the queue holds the list up.
 func (h *House) compareWaiting() error {
-	for _, p := range h.group.Office.Parties(0, 0, boxoffice.MaxWaiting) {
+	for _, p := range h.First.Office.Parties(0, 0, boxoffice.MaxWaiting) {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
 			return fmt.Errorf("the office has %+v; in the model it waits: %v", p, waits)
 		}
@@ -149,12 +146,12 @@ func (h *House) Thaw() error {
 	if kept := h.provider.kept(); kept != want {
 		return fmt.Errorf("the tickets have cost %d, and %d were kept", want, kept)
 	}
-	return h.Verify()
+	return errors.Join(h.Verify(), h.Pair.Thaw())
 }
 
 // paidFor returns what the records of a booking and of its extra payments say that Usher has kept.
 func (h *House) paidFor(n uint32) (sum int64) {
-	for _, record := range append(h.group.State.ExtraPayments(0, n), n) {
+	for _, record := range append(h.First.State.ExtraPayments(0, n), n) {
 		if b := h.event().Booking(record); b.Money != inventory.MoneyElsewhere {
 			sum += b.Amount - b.Refunded
 		}

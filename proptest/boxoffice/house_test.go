@@ -3,8 +3,6 @@ package boxoffice
 import (
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
 	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
@@ -13,13 +11,7 @@ import (
 
 func TestOfficeAgainstModel(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		h, err := NewHouse(chance.Rapid(t))
-		if err != nil {
-			t.Fatal(err)
-		}
-		chance.Repeat(t, h, &h.Dice)
-	})
+	chance.Check(t, NewHouse)
 }
 
 // TestOfficeFromSeeds makes longer runs, and shows that the steps reach what they are for.
@@ -34,10 +26,10 @@ func TestOfficeFromSeeds(t *testing.T) {
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),
 	)
 	chance.Seeds(t, 20, 200, reach, func(d chance.Dice) (chance.Tally, error) {
-		h, err := Play(d, 200)
+		h, err := NewHouse(d)
 		if err != nil {
 			return nil, err
 		}
-		return h.Seen, nil
+		return h.Seen, chance.Play(200, chance.Stepper(h), h.Thaw)
 	})
 }

@@ -197,7 +197,7 @@ func (h *House) follow() error {
 		n := h.records + 1
 		record := e.Booking(n)
 		hold := record.Hold
-		if c, ok := h.group.State.Checkout(record.Checkout); ok && c.Late { // another hold was sold in its place
+		if c, ok := h.First.State.Checkout(record.Checkout); ok && c.Late { // another hold was sold in its place
 			hold = c.Hold
 			h.Seen["late payment"]++
 		}
@@ -227,7 +227,7 @@ func (h *House) follow() error {
 func (h *House) followMoves() error {
 	for _, checkout := range slices.Sorted(maps.Keys(h.moves)) {
 		mv := h.moves[checkout]
-		c, _ := h.group.State.Checkout(checkout)
+		c, _ := h.First.State.Checkout(checkout)
 		if c.State == shard.CheckoutPaying || c.State == shard.CheckoutLapsed || c.State == shard.CheckoutBooked {
 			continue
 		}
@@ -235,7 +235,7 @@ func (h *House) followMoves() error {
 		b := h.bookings[mv.booking]
 		paid := c.Booking != 0 && h.provider.captured(checkout) > 0 // money that comes late may find its seats gone
 		succeeds := paid && b != nil && len(b.tickets) == len(mv.has)
-		if info, _ := h.group.Office.Move(mv.number); succeeds != (info.State == boxoffice.MoveDone) {
+		if info, _ := h.First.Office.Move(mv.number); succeeds != (info.State == boxoffice.MoveDone) {
 			return fmt.Errorf("move %d is in state %d; the model says that it succeeds: %v", mv.number, info.State, succeeds)
 		}
 		if !succeeds {
@@ -272,7 +272,7 @@ func (h *House) followOffers() error {
 	smallest := ^uint32(0) // of the parties that go on waiting
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		want := h.parties[n]
-		p, _ := h.group.Office.Party(0, n)
+		p, _ := h.First.Office.Party(0, n)
 		if p.Hold == 0 {
 			smallest = min(smallest, want.quantity)
 			continue

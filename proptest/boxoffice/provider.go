@@ -93,7 +93,7 @@ func (p *provider) begin(r *shard.Settle, l luck) {
 
 // provide lets the provider answer about one open checkout.
 func (h *House) provide() error {
-	open := slices.Collect(h.group.State.OpenCheckouts(0))
+	open := slices.Collect(h.First.State.OpenCheckouts(0))
 	if len(open) == 0 {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (h *House) report(c *shard.CheckoutInfo, l luck) error {
 // settleAll completes all payments.
 func (h *House) settleAll() error {
 	for range 1000 {
-		open := slices.Collect(h.group.State.OpenCheckouts(0))
+		open := slices.Collect(h.First.State.OpenCheckouts(0))
 		if len(open) == 0 {
 			return nil
 		}
@@ -126,5 +126,5 @@ func (h *House) settleAll() error {
 			return err
 		}
 	}
-	return fmt.Errorf("%d payments do not end", h.group.State.CountOpenCheckouts())
+	return fmt.Errorf("%d payments do not end", h.First.State.CountOpenCheckouts())
 }

@@ -12,8 +12,8 @@ import (
 // erase erases the person of a booking, or sometimes of a party. Seats, money and check-ins must stay as the model has them, and
 // so must the holders of all other records.
 func (h *House) erase() error {
-	pseudonym := group.Pseudonym{byte(h.keys), byte(h.keys >> 8)}
-	if n := h.group.Office.LastParty(0); h.parties[n] != nil && chance.OneIn(h.Dice, 3) {
+	pseudonym := group.Pseudonym{byte(h.Keys), byte(h.Keys >> 8)}
+	if n := h.First.Office.LastParty(0); h.parties[n] != nil && chance.OneIn(h.Dice, 3) {
 		delete(h.parties, n)
 		h.Seen["party erased"]++
 		return h.eraseRecords(group.EraseItem{Kind: group.EraseParty, Number: n, Holder: pseudonym})
@@ -52,8 +52,8 @@ func (h *House) eraseRecords(items ...group.EraseItem) error {
 	}
 	c := command.Envelope{Cmd: &group.Erase{Items: items}}
 	_, err := h.must(c)
-	digest := h.group.Digest()
-	if _, again := h.must(c); err != nil || again != nil || h.group.Digest() != digest {
+	digest := h.First.Digest()
+	if _, again := h.must(c); err != nil || again != nil || h.First.Digest() != digest {
 		return errors.Join(err, again, errors.New("an erasure has failed, or has an effect when it is repeated"))
 	}
 	has := h.holders()
@@ -72,14 +72,14 @@ type holderOf struct {
 
 // holders returns the holders of all holds, bookings and parties of the second replica.
 func (h *House) holders() map[holderOf]string {
-	all, e := make(map[holderOf]string), h.twin.State.Event(0)
+	all, e := make(map[holderOf]string), h.Second.State.Event(0)
 	for n, hold := range e.Holds() {
 		all[holderOf{group.EraseHold, n}] = string(hold.Holder())
 	}
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		all[holderOf{group.EraseBooking, n}] = string(e.BookingHolder(n))
 	}
-	for _, p := range h.twin.Office.Parties(0, 0, int(h.twin.Office.LastParty(0))) {
+	for _, p := range h.Second.Office.Parties(0, 0, int(h.Second.Office.LastParty(0))) {
 		all[holderOf{group.EraseParty, p.Number}] = p.Holder
 	}
 	return all

@@ -21,7 +21,7 @@ func (h *House) endOrGoOn() error {
 }
 
 func (h *House) change(base int64, over bool) error {
-	c := &boxoffice.ChangeEvent{IfVersion: h.settings, Meta: []byte{byte(base / 100)}, Priced: base != h.base, Key: h.newKey()}
+	c := &boxoffice.ChangeEvent{IfVersion: h.settings, Meta: []byte{byte(base / 100)}, Priced: base != h.base, Key: h.NewKey()}
 	c.DropOverrides = c.Priced
 	if over {
 		c.OffsaleAt = h.now
@@ -46,7 +46,7 @@ func (h *House) change(base int64, over bool) error {
 // changeChart takes the last seats and some places out of the chart, or puts them in again.
 func (h *House) changeChart() error {
 	count, capacity := uint32(seats-h.Roll(3)), uint32(standing-h.Roll(2))
-	chart, plan, err := h.putChart(count, capacity, true)
+	chart, plan, err := h.PutChart(h.now, count, seats, capacity)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (h *House) changeChart() error {
 	case h.needsMoreThan(count, capacity):
 		want = inventory.ErrSeatsUnavailable
 	}
-	key := h.newKey()
+	key := h.NewKey()
 	if _, done, err := h.expect(want, &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("chart"), Key: key}); !done {
 		return err
 	}

@@ -26,7 +26,7 @@ func (h *House) openRoom() error {
 	return err
 }
 
-func (h *House) isolated() bool { return h.group.State.Version() >= shard.IsolationVersion }
+func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
 func (h *House) upgrade() error {
 	_, err := h.must(command.Envelope{Cmd: &shard.Upgrade{Version: shard.IsolationVersion}})
@@ -53,7 +53,7 @@ func (h *House) moveQueue() (err error) {
 		q.state = chance.Pick(h.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)
 		_, err = h.must(command.Envelope{Cmd: &waitroom.Set{Mask: waitroom.SetState, State: q.state}})
 	case len(q.visitors) == 0 || chance.OneIn(h.Dice, 4):
-		_, err = h.visit(h.newKey().Hash)
+		_, err = h.visit(h.NewKey().Hash)
 	default:
 		i := h.Roll(len(q.visitors))
 		_, err = h.must(command.Envelope{Cmd: &waitroom.Leave{Ticket: q.visitors[i]}})
@@ -71,19 +71,19 @@ func (h *House) isHeldUp(p *party) bool {
 // finishRound continues the offers to the waiting list if they were interrupted, and checks that no claim comes in between. The
 // house is too small for that, unless a mutant lowers the work that an entry may do.
 func (h *House) finishRound() error {
-	for steps := 0; h.group.Office.IsOffering(0); steps++ {
+	for steps := 0; h.First.Office.IsOffering(0); steps++ {
 		if steps > 2*len(h.parties) {
 			return fmt.Errorf("the offers to %d parties take more than %d steps", len(h.parties), steps)
 		}
-		out, err := h.applyOne(command.Envelope{Cmd: &shard.Hold{Seats: h.some(1), TTL: minute, Holder: []byte("quick")}})
+		out, err := h.Apply(h.now, command.Envelope{Cmd: &shard.Hold{Seats: h.some(1), TTL: minute, Holder: []byte("quick")}})
 		if err == nil && !errors.Is(out.Err, boxoffice.ErrOffering) {
 			err = fmt.Errorf("a claim during the offers is answered with %v", out.Err)
 		}
 		if err == nil && chance.OneIn(h.Dice, 3) {
-			err = h.restart()
+			err = h.Restart()
 		}
 		if err == nil {
-			_, err = h.applyOne(command.Envelope{Cmd: &boxoffice.Step{Limit: 100}})
+			_, err = h.Apply(h.now, command.Envelope{Cmd: &boxoffice.Step{Limit: 100}})
 		}
 		if err != nil {
 			return err

@@ -59,7 +59,7 @@ func (h *House) hold() error {
 // claim claims some seats, now and then with the voucher, and returns the hold; 0: it was refused.
 func (h *House) claim() (uint32, error) {
 	b := &booking{tickets: h.priced(h.some(1 + h.Roll(3))), voucher: chance.OneIn(h.Dice, 3)}
-	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.newKey()}}
+	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.NewKey()}}
 	var want error
 	if b.voucher {
 		c.Terms, want = h.voucherTerms(len(b.tickets), 0)
@@ -120,7 +120,7 @@ func (h *House) payHold(n uint32) error {
 		return nil
 	}
 	b := h.holds[n]
-	c := &boxoffice.PayOrder{Pay: shard.Pay{Hold: n, Amount: total(b.tickets), Currency: euro, Method: []byte("bank"), Grace: minute, Key: h.newKey()}}
+	c := &boxoffice.PayOrder{Pay: shard.Pay{Hold: n, Amount: total(b.tickets), Currency: euro, Method: []byte("bank"), Grace: minute, Key: h.NewKey()}}
 	c.Order = h.newOrder(b, !chance.OneIn(h.Dice, 4))
 	if _, _, err := h.expect(nil, c); err != nil {
 		return err
@@ -131,7 +131,7 @@ func (h *House) payHold(n uint32) error {
 // newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms, or none.
 func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
 	if b.order, b.buyer, b.terms = "", "", nil; wanted {
-		b.order, b.buyer, b.terms = fmt.Sprint("order ", h.keys), fmt.Sprint("buyer", h.keys), []string{fmt.Sprint("/terms/", h.settings)}
+		b.order, b.buyer, b.terms = fmt.Sprint("order ", h.Keys), fmt.Sprint("buyer", h.Keys), []string{fmt.Sprint("/terms/", h.settings)}
 	}
 	for i := range b.tickets {
 		t := &b.tickets[i]
@@ -149,7 +149,7 @@ func (h *House) release() error {
 	if n == 0 {
 		return nil
 	}
-	if _, err := h.must(command.Envelope{Cmd: &shard.Release{Hold: n, Key: h.newKey()}}); err != nil {
+	if _, err := h.must(command.Envelope{Cmd: &shard.Release{Hold: n, Key: h.NewKey()}}); err != nil {
 		return err
 	}
 	return h.follow()
@@ -162,7 +162,7 @@ func (h *House) importBooking() error {
 	}
 	b := &booking{tickets: h.priced(h.some(1 + h.Roll(2)))}
 	item := boxoffice.ImportedBooking{Import: shard.Import{Seats: codes(b.tickets), Holder: []byte("old"), Sale: inventory.Sale{Amount: total(b.tickets), Currency: euro}}}
-	h.newKey() // for another reference
+	h.NewKey() // for another reference
 	item.Order = h.newOrder(b, true)
 	for i := range b.tickets {
 		b.tickets[i].paid = 0
@@ -193,7 +193,7 @@ func (h *House) cancel() error {
 	if b == nil {
 		return nil
 	}
-	c := &shard.CancelSeats{Booking: n, Key: h.newKey()}
+	c := &shard.CancelSeats{Booking: n, Key: h.NewKey()}
 	var staying []ticket
 	if len(b.tickets) > 0 && !chance.OneIn(h.Dice, 3) {
 		var going []ticket

@@ -48,14 +48,14 @@ func (h *House) move() error {
 	}
 	out, done, err := h.expect(want, &boxoffice.MoveBooking{
 		Booking: n, Hold: h.event().Booking(n).Hold, Settings: h.settings, Exchange: boxoffice.Exchange{Pairs: mv.pairs, Places: places(mv.has)},
-		Refund: max(-more, 0), Payment: boxoffice.Payment{Amount: max(more, 0), Currency: euro, Method: []byte("bank"), Grace: minute, TTL: 5 * minute}, Key: h.newKey(),
+		Refund: max(-more, 0), Payment: boxoffice.Payment{Amount: max(more, 0), Currency: euro, Method: []byte("bank"), Grace: minute, TTL: 5 * minute}, Key: h.NewKey(),
 	})
 	switch {
 	case !done:
 		return err
 	case more > 0:
 		mv.number = out.Count
-		info, _ := h.group.Office.Move(mv.number)
+		info, _ := h.First.Office.Move(mv.number)
 		h.moves[info.Checkout] = mv
 	default:
 		h.rebook(mv)
@@ -109,7 +109,7 @@ func (h *House) giveBack() error {
 		want = boxoffice.ErrAlreadyCheckedIn
 		h.Seen["given back from inside"]++
 	}
-	if _, done, err := h.expect(want, &boxoffice.GiveBack{Booking: n, Seats: codes(going), Has: places(b.tickets), Key: h.newKey()}); !done {
+	if _, done, err := h.expect(want, &boxoffice.GiveBack{Booking: n, Seats: codes(going), Has: places(b.tickets), Key: h.NewKey()}); !done {
 		return err
 	}
 	b.tickets = staying
@@ -137,7 +137,7 @@ func (h *House) takeBack() error {
 	case !h.areFree(codes(given)):
 		want = inventory.ErrSeatsUnavailable
 	}
-	if _, done, err := h.expect(want, &boxoffice.TakeBack{Booking: n, Key: h.newKey()}); !done {
+	if _, done, err := h.expect(want, &boxoffice.TakeBack{Booking: n, Key: h.NewKey()}); !done {
 		return err
 	}
 	b := h.bookings[n]
@@ -180,7 +180,7 @@ func (h *House) checkIn() error {
 	case !slices.ContainsFunc(has, func(p boxoffice.Place) bool { return p.Seat == t.Code }):
 		want = boxoffice.ErrTicketEnded
 	}
-	scan := boxoffice.CheckIn{Ticket: t, Door: chance.Pick(h.Dice, "north", "south"), Once: h.newKey().Hash}
+	scan := boxoffice.CheckIn{Ticket: t, Door: chance.Pick(h.Dice, "north", "south"), Once: h.NewKey().Hash}
 	var c boxoffice.Command = &scan
 	if exit {
 		c = &boxoffice.CheckOut{CheckIn: scan}
@@ -212,8 +212,8 @@ func (h *House) suits(quantity uint32) bool {
 
 // join puts a party on the waiting list that does not mind sitting apart.
 func (h *House) join() error {
-	key := h.newKey()
-	p := &party{holder: fmt.Sprint("party ", h.keys), quantity: uint32(1 + h.Roll(4))}
+	key := h.NewKey()
+	p := &party{holder: fmt.Sprint("party ", h.Keys), quantity: uint32(1 + h.Roll(4))}
 	c := &boxoffice.JoinWaitlist{Wish: boxoffice.Wish{Quantity: p.quantity, Apart: true}, Holder: []byte(p.holder), Offer: 5 * minute, Key: key}
 	if h.isolated() {
 		if !h.suits(p.quantity) && chance.OneIn(h.Dice, 4) {
@@ -245,7 +245,7 @@ func (h *House) leave() error {
 		return nil
 	}
 	n := chance.Pick(h.Dice, slices.Sorted(maps.Keys(h.parties))...)
-	if !h.over || h.group.State.Version() >= shard.TicketsVersion { // earlier versions ignore it after the sale
+	if !h.over || h.First.State.Version() >= shard.TicketsVersion { // earlier versions ignore it after the sale
 		delete(h.parties, n)
 	}
 	_, _, err := h.expect(nil, &boxoffice.LeaveWaitlist{Party: n})

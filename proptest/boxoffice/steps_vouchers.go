@@ -20,7 +20,7 @@ func (h *House) changeVoucher() error {
 	v := boxoffice.Voucher{Code: chance.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: voucherMayBeUsed}
 	v.InSettings, v.Withdrawn = v.Code == voucher, chance.OneIn(h.Dice, 4)
 	v.Limits = boxoffice.VoucherLimits{Until: chance.Pick(h.Dice, 0, 0, h.now, h.now+10*minute), Tickets: uint32(h.Roll(5)), PerUse: uint32(h.Roll(4))}
-	c := &boxoffice.ChangeVouchers{IfVersion: h.settings, Limit: voucherLimit, List: []boxoffice.Voucher{v}, Key: h.newKey()}
+	c := &boxoffice.ChangeVouchers{IfVersion: h.settings, Limit: voucherLimit, List: []boxoffice.Voucher{v}, Key: h.NewKey()}
 	was, listed := h.vouchers[v.Code]
 	var want error
 	switch {
@@ -113,14 +113,14 @@ const (
 
 // setPartyVoucher gives a party that waits or has an offer the voucher, or takes it away.
 func (h *House) setPartyVoucher() error {
-	open := slices.DeleteFunc(h.group.Office.Parties(0, 0, boxoffice.MaxWaiting), func(p boxoffice.Party) bool {
+	open := slices.DeleteFunc(h.First.Office.Parties(0, 0, boxoffice.MaxWaiting), func(p boxoffice.Party) bool {
 		return p.Status != boxoffice.PartyWaiting && p.Status != boxoffice.PartyOffered
 	})
 	if len(open) == 0 || h.over {
 		return nil
 	}
 	p := chance.Pick(h.Dice, open...)
-	c, source := &boxoffice.SetPartyTerms{Party: p.Number, Key: h.newKey()}, noVoucher
+	c, source := &boxoffice.SetPartyTerms{Party: p.Number, Key: h.NewKey()}, noVoucher
 	var want error
 	if !chance.OneIn(h.Dice, 5) {
 		terms, refusal := h.voucherTerms(int(p.Wish.Quantity), p.Hold)
@@ -139,7 +139,7 @@ func (h *House) setPartyVoucher() error {
 		h.parties[p.Number].voucher = source
 		return nil
 	}
-	p, _ = h.group.Office.Party(0, p.Number)
+	p, _ = h.First.Office.Party(0, p.Number)
 	if is, _ := h.event().HoldInfo(p.Hold); h.isHeld(was.Number) || !slices.Equal(is.Seats, was.Seats) || is.Expires != was.Expires {
 		return fmt.Errorf("the offer %+v is replaced by %+v", was, is)
 	}

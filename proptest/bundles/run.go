@@ -21,8 +21,6 @@ type Run struct {
 	tally        map[string]int // counts what has occurred
 
 	accounts map[checkoutKey]*account // at the provider
-
-	changeOp func(op seats.Op) seats.Op // changes commands to make a mutant; a nil result means that the command is lost, but answered
 }
 
 // pendingCommand is a command on its way to a group.
@@ -63,11 +61,6 @@ func (x *Run) send(to uint16, op seats.Op) (out shard.Result, answered bool, err
 
 // sendReliably sends a command to a group and returns its result, without failures.
 func (x *Run) sendReliably(to uint16, op seats.Op) (out shard.Result, answered bool, err error) {
-	if x.changeOp != nil {
-		if op = x.changeOp(op); op == nil {
-			return out, true, nil
-		}
-	}
 	err = x.runs[to-1].Do(op)
 	return x.runs[to-1].Last(), true, err
 }

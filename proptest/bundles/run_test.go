@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/seats"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // TestGroupsAgainstModel makes holds over several groups, with crashes between any two steps. Each hold

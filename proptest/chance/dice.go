@@ -1,9 +1,9 @@
 // Package chance provides the random numbers of property tests, and says how long they run.
 //
 // A property test takes all random decisions from [Dice]. So the same test can run with rapid, which
-// shrinks failures ([Rapid], [Repeat]), from a seed, which repeats a run ([Seeded]), and from the bytes of
-// a fuzzer, which follows code coverage ([FuzzDice]). [Rounds] makes tests short in `go test`, and
-// gives them their full length with the build tag slow.
+// shrinks failures ([Check]), from a seed, which repeats a run ([Seeds]), and from the bytes of
+// a fuzzer, which follows code coverage ([Fuzz]). [Rounds] makes tests short in `go test`, and
+// gives them their full length with the build tag slow. All seeds are fixed, rapid's too, unless [SeedVariable] is set.
 package chance
 
 import (

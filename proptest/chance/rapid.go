@@ -2,6 +2,7 @@ package chance
 
 import (
 	"sync"
+	"testing"
 
 	"pgregory.net/rapid"
 )
@@ -22,23 +23,31 @@ func (d rapidDice) Roll(n int) int {
 	return g.(*rapid.Generator[int]).Draw(d.T, "roll")
 }
 
-// Repeat lets rapid choose the actions and random numbers of a run, and calls Verify after each action.
-func Repeat(t *rapid.T, x Run, dice *Dice) {
-	actions := map[string]func(*rapid.T){"": func(t *rapid.T) {
-		if err := x.Verify(); err != nil {
+// Check lets rapid play runs that begin with open.
+func Check[R Run](t *testing.T, open func(Dice) (R, error)) {
+	t.Helper()
+	rapid.Check(t, func(t *rapid.T) {
+		x, err := open(Rapid(t))
+		if err != nil {
 			t.Fatal(err)
 		}
-	}}
-	for name, do := range x.Actions() {
-		actions[name] = func(t *rapid.T) {
-			*dice = rapidDice{t}
+		Repeat(t, x)
+	})
+}
+
+// Repeat lets rapid choose the actions of a run whose dice are [Rapid], and calls Verify after each action.
+func Repeat(t *rapid.T, x Run) {
+	action := func(do func() error) func(*rapid.T) {
+		return func(t *rapid.T) {
 			if err := do(); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	t.Repeat(actions)
-	if err := x.Thaw(); err != nil {
-		t.Fatal(err)
+	actions := map[string]func(*rapid.T){"": action(x.Verify)}
+	for name, do := range x.Actions() {
+		actions[name] = action(do)
 	}
+	t.Repeat(actions)
+	action(x.Thaw)(t)
 }

@@ -7,6 +7,15 @@ import (
 	"testing"
 )
 
+// SeedVariable is the environment variable that moves all models from their fixed seeds to others.
+const SeedVariable = "USHER_PROPTEST_SEED"
+
+// FirstSeed returns the number in SeedVariable, or 0.
+func FirstSeed(t testing.TB) int {
+	t.Helper()
+	return FromEnv(t, SeedVariable, 0)
+}
+
 // full is set by the build tag slow.
 var full bool
 
@@ -15,6 +24,9 @@ var full bool
 func init() {
 	setFlag("rapid.steps", 60)
 	setFlag("rapid.checks", 30) // the tag slow raises it
+
+	first, _ := strconv.Atoi(os.Getenv(SeedVariable)) // FirstSeed reports an invalid one
+	setFlag("rapid.seed", first+1)                    // for rapid, 0 means a random seed
 }
 
 func setFlag(name string, value int) {

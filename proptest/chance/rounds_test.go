@@ -2,6 +2,7 @@ package chance
 
 import (
 	"flag"
+	"strconv"
 	"testing"
 )
 
@@ -13,7 +14,7 @@ func TestRoundsFollowTheBuildTag(t *testing.T) {
 	if got := Rounds(t, "USHER_PROPTEST_EXAMPLE", 2, 50); got != rounds {
 		t.Errorf("got %d rounds, want %d", got, rounds)
 	}
-	for name, want := range map[string]string{"rapid.checks": checks, "rapid.steps": "60"} {
+	for name, want := range map[string]string{"rapid.checks": checks, "rapid.steps": "60", "rapid.seed": strconv.Itoa(FirstSeed(t) + 1)} {
 		if got := flag.Lookup(name).Value.String(); got != want {
 			t.Errorf("-%s is %s, want %s", name, got, want)
 		}

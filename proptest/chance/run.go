@@ -41,14 +41,35 @@ func Play(steps int, step, finish func() error) error {
 	return finish()
 }
 
+// Fuzz lets a fuzzer play runs that begin with open.
+func Fuzz[R Run](f *testing.F, open func(Dice) (R, error)) {
+	for i := range 8 {
+		f.Add([]byte{byte(i), 3, 20, 0, 1, 2, byte(i * 7), 9, 1, 0, 4, 4, 11, 2, byte(i * 3), 7, 5, 1, 1, 0, 14, 2, 19, 1, 8, 1, 6})
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		d := &FuzzDice{Bytes: b}
+		x, err := open(d)
+		if err == nil {
+			err = d.Repeat(Stepper(x))
+		}
+		if err == nil {
+			err = x.Thaw()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
+}
+
 // Tally counts how often each case has occurred, to show that a generator reaches it.
 type Tally map[string]int
 
-// Seeds plays the seeds from 0, or from USHER_PROPTEST_SEED, and adds up their tallies. Their number is that of [Rounds]
-// for USHER_PROPTEST_SEEDS. With at least many seeds, each case of reach must occur at least as often as reach says.
+// Seeds plays the seeds from [FirstSeed] on, and adds up their tallies. Their number is that of [Rounds]
+// for USHER_PROPTEST_SEEDS. With at least many seeds, each case of reach must occur at least as often as reach says. That holds
+// only for the fixed seeds: others may miss a rare case by chance.
 func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, error)) {
 	t.Helper()
-	first, seeds := FromEnv(t, "USHER_PROPTEST_SEED", 0), Rounds(t, "USHER_PROPTEST_SEEDS", few, many)
+	first, seeds := FirstSeed(t), Rounds(t, "USHER_PROPTEST_SEEDS", few, many)
 	sum := Tally{}
 	for seed := first; seed < first+seeds; seed++ {
 		tally, err := play(Seeded(uint64(seed)))
@@ -60,7 +81,7 @@ func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, e
 		}
 	}
 	for what, least := range reach {
-		if seeds >= many && sum[what] < least {
+		if first == 0 && seeds >= many && sum[what] < least {
 			t.Errorf("%s: occurred %d times, want at least %d", what, sum[what], least)
 		}
 	}

@@ -35,11 +35,11 @@ func (x *Run) hold() error {
 	event := uint32(x.Roll(x.events))
 	if x.events == 1 || x.Roll(4) > 0 {
 		c := &shard.Hold{Event: event, Seats: x.someSeats(event), TTL: ttl, Holder: holder}
-		_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+		_, err := x.do(c)
 		return err
 	}
 	c := &shard.Claim{TTL: ttl, Holder: holder, Items: []inventory.Item{{Event: event, Seats: x.someSeats(event)}, {Event: 1 - event, Seats: x.someSeats(1 - event)}}}
-	_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	_, err := x.do(c)
 	return err
 }
 
@@ -92,7 +92,7 @@ func (x *Run) key(n int) (k inventory.Key) {
 
 func (x *Run) startCheckout(c *shard.Pay) error {
 	before := x.house.Checkouts()
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	out, err := x.do(c)
 	if err != nil || out.Err != nil || out.Replayed {
 		return err
 	}
@@ -138,19 +138,19 @@ func (x *Run) payAgain() error {
 	before := x.digest()
 	switch {
 	case info.State == shard.CheckoutPaying && x.house.CheckUsable(x.now, p.event, p.hold, 0) == nil:
-		out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+		out, err := x.do(c)
 		if err == nil && (out.Err != nil || out.Number != n || !out.Replayed || x.house.Digest() != before) {
 			err = fmt.Errorf("a repeated payment must return the same checkout %d, but returned %+v", n, out)
 		}
 		return err
 	case info.Booking != 0 && !info.Late:
-		out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+		out, err := x.do(c)
 		if err == nil && (out.Err != nil || out.Number != info.Booking || !out.Replayed || x.house.Digest() != before) {
 			err = fmt.Errorf("a repeated payment must return the same booking %d, but returned %+v", info.Booking, out)
 		}
 		return err
 	case info.State == shard.CheckoutDeclined:
-		out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+		out, err := x.do(c)
 		if err == nil && (out.Err != nil || out.Count != 1 || !out.Replayed) {
 			err = fmt.Errorf("a repeated payment must be declined again, but returned %+v", out)
 		}
@@ -165,7 +165,7 @@ func (x *Run) release() error {
 		return nil
 	}
 	c := &shard.Release{Event: event, Hold: h.Number}
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	out, err := x.do(c)
 	if info, ok := x.house.CheckoutOf(event, h.Number); ok && h.Paying && out.Err == nil && h.Expires > x.now {
 		x.purchases[info.Number-1].released = true
 		x.tally["released while paying"]++
@@ -180,7 +180,7 @@ func (x *Run) extend() error {
 		return nil
 	}
 	c := &shard.Extend{Event: event, Hold: h.Number, TTL: 5_000}
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	out, err := x.do(c)
 	if err == nil && h.Paying && out.Err == nil {
 		err = fmt.Errorf("hold %d was extended while it is being paid", h.Number)
 	}
@@ -199,7 +199,7 @@ func (x *Run) bookOld() error {
 		captures: map[string]bool{"at once": true}, refunds: map[string]*refund{}, reserved: true,
 	}
 	c := &shard.Book{Event: event, Hold: h.Number, Amount: 5_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("till:" + d.id)}
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	out, err := x.do(c)
 	if err != nil || out.Err != nil {
 		return err
 	}
@@ -232,7 +232,7 @@ func (x *Run) cancel() error {
 		if b.Checkout == 0 {
 			return nil // the old command knows nothing of this booking's money
 		}
-		_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, old, out) })
+		_, err := x.do(old)
 		return err
 	}
 	out, err := x.cancelSeats(c)
@@ -247,7 +247,7 @@ func (x *Run) cancel() error {
 // cancelSeats cancels, and records the refund that the buyer is promised.
 func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
 	b, _ := x.house.Event(c.Event).BookingInfo(c.Booking)
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	out, err := x.do(c)
 	if err == nil && out.Err == nil && b.State == inventory.BookingBooked && len(c.Seats) > 0 {
 		x.promised[[2]uint32{c.Event, c.Booking}] += c.Refund
 	}
@@ -268,12 +268,12 @@ func (x *Run) addRefund(event, booking uint32) {
 func (x *Run) block() error {
 	event := uint32(x.Roll(x.events))
 	c := &shard.Block{Event: event, Seats: []uint32{uint32(x.Roll(int(x.house.Event(event).Seats())))}, Unblock: x.Roll(3) > 0}
-	_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	_, err := x.do(c)
 	return err
 }
 
 func (x *Run) sweep() error {
-	_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, &shard.Expire{Limit: 1000}, out) })
+	_, err := x.do(&shard.Expire{Limit: 1000})
 	return err
 }
 

@@ -12,9 +12,7 @@ import (
 // allowDisputes upgrades the house to the version that records disputes.
 func (x *Run) allowDisputes() error {
 	x.disputes = true
-	_, err := x.do(func(s *shard.State, out *shard.Result) {
-		s.Apply(x.now, &shard.Upgrade{Version: shard.TicketsVersion}, out)
-	})
+	_, err := x.do(&shard.Upgrade{Version: shard.TicketsVersion})
 	return err
 }
 
@@ -47,7 +45,7 @@ func (x *Run) disputePayment() error {
 	}
 	late, before := &shard.RecordDispute{Report: d.chargeback}, x.digest()
 	late.Status = dispute.Open
-	if _, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, late, out) }); err != nil || x.digest() == before {
+	if _, err := x.do(late); err != nil || x.digest() == before {
 		return err
 	}
 	return fmt.Errorf("a late report has reopened the dispute of %s", d.id)
@@ -65,7 +63,7 @@ func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 	d.chargeback.Status = to
 	c := &shard.RecordDispute{Report: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+	out, err := x.do(c)
 	if err == nil && out.Err != nil {
 		err = fmt.Errorf("the dispute of %s was refused: %w", d.id, out.Err)
 	}

@@ -23,7 +23,7 @@ func (x *Run) reserveAgain(j *job) error {
 	}
 	for n := byte(0); len(c.Items) > 0; n++ {
 		c.Key = inventory.Key{Hash: [16]byte{'l', 'a', 't', 'e', byte(j.n >> 8), byte(j.n), n}}
-		out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) })
+		out, err := x.do(c)
 		if err != nil {
 			return err
 		}

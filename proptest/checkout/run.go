@@ -106,7 +106,7 @@ func (x *Run) open() error {
 	keys := chance.Pick[uint32](x.Dice, 0, 0, 0, 4)
 	for night := range x.events {
 		c := &shard.CreateEvent{ID: fmt.Sprint("night:", night), Chart: chart.Sum, Plan: plan.Sum, Epoch: [16]byte{1}, Rules: rules, MaxKeys: keys}
-		if out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, c, out) }); err != nil || out.Err != nil {
+		if out, err := x.do(c); err != nil || out.Err != nil {
 			return fmt.Errorf("create: %w, %w", err, out.Err)
 		}
 	}
@@ -118,12 +118,12 @@ func chartOf(id byte, seats uint32, doc []byte) *shard.ChartChunk {
 }
 
 // do runs a command on the house and on its replica.
-func (x *Run) do(command func(*shard.State, *shard.Result)) (shard.Result, error) {
+func (x *Run) do(c shard.Command) (shard.Result, error) {
 	var a, b shard.Result
 	x.house.Advance(x.now)
 	x.replica.Advance(x.now)
-	command(x.house, &a)
-	command(x.replica, &b)
+	x.house.Apply(x.now, c, &a)
+	x.replica.Apply(x.now, c, &b)
 	if a.Err != b.Err || a.Number != b.Number || a.Checkout != b.Checkout || a.Expires != b.Expires || a.Replayed != b.Replayed {
 		return a, fmt.Errorf("the leader and its replica must return the same result, but the leader returned %+v, the replica %+v", a, b)
 	}
@@ -143,7 +143,7 @@ func (x *Run) digest() uint64 {
 // settle writes a provider's report to the log.
 func (x *Run) settle(w shard.Settle) (shard.Result, error) {
 	was, _ := x.house.Checkout(w.Checkout)
-	out, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, &w, out) })
+	out, err := x.do(&w)
 	if err == nil && out.Checkout != was.State {
 		x.tally[checkoutNames[was.State]+" to "+checkoutNames[out.Checkout]]++
 		x.wake(w.Checkout)

@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/usherhq/usher/proptest/chance"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // TestSagasAgainstProvider runs checkouts with a provider that misbehaves in every way, and with leaders that

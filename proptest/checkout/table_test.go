@@ -88,15 +88,13 @@ func onceBooked(from int, do func(*Run, *shard.CheckoutInfo) error) func(*Run, i
 }
 
 func (x *Run) releaseFirst() error {
-	_, err := x.do(func(s *shard.State, out *shard.Result) { s.Apply(x.now, &shard.Release{Hold: 1}, out) })
+	_, err := x.do(&shard.Release{Hold: 1})
 	return err
 }
 
 func (x *Run) sellToOthers() error {
 	x.now += 60_000
-	_, err := x.do(func(s *shard.State, out *shard.Result) {
-		s.Apply(x.now, &shard.Hold{Seats: []uint32{0}, TTL: 60_000, Holder: []byte("bob")}, out)
-	})
+	_, err := x.do(&shard.Hold{Seats: []uint32{0}, TTL: 60_000, Holder: []byte("bob")})
 	return err
 }
 
@@ -140,9 +138,7 @@ func (k *tableCase) play() (byte, error) {
 		return fateAnswered
 	}
 	var held shard.Result
-	if held, err = x.do(func(s *shard.State, out *shard.Result) {
-		s.Apply(x.now, &shard.Hold{Seats: []uint32{0, 1}, TTL: 20_000, Holder: []byte("ann")}, out)
-	}); err != nil || held.Err != nil {
+	if held, err = x.do(&shard.Hold{Seats: []uint32{0, 1}, TTL: 20_000, Holder: []byte("ann")}); err != nil || held.Err != nil {
 		return 0, fmt.Errorf("hold: %w, %w", err, held.Err)
 	}
 	x.now++

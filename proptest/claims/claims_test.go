@@ -6,16 +6,17 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/chance"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 func TestClaimsAgainstModel(t *testing.T) {
 	t.Parallel()
-	s, first := oneNode(t), chance.FromEnv(t, "USHER_PROPTEST_SEED", 0)
+	s, first := oneNode(t), chance.FirstSeed(t)
 	sales := chance.Rounds(t, "USHER_PROPTEST_SALES", 4, enoughSales)
 	for seed := range sales {
 		s.newSale(t, uint64(first+seed)).play(100)
 	}
-	if sales < enoughSales {
+	if first != 0 || sales < enoughSales { // other seeds may miss a case by chance
 		return
 	}
 	for _, via := range entryPoints {

@@ -14,7 +14,7 @@ import (
 // leader of a group shuts down while claims are in flight, and starts again. Package cluster kills leaders with SIGKILL.
 func TestClaimsOnThreeNodes(t *testing.T) {
 	t.Parallel()
-	s, first := threeNodes(t), chance.FromEnv(t, "USHER_PROPTEST_SEED", 0)
+	s, first := threeNodes(t), chance.FirstSeed(t)
 	for seed := range chance.FromEnv(t, "USHER_PROPTEST_SALES", 3) {
 		x := s.newSale(t, uint64(first+seed))
 		if x.play(50) {
@@ -23,7 +23,7 @@ func TestClaimsOnThreeNodes(t *testing.T) {
 		}
 	}
 	for _, via := range entryPoints {
-		if s.seen[via.name+": admission"] == 0 {
+		if first == 0 && s.seen[via.name+": admission"] == 0 {
 			t.Errorf("no claim with an admission was granted through %s", via.name)
 		}
 	}

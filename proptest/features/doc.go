@@ -9,5 +9,8 @@
 // the model, every id that was ever issued must resolve, and the engine's own invariants must hold. Some steps retry an earlier
 // request, or continue on an engine that was started from a snapshot, a backup or a recovered data directory.
 //
+// Every few steps an auditor adds up the bookings, with arithmetic of its own, and compares the result with every report.
+// TestReportsFromSeeds also audits what the model cannot predict, such as other currencies, failing refunds and erasures.
+//
 // Begin at steps_test.go, which lists the steps. model_test.go has the records, and verify_test.go the comparison.
 package features

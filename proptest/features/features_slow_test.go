@@ -11,18 +11,11 @@ import (
 // TestFeaturesNearSellOut begins each run with a rush of buyers, since other runs rarely sell a night out.
 func TestFeaturesNearSellOut(t *testing.T) {
 	t.Parallel()
-	chance.Seeds(t, 4, 20, chance.Once("waiting room of a sold-out night"), func(d chance.Dice) (chance.Tally, error) {
-		w := newWorld(t, d)
-		defer w.close()
-		err := attempt(func() {
-			w.open()
-			for range 150 {
-				w.buy()
-			}
-		})
-		if err != nil {
-			return nil, w.explain(err)
+	chance.Seeds(t, 4, 20, chance.Once("waiting room of a sold-out night"), inWorld(t, func(w *world) error {
+		w.open()
+		for range 150 {
+			w.buy()
 		}
-		return w.seen, chance.Play(50, chance.Stepper(w), w.Thaw)
-	})
+		return chance.Play(50, chance.Stepper(w), w.Thaw)
+	}))
 }

@@ -1,13 +1,16 @@
 package features
 
 import (
+	"cmp"
 	"flag"
 	"strconv"
 	"testing"
+	"testing/synctest"
 
 	"pgregory.net/rapid"
 
 	"github.com/usherhq/usher/proptest/chance"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 // A run needs an engine, so rapid makes a tenth of the runs that it makes for a simulation. The command line overrides this.
@@ -27,21 +30,31 @@ func TestFeaturesAgainstModel(t *testing.T) {
 		if err := attempt(w.open); err != nil {
 			r.Fatal(err)
 		}
-		chance.Repeat(r, w, &w.Dice)
+		chance.Repeat(r, w)
 	})
 }
 
 // TestFeaturesFromSeeds makes longer runs, and shows that they reach each feature, and the pairs of features that interact.
 func TestFeaturesFromSeeds(t *testing.T) {
 	t.Parallel()
-	chance.Seeds(t, 2, 60, reach(), func(d chance.Dice) (chance.Tally, error) {
-		w := newWorld(t, d)
-		defer w.close()
-		if err := attempt(w.open); err != nil {
-			return nil, err
-		}
-		return w.seen, chance.Play(150, chance.Stepper(w), w.Thaw)
-	})
+	chance.Seeds(t, 2, 60, reach(), inWorld(t, func(w *world) error {
+		w.open()
+		return chance.Play(150, chance.Stepper(w), w.Thaw)
+	}))
+}
+
+// inWorld returns a function that calls play with a new world, in a bubble of synctest. There the engine's own waits take no time,
+// and its timers fire only while the test waits, however busy the machine is.
+func inWorld(t *testing.T, play func(*world) error) func(chance.Dice) (chance.Tally, error) {
+	return func(d chance.Dice) (seen chance.Tally, err error) {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, d)
+			defer w.close()
+			ended := attempt(func() { err = play(w) })
+			seen, err = w.seen, cmp.Or(err, w.explain(ended))
+		})
+		return seen, err
+	}
 }
 
 func reach() chance.Tally {

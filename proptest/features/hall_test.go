@@ -100,7 +100,7 @@ func (l layout) chart(called names) *chart.Chart {
 	if rows[len(rows)-1].Name == lateRow {
 		slices.Reverse(rows)
 	}
-	c.Sections = []chart.Section{{Name: "floor", Rows: rows}}
+	c.Sections = []chart.Section{{Name: "floor", Rows: rows[:2]}, {Name: "balcony", Rows: rows[2:]}}
 	return c
 }
 

@@ -44,6 +44,8 @@ type ticket struct {
 	name    string
 	codes   []code // all that it ever had; the last one is the current one
 	checkin string // the id of the check-in that counts
+	door    string // of that check-in
+	channel string // of the place that it was sold with
 }
 
 type ticketState string

@@ -3,9 +3,11 @@ package features
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/chance"
@@ -136,6 +138,7 @@ func (w *world) prepaid(amount int64) tender {
 // bank is the sandbox with books of its own. It outlives the engines of a run.
 type bank struct {
 	*payment.Sandbox
+	down     atomic.Bool // it fails all refunds
 	mu       sync.Mutex
 	payments map[string]payment.Payment // those that were captured, by id
 }
@@ -145,6 +148,9 @@ func (b *bank) Capture(ctx context.Context, c payment.Call) (payment.Payment, er
 }
 
 func (b *bank) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	if b.down.Load() {
+		return payment.Payment{}, errors.New("the bank is down")
+	}
 	return b.note(ctx, c, b.Sandbox.Refund)
 }
 

@@ -24,7 +24,7 @@ func (w *world) scan() {
 	if chance.OneIn(w, 2) {
 		i = w.Roll(len(t.codes))
 	}
-	r := engine.CheckinRequest{Ticket: t.codes[i].id, Door: "north", IdempotencyKey: w.unique("key")}
+	r := engine.CheckinRequest{Ticket: t.codes[i].id, Door: w.inTurn("", "north", "south"), IdempotencyKey: w.unique("key")}
 	later := t.codes[i+1:]
 	admits := len(later) == 0
 	if chance.OneIn(w, 2) {
@@ -40,7 +40,7 @@ func (w *world) scan() {
 		return
 	}
 	same(c.TicketID, t.id(), "the ticket of a check-in")
-	t.checkin, w.checkins = c.CheckinID, append(w.checkins, &checkin{id: c.CheckinID, ticket: t})
+	t.checkin, t.door, w.checkins = c.CheckinID, r.Door, append(w.checkins, &checkin{id: c.CheckinID, ticket: t})
 	w.saw("check-in", t.order, t)
 	if len(later) > 0 {
 		w.seen["offline scan of a moved ticket"]++

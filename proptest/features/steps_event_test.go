@@ -83,7 +83,7 @@ func (w *world) changeChart() {
 	if maps.Equal(next, n.layout) {
 		return
 	}
-	r := engine.ChartChange{EventID: n.id, ChartID: w.store(next, called), Renamed: make(map[string]string), IdempotencyKey: w.unique("key")}
+	r := engine.ChartChange{EventID: n.id, ChartID: w.store(next.chart(called)), Renamed: make(map[string]string), IdempotencyKey: w.unique("key")}
 	for p, id := range n.layout {
 		if next[p] != "" && next[p] != id {
 			r.Renamed[id] = next[p]
@@ -132,7 +132,8 @@ func (w *world) cancelEvent(n *night) {
 	orders := where(w.orders, func(o *order) bool {
 		return slices.ContainsFunc(o.tickets, func(t *ticket) bool { return t.night == n })
 	})
-	// The scans come first, while the cancellation is still on its way to the other night.
+	// The scans come first, while the cancellation is still on its way to the other night. It travels when the engine next polls,
+	// so in the bubble of inWorld they always win.
 	for _, o := range where(orders, (*order).isBooked) {
 		for _, t := range where(o.with(valid), func(t *ticket) bool { return t.night != n }) {
 			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})

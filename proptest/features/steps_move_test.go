@@ -37,7 +37,7 @@ func (w *world) move() {
 	if difference > 0 && chance.OneIn(w, 10) {
 		why.add(true, "unpaid", engine.ErrPaymentRequired)
 	} else {
-		r.PaymentMethod, r.PaymentOptions = pay.method, pay.options
+		r.PaymentMethod, r.PaymentOptions, r.Seller = pay.method, pay.options, w.inTurn(sellers...)
 		why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
 	}
 	b, ok := send(staff, w, "move", (*engine.Engine).MoveBooking, r, why)

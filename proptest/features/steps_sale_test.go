@@ -186,7 +186,7 @@ func (w *world) noteHold(o *order, h *engine.Hold) {
 func (w *world) noteOrder(o *order) {
 	w.orders = append(w.orders, o)
 	for _, t := range o.tickets {
-		t.night.tickets = append(t.night.tickets, t)
+		t.channel, t.night.tickets = t.place.channel, append(t.night.tickets, t)
 	}
 }
 
@@ -212,7 +212,7 @@ func (w *world) endHold() {
 
 func (w *world) book(o *order) {
 	pay := w.tender(o.due())
-	r := engine.BookRequest{HoldID: o.holdID, PaymentMethod: pay.method, PaymentOptions: pay.options, IdempotencyKey: w.unique("key")}
+	r := engine.BookRequest{HoldID: o.holdID, PaymentMethod: pay.method, PaymentOptions: pay.options, Seller: w.inTurn(sellers...), IdempotencyKey: w.unique("key")}
 	if t := chance.Pick(w, o.tickets...); !t.place.isArea() {
 		r.Names = w.nameSeat(o, t.night.layout[t.place])
 	}

@@ -5,12 +5,14 @@ import (
 	"strings"
 )
 
-// steps are what can happen in a run. A step that finds nothing to act on does nothing.
-var steps = []struct {
+type step struct {
 	name   string
 	weight int
 	take   func(*world)
-}{
+}
+
+// steps are what can happen in a run. A step that finds nothing to act on does nothing.
+var steps = []step{
 	{"buy", 8, (*world).buy},
 	{"hold", 1, func(w *world) { w.hold() }},
 	{"change a hold", 3, (*world).changeHold},

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// auditEvery is the number of steps between two audits, each of which reads over thirty reports.
+const auditEvery = 5
+
 // verify compares all that the engine shows with the model.
 func (w *world) verify() {
 	w.catchUp()
@@ -41,6 +44,9 @@ func (w *world) verify() {
 			uses, tickets := w.usage(n, vouchers[i])
 			same([2]int{v.Used, v.TicketsUsed}, [2]int{uses, tickets}, "the uses and tickets of", v.Code, "for", n.id)
 		}
+	}
+	if w.verified++; w.verified%auditEvery == 0 {
+		check(w.audit(nil))
 	}
 }
 

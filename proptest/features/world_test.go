@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/chance"
@@ -32,14 +34,22 @@ type world struct {
 	requests []*request
 	feed     feedCopy
 
-	serial  int
-	history []string
-	seen    chance.Tally
+	field int // the capacity of an area that the model does not know; 0: there is none
+
+	verified int // how many steps
+	serial   int
+	history  []string
+	seen     chance.Tally
 }
 
-var start = time.Date(2030, 5, 1, 12, 0, 0, 0, time.UTC)
+const zone = "America/New_York"
+
+// start is the evening before daylight saving time begins in zone.
+var start = time.Date(2030, 3, 9, 22, 0, 0, 0, time.UTC)
 
 var holders = []string{"ada", "bob", "cy", "dee", "eve", "fay"}
+
+var sellers = []string{"", "ann", "=1+1"}
 
 // retention is how long the engine remembers idempotency keys, ended holds, parties that have left and undone check-ins.
 const retention = 24 * time.Hour
@@ -61,7 +71,9 @@ func newWorld(t *testing.T, d chance.Dice) *world {
 }
 
 func (w *world) options() []enginetest.Option {
-	providers := map[string]payment.Provider{sandbox: w.bank, external: must(payment.NewExternal())}
+	providers := map[string]payment.Provider{
+		sandbox: w.bank, external: must(payment.NewExternal()), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
+	}
 	return []enginetest.Option{enginetest.WithConfig(engine.Config{Dir: w.dir, Groups: 2, Payments: providers}), enginetest.WithClock(w.clock)}
 }
 
@@ -81,7 +93,7 @@ func (w *world) open() {
 		if series != "" || len(w.nights) == 0 {
 			n.room = shared
 		}
-		w.create(n, engine.EventSpec{VenueID: "hall", EventDate: date, ShowTime: "20:00", Series: series})
+		w.create(n, engine.EventSpec{EventDate: date, Series: series}, n.apply)
 	}
 	if shared != nil && shared.invited != nil {
 		for _, holder := range holders {
@@ -95,8 +107,8 @@ func (w *world) open() {
 
 func invitationOf(holder string) string { return "GUEST-" + holder }
 
-func (w *world) create(n *night, s engine.EventSpec) {
-	s.ChartID = w.store(n.layout, n.names)
+func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSpec)) {
+	s.VenueID, s.ShowTime, s.Timezone, s.ChartID = "hall", "20:00", zone, w.store(n.layout.chart(n.names))
 	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
 	s.Vouchers = make(map[string]engine.Voucher)
 	for _, v := range vouchers {
@@ -105,7 +117,7 @@ func (w *world) create(n *night, s engine.EventSpec) {
 	if n.room != nil {
 		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 100, NewPerMinute: 60_000, InvitedOnly: n.room.invited != nil}
 	}
-	n.apply(&s)
+	change(&s)
 	w.log("create", s)
 	ev := must(w.e.CreateEvent(staff, s))
 	n.id, n.offsale = ev.EventID, *ev.OffsaleAt
@@ -124,9 +136,13 @@ func (n *night) apply(s *engine.EventSpec) {
 	}
 }
 
-func (w *world) store(l layout, called names) (chartID string) {
+func (w *world) store(c *chart.Chart) (chartID string) {
+	if w.field > 0 {
+		unwanted := c.Categories[slices.Index(categories, "table")].Name // by waiting parties
+		c.Areas = append(c.Areas, chart.Area{AreaID: "field", Name: "field", Category: unwanted, Capacity: w.field})
+	}
 	chartID = w.unique("chart")
-	_, _, err := w.e.PutChart(staff, chartID, l.chart(called))
+	_, _, err := w.e.PutChart(staff, chartID, c)
 	check(err)
 	return chartID
 }
@@ -135,6 +151,9 @@ func (w *world) unique(prefix string) string {
 	w.serial++
 	return fmt.Sprint(prefix, "-", w.serial)
 }
+
+// inTurn varies a detail that decides nothing, and so needs no dice.
+func (w *world) inTurn(values ...string) string { return values[w.serial%len(values)] }
 
 // close frees the engine and its directory at once, since a test makes many runs.
 func (w *world) close() {

@@ -21,5 +21,5 @@
 // or exported. Whoever changes the code itself must also change the mutant. [Module.find] describes which place is
 // used if there are several.
 //
-// Begin with suites_test.go, then [Module.Apply].
+// The program in sweep runs the mutants. Begin there, then read [Module.Apply].
 package mutation

@@ -11,7 +11,7 @@ import (
 // place is a place in the source that matches a mutant's code.
 type place struct {
 	file  *file
-	in    string // name of the declaration
+	in    decl
 	edit  edit
 	names names
 	err   error // set if the new code does not fit here
@@ -48,7 +48,7 @@ func list(all []place) string {
 	var where []string
 	for _, p := range all {
 		line := 1 + strings.Count(string(p.file.text[:p.edit.from]), "\n")
-		where = append(where, fmt.Sprintf("%s (%s:%d)", p.in, filepath.Base(p.file.path), line))
+		where = append(where, fmt.Sprintf("%s (%s:%d)", p.in.name, filepath.Base(p.file.path), line))
 	}
 	return strings.Join(where, " and ")
 }
@@ -62,8 +62,14 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []place {
 			if strings.EqualFold(d.name, function) {
 				there = true
 				here = append(here, m.matches(f, d, p, 1)...)
-				continue
 			}
+		}
+	}
+	if len(here) > 0 {
+		return mostNames(here)
+	}
+	for _, f := range files {
+		for _, d := range f.decls {
 			elsewhere = append(elsewhere, m.matches(f, d, p, 0)...)
 		}
 	}
@@ -72,10 +78,7 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []place {
 			moved = append(moved, p)
 		}
 	}
-	switch {
-	case len(here) > 0:
-		return mostNames(here)
-	case there:
+	if there {
 		return moved
 	}
 	return mostNames(elsewhere)
@@ -134,7 +137,7 @@ func (m *Module) place(f *file, d decl, p pair, nodes []ast.Node, names names) p
 		rest := string(f.text[e.to:])
 		e.to += len(rest) - len(strings.TrimPrefix(strings.TrimLeft(rest, " \t\n"), ","))
 	}
-	return place{f, d.name, e, names, err}
+	return place{f, d, e, names, err}
 }
 
 // listOf returns the statements, cases or elements directly in a node.

@@ -33,6 +33,7 @@ type file struct {
 type decl struct {
 	name string
 	node ast.Node
+	kind token.Token // FUNC, CONST, VAR or TYPE
 }
 
 // Open returns the module in the directory root.
@@ -97,14 +98,14 @@ func (m *Module) read(path string) (*file, error) {
 // split returns the names that a declaration declares, with their nodes.
 func split(d ast.Decl) (all []decl) {
 	if f, ok := d.(*ast.FuncDecl); ok {
-		return []decl{{receiver(f) + f.Name.Name, f}}
+		return []decl{{receiver(f) + f.Name.Name, f, token.FUNC}}
 	}
 	for _, spec := range d.(*ast.GenDecl).Specs {
 		switch spec := spec.(type) {
 		case *ast.ValueSpec:
-			all = append(all, decl{spec.Names[0].Name, spec})
+			all = append(all, decl{spec.Names[0].Name, spec, d.(*ast.GenDecl).Tok})
 		case *ast.TypeSpec:
-			all = append(all, decl{spec.Name.Name, spec})
+			all = append(all, decl{spec.Name.Name, spec, token.TYPE})
 		}
 	}
 	return all

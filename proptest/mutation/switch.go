@@ -1,30 +1,35 @@
 package mutation
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
+	"go/token"
 	"path/filepath"
-	"slices"
 )
 
 // Switch is the environment variable that names the active mutant, in a program that was built with ApplySwitched.
 const Switch = "USHER_MUTANT"
 
+// ErrNotSwitchable means that a mutant needs a build of its own.
+var ErrNotSwitchable = errors.New("only functions and variables can be switched, with one change each")
+
 // ApplySwitched is like Apply, but each mutant is off unless Switch has its name, so one build serves all of them. A changed function
-// begins by calling a changed copy of its body. So a mutant can change only functions, and each of them only once.
+// begins by calling a changed copy of its body, and a changed variable is assigned again at the start.
 func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	files, edits := map[string]*file{}, map[string][]edit{} // by path: a file is read again for each directory that mutants name
 	for _, b := range mutants {
+		seen := map[ast.Node]bool{}
 		for _, c := range append([]Mutant{b}, b.Also...) {
 			p, err := m.find(c)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", b.Name, err)
 			}
-			e, ok := m.switched(p, b.Name)
-			if !ok {
-				return nil, fmt.Errorf("%s: %s is no function", b.Name, p.in)
+			if p.in.kind != token.FUNC && p.in.kind != token.VAR || seen[p.in.node] {
+				return nil, fmt.Errorf("%s: %s: %w", b.Name, p.in.name, ErrNotSwitchable)
 			}
-			files[p.file.path], edits[p.file.path] = p.file, append(edits[p.file.path], e)
+			seen[p.in.node] = true
+			files[p.file.path], edits[p.file.path] = p.file, append(edits[p.file.path], m.switched(p, b.Name))
 		}
 	}
 	changed := map[string][]byte{}
@@ -36,25 +41,25 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	return changed, nil
 }
 
-// switched returns the edit that inserts the call of the changed body.
-func (m *Module) switched(p place, name string) (edit, bool) {
+// switched returns the edit that inserts the changed copy of a function's body or a variable's value.
+func (m *Module) switched(p place, name string) edit {
 	span := func(n ast.Node) (from, to int) { return m.set.Position(n.Pos()).Offset, m.set.Position(n.End()).Offset }
-	i := slices.IndexFunc(p.file.decls, func(d decl) bool {
-		from, to := span(d.node)
-		return from <= p.edit.from && p.edit.to <= to
-	})
-	f, ok := p.file.decls[i].node.(*ast.FuncDecl)
-	if !ok {
-		return edit{}, false
-	}
 	text := p.file.text
-	from, to := span(f.Body)
+	changed := func(n ast.Node) string {
+		from, to := span(n)
+		return string(text[from:p.edit.from]) + p.edit.text + string(text[p.edit.to:to])
+	}
+	if v, ok := p.in.node.(*ast.ValueSpec); ok {
+		return edit{len(text), len(text), fmt.Sprintf("func init() { if activeMutant == %q { %s = %s } }\n", name, p.in.name, changed(v.Values[0]))}
+	}
+	f := p.in.node.(*ast.FuncDecl)
+	from, _ := span(f.Body)
 	_, results := span(f.Type.Params)
-	call := fmt.Sprintf("func()%s%s%s%s()", text[results:from], text[from:p.edit.from], p.edit.text, text[p.edit.to:to])
+	call := fmt.Sprintf("func()%s%s()", text[results:from], changed(f.Body))
 	if f.Type.Results == nil {
 		call += "; return"
 	} else {
 		call = "return " + call
 	}
-	return edit{from + 1, from + 1, fmt.Sprintf(" if activeMutant == %q { %s }; ", name, call)}, true
+	return edit{from + 1, from + 1, fmt.Sprintf(" if activeMutant == %q { %s }; ", name, call)}
 }

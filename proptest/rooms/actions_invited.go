@@ -96,9 +96,10 @@ func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 		return fmt.Errorf("invitations are\n%v\nmodel\n%v", got, want)
 	}
 	for who := range holderIDs {
+		name := holderName(who)
 		for _, e := range m.Events {
-			if got, want := rs.SeatsAllowed(e, []byte(holderName(who))), m.seatsAllowed(holderName(who)); got != want {
-				return fmt.Errorf("%s may have %d seats of event %d, model %d", holderName(who), got, e, want)
+			if got, want := rs.SeatsAllowed(e, []byte(name)), m.seatsAllowed(name); got != want {
+				return fmt.Errorf("%s may have %d seats of event %d, model %d", name, got, e, want)
 			}
 		}
 	}

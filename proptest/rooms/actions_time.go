@@ -146,28 +146,7 @@ func (x *Run) crashInDraw() error {
 	return nil
 }
 
-func (x *Run) freeze() error {
-	b, err := snapshotOf(x.rooms)
-	if len(x.frozen) < 3 {
-		x.frozen = append(x.frozen, frozenRooms{x.rooms.Freeze(), b})
-	}
-	return err
-}
-
-// Thaw writes the frozen waiting rooms, and checks that they have not changed.
-func (x *Run) Thaw() error {
-	for _, f := range x.frozen {
-		var b bytes.Buffer
-		if _, err := f.z.WriteTo(&b); err != nil {
-			return err
-		}
-		if !bytes.Equal(b.Bytes(), f.is) {
-			return errors.New("frozen rooms must not change, but they now write other bytes")
-		}
-	}
-	x.frozen = nil
-	return nil
-}
+func (x *Run) freeze() error { return x.Keep(x.rooms.Freeze(), x.rooms.Freeze()) }
 
 // restore either makes a backup, or returns to the last one and begins a new era.
 func (x *Run) restore() error {

@@ -16,9 +16,9 @@ type Invitation struct {
 }
 
 // plain returns a code without what does not count.
-func plain(code string) string {
-	return strings.ToUpper(strings.NewReplacer(" ", "", "-", "").Replace(code))
-}
+func plain(code string) string { return strings.ToUpper(separators.Replace(code)) }
+
+var separators = strings.NewReplacer(" ", "", "-", "")
 
 func (m *Model) invitation(code string) *Invitation {
 	for _, v := range m.Invitations {

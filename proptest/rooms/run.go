@@ -1,7 +1,6 @@
 package rooms
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 
@@ -13,24 +12,18 @@ import (
 // their models. Every action changes all of them, and returns an error that says how they differ.
 type Run struct {
 	chance.Dice
+	chance.Freezer
 	stock   *Stock
 	rooms   *waitroom.Rooms
 	replica *waitroom.Rooms
 	models  []*Model
 	now     int64
 
-	holds  uint32 // number of holds made so far
-	steps  []int  // number of steps in the draw of each room
-	watch  watch
-	frozen []frozenRooms
-	saved  *backup
-	eras   int
-}
-
-// frozenRooms are waiting rooms frozen at one moment, with the expected bytes.
-type frozenRooms struct {
-	z  *waitroom.Frozen
-	is []byte
+	holds uint32 // number of holds made so far
+	steps []int  // number of steps in the draw of each room
+	watch watch
+	saved *backup
+	eras  int
 }
 
 // backup has the waiting rooms at one moment. Later changes may be lost.
@@ -130,14 +123,7 @@ func (x *Run) room() (uint32, *Model) {
 	return uint32(no), x.models[no]
 }
 
-func snapshotOf(rs *waitroom.Rooms) ([]byte, error) {
-	var b bytes.Buffer
-	n, err := rs.Freeze().WriteTo(&b)
-	if err == nil && n != int64(b.Len()) {
-		err = fmt.Errorf("the snapshot reports %d bytes, but has %d", n, b.Len())
-	}
-	return b.Bytes(), err
-}
+func snapshotOf(rs *waitroom.Rooms) ([]byte, error) { return chance.Snapshot(rs.Freeze()) }
 
 // Verify compares everything that can be read.
 func (x *Run) Verify() error {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -39,15 +38,6 @@ func (x *Run) Actions() map[string]func() error {
 
 // isOldVersion reports whether this world still runs a version without checkouts in the log.
 func (x *Run) isOldVersion() bool { return !x.m.Feed.Begun && len(x.m.bookings()) < x.oldBookings }
-
-// Play creates a world and makes a number of steps in it.
-func Play(d chance.Dice, s Subject, steps int) error {
-	x, err := NewRun(d, s, nil)
-	if err != nil {
-		return err
-	}
-	return chance.Play(steps, chance.Stepper(x), x.Thaw)
-}
 
 // Wait lets time pass: not at all, a little, until about the moment when something is due, or more than a
 // day.
@@ -89,7 +79,7 @@ func (x *Run) Sweep() error {
 	if err := x.Do(&shard.Expire{Limit: 1 << 30}); err != nil {
 		return err
 	}
-	if due := x.subject.State().NextDue(); due <= x.now {
+	if due := x.state.NextDue(); due <= x.now {
 		return fmt.Errorf("nothing may be due after a complete sweep at %d, but something is due at %d, so the leader would sweep forever", x.now, due)
 	}
 	return nil

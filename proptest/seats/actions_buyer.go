@@ -15,9 +15,9 @@ import (
 type BuyerRun struct{ *Run }
 
 // NewBuyerRun creates a world of three nights in one house.
-func NewBuyerRun(d chance.Dice, s Subject) (BuyerRun, error) {
-	x := &Run{gen: gen{Dice: d, m: NewModel(), buyers: true}, subject: s, now: runStart, stamp: runStart}
-	x.highest = make(map[string]uint64)
+func NewBuyerRun(d chance.Dice) (BuyerRun, error) {
+	x := newRun(d)
+	x.buyers, x.highest = true, make(map[string]uint64)
 	spec := drawHouse(uint64(x.Roll(1 << 12)))
 	spec.Areas = []seating.PlanArea{{Capacity: 900}}
 	chart, err := x.putChart(1, uint32(len(spec.Seats)), []byte("chart"))
@@ -155,15 +155,4 @@ func (g *gen) key() inventory.Key {
 		k.SetBuyer(uint64(1 + g.Roll(4)))
 	}
 	return k
-}
-
-// PlayBuyers is Play for a BuyerRun. It counts the results of its commands.
-func PlayBuyers(d chance.Dice, s Subject, steps int) (chance.Tally, error) {
-	x, err := NewBuyerRun(d, s)
-	if err != nil {
-		return nil, err
-	}
-	results := chance.Tally{}
-	x.OnResult = func(op Op, out shard.Result) { results[answerName(CommandName(op), out.Err)]++ }
-	return results, chance.Play(steps, chance.Stepper(x), x.Thaw)
 }

@@ -6,8 +6,13 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
 )
+
+func load(snapshot []byte) (*shard.State, error) {
+	return shard.Restore(bytes.NewReader(snapshot), nil, 0)
+}
 
 // backup is the state at one moment. Later changes may be lost.
 type backup struct {
@@ -35,7 +40,7 @@ func (x *Run) restore() error {
 		return nil
 	}
 	if x.saved == nil || x.Roll(5) > 0 {
-		b, err := Snapshot(x.subject.State().Freeze())
+		b, err := chance.Snapshot(x.state.Freeze())
 		x.saved = &backup{b, x.m.clone(), x.now}
 		return err
 	}
@@ -44,10 +49,14 @@ func (x *Run) restore() error {
 	binary.LittleEndian.PutUint64(seed[1:], uint64(x.restores))
 	at := slot0 + int64(1<<20+x.restores)*newSlot // beyond the highest base of a new event
 	epochs := x.epochs()
-	if err := x.subject.Rewind(x.saved.bytes, seed, at); err != nil {
+	s, err := load(x.saved.bytes)
+	if err == nil {
+		err = s.BeginEra(seed, at)
+	}
+	if err != nil {
 		return err
 	}
-	x.m, x.now = x.saved.m.clone(), x.saved.now
+	x.state, x.m, x.now = s, x.saved.m.clone(), x.saved.now
 	for _, e := range x.m.Events {
 		e.restored(at)
 	}
@@ -62,7 +71,7 @@ func (x *Run) restore() error {
 
 func (x *Run) epochs() map[[16]byte]string {
 	all := make(map[[16]byte]string)
-	s := x.subject.State()
+	s := x.state
 	for no := range uint32(s.Events()) {
 		all[s.Event(no).Epoch()] = s.Event(no).ID()
 	}
@@ -127,26 +136,20 @@ func (x *Run) checkToken(event uint32, token uint64) error {
 	return nil
 }
 
-// frozenState is a frozen state that has not been written yet, with the expected bytes.
-type frozenState struct {
-	z    *shard.Frozen
-	want []byte
-}
-
 // reload restores a snapshot, and checks that the digest and the bytes stay the same.
 func (x *Run) reload() error {
-	digest := x.subject.State().Digest()
-	before, err := Snapshot(x.subject.State().Freeze())
+	digest := x.state.Digest()
+	before, err := chance.Snapshot(x.state.Freeze())
 	if err != nil {
 		return err
 	}
-	if err := x.subject.Reload(); err != nil {
+	if x.state, err = load(before); err != nil {
 		return err
 	}
-	if got := x.subject.State().Digest(); got != digest {
+	if got := x.state.Digest(); got != digest {
 		return fmt.Errorf("a restored snapshot must have the digest %016x, but has %016x", digest, got)
 	}
-	after, err := Snapshot(x.subject.State().Freeze())
+	after, err := chance.Snapshot(x.state.Freeze())
 	if err == nil && !bytes.Equal(before, after) {
 		err = errors.New("a restored state must write the snapshot that it was read from, but its bytes differ")
 	}
@@ -154,23 +157,4 @@ func (x *Run) reload() error {
 }
 
 // freeze takes a snapshot that is written later.
-func (x *Run) freeze() error {
-	want, err := Snapshot(x.subject.State().Freeze())
-	x.frozen = append(x.frozen, frozenState{x.subject.State().Freeze(), want})
-	return err
-}
-
-// Thaw writes the frozen states, and checks that they have not changed.
-func (x *Run) Thaw() error {
-	for _, f := range x.frozen {
-		got, err := Snapshot(f.z)
-		if err != nil {
-			return err
-		}
-		if !bytes.Equal(got, f.want) {
-			return errors.New("a frozen state must not change, but it now writes other bytes")
-		}
-	}
-	x.frozen = nil
-	return nil
-}
+func (x *Run) freeze() error { return x.Keep(x.state.Freeze(), x.state.Freeze()) }

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"flag"
 	"fmt"
 	"hash/crc32"
 	"os"
@@ -23,7 +22,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -33,43 +31,6 @@ func commandOf(op Op) command.Envelope {
 		return command.Envelope{Cmd: c.Op.(shard.Command), FormerKey: &c.Former}
 	}
 	return command.Envelope{Cmd: op.(shard.Command)}
-}
-
-// fitsInLog reports whether a command can be encoded. Whoever creates a command must refuse longer strings, and
-// times beyond 32 bits.
-func fitsInLog(op Op) bool {
-	switch c := op.(type) {
-	case *shard.Hold:
-		return len(c.Holder) <= 255 && c.TTL >= 0 && c.TTL < 1<<32 && len(c.Seats) < 1<<16
-	case *shard.Claim:
-		return len(c.Holder) <= 255 && c.TTL >= 0 && c.TTL < 1<<32 && !slices.ContainsFunc(c.Items, func(it inventory.Item) bool {
-			return it.Versions != nil && len(it.Versions) != len(it.Seats)
-		})
-	case *shard.Resolve:
-		return len(c.Payment) <= 255
-	case *shard.Allot:
-		return len(c.Reason) <= 255
-	case *shard.Book:
-		return len(c.Payment) <= 255
-	case *shard.Block:
-		return len(c.Reason) <= 255 && len(c.Seats) < 1<<16
-	case *shard.CreateEvent:
-		return len(c.ID) <= 255
-	case *shard.Pay:
-		return len(c.Method) > 0 && len(c.Method) <= shard.MaxMethodLen && len(c.Options) <= shard.MaxOptionsLen &&
-			len(c.Parts) <= shard.MaxItems && c.Grace >= 0 && c.Grace <= inventory.MaxTTL
-	case *shard.Settle:
-		return c.Word >= shard.ReportAuthorized && c.Word <= shard.ReportUncollected && len(c.Reason) <= inventory.MaxReasonLen
-	case *shard.EndPayment:
-		return len(c.By) > 0 && len(c.By) <= shard.MaxByLen && len(c.Reason) > 0 && len(c.Reason) <= inventory.MaxReasonLen
-	case *shard.Deliver:
-		return c.Subscriber != [16]byte{}
-	case *Repeated:
-		return fitsInLog(c.Op)
-	case *shard.SetAside:
-		return c.Subscriber != [16]byte{} && c.Step >= shard.AsideSet && c.Step <= shard.AsideDrop
-	}
-	return true
 }
 
 // commands returns a random batch from the generators, mixed with commands of the directory.
@@ -91,8 +52,8 @@ func commands(d chance.Dice, x *Run) (cmds []command.Envelope) {
 			k := shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{2}, Seats: 7, Size: 99, Offset: uint32(d.Roll(99)), Data: []byte("chart")[:d.Roll(6)]}
 			cmds = append(cmds, command.Envelope{Cmd: &k})
 		default:
-			if op := makers[d.Roll(len(makers))](); fitsInLog(op) {
-				cmds = append(cmds, commandOf(op))
+			if c := commandOf(makers[d.Roll(len(makers))]()); commandtest.Fits(c) {
+				cmds = append(cmds, c)
 			}
 		}
 	}
@@ -123,7 +84,7 @@ func formatCommands(cmds []command.Envelope) string {
 func TestEntryRoundTrip(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		x, err := NewRun(chance.Rapid(t), NewReal(), nil)
+		x, err := NewRun(chance.Rapid(t))
 		for i := 0; err == nil && i < 5; i++ {
 			err = x.Do(x.hold())
 		}
@@ -211,8 +172,8 @@ func isShorterForm(again, data []byte, cmds []command.Envelope) bool {
 // FuzzEntry: bytes that are not an entry cause no panic and are never accepted. The test gives the fuzzer's
 // input a valid checksum, since otherwise none would pass that check.
 func FuzzEntry(f *testing.F) {
-	for _, g := range goldenEntries() {
-		f.Add(g.data)
+	for _, data := range goldenEntries(f) {
+		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		checkOneEncoding(t, data)
@@ -224,100 +185,40 @@ func FuzzEntry(f *testing.F) {
 
 // TestEntryBits flips every bit of every golden entry, with and without a corrected checksum.
 func TestEntryBits(t *testing.T) {
-	for _, g := range goldenEntries() {
-		for at := range g.data {
+	for _, data := range goldenEntries(t) {
+		if stamp, cmds, err := commandtest.ReadEntry(data); err != nil || !bytes.Equal(commandtest.Entry(stamp, cmds), data) {
+			t.Errorf("%x is not read and written as in version 1: %v", data, err)
+		}
+		for at := range data {
 			for bit := range 8 {
-				spoilt := bytes.Clone(g.data)
+				spoilt := bytes.Clone(data)
 				spoilt[at] ^= 1 << bit
 				wantBadEntry(t, spoilt)
 				checkOneEncoding(t, resum(spoilt))
 			}
 		}
-		for n := range g.data {
-			wantBadEntry(t, g.data[:n])
+		for n := range data {
+			wantBadEntry(t, data[:n])
 			if n >= 4 {
-				checkOneEncoding(t, resum(g.data[:n]))
+				checkOneEncoding(t, resum(data[:n]))
 			}
 		}
 	}
 }
 
-const goldenFile = "testdata/entry_v1.golden"
-
-var update = flag.Bool("update", false, "write "+goldenFile+" again; a changed entry breaks every existing log")
-
-type golden struct {
-	name string
-	data []byte
-	cmds []command.Envelope
-}
-
-// goldenEntries returns one entry for each command, and one with all commands.
-func goldenEntries() (all []golden) {
-	key := inventory.Key{Hash: [16]byte{1, 2, 3}, Print: [32]byte{4, 5, 6}}
-	create := shard.CreateEvent{
-		ID: "wembley:2024-08-16:19:30", Chart: [32]byte{1}, Epoch: [16]byte{2}, Secret: [32]byte{3},
-		TokenBase: 1 << 40, OnsaleAt: 1_700_000_000_000, MaxKeys: 99, Meta: []byte(`{"name":"Final"}`),
-	}
-	ops := []Op{
-		&shard.Hold{Event: 1, Seats: []uint32{2, 3, 70_000}, TTL: 480_000, Holder: []byte("ann"), Key: key},
-		&shard.Hold{Event: 1, Seats: []uint32{2}, TTL: 480_000, Holder: []byte("bob")},
-		&shard.Extend{Event: 1, Hold: 2, Token: 3, TTL: 4_000, Key: key},
-		&shard.Release{Event: 1, Hold: 2, Token: 3, Key: key},
-		&shard.Release{Event: 1, Hold: 2, Token: 3, Declined: true},
-		&shard.Book{Event: 1, Hold: 2, Token: 3, Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("pay_1"), Key: key},
-		&shard.Cancel{Event: 1, Booking: 2, Key: key},
-		&shard.Block{Event: 1, Seats: []uint32{5, 6}, Reason: []byte("camera"), Key: key},
-		&shard.Block{Event: 1, Seats: []uint32{5, 6}, Unblock: true},
-		&shard.Expire{Limit: 1_000}, &create,
-		&shard.ChartChunk{Sum: [32]byte{1}, Blob: [32]byte{2}, Seats: 3, Size: 9, Offset: 4, Data: []byte("chart")},
-	}
-	var cmds []command.Envelope
-	for _, op := range ops {
-		cmds = append(cmds, commandOf(op))
-	}
-	cmds = append(cmds,
-		command.Envelope{Cmd: &shard.Tick{}},
-		command.Envelope{Cmd: &directory.NameChart{ChartID: "bowl", Sum: [32]byte{1}}},
-		command.Envelope{Cmd: &directory.PlaceEvent{Series: "tour", ChartID: "bowl", Create: create}},
-		command.Envelope{Cmd: &directory.ActivateEvent{EventID: create.ID}})
-	for i, c := range cmds {
-		all = append(all, goldenOf(fmt.Sprintf("op%d_%d", c.Cmd.Op().Number, i), []command.Envelope{c}))
-	}
-	return append(all, goldenOf("none", nil), goldenOf("all", cmds))
-}
-
-func goldenOf(name string, cmds []command.Envelope) golden {
-	return golden{name, commandtest.Entry(1_700_000_000_000, cmds), cmds}
-}
-
-// TestGoldenEntries reads entries of version 1. Such bytes are in users' logs: if the format changes, add a
-// new version beside this one, and do not update the file.
-func TestGoldenEntries(t *testing.T) {
-	var lines strings.Builder
-	for _, g := range goldenEntries() {
-		fmt.Fprintf(&lines, "%s %s\n", g.name, hex.EncodeToString(g.data))
-	}
-	if *update {
-		if err := os.WriteFile(goldenFile, []byte(lines.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(goldenFile)
+// goldenEntries returns entries of version 1: one for each of its commands, one with none, and one with all. Such bytes are in users'
+// logs, so the file never changes. TestEntryGolden in package command checks what the fields of each command mean.
+func goldenEntries(tb testing.TB) (all [][]byte) {
+	text, err := os.ReadFile("testdata/entry_v1.golden")
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
-	if lines.String() != string(want) {
-		t.Errorf("entries are not written as version 1 was:\n%s", lines.String())
-	}
-	written := strings.Fields(string(want))
-	for i, g := range goldenEntries() {
-		data, err := hex.DecodeString(written[2*i+1])
+	for line := range strings.Lines(string(text)) {
+		data, err := hex.DecodeString(strings.Fields(line)[1])
 		if err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
-		if _, cmds, err := commandtest.ReadEntry(data); err != nil || !sameCommands(cmds, g.cmds) {
-			t.Errorf("%s reads as %+v, %v", g.name, cmds, err)
-		}
+		all = append(all, data)
 	}
+	return all
 }

@@ -3,7 +3,7 @@
 // [Model] describes what the events of a group must be. It consists of lists and maps, follows the API's
 // contract, and answers every question by a search through everything.
 //
-// A [Run] has the real state machine (a [Subject]) and the model side by side. It gives both the same
+// A [Run] has the real state machine and the model side by side. It gives both the same
 // random commands at the same times. After each command it compares the results and everything that can be
 // read: seats, counts, versions, packed maps, the changes since any version, holds, bookings, reasons and
 // due times. It also calls the state's own Check.
@@ -13,13 +13,12 @@
 // of them.
 //
 //	TestShardAgainstModel          with rapid, which shrinks failures
-//	TestShardFromSeeds             longer runs, from seeds
+//	TestShardFromSeeds             longer runs, from seeds, whose commands must have every outcome
 //	TestBuyersAgainstModel         the same with buyers, and events that limit holds
 //	FuzzShard                      the same with a fuzzer, which follows code coverage
 //	TestTinyWorldEverySequence     2 seats, 3 buyers: every sequence of 4 moves
 //	TestTinyWorldEveryState        the same from every distinct situation, 8 moves deep
 //	TestTinyCheckoutEveryState     one payment: every result and command from every distinct situation
-//	TestGeneratorsReachEverything  checks that the random commands have every outcome
 //
 // [Replicas] simulates a leader and its followers in one goroutine: one log, random batches, snapshots
 // written while commands run, crashes, replays from old snapshots, and snapshots sent to other replicas. It

@@ -1,7 +1,6 @@
 package seats
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"testing"
@@ -37,15 +36,15 @@ type move struct {
 }
 
 func newTiny(t testing.TB) *tiny {
-	r, m := NewReal(), NewModel()
+	s, m := shard.New(), NewModel()
 	var out shard.Result
 	blob := []byte("tiny")
 	chart := &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: tinySeats, Size: uint32(len(blob)), Data: blob}
 	for _, op := range []Op{chart, &shard.CreateEvent{ID: "tiny:2026-01-01", Chart: chart.Sum}} {
-		r.Apply(r.Advance(runStart), op, &out)
+		Apply(s, s.Advance(runStart), op, &out)
 		m.Apply(runStart, op)
 	}
-	b, err := Snapshot(r.S.Freeze())
+	b, err := chance.Snapshot(s.Freeze())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +84,7 @@ func (p *tiny) after(mv move) (*tiny, error) {
 		n.snapshot, n.now = p.snapshot, p.now+tinyTick
 		return n, nil
 	}
-	s, err := shard.Restore(bytes.NewReader(p.snapshot), nil, 0)
+	s, err := load(p.snapshot)
 	if err != nil {
 		return n, err
 	}
@@ -102,7 +101,7 @@ func (p *tiny) after(mv move) (*tiny, error) {
 	if err := Compare(s, n.m); err != nil {
 		return n, err
 	}
-	n.snapshot, err = Snapshot(s.Freeze())
+	n.snapshot, err = chance.Snapshot(s.Freeze())
 	return n, err
 }
 

@@ -24,121 +24,37 @@ func Apply(s *shard.State, now int64, op Op, out *shard.Result) {
 	}
 }
 
-// keyOf returns the command's idempotency key; nil if it has no such field.
-func keyOf(op Op) *inventory.Key {
-	switch c := op.(type) {
-	case *shard.Hold:
-		return &c.Key
-	case *shard.Extend:
-		return &c.Key
-	case *shard.Release:
-		return &c.Key
-	case *shard.Book:
-		return &c.Key
-	case *shard.Cancel:
-		return &c.Key
-	case *shard.Block:
-		return &c.Key
-	case *shard.Claim:
-		return &c.Key
-	case *shard.Allot:
-		return &c.Key
-	case *shard.Begin:
-		return &c.Key
-	case *shard.Pay:
-		return &c.Key
-	case *shard.Settle:
-		return &c.Key
-	case *shard.CancelSeats:
-		return &c.Key
+// fieldOf returns the address of a command's field; nil if it has none with this name and type.
+func fieldOf[T any](op Op, name string) (field *T) {
+	if f := reflect.ValueOf(op).Elem().FieldByName(name); f.IsValid() {
+		field, _ = f.Addr().Interface().(*T)
 	}
-	return nil
+	return field
 }
+
+// keyOf returns the command's idempotency key; nil if it has no such field.
+func keyOf(op Op) *inventory.Key { return fieldOf[inventory.Key](op, "Key") }
 
 // eventOf returns the event that the command's idempotency key belongs to.
 func eventOf(op Op) (uint32, bool) {
-	switch c := op.(type) {
-	case *shard.Hold:
-		return c.Event, true
-	case *shard.Extend:
-		return c.Event, true
-	case *shard.Release:
-		return c.Event, true
-	case *shard.Book:
-		return c.Event, true
-	case *shard.Cancel:
-		return c.Event, true
-	case *shard.Block:
-		return c.Event, true
-	case *shard.Claim:
-		if len(c.Items) > 0 {
-			return c.Items[0].Event, true
-		}
-	case *shard.Allot:
-		return c.Event, true
-	case *shard.Begin:
-		return c.Event, true
-	case *shard.Pay:
-		return c.Event, true
-	case *shard.CancelSeats:
-		return c.Event, true
+	if c, ok := op.(*shard.Claim); ok && len(c.Items) > 0 {
+		return c.Items[0].Event, true
+	}
+	if event := fieldOf[uint32](op, "Event"); event != nil && keyOf(op) != nil {
+		return *event, true
 	}
 	return 0, false
 }
 
 // withKey returns a copy of the command with another key.
 func withKey(op Op, k inventory.Key) Op {
-	switch c := op.(type) {
-	case *shard.Hold:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Extend:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Release:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Book:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Cancel:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Block:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Claim:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Allot:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Begin:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Pay:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.Settle:
-		n := *c
-		n.Key = k
-		return &n
-	case *shard.CancelSeats:
-		n := *c
-		n.Key = k
-		return &n
+	if keyOf(op) == nil {
+		return op
 	}
-	return op
+	changed := reflect.New(reflect.TypeOf(op).Elem())
+	changed.Elem().Set(reflect.ValueOf(op).Elem())
+	*keyOf(changed.Interface()) = k
+	return changed.Interface()
 }
 
 var zeros = regexp.MustCompile(`( 0){8,}`)

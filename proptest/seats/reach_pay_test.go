@@ -1,5 +1,3 @@
-//go:build slow && !race
-
 package seats
 
 import (

@@ -1,11 +1,8 @@
-//go:build slow && !race
-
 package seats
 
 import (
 	"fmt"
 	"slices"
-	"testing"
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
@@ -68,61 +65,40 @@ var outcomes = []string{
 	"answered under the former key", "answered by a link",
 }
 
-// often is how many times each of them must occur in reachRuns runs.
-const (
-	reachRuns = 200
-	often     = 5
-)
-
-func TestGeneratorsReachEverything(t *testing.T) {
-	t.Parallel()
-	counts := map[string]int{}
-	for seed := range uint64(reachRuns) {
-		reach(t, seed, counts)
-	}
+// reach returns how often each of them must occur.
+func reach() chance.Tally {
+	const often = 5
+	least := chance.Tally{}
 	for op, errs := range reachable {
 		for _, err := range errs {
-			least := often
-			if op == "Decide" && err == inventory.ErrIdempotencyFull {
-				least = 1 // the table of keys was filled between begin and commit
-			}
-			if n := counts[answerName(op, err)]; n < least {
-				t.Errorf("the generators must reach the result %q, but it occurred only %d times in %d runs", answerName(op, err), n, reachRuns)
-			}
+			least[answerName(op, err)] = often
 		}
 	}
 	for _, what := range outcomes {
-		if counts[what] < often && (what != beyondTable || counts[what] == 0) {
-			t.Errorf("the generators must reach %q, but it occurred only %d times in %d runs", what, counts[what], reachRuns)
-		}
+		least[what] = often
 	}
-	var lines []string
-	for what, n := range counts {
-		lines = append(lines, fmt.Sprintf("%6d %s", n, what))
-	}
-	slices.Sort(lines)
-	for _, l := range lines {
-		t.Log(l)
-	}
+	least[beyondTable] = 1
+	least[answerName("Decide", inventory.ErrIdempotencyFull)] = 1 // the table of keys was filled between begin and commit
+	return least
 }
 
-// reach makes one run and counts what occurs.
-func reach(t *testing.T, seed uint64, counts map[string]int) {
-	t.Helper()
-	x, err := NewRun(chance.Seeded(seed), NewReal(), nil)
+// playAndCount makes one run and counts what occurs.
+func playAndCount(d chance.Dice) (chance.Tally, error) {
+	x, err := NewRun(d)
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
+	counts, step := chance.Tally{}, chance.Stepper(x)
 	var was stateBefore
 	x.OnOp = func(_ int64, op Op) { was = x.stateBefore(op) }
 	x.OnResult = func(op Op, out shard.Result) {
 		x.count(op, out, counts)
 		x.countPayments(op, out, was, counts)
 	}
-	for range 300 {
+	for i := range 300 {
 		keys := x.answers()
-		if err := chance.Stepper(x)(); err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
+		if err := step(); err != nil {
+			return nil, fmt.Errorf("step %d: %w", i, err)
 		}
 		counts["forgotten answers"] += max(0, keys-x.answers())
 	}
@@ -139,6 +115,7 @@ func reach(t *testing.T, seed uint64, counts map[string]int) {
 		counts["bundle "+stateNames[b.State]] += one(b.Home == 0)
 		counts["forgotten bundles"] += one(b.Forgotten)
 	}
+	return counts, x.Thaw()
 }
 
 var stateNames = []string{"", "open", "held", "ended", "booked", "cancelled"}

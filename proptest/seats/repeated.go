@@ -23,14 +23,14 @@ func (c *Repeated) apply(s *shard.State, now int64, out *shard.Result) {
 	s.ApplyRetried(now, event, keyOf(op), c.Former, out, func() { Apply(s, now, op, out) })
 }
 
-// asKnown returns the command with the key under which the subject knows it.
+// asKnown returns the command with the key under which the state machine knows it.
 func (x *Run) asKnown(now int64, op Op) Op {
 	c, ok := op.(*Repeated)
 	if !ok {
 		return op
 	}
 	event, _ := eventOf(c.Op)
-	return withKey(c.Op, x.subject.State().KnownKey(now, event, *keyOf(c.Op), &c.Former))
+	return withKey(c.Op, x.state.KnownKey(now, event, *keyOf(c.Op), &c.Former))
 }
 
 // repeated applies a command under its own key, unless the same command is known under the former one only.

@@ -15,7 +15,7 @@ import (
 type Replicas struct {
 	chance.Dice
 	leader    *Run
-	subject   Subject // the leader's
+	lead      func() error // makes a step of the leader
 	followers []*follower
 	log       []Entry
 	open      bool             // the last entry may still get commands
@@ -23,7 +23,7 @@ type Replicas struct {
 	results   [][]shard.Result // results of each entry's commands
 }
 
-// follower is one replica. Tests replace feed to make mutants.
+// follower is one replica.
 type follower struct {
 	id       int
 	s        *shard.State
@@ -32,21 +32,17 @@ type follower struct {
 	frozenAt int           // its index
 	disk     []byte        // the last written snapshot; nil: none
 	diskAt   int
-	feed     func(f *follower, index int, e Entry) []Entry
 }
 
 // NewReplicas creates a group with one leader and this number of followers.
 func NewReplicas(d chance.Dice, followers int) (*Replicas, error) {
-	r := &Replicas{Dice: d, subject: NewReal()}
+	r := &Replicas{Dice: d, leader: newRun(d)}
 	for i := range followers {
-		r.followers = append(r.followers, &follower{id: i, s: shard.New(), feed: asIs})
+		r.followers = append(r.followers, &follower{id: i, s: shard.New()})
 	}
-	var err error
-	r.leader, err = NewRun(d, r.subject, r.append)
-	return r, err
+	r.leader.OnOp, r.lead = r.append, chance.Stepper(r.leader)
+	return r, r.leader.addEvents()
 }
-
-func asIs(_ *follower, _ int, e Entry) []Entry { return []Entry{e} }
 
 // append adds a command to the log, in the last entry or a new one.
 func (r *Replicas) append(stamp int64, op Op) {
@@ -63,7 +59,7 @@ func (r *Replicas) append(stamp int64, op Op) {
 func (r *Replicas) close() {
 	r.open = false
 	if len(r.digests) < len(r.log) {
-		r.digests = append(r.digests, r.subject.State().Digest())
+		r.digests = append(r.digests, r.leader.state.Digest())
 	}
 }
 
@@ -72,7 +68,7 @@ func (r *Replicas) Step() error {
 	f := r.followers[r.Roll(len(r.followers))]
 	switch r.Roll(12) {
 	case 0, 1, 2, 3:
-		return chance.Stepper(r.leader)()
+		return r.lead()
 	case 4:
 		return f.snapshot()
 	case 5:
@@ -99,13 +95,11 @@ func (r *Replicas) follow(f *follower, n int) error {
 }
 
 func (f *follower) apply(e Entry) (results []shard.Result) {
-	for _, e := range f.feed(f, f.index, e) {
-		now := f.s.Advance(e.Stamp)
-		for _, op := range e.Ops {
-			var out shard.Result
-			Apply(f.s, now, op, &out)
-			results = append(results, out)
-		}
+	now := f.s.Advance(e.Stamp)
+	for _, op := range e.Ops {
+		var out shard.Result
+		Apply(f.s, now, op, &out)
+		results = append(results, out)
 	}
 	f.index++
 	return results
@@ -140,7 +134,7 @@ func (f *follower) snapshot() error {
 		f.frozen, f.frozenAt = f.s.Freeze(), f.index
 		return nil
 	}
-	b, err := Snapshot(f.frozen)
+	b, err := chance.Snapshot(f.frozen)
 	f.disk, f.diskAt, f.frozen = b, f.frozenAt, nil
 	return err
 }
@@ -157,14 +151,14 @@ func (f *follower) restart() error {
 }
 
 func (f *follower) load(snapshot []byte, index int) error {
-	s, err := shard.Restore(bytes.NewReader(snapshot), nil, 0)
+	s, err := load(snapshot)
 	f.s, f.index = s, index
 	return err
 }
 
 // install gives one follower's snapshot to another, whichever is ahead.
 func (r *Replicas) install(to, from *follower) error {
-	b, err := Snapshot(from.s.Freeze())
+	b, err := chance.Snapshot(from.s.Freeze())
 	if err != nil {
 		return err
 	}
@@ -174,7 +168,7 @@ func (r *Replicas) install(to, from *follower) error {
 
 // CatchUp lets all followers catch up, and compares every byte of them with the leader.
 func (r *Replicas) CatchUp() error {
-	want, err := Snapshot(r.subject.State().Freeze())
+	want, err := chance.Snapshot(r.leader.state.Freeze())
 	if err != nil {
 		return err
 	}
@@ -185,7 +179,7 @@ func (r *Replicas) CatchUp() error {
 		if err := Compare(f.s, r.leader.Model()); err != nil {
 			return fmt.Errorf("follower %d: %w", f.id, err)
 		}
-		got, err := Snapshot(f.s.Freeze())
+		got, err := chance.Snapshot(f.s.Freeze())
 		if err != nil {
 			return err
 		}
@@ -194,21 +188,4 @@ func (r *Replicas) CatchUp() error {
 		}
 	}
 	return r.leader.Thaw()
-}
-
-// Simulate runs a group for a number of steps. If mutate is not nil, it is called before the first step.
-func Simulate(seed uint64, followers, steps int, mutate func(*Replicas)) error {
-	r, err := NewReplicas(chance.Seeded(seed), followers)
-	if err != nil {
-		return err
-	}
-	if mutate != nil {
-		mutate(r)
-	}
-	for i := range steps {
-		if err := r.Step(); err != nil {
-			return fmt.Errorf("step %d: %w", i, err)
-		}
-	}
-	return r.CatchUp()
 }

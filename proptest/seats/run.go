@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -15,15 +16,15 @@ type Entry struct {
 	Ops   []Op
 }
 
-// Run has a subject and its model side by side. Every action changes both, and returns an error that says
+// Run has the state machine and its model side by side. Every action changes both, and returns an error that says
 // how they differ.
 type Run struct {
 	gen
-	subject Subject
-	now     int64 // time of the last command
-	stamp   int64 // the leader's clock; behind now after a failover
-	last    shard.Result
-	out     shard.Result
+	state *shard.State
+	now   int64 // time of the last command
+	stamp int64 // the leader's clock; behind now after a failover
+	last  shard.Result
+	out   shard.Result
 
 	// OnOp, if set, gets each command with its timestamp before it runs. OnResult gets each command with its
 	// result.
@@ -34,7 +35,7 @@ type Run struct {
 	holdsBefore   int // number of holds before the command
 	oldBookings   int // bookings to make before the first payment in the log
 
-	frozen   []frozenState
+	chance.Freezer
 	saved    *backup
 	restores int
 	tokensGiven
@@ -47,8 +48,8 @@ type Run struct {
 // Model returns the model.
 func (x *Run) Model() *Model { return x.m }
 
-// State returns the subject's state.
-func (x *Run) State() *shard.State { return x.subject.State() }
+// State returns the state machine.
+func (x *Run) State() *shard.State { return x.state }
 
 // Time returns when the next command runs.
 func (x *Run) Time() int64 { return max(x.now, x.stamp) }
@@ -66,7 +67,7 @@ func (x *Run) Do(op Op) error {
 		x.OnOp(x.stamp, op)
 	}
 	x.now = max(x.now, x.stamp)
-	now := x.subject.Advance(x.stamp)
+	now := x.state.Advance(x.stamp)
 	if now != x.now {
 		return fmt.Errorf("the command runs at time %d, model %d", now, x.now)
 	}
@@ -74,7 +75,7 @@ func (x *Run) Do(op Op) error {
 	asked := x.readBefore(now, known)
 	x.holdsBefore = x.m.holds()
 	sum := x.sumBefore(known)
-	x.subject.Apply(now, op, &x.out)
+	Apply(x.state, now, op, &x.out)
 	want := x.m.Apply(now, op)
 	x.last = want
 	x.remember(op)
@@ -102,15 +103,15 @@ type knownBefore struct {
 }
 
 func (x *Run) readBefore(now int64, op Op) (f knownBefore) {
-	if no, ok := eventOf(op); ok && int(no) < x.subject.State().Events() {
-		f.known = x.subject.State().Replay(now, no, keyOf(op), &f.recalled)
+	if no, ok := eventOf(op); ok && int(no) < x.state.Events() {
+		f.known = x.state.Replay(now, no, keyOf(op), &f.recalled)
 	}
 	switch c := op.(type) {
 	case *shard.Hold:
-		f.certain = x.subject.Refuse(now, c, &f.answered)
+		f.certain = x.state.RefuseHold(now, c, &f.answered)
 		f.mustBeCertain = !c.Buyer && x.m.dependsOnSeatsOnly(c.Event, c.Seats)
 	case *shard.Claim:
-		f.certain = x.subject.RefuseClaim(now, c, &f.answered)
+		f.certain = x.state.RefuseClaim(now, c, &f.answered)
 		f.mustBeCertain = !c.Buyer && len(c.Items) == 1 && !searches(&c.Items[0]) && !c.Same && c.Items[0].Orphans == seating.OrphansAllow &&
 			c.Txn == shard.Txn{} && x.m.dependsOnSeatsOnly(c.Items[0].Event, c.Items[0].Seats)
 	default:
@@ -172,10 +173,10 @@ func (f *knownBefore) isException(op Op, want *shard.Result) bool {
 
 // Verify compares everything that can be read.
 func (x *Run) Verify() error {
-	if err := Compare(x.subject.State(), x.m); err != nil {
+	if err := Compare(x.state, x.m); err != nil {
 		return fmt.Errorf("the state differs from its model: %w", err)
 	}
-	if err := x.follow(x.subject.State()); err != nil {
+	if err := x.follow(x.state); err != nil {
 		return err
 	}
 	return errors.Join(x.compareEra(), x.compareUsable())
@@ -186,7 +187,7 @@ func (x *Run) compareUsable() error {
 	for no, e := range x.m.Events {
 		for n := uint32(max(0, len(e.Holds)-12)); int(n) <= len(e.Holds)+1; n++ {
 			for _, token := range []uint64{0, e.token(n), e.token(n + 1)} {
-				got, want := x.subject.State().CheckUsable(x.now, uint32(no), n, token), e.checkUsable(x.now, n, token)
+				got, want := x.state.CheckUsable(x.now, uint32(no), n, token), e.checkUsable(x.now, n, token)
 				if got != want {
 					return fmt.Errorf("hold %d with token %d: using it returns error %v, model %v", n, token, got, want)
 				}

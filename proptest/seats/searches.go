@@ -16,7 +16,7 @@ import (
 // the next. The run compares each result with that of [seating.Plan.FindBest] or [seating.Plan.Substitute], which start from nothing.
 type SearchRun struct {
 	chance.Dice
-	Real
+	S       *shard.State
 	Reached map[string]int // how often each notable outcome occurred
 
 	spec     seating.PlanSpec
@@ -31,8 +31,8 @@ const searchEvents = 2
 
 // PlaySearches makes a sale of so many steps, and calls the state's Check after every checkEvery of them.
 func PlaySearches(d chance.Dice, spec *seating.PlanSpec, steps, checkEvery int) (*SearchRun, error) {
-	x := &SearchRun{Dice: d, Real: *NewReal(), Reached: make(map[string]int), spec: *spec}
-	x.now = x.Advance(runStart)
+	x := &SearchRun{Dice: d, S: shard.New(), Reached: make(map[string]int), spec: *spec}
+	x.now = x.S.Advance(runStart)
 	chart, plan, err := x.putPlan(spec)
 	for i := range searchEvents {
 		var out shard.Result
@@ -81,7 +81,7 @@ func (x *SearchRun) step() error {
 	case n < 900:
 		x.endHold()
 	case n < 930:
-		x.now = x.Advance(x.now + int64(x.Roll(2000)))
+		x.now = x.S.Advance(x.now + int64(x.Roll(2000)))
 	case n < 935:
 		x.S.Apply(x.now, &shard.Expire{Limit: uint32(1 + x.Roll(20))}, &out)
 	case n < 965:
@@ -96,7 +96,11 @@ func (x *SearchRun) step() error {
 	case n < 986:
 		return x.growChart(event)
 	case n < 988:
-		return x.Reload()
+		b, err := chance.Snapshot(x.S.Freeze())
+		if err == nil {
+			x.S, err = load(b)
+		}
+		return err
 	default:
 		x.S.Freeze()
 	}
@@ -150,7 +154,7 @@ func (x *SearchRun) request() inventory.Item {
 func (x *SearchRun) claim(it inventory.Item) error {
 	c := &shard.Claim{Items: []inventory.Item{it}, TTL: x.ttl(), Holder: []byte("ann")}
 	var early, out shard.Result
-	refused := x.RefuseClaim(x.now, c, &early)
+	refused := x.S.RefuseClaim(x.now, c, &early)
 	x.S.EndExpired(x.now, it.Event)
 	e := x.S.Event(it.Event)
 	free, policy := seating.SeatSet(e.FreeForKey(it.Channel)), max(e.Rules().Orphans, it.Orphans)

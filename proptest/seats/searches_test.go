@@ -24,10 +24,7 @@ func TestSearchesOfRandomCharts(t *testing.T) {
 	)
 	chance.Seeds(t, 6, 60, reach, func(d chance.Dice) (chance.Tally, error) {
 		x, err := PlaySearches(d, DrawHall(d, chance.Pick(d, 100, 600, 3000)), 1500, 10)
-		if err != nil {
-			return nil, err
-		}
-		return x.Reached, nil
+		return x.Reached, err
 	})
 }
 
@@ -38,7 +35,8 @@ func TestSearchesOfRealCharts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, spec := range map[string]*seating.PlanSpec{"metalist": planOf(t, sample.Metalist, "csv"), "seats.io": planOf(t, seatsio, "seatsio")} {
-		for seed := range uint64(chance.Rounds(t, "USHER_PROPTEST_CHART_SEEDS", 1, 3)) {
+		for i := range chance.Rounds(t, "USHER_PROPTEST_CHART_SEEDS", 1, 3) {
+			seed := uint64(chance.FirstSeed(t) + i)
 			if _, err := PlaySearches(chance.Seeded(seed), spec, 4000, 500); err != nil {
 				t.Fatalf("%s, seed %d: %v", name, seed, err)
 			}
@@ -83,11 +81,11 @@ func gridStadium() *seating.PlanSpec {
 
 // newStadium returns a state with one event that limits holders and avoids orphans.
 func newStadium(tb testing.TB, spec *seating.PlanSpec) *shard.State {
-	x := SearchRun{Real: *NewReal()}
+	x := SearchRun{S: shard.New()}
 	chart, plan, err := x.putPlan(spec)
 	var out shard.Result
 	rules := inventory.Rules{PerHolder: 6, Orphans: seating.OrphansAvoid}
-	if x.S.Apply(x.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out); err != nil || out.Err != nil {
+	if x.S.Apply(x.S.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out); err != nil || out.Err != nil {
 		tb.Fatal(err, out.Err)
 	}
 	return x.S

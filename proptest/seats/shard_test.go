@@ -3,9 +3,8 @@ package seats
 import (
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -15,20 +14,14 @@ import (
 //	go test ./proptest/seats -run ShardAgainstModel -rapid.checks=100000
 func TestShardAgainstModel(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		x, err := NewRun(chance.Rapid(t), NewReal(), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		chance.Repeat(t, x, &x.Dice)
-	})
+	chance.Check(t, NewRun)
 }
 
 // TestShardFromSeeds is the same without rapid. Its runs are longer, so that holds are forgotten and tables
-// wrap around. It prints the seed of a failure.
+// wrap around. It also checks that the random commands have every outcome.
 func TestShardFromSeeds(t *testing.T) {
 	t.Parallel()
-	chance.Seeds(t, 5, 25, nil, func(d chance.Dice) (chance.Tally, error) { return nil, Play(d, NewReal(), 300) })
+	chance.Seeds(t, 5, 200, reach(), playAndCount)
 }
 
 func TestBuyersAgainstModel(t *testing.T) {
@@ -40,25 +33,16 @@ func TestBuyersAgainstModel(t *testing.T) {
 	for _, op := range []string{"Hold", "Claim", "Extend", "Pay", "Begin"} {
 		reach[answerName(op, inventory.ErrKeyShare)] = 5
 	}
-	chance.Seeds(t, 5, 50, reach, func(d chance.Dice) (chance.Tally, error) { return PlayBuyers(d, NewReal(), 200) })
+	chance.Seeds(t, 5, 50, reach, func(d chance.Dice) (chance.Tally, error) {
+		x, err := NewBuyerRun(d)
+		if err != nil {
+			return nil, err
+		}
+		results := chance.Tally{}
+		x.OnResult = func(op Op, out shard.Result) { results[answerName(CommandName(op), out.Err)]++ }
+		return results, chance.Play(200, chance.Stepper(x), x.Thaw)
+	})
 }
 
 // FuzzShard uses the same generators, with a fuzzer that follows code coverage.
-func FuzzShard(f *testing.F) {
-	for i := range 8 {
-		f.Add([]byte{byte(i), 3, 20, 0, 1, 2, byte(i * 7), 9, 1, 0, 4, 4, 11, 2, byte(i * 3), 7, 5, 1, 1, 0, 14, 2, 19, 1, 8, 1, 6})
-	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		d := &chance.FuzzDice{Bytes: b}
-		x, err := NewRun(d, NewReal(), nil)
-		if err == nil {
-			err = d.Repeat(chance.Stepper(x))
-		}
-		if err == nil {
-			err = x.Thaw()
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	})
-}
+func FuzzShard(f *testing.F) { chance.Fuzz(f, NewRun) }

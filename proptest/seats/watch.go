@@ -66,7 +66,7 @@ func (w *watcher) followFeed(s *shard.State, still bool) error {
 
 // compareEra checks that the feed's era has not changed without a restore.
 func (x *Run) compareEra() error {
-	era := x.subject.State().FeedEra()
+	era := x.state.FeedEra()
 	if x.eras == nil {
 		x.eras, x.era = map[uint64]bool{era: true}, era
 	}
@@ -78,7 +78,7 @@ func (x *Run) compareEra() error {
 
 // newEra checks that the feed's era after a restore was never used before.
 func (x *Run) newEra() error {
-	x.era = x.subject.State().FeedEra()
+	x.era = x.state.FeedEra()
 	if x.eras[x.era] {
 		return fmt.Errorf("a restore must begin a new era of the feed, but %x was used before", x.era)
 	}
@@ -98,10 +98,10 @@ func (x *Run) sumBefore(op Op) (was sumBefore) {
 	switch c := op.(type) {
 	case *shard.Settle:
 		if k := x.m.checkout(c.Checkout); k != nil {
-			was = sumBefore{c: k.CheckoutInfo, digest: x.subject.State().Digest()}
+			was = sumBefore{c: k.CheckoutInfo, digest: x.state.Digest()}
 		}
 	case *shard.SetAside:
-		was = sumBefore{aside: c.Step != shard.AsideSet, digest: x.subject.State().Digest()}
+		was = sumBefore{aside: c.Step != shard.AsideSet, digest: x.state.Digest()}
 	}
 	return was
 }
@@ -109,13 +109,13 @@ func (x *Run) sumBefore(op Op) (was sumBefore) {
 // compare checks that the digest has changed if the command changed a checkout or a subscriber's list. Otherwise
 // replicas could differ there without notice.
 func (was sumBefore) compare(x *Run) error {
-	if was.aside && x.last.Count > 0 && x.subject.State().Digest() == was.digest {
+	if was.aside && x.last.Count > 0 && x.state.Digest() == was.digest {
 		return fmt.Errorf("a subscriber's list of refused changes has changed, but the digest is still %016x", was.digest)
 	}
 	if was.c.Number == 0 || sameCheckout(was.c, x.m.Checkouts[was.c.Number-1].CheckoutInfo) {
 		return nil
 	}
-	if digest := x.subject.State().Digest(); digest == was.digest {
+	if digest := x.state.Digest(); digest == was.digest {
 		return fmt.Errorf("the digest is still %016x, though checkout %d has changed from %+v", digest, was.c.Number, was.c)
 	}
 	return nil

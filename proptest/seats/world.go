@@ -17,26 +17,34 @@ const runStart = int64(1_700_000_000_000)
 // NewRun creates a small world. It has two nights of one random house, with areas and rules, and up to two
 // more events of 6 to 40 seats. Some have no plan, and some have extreme settings: few keys, a future sale,
 // high tokens, or limits.
-func NewRun(d chance.Dice, s Subject, onOp func(int64, Op)) (*Run, error) {
-	x := &Run{gen: gen{Dice: d, m: NewModel()}, subject: s, now: runStart, stamp: runStart, OnOp: onOp}
-	if onOp == nil { // otherwise the run is part of a larger simulation, which a restore would break
-		x.highest = make(map[string]uint64)
-	}
-	x.oldBookings = chance.Pick(d, 0, 0, 0, 2, 6)
+func NewRun(d chance.Dice) (*Run, error) {
+	x := newRun(d)
+	x.highest = make(map[string]uint64)
+	return x, x.addEvents()
+}
+
+// newRun returns a run without events. Unless highest is set it never returns to a backup, which would break a larger simulation.
+func newRun(d chance.Dice) *Run {
+	return &Run{gen: gen{Dice: d, m: NewModel()}, state: shard.New(), now: runStart, stamp: runStart}
+}
+
+func (x *Run) addEvents() error {
+	x.oldBookings = chance.Pick(x.Dice, 0, 0, 0, 2, 6)
 	err := x.addHouse(0, 2)
-	if more := d.Roll(3); err == nil && more > 0 {
+	if more := x.Roll(3); err == nil && more > 0 {
 		err = x.addPlain(2)
 		if err == nil && more > 1 {
 			err = x.addHouse(3, 1)
 		}
 	}
-	return x, err
+	return err
 }
 
 // NewGroup creates one of several groups: a house with some nights on sale, and a leader whose clock is
 // some milliseconds ahead. The caller creates the bundles over several groups.
 func NewGroup(d chance.Dice, ahead int64, nights int) (*Run, error) {
-	x := &Run{gen: gen{Dice: d, m: NewModel(), bundlesByCaller: true}, subject: NewReal(), now: runStart, stamp: runStart + ahead}
+	x := newRun(d)
+	x.bundlesByCaller, x.stamp = true, runStart+ahead
 	return x, x.addHouse(0, nights)
 }
 

@@ -1,14 +1,13 @@
 package venues
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/twins"
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
@@ -25,7 +24,7 @@ var (
 // World is a directory and a group, with their model.
 type World struct {
 	chance.Dice
-	replicas [2][2]machine.Machine // by group
+	replicas [2]*twins.Pair[machine.Machine] // by group
 	now      int64
 
 	charts    map[string][]uint32            // the seats of each version, the current one last
@@ -62,48 +61,25 @@ func NewWorld(d chance.Dice) (*World, error) {
 		drafts: make(map[string]*draft), discarded: make(map[*directory.SaveDraft]int64),
 	}
 	for group := range w.replicas {
-		w.replicas[group] = [2]machine.Machine{machine.New(group, 1), machine.New(group, 1)}
+		w.replicas[group] = twins.New(machine.New(group, 1), func() machine.Machine { return machine.New(group, 1) })
 	}
 	_, err := w.expect(0, nil, &directory.PutKey{ID: "key_b", Name: "shop", Role: "shop", Venues: []string{"a.b"}})
 	return w, err
 }
 
-func (w *World) directory() *directory.Directory { return w.replicas[0][0].(*machine.Directory).Dir }
-func (w *World) group() *machine.Seats           { return w.replicas[1][0].(*machine.Seats) }
+func (w *World) directory() *directory.Directory { return w.replicas[0].First.(*machine.Directory).Dir }
+func (w *World) group() *machine.Seats           { return w.replicas[1].First.(*machine.Seats) }
 
 // expect applies a command to both replicas of a group. It must be rejected with want, or succeed if that is nil.
 func (w *World) expect(group int, want error, c command.Command) (shard.Result, error) {
-	entry := commandtest.Entry(w.now, []command.Envelope{{Cmd: c}})
-	var out command.Result
-	for _, m := range w.replicas[group] {
-		stamp, cmds, err := commandtest.ReadEntry(entry)
-		if err != nil {
-			return out.Result, err
-		}
-		if !m.Apply(m.Advance(stamp), &cmds[0], &out) || !errors.Is(out.Err, want) {
-			return out.Result, fmt.Errorf("%T%+v gets %v, and the model says %v", c, c, out.Err, want)
-		}
-	}
 	if want != nil {
 		w.Seen[want.Error()]++
 	}
-	return out.Result, nil
+	return w.replicas[group].Expect(w.now, want, c)
 }
 
 // restart replaces the second replicas by ones that were restored from their snapshots.
-func (w *World) restart() error {
-	for group := range w.replicas {
-		var snapshot bytes.Buffer
-		if _, err := w.replicas[group][1].Freeze().WriteTo(&snapshot); err != nil {
-			return err
-		}
-		w.replicas[group][1] = machine.New(group, 1)
-		if err := w.replicas[group][1].Restore(&snapshot); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+func (w *World) restart() error { return errors.Join(w.replicas[0].Restart(), w.replicas[1].Restart()) }
 
 // used returns the events, seats, versions of charts and drafts that a venue has.
 func (w *World) used(venue string) (n directory.Amounts) {
@@ -155,10 +131,8 @@ func (w *World) limit(venue string, r directory.Resource) int64 {
 
 // Verify compares the replicas with each other and with the model.
 func (w *World) Verify() error {
-	for group, r := range w.replicas {
-		if err := r[0].Check(); err != nil || r[0].Digest() != r[1].Digest() {
-			return fmt.Errorf("the replicas of group %d differ, or: %v", group, err)
-		}
+	if err := errors.Join(w.replicas[0].Check(), w.replicas[1].Check()); err != nil {
+		return err
 	}
 	d := w.directory()
 	for _, venue := range venues {

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
+	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
 )
 
 func TestVenuesFromSeeds(t *testing.T) {

@@ -1,19 +1,15 @@
-//go:build slow
-
-package reports
+package features
 
 import (
 	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
-	"github.com/usherhq/usher/proptest/chance"
 )
 
 // The columns that the auditor adds up.
@@ -63,8 +59,8 @@ type item struct {
 	key      string
 }
 
-// books are what the auditor expects of some events.
-type books struct {
+// accounts are what the auditor expects of some events.
+type accounts struct {
 	lines map[item]line
 	// Of an item by ticket, the auditor knows the prices of the valid tickets. The item's other money may differ from these only by
 	// what the bookings have paid for no valid ticket (surplus), or have failed to pay (deficit).
@@ -78,12 +74,12 @@ var (
 	newYork   = must(time.LoadLocation(zone))
 )
 
-func newBooks() *books {
-	return &books{map[item]line{}, map[item]int64{}, map[string]int64{}, map[string]int64{}}
+func newAccounts() *accounts {
+	return &accounts{map[item]line{}, map[item]int64{}, map[string]int64{}, map[string]int64{}}
 }
 
 // enter adds an event's share of a booking. currency is for a booking without a price.
-func (k *books) enter(v *venue, eventID, currency string, b *engine.Booking) {
+func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking) {
 	var entries []ledger.Entry
 	if b.Ledger != nil {
 		currency, entries = b.Ledger.Currency, b.Ledger.Entries
@@ -102,17 +98,17 @@ func (k *books) enter(v *venue, eventID, currency string, b *engine.Booking) {
 		whole[bookings] = 1
 	}
 	for _, t := range b.Tickets {
-		if t.EventID != eventID || v.cancelled[eventID] {
+		if t.EventID != n.id || n.cancelled {
 			continue
 		}
 		one, channel := line{tickets: 1}, ""
 		if t.CheckedInAt != nil {
 			one[checkedIn] = 1
 		}
-		if v.channels[[2]string{b.BookingID, eventID}] > 0 && t.Row == "D" {
-			channel = "fans"
+		if known := w.codes[t.TicketID]; known != nil {
+			channel = known.channel
 		}
-		price := cmp.Or(t.Price, &engine.Money{}).Amount
+		price := cents(t.Price)
 		for i, key := range []string{t.Category, cmp.Or(t.AreaID, t.Section), t.TicketType, channel} {
 			add(byTicket[i], key, one)
 			k.prices[item{currency, byTicket[i], key}] += price
@@ -121,22 +117,31 @@ func (k *books) enter(v *venue, eventID, currency string, b *engine.Booking) {
 	}
 	addPayment(b.PaymentMethod, b.Seller, b.BookedAt, whole)
 	for _, e := range entries {
-		if e.EventID == eventID {
-			v.seen[fmt.Sprint(e.Type, " ", e.Reason, " ", e.State)] = 1
+		if e.EventID == n.id {
+			w.seen[fmt.Sprint(e.Type, " ", e.Reason, " ", e.State)] = 1
 			addPayment(e.Method, e.Seller, e.At, lineOfEntry(e))
 			whole = whole.plus(lineOfEntry(e))
 		}
 	}
 	add("", "", whole)
-	add(report.ByEvent, eventID, whole)
-	add(report.ByVoucher, v.vouchers[[2]string{b.BookingID, eventID}], whole)
+	add(report.ByEvent, n.id, whole)
+	add(report.ByVoucher, w.voucherOf(b.BookingID, n), whole)
 	rest := whole[paid] - whole[refunded] - whole[kept] - prices
 	k.surplus[currency] += max(rest, 0)
 	k.deficit[currency] += max(-rest, 0)
 }
 
+func (w *world) voucherOf(bookingID string, n *night) (code string) {
+	for _, o := range w.orders {
+		if o.bookingID == bookingID && o.terms[n].voucher != nil {
+			return o.terms[n].voucher.code
+		}
+	}
+	return ""
+}
+
 // compare checks one report.
-func (k *books) compare(v *venue, r *report.Report) error {
+func (k *accounts) compare(w *world, r *report.Report) error {
 	unlisted := maps.Clone(k.lines)
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
 		currency, sum := sales.Total.Paid.Currency, line{}
@@ -147,7 +152,7 @@ func (k *books) compare(v *venue, r *report.Report) error {
 		var fees, discounts int64
 		for _, it := range sales.Items {
 			at := item{currency, r.By, it.Key}
-			if err := k.compareItem(v, at, it.Figures); err != nil {
+			if err := k.compareItem(w, at, it.Figures); err != nil {
 				return fmt.Errorf("item %q in %s: %w", it.Key, currency, err)
 			}
 			delete(unlisted, at)
@@ -162,11 +167,11 @@ func (k *books) compare(v *venue, r *report.Report) error {
 			return fmt.Errorf("%v with %v is missing", at, l)
 		}
 	}
-	v.seen["other currency"] += len(r.OtherCurrencies)
+	w.seen["other currency"] += len(r.OtherCurrencies)
 	return nil
 }
 
-func (k *books) compareItem(v *venue, at item, f report.Figures) error {
+func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 	got, want := lineOf(f), k.lines[at]
 	if f.Net.Amount != got[paid]-got[refunded]-got[chargedBack] || f.Net.Currency != at.currency || slices.Min(got[:]) < 0 && at.by != report.ByDay {
 		return fmt.Errorf("it is %+v", f)
@@ -182,7 +187,7 @@ func (k *books) compareItem(v *venue, at item, f report.Figures) error {
 		return fmt.Errorf("it is %v; want the counts of %v, and money for tickets of %d (+%d, -%d)", got, want, k.prices[at], surplus, deficit)
 	}
 	if surplus+deficit == 0 && got[refunded] > 0 {
-		v.seen["exact item with a refund"]++
+		w.seen["exact item with a refund"]++
 	}
 	return nil
 }
@@ -190,76 +195,74 @@ func (k *books) compareItem(v *venue, at item, f report.Figures) error {
 // reports are those of one event or of the venue, by every key.
 type reports map[report.By]*report.Report
 
-// audit compares all reports with the bookings. spoil may change the reports first.
-func (v *venue) audit(spoil func(*reports)) error {
-	check := func(k *books, of string, more []report.By, get func(report.By) (report.Report, error)) error {
+// audit compares all reports with the bookings that the engine lists. spoil, unless nil, changes the reports first.
+func (w *world) audit(spoil func(reports)) error {
+	compare := func(k *accounts, of string, more []report.By, get func(report.By) (report.Report, error)) error {
 		all := reports{}
 		for _, by := range slices.Concat(byTicket, byBooking, more) {
 			all[by] = new(must(get(by)))
 		}
-		spoil(&all)
+		if spoil != nil {
+			spoil(all)
+		}
 		for by, r := range all {
-			if err := k.compare(v, r); err != nil {
+			if err := k.compare(w, r); err != nil {
 				return fmt.Errorf("%s by %s: %w", of, by, err)
 			}
 		}
 		return nil
 	}
-	ofVenue, main := newBooks(), must(v.Reports().Venue(v.ctx, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
-	for _, id := range v.events {
-		listed, ofEvent := must(v.Bookings(v.ctx, engine.BookingQuery{EventID: id, Limit: 1000})).Items, newBooks()
-		currency := must(v.Event(v.ctx, id)).Prices["gold"].Currency
-		own := must(v.Reports().Event(v.ctx, report.EventQuery{EventID: id})).Total.Paid.Currency
+	ofVenue, main := newAccounts(), must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
+	for _, n := range w.nights {
+		listed, ofEvent := must(w.e.Bookings(staff, engine.BookingQuery{EventID: n.id, Limit: 1000})).Items, newAccounts()
+		currency := must(w.e.Event(staff, n.id)).Prices[n.names.of("stalls")].Currency
+		own := must(w.e.Reports().Event(staff, report.EventQuery{EventID: n.id})).Total.Paid.Currency
 		for i := range listed {
-			ofEvent.enter(v, id, cmp.Or(currency, own), &listed[i])
-			ofVenue.enter(v, id, cmp.Or(currency, main), &listed[i])
+			ofEvent.enter(w, n, cmp.Or(currency, own), &listed[i])
+			ofVenue.enter(w, n, cmp.Or(currency, main), &listed[i])
 		}
-		if err := cmp.Or(v.auditAttendance(id, listed), check(ofEvent, id, nil, func(by report.By) (report.Report, error) {
-			return v.Reports().Event(v.ctx, report.EventQuery{EventID: id, By: by})
+		if err := cmp.Or(w.auditAttendance(n, listed), compare(ofEvent, n.id, nil, func(by report.By) (report.Report, error) {
+			return w.e.Reports().Event(staff, report.EventQuery{EventID: n.id, By: by})
 		})); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(v.auditLedgers(ofVenue), check(ofVenue, "the venue", []report.By{report.ByEvent}, func(by report.By) (report.Report, error) {
-		return v.Reports().Venue(v.ctx, report.VenueQuery{VenueID: "hall", By: by})
+	return cmp.Or(w.auditLedgers(ofVenue), compare(ofVenue, "the venue", []report.By{report.ByEvent}, func(by report.By) (report.Report, error) {
+		return w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})
 	}))
 }
 
-func (v *venue) auditAttendance(eventID string, listed []engine.Booking) error {
-	doors := map[int64]string{}
-	for _, in := range v.checkins {
-		doors[in.CheckedInAt.UnixMilli()] = in.Door
-	}
+func (w *world) auditAttendance(n *night, listed []engine.Booking) error {
 	want := map[report.By]map[string]int{report.ByDoor: {}, report.ByTime: {}, report.ByCategory: {}}
 	for _, b := range listed {
 		for _, t := range b.Tickets {
-			if at := t.CheckedInAt; at != nil && t.EventID == eventID && !v.cancelled[eventID] {
+			if at := t.CheckedInAt; at != nil && t.EventID == n.id && !n.cancelled {
 				local := at.In(newYork)
-				want[report.ByDoor][doors[at.UnixMilli()]]++
+				want[report.ByDoor][w.codes[t.TicketID].door]++
 				want[report.ByTime][fmt.Sprintf("%s%02d:00%s", local.Format("2006-01-02T15:"), local.Minute()/5*5, local.Format("-07:00"))]++
 				want[report.ByCategory][t.Category]++
 			}
 		}
 	}
 	for by := range want {
-		a, got, sum := must(v.Reports().Attendance(v.ctx, report.EventQuery{EventID: eventID, By: by})), map[string]int{}, 0
+		a, got, sum := must(w.e.Reports().Attendance(staff, report.EventQuery{EventID: n.id, By: by})), map[string]int{}, 0
 		for _, it := range a.Items {
 			if sum += it.CheckedIn; it.CheckedIn > 0 {
 				got[it.Key] = it.CheckedIn
 			}
 		}
 		if !maps.Equal(got, want[by]) || sum != a.Total.CheckedIn {
-			return fmt.Errorf("the attendance of %s is %+v, want %v", eventID, a, want[by])
+			return fmt.Errorf("the attendance of %s is %+v, want %v", n.id, a, want[by])
 		}
 	}
 	return nil
 }
 
 // auditLedgers checks that the ledgers since the beginning of today have all of today's money.
-func (v *venue) auditLedgers(k *books) error {
-	now := v.clock.Wall().In(newYork)
+func (w *world) auditLedgers(k *accounts) error {
+	now := w.clock.Wall().In(newYork)
 	today, got := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, newYork), map[string]line{}
-	if err := v.Reports().Ledgers(v.ctx, report.LedgerQuery{Since: today}, func(s report.Share) {
+	if err := w.e.Reports().Ledgers(staff, report.LedgerQuery{Since: today}, func(s report.Share) {
 		for _, e := range s.Entries {
 			if !e.At.Before(today) {
 				got[s.Currency] = got[s.Currency].plus(lineOfEntry(e))
@@ -275,40 +278,4 @@ func (v *venue) auditLedgers(k *books) error {
 		}
 	}
 	return nil
-}
-
-func TestAuditorDetectsEveryFault(t *testing.T) {
-	t.Parallel()
-	v := newVenue(t, chance.Seeded(1))
-	v.plain = true
-	for len(v.bookings) < 20 {
-		_ = v.sell(1)
-	}
-	shift := func(by report.By, change func(f *report.Figures, n int)) func(*reports) {
-		return func(all *reports) {
-			if items := (*all)[by].Items; len(items) > 1 {
-				change(&items[0].Figures, 1)
-				change(&items[1].Figures, -1)
-			}
-		}
-	}
-	cents := func(each int) func(*report.Figures, int) {
-		return func(f *report.Figures, n int) {
-			f.Paid.Amount, f.Net.Amount = f.Paid.Amount+int64(n*each), f.Net.Amount+int64(n*each)
-		}
-	}
-	if err := v.audit(func(*reports) {}); err != nil {
-		t.Fatal(err)
-	}
-	for name, spoil := range map[string]func(*reports){
-		"a cent too much":          func(all *reports) { (*all)[report.ByDay].Total.Paid.Amount++ },
-		"an item is missing":       func(all *reports) { (*all)[report.BySeller].Items = nil },
-		"a cent of another seller": shift(report.BySeller, cents(1)),
-		"a price in another place": shift(report.ByCategory, cents(5000)),
-		"a ticket in another one":  shift(report.BySection, func(f *report.Figures, n int) { f.Tickets += n }),
-	} {
-		if v.audit(spoil) == nil {
-			t.Errorf("%s: not detected", name)
-		}
-	}
 }
