@@ -1,12 +1,8 @@
-package main
+package deploylint
 
 import (
-	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
-	"flag"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -15,133 +11,70 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 )
 
-// These tests need helm and promtool. What the chart reads from a running cluster is tested in .ci/recipes.
-
-const (
-	chart      = "../../deploy/helm/usher"
-	everything = "--values=testdata/values/everything.yaml"
-)
-
-var binary = flag.String("usher", "", "the `binary` whose flags the chart must use")
-
-var usher = sync.OnceValues(func() (*program, error) {
-	if *binary == "" {
-		return nil, errors.New("the tests of the chart need -usher: use .ci/run deploy")
-	}
-	return newProgram(runner(context.Background(), *binary))
-})
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
-func run(t *testing.T, name string, args ...string) string {
-	t.Helper()
-	out, err := exec.CommandContext(t.Context(), name, args...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s %q: %v\n%s", name, args, err, out)
-	}
-	return string(out)
-}
-
-// render returns the objects of a release by kind and name, such as "*v1.Service usher".
-func render(t *testing.T, release string, flags ...string) map[string]metav1.Object {
-	t.Helper()
-	text := run(t, "helm", append([]string{"template", release, chart}, flags...)...)
-	objects, err := must(newDecoder())(release, []byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := map[string]metav1.Object{}
-	for _, o := range objects {
-		meta := o.is.(metav1.Object)
-		all[fmt.Sprintf("%T %s", o.is, meta.GetName())] = meta
-	}
-	return all
-}
-
-// layOut writes a release into a directory as deploy/ has the plain manifests.
-func layOut(t *testing.T, release string, flags ...string) string {
-	t.Helper()
-	dir := t.TempDir()
-	args := append([]string{"template", release, chart}, flags...)
-	restore := run(t, "helm", append(args, "--set=restore.enabled=true", "--show-only=templates/restore.yaml")...)
-	run(t, "helm", append(args, "--output-dir", dir)...)
-	if err := errors.Join(os.Rename(dir+"/usher/templates", dir+"/kubernetes"), os.WriteFile(dir+"/restore.yaml", []byte(restore), 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	return dir
-}
-
-// lintRelease runs the checks of the plain manifests.
-func lintRelease(t *testing.T, dir string) *findings {
-	t.Helper()
-	l := &findings{}
-	p, err1 := usher()
-	calls, err2 := kubernetes(l, dir+"/kubernetes")
-	more, err3 := restore(l, dir)
-	if err := cmp.Or(err1, err2, err3); err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range append(calls, more...) {
-		p.check(l, c)
-	}
-	return l
-}
-
 func TestChart(t *testing.T) {
 	for _, c := range []struct {
-		name, release, flags     string
-		objects, nodes, gateways int
+		name, release, flags string
+		objects              int
 	}{
-		{"defaults", "usher", "", 7, 3, 0},
-		{"everything", "usher", everything, 19, 3, 1},
-		{"five voters", "usher", "--values=testdata/values/five.yaml", 11, 5, 1},
-		{"nine nodes", "usher", "--set=nodes.replicas=9,gateways.enabled=true", 12, 9, 1},
-		{"a trial", "usher", "--values=testdata/values/trial.yaml", 7, 1, 0},
-		{"another name", "arena", everything + " --namespace=2030", 19, 3, 1},
-		{"the longest name", "2.arena", everything + " --set=fullnameOverride=" + strings.Repeat("a", 52), 19, 3, 1},
+		{"defaults", "usher", "", 5},
+		{"everything", "usher", everything, 17},
+		{"five voters", "usher", "--values=testdata/values/five.yaml", 9},
+		{"nine nodes", "usher", "--set=nodes.replicas=9,gateways.enabled=true", 10},
+		{"a trial", "usher", "--values=testdata/values/trial.yaml", 5},
+		{"another name", "arena", everything + " --namespace=2030", 17},
+		{"the longest name", "2.arena", everything + " --set=fullnameOverride=" + strings.Repeat("a", 52), 17},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			flags := strings.Fields(c.flags)
 			run(t, "helm", append([]string{"lint", "--strict", chart}, flags...)...)
-			l := lintRelease(t, layOut(t, c.release, flags...))
-			if l.problems != nil || l.objects != c.objects || l.nodes != c.nodes || l.gateways != c.gateways {
-				t.Errorf("%s\n%s", l.summary(), strings.Join(l.problems, "\n"))
+			release, restoring := render(t, c.release, flags...), render(t, c.release, append(flags, "--set=restore.enabled=true")...)
+			if broken := brokenRules(release, restoring); broken != "" || len(release) != c.objects {
+				t.Errorf("%d objects, want %d; broken rules:\n%s", len(release), c.objects, broken)
 			}
 		})
 	}
 }
 
-// The checks of the kinds that only the chart has can fail too.
-func TestChartHarm(t *testing.T) {
-	for _, c := range []struct{ file, from, to, want string }{
-		{"ingress.yaml", "name: api", "name: http", "no Service usher with a port http"},
-		{"monitoring/podmonitors.yaml", "port: ops", "port: metrics", "names no port of its pods"},
-		{"monitoring/podmonitors.yaml", "matchLabels:", "matchLabels:\n      app: other", "PodMonitor usher: it selects no pods"},
-		{"statefulset.yaml", "mountPath: /https", "mountPath: /tls", "--tls-cert /https/tls.crt is on none"},
+func TestRulesDetectEveryFault(t *testing.T) {
+	text := run(t, "helm", "template", "usher", chart, everything)
+	restoring := render(t, "usher", everything, "--set=restore.enabled=true")
+	for _, c := range []struct{ from, to, rule string }{
+		{"storage: 100Gi", "storage: 10Gi", "the first node's volume"},
+		{"0.1.0-own", "0.2.0", "the nodes' image"},
+		{"replicas: 3", "replicas: 5", "--join"},
+		{"--bootstrap-expect=3", "--bootstrap-expect=1", "bootstrap"},
+		{"publishNotReadyAddresses: true", "", "host names"},
+		{"minReadySeconds: 10", "", "one node at a time"},
+		{"labelSelector:", "namespaceSelector:", "anti-affinity"},
+		{"https://usher-1.", "http://usher-1.", "--upstream"},
+		{"  strategy:", "  replicas: 3\n  strategy:", "autoscaler"},
+		{"- port: 8080", "- port: 7000", "the nodes' API"},
+		{"--peer-ca=", "--peers-ca=", "takes the arguments"},
+		{"USHER_RAFT_ADVERTISE", "USHER_RAFT", "reads USHER_RAFT"},
+		{"mountPath: /https", "mountPath: /tls", "on a volume"},
+		{"containerPort: 8080", "containerPort: 80", "listens on the port api"},
+		{"--monitor-listen=", "--admin-listen=", "stays on loopback"},
+		{"path: /livez", "path: /readyz", "asks for /livez"},
+		{"        - port: ops\n", "", "opens all ports"},
+		{"- podSelector:", "- namespaceSelector: {}\n          podSelector:", "only nodes"},
+		{"- port: api", "- port: 9090", "exactly the pod's ports"},
+		{"app.kubernetes.io/name: usher-gateway", "app.kubernetes.io/name: usher", "either nodes or gateways"},
+		{"targetPort: api", "targetPort: http", "Service usher leads"},
+		{"- port: ops", "- port: metrics", "PodMonitor usher leads"},
+		{"  name: api", "  name: http", "Ingress usher leads"},
+		{"maxUnavailable: 1", "maxUnavailable: 2", "evicted"},
 	} {
-		dir := layOut(t, "usher", everything)
-		path := filepath.Join(dir, "kubernetes", c.file)
-		if err := os.WriteFile(path, []byte(strings.Replace(string(must(os.ReadFile(path))), c.from, c.to, 1)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if said := strings.Join(lintRelease(t, dir).problems, "\n"); !strings.Contains(said, c.want) {
-			t.Errorf("%s with %q: want %q, got %s", c.file, c.to, c.want, said)
+		if broken := brokenRules(decode(t, strings.ReplaceAll(text, c.from, c.to)), restoring); !strings.Contains(broken, c.rule) {
+			t.Errorf("with %q for %q: want %q, got %q", c.to, c.from, c.rule, broken)
 		}
 	}
 }

@@ -2,9 +2,8 @@
 
 HELM=kubernetes-helm=4.2.0
 
-# deploy checks the files in deploy/ as Helm, Kubernetes, compose, systemd and Prometheus read them. The tests of .ci/deploylint
-# lint and render the chart with several sets of values. It is a module of its own, so that programs that embed the engine do
-# not depend on its libraries.
+# deploy checks the files in deploy/ with Helm, systemd and Prometheus, and against the rules in .ci/deploylint. The step recipes
+# runs them.
 deploy() {
 	need_usher
 	have systemd-analyze || apt_install systemd
@@ -16,10 +15,17 @@ deploy() {
 	deploy/helm/generate
 	diff -ru "$WORK/deploy-before" deploy || { echo "these files were out of date, and deploy/helm/generate has regenerated them"; return 1; }
 
-	(cd .ci/deploylint && go_test "$PASSED" . -usher "$WORK/usher" && go build -o "$WORK/deploylint" .)
-	"$WORK/deploylint" -deploy deploy -usher "$WORK/usher"
+	(cd .ci/deploylint && PATH=$WORK:$PATH go_test "$PASSED" .)
+	verify_unit
 	promtool check rules deploy/alerts.yaml
 	promtool test rules .ci/alerts_test.yaml
+}
+
+# verify_unit fails on any output, since systemd only warns of a setting that it does not know. It leaves out the units that ours
+# depends on, which often have errors in a container.
+verify_unit() {
+	sed "s|/usr/local/bin/usher|$WORK/usher|" deploy/usher.service >"$WORK/usher.service"
+	systemd-analyze verify --man=no --recursive-errors=no "$WORK/usher.service" 2>&1 | diff /dev/null -
 }
 
 # need_monitoring_crds puts the Prometheus Operator's definitions of the chart's resources into $WORK/crds.
