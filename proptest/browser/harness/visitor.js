@@ -93,6 +93,11 @@ export class Visitor {
   /** Checks that the page is accessible and fits the screen, and takes a screenshot. @param {string} name */
   async inspect(name) {
     assert.ok((await this.audit(name, this.axeTags)) > 10, `axe has checked hardly anything on ${name}`);
+    await this.fits(name);
+  }
+
+  /** Like `inspect` without axe, which takes most of a second: for a state that axe sees in another test. @param {string} name */
+  async fits(name) {
     assert.ok(await this.page.evaluate((width) => document.documentElement.scrollWidth <= width, this.page.viewportSize().width), `${name} is wider than the screen`);
     await this.screenshot(name);
   }

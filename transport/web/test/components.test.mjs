@@ -1,4 +1,4 @@
-// Compares docs/reference/components.md with the sources. proptest/browser and .ci/shop use the elements in a browser.
+// Compares docs/reference/components.md with the sources. The tests of proptest/browser use the elements in a browser.
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'node:test';

@@ -1,16 +1,14 @@
 // pages/released.html was written for the components of cluster version 9. It must work as it is, so never change it.
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import { Buyer, DESKTOP, PHONE, startBrowser } from './support/browser.js';
-import { openTheatre } from './support/theatre.js';
+import { test } from 'node:test';
+import { Buyer, DESKTOP, openTheatre, PHONE } from './support/index.js';
 
-const [theatre, browser] = await Promise.all([openTheatre(), startBrowser()]);
-after(() => Promise.all([theatre.close(), browser.close()]));
+const theatre = await openTheatre();
 
 for (const [size, device] of Object.entries({ phone: PHONE, desktop: DESKTOP })) {
   test(`a page of the release sells a seat, and ends with a ticket: ${size}`, async (t) => {
     const event_id = await theatre.night({ waiting_room: { max_active: 100, new_per_minute: 60, first_use_seconds: 300 } });
-    const ada = await Buyer.arrive(t, browser, device);
+    const ada = await Buyer.start(t, device);
     await theatre.open(ada, 'ada', event_id, '/released');
     await ada.mapIsReady();
     await ada.passQueue();

@@ -4,9 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createElement } from 'react';
-import { renderToString } from 'react-dom/server';
-import { newFolder } from './support/programs.js';
+import { folderInProject, installed, REPOSITORY } from './support/index.js';
 
 /** A name that each entry exports. */
 const ENTRIES = { '': 'Usher', '/elements': 'UsherSeatMap', '/backend': 'Backend', '/react': 'SeatMap', '/designer': 'loadDesigner' };
@@ -18,9 +16,9 @@ function importAll(project, entries) {
 
 /** Installs the repository's directory into an empty project. That is below this one, and so finds React. */
 function installFolder(...flags) {
-  const project = newFolder();
+  const project = folderInProject();
   writeFileSync(join(project, 'package.json'), '{}');
-  execFileSync('npm', ['install', '--offline', ...flags, join(process.env.USHER_REPOSITORY, 'transport/web')], { cwd: project });
+  execFileSync('npm', ['install', '--offline', ...flags, join(REPOSITORY, 'transport/web')], { cwd: project });
   const { packages } = JSON.parse(readFileSync(join(project, 'package-lock.json'), 'utf8'));
   assert.deepEqual(Object.keys(packages).filter((path) => path.startsWith('node_modules/')), ['node_modules/@usherhq/usher'], 'it has no dependencies');
   return project;
@@ -42,12 +40,13 @@ test('the folder installs as a copy', () => importAll(installFolder('--install-l
 test('the folder installs as a link', () => importAll(installFolder(), ['', '/elements', '/backend', '/designer']));
 
 test('on a server, loading the designer does nothing', async () => {
-  const { loadDesigner } = await import('@usherhq/usher/designer');
+  const { loadDesigner } = await installed('@usherhq/usher/designer');
   assert.equal(await loadDesigner('http://127.0.0.1'), undefined);
 });
 
 test('a server renders the React components, without the token', async () => {
-  const { SeatMap, Queue, Checkout, Tickets } = await import('@usherhq/usher/react');
+  const [{ createElement }, { renderToString }] = await Promise.all(['react', 'react-dom/server'].map(installed));
+  const { SeatMap, Queue, Checkout, Tickets } = await installed('@usherhq/usher/react');
   for (const [tag, component] of Object.entries({ 'usher-seat-map': SeatMap, 'usher-queue': Queue, 'usher-checkout': Checkout, 'usher-tickets': Tickets })) {
     const markup = renderToString(createElement(component, { server: 'https://tickets.example.com', event: 'hall:2030-05-01', token: 'secret' }));
     assert.ok(markup.startsWith(`<${tag}`), markup);

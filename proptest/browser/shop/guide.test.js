@@ -3,30 +3,28 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { Buyer, DESKTOP, PHONE, startBrowser } from './support/browser.js';
-import { GUIDES_EVENT, GUIDES_SERVER, guideCode } from './support/guide.js';
-import { CONCERT, Program, freePort, newFolder, startShop, until } from './support/programs.js';
+import { Buyer, CONCERT, DESKTOP, folderInProject, freePort, guideCode, GUIDES_EVENT, GUIDES_SERVER, PHONE, Program, startShop, until } from './support/index.js';
 
 const origin = `http://127.0.0.1:${await freePort()}`;
 // The sample shop only provides Usher, a key, and an event with a waiting room.
-const [sample, browser] = await Promise.all([startShop({ usherFlags: ['--allowed-origin', origin] }), startBrowser()]);
+const sample = await startShop({ usherFlags: ['--allowed-origin', origin] });
 const here = (code, event = CONCERT) => code.replaceAll(GUIDES_SERVER, sample.server).replaceAll('http://127.0.0.1:3000', origin).replaceAll(GUIDES_EVENT, event);
 
-const folder = newFolder();
+const folder = folderInProject();
 copyFileSync(join(sample.data, 'key.json'), join(folder, 'key.json'));
 writeFileSync(join(folder, 'shop.mjs'), here(guideCode('3. Write the backend', 'js')));
 const backend = new Program(process.execPath, ['shop.mjs'], { cwd: folder });
 await backend.prints(/shop: ready/);
-after(() => Promise.all([sample.stop(), browser.close(), backend.interrupt()]));
+after(() => Promise.all([sample.stop(), backend.interrupt()]));
 
 await sample.usher.putChart('metalist.playhouse', guideCode('1. Put an event on sale', 'csv'));
 
 const PAGE = guideCode('4. Write the page', 'html');
 
 /** Opens a page as shop.html. The guide's backend has no other files, so those of the bundler come from here. */
-async function open(t, markup, { event, device } = {}) {
+async function open(t, markup, { event = CONCERT, device = DESKTOP } = {}) {
   writeFileSync(join(folder, 'shop.html'), here(markup, event));
-  const buyer = await Buyer.arrive(t, browser, device);
+  const buyer = await Buyer.start(t, device);
   await buyer.page.route(`${origin}/built/**`, (route) => route.fulfill({ contentType: 'text/javascript', body: here(readFileSync(`.${new URL(route.request().url()).pathname}`, 'utf8')) }));
   await buyer.page.goto(origin);
   await buyer.mapIsReady();
@@ -76,7 +74,7 @@ test('looks, language and texts change as the guide says', async (t) => {
   const ada = await open(t, changed);
   const looks = await ada.page.locator('[data-key=join]').evaluate((button) => {
     const { backgroundColor, color, borderRadius } = getComputedStyle(button);
-    return [button.closest('[lang]').lang, backgroundColor, color, borderRadius];
+    return [button.closest('[lang]').getAttribute('lang'), backgroundColor, color, borderRadius];
   });
   assert.deepEqual(looks, ['de', 'rgb(255, 215, 0)', 'rgb(0, 0, 0)', '0px']);
   await ada.passQueue();

@@ -1,11 +1,9 @@
 // The command that starts the sample shop.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { DERBY, Program, newFolder, startShop } from './support/programs.js';
+import { DERBY, newFolder, Program, REPOSITORY, startShop, startSite, USHER } from './support/index.js';
 
 const ANY_PORTS = ['--port', '0', '--usher-port', '0'];
 
@@ -15,7 +13,7 @@ const BUILD = 240_000;
 const isGone = (address) => assert.rejects(fetch(address), /fetch failed/);
 
 test('one command in the repository builds and starts both, and Ctrl-C ends both', async (t) => {
-  const start = new Program(process.execPath, ['transport/examples/shop/start.js', ...ANY_PORTS, '--data', newFolder()], { cwd: process.env.USHER_REPOSITORY });
+  const start = new Program(process.execPath, ['transport/examples/shop/start.js', ...ANY_PORTS, '--data', newFolder()], { cwd: REPOSITORY });
   t.after(start.kill);
   const [, server, origin] = await start.prints(/Usher is at (\S+),.*open (\S+)/s, BUILD);
   assert.match(await (await fetch(origin)).text(), /The Spring Derby.*The Night Owls/s);
@@ -59,12 +57,9 @@ test('a second start has the bookings and the orders of the first', async (t) =>
 });
 
 test('what keeps it from starting is said in one line', async (t) => {
-  const other = createServer().listen(0, '127.0.0.1');
-  await once(other, 'listening');
-  t.after(() => other.close());
-  const used = String(other.address().port);
-  const built = ['--usher', process.env.USHER_PROGRAM];
-  for (const [flags, env, message] of [
+  const used = new URL(await startSite(t, () => {})).port;
+  const built = ['--usher', USHER];
+  for (const [flags, env, message] of /** @type {[string[], Record<string, string>, string][]} */ ([
     [[], { PATH: newFolder() }, 'Go is not installed. Install Go 1.26 or later, or name a built program with --usher'],
     [[...built, '--port', used], {}, `port ${used} is in use. Choose another one with --port`],
     [[...built, '--usher-port', used], {}, `port ${used} is in use. Choose another one with --usher-port`],
@@ -73,7 +68,7 @@ test('what keeps it from starting is said in one line', async (t) => {
     [['--usher', './nothing'], {}, './nothing was not found'],
     [built, { STRIPE_SECRET_KEY: 'sk_live_1', STRIPE_PUBLISHABLE_KEY: 'pk_live_1' }, 'STRIPE_SECRET_KEY must be a test key of Stripe: sk_test_…'],
     [built, { STRIPE_SECRET_KEY: 'sk_test_1' }, 'STRIPE_PUBLISHABLE_KEY must be a test key of Stripe: pk_test_…'],
-  ]) {
+  ])) {
     const start = new Program(process.execPath, ['examples/shop/start.js', ...ANY_PORTS, '--data', newFolder(), ...flags], { env });
     t.after(start.kill);
     await start.prints(/shop: (?!building)/);

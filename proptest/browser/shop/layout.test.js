@@ -1,21 +1,17 @@
 // What a phone has room for, upright and on its side.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Buyer, PHONE, startBrowser } from './support/browser.js';
-import { Program, freePort, newFolder, until } from './support/programs.js';
-import { eur, openTheatre } from './support/theatre.js';
+import { Buyer, eur, openTheatre, PHONE, Server, until } from './support/index.js';
 
-const demoAddress = `127.0.0.1:${await freePort()}`;
-const demo = new Program(process.env.USHER_PROGRAM, ['demo', '--no-buyers', '--listen', demoAddress, '--admin-listen', 'off', '--data', newFolder()]);
-const [theatre, browser] = await Promise.all([openTheatre(), startBrowser()]);
-after(() => Promise.all([theatre.close(), browser.close(), demo.interrupt()]));
+const demo = await Server.start({ after }, { command: 'demo', flags: ['--no-buyers'], keys: false });
+const theatre = await openTheatre();
 
-const arrive = (t, width, height) => Buyer.arrive(t, browser, { ...PHONE, deviceScaleFactor: 1, viewport: { width, height } });
+const arrive = (t, width, height) => Buyer.start(t, { ...PHONE, deviceScaleFactor: 1, viewport: { width, height } });
 
 async function openDemo(t, width, height) {
-  await until('the demo’s events', () => fetch(`http://${demoAddress}/`).then(async (page) => (await page.text()).includes('Stadium'), () => false));
+  await until('the demo’s events', () => fetch(demo.base).then(async (page) => (await page.text()).includes('Stadium'), () => false));
   const buyer = await arrive(t, width, height);
-  await buyer.page.goto(`http://${demoAddress}/`);
+  await buyer.page.goto(demo.base);
   await buyer.mapIsReady();
   return buyer;
 }
@@ -32,7 +28,7 @@ for (const [width, height] of [[750, 390], [667, 331], [844, 390]]) {
     const ada = await openDemo(t, width, height);
     const { page } = ada;
     await hasMap(ada, 0.6);
-    const drawn = await page.locator('#map').evaluate(({ seatMap: { view } }) => (view.box.bottom - view.box.top) * view.scale);
+    const drawn = await page.locator('#map').evaluate((/** @type {any} */ { seatMap: { view } }) => (view.box.bottom - view.box.top) * view.scale);
     assert.ok(drawn > height / 2, `the stadium is ${drawn}px high`);
     await ada.sees(page.locator('.legend li'), /€/);
     await ada.inspect(`low-${width}`);
@@ -58,7 +54,7 @@ for (const [width, height] of [[750, 390], [667, 331], [844, 390]]) {
 
 test('the demo’s links are in one row on a phone', async (t) => {
   const ada = await openDemo(t, 390, 750);
-  const tops = await ada.page.locator('.banner a').evaluateAll((links) => links.map((link) => link.offsetTop));
+  const tops = await ada.page.locator('.banner a').evaluateAll((/** @type {HTMLElement[]} */ links) => links.map((link) => link.offsetTop));
   assert.deepEqual(tops, Array(6).fill(tops[0]));
   await ada.inspect('demo-banner');
 });
@@ -76,7 +72,7 @@ test('a button in the sheet’s head leaves the sheet open, and a tap beside it 
   await ada.finds('usher-checkout[data-sheet=closed]');
 });
 
-for (const [width, height, name] of [[390, 750, 'Stalls'], [750, 340, 'Orchestersessel']]) {
+for (const [width, height, name] of /** @type {const} */ ([[390, 750, 'Stalls'], [750, 340, 'Orchestersessel']])) {
   test(`the inset of a tall chart breaks no word and covers no button at ${width}×${height}`, async (t) => {
     const seats = (r) => [1, 2, 3, 4].map((n) => ({ seat_id: `${r}-${n}`, number: String(n), category: 'cat1', x: n * 10, y: r * 12 }));
     const rows = Array.from({ length: 40 }, (_, r) => ({ name: String(r + 1), seats: seats(r + 1) }));

@@ -1,10 +1,10 @@
 // A small theatre with its own site, on another origin than Usher. The site serves the files of pages/ and signs buyers' tokens.
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { buyerToken } from '@usherhq/usher/backend';
+import { after } from 'node:test';
+import { Server, startSite } from '../../harness/index.js';
 import { GUIDES_SERVER } from './guide.js';
-import { DERBY, freePort, startShop } from './programs.js';
+import { Backend, buyerToken } from './project.js';
+import { DERBY } from './sample.js';
 
 export const eur = (euros) => ({ amount: Math.round(euros * 100), currency: 'EUR' });
 
@@ -22,25 +22,23 @@ const CHART = {
   drawings: [{ kind: 'rect', role: 'stage', x: 35, y: 12, width: 56, height: 16 }],
 };
 
+/** Starts the site and its Usher, for all tests of a file. */
 export async function openTheatre() {
-  const port = await freePort();
-  const origin = `http://127.0.0.1:${port}`;
-  const sample = await startShop({ usherFlags: ['--allowed-origin', origin] }); // only for Usher and a key
-  const { usher } = sample;
-  await usher.putChart('metalist.playhouse', CHART);
-
-  const site = createServer((request, response) => {
+  const origin = await startSite({ after }, (request, response) => {
     const { pathname, searchParams } = new URL(request.url, origin);
     const cookies = new URLSearchParams(request.headers.cookie?.replaceAll('; ', '&'));
     const event = cookies.get('event');
     if (pathname === '/favicon.ico') return response.end();
     const holder_id = searchParams.get('user') ?? cookies.get('user');
-    if (pathname === '/token') return holder_id ? response.end(buyerToken(sample.key, { holder_id, events: [event] })) : response.writeHead(401).end('Please log in.');
+    if (pathname === '/token') return holder_id ? response.end(buyerToken(key, { holder_id, events: [event] })) : response.writeHead(401).end('Please log in.');
     const script = pathname.startsWith('/built/');
     response.setHeader('Content-Type', `text/${script ? 'javascript' : 'html'}; charset=utf-8`);
-    return response.end(readFileSync(script ? `.${pathname}` : `pages${pathname}.html`, 'utf8').replaceAll(GUIDES_SERVER, sample.server).replaceAll(DERBY, event));
+    return response.end(readFileSync(script ? `.${pathname}` : `pages${pathname}.html`, 'utf8').replaceAll(GUIDES_SERVER, server.base).replaceAll(DERBY, event));
   });
-  await once(site.listen(port, '127.0.0.1'), 'listening');
+  const server = await Server.start({ after }, { flags: ['--allowed-origin', origin] });
+  const key = await server.createKey('shop', { venues: ['metalist'] });
+  const usher = new Backend({ base: server.base, key: key.secret });
+  await usher.putChart('metalist.playhouse', CHART);
 
   let nights = 0;
   return {
@@ -62,13 +60,7 @@ export async function openTheatre() {
     /** Books seats without a browser. */
     async sell(event_id, holder_id, seat_ids, options) {
       const { hold_id } = await usher.reserve({ event_id, holder_id, seat_ids }, options);
-      return usher.book({ hold_id, payment: { method: 'sandbox' } });
-    },
-
-    close() {
-      site.close();
-      site.closeAllConnections();
-      return sample.stop();
+      return /** @type {ReturnType<typeof usher.booking>} */ (usher.book({ hold_id, payment: { method: 'sandbox' } }));
     },
   };
 }

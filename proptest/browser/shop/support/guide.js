@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
-const page = readFileSync(`${process.env.USHER_REPOSITORY}/docs/guides/shop.md`, 'utf8');
+const page = readFileSync(new URL('../../../../docs/guides/shop.md', import.meta.url), 'utf8');
 
 /** The address that the guide gives Usher. */
 export const GUIDES_SERVER = 'http://127.0.0.1:8080';

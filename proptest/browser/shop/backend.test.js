@@ -4,7 +4,7 @@ import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { DERBY, startShop } from './support/programs.js';
+import { DERBY, startShop } from './support/index.js';
 
 const shop = await startShop();
 after(shop.stop);
@@ -66,7 +66,7 @@ test('a webhook counts only if it is signed, and an older one does not undo a ne
     const body = JSON.stringify({ type: 'booking.changed', data: { booking_id: 'book_test', payment_id: 'pay_test', holder_id: 'eve', seat_ids: [], status } });
     const now = Math.floor(Date.now() / 1000);
     const signature = createHmac('sha256', key).update(`${id}.${now}.${body}`).digest('base64');
-    const headers = { 'Webhook-Id': id, 'Webhook-Timestamp': now, 'Webhook-Signature': `v1,${signature}` };
+    const headers = { 'Webhook-Id': id, 'Webhook-Timestamp': String(now), 'Webhook-Signature': `v1,${signature}` };
     return (await fetch(`${shop.origin}/webhook`, { method: 'POST', headers, body })).status;
   };
   assert.equal(await post(secret, 'msg_2', 'cancelled'), 200);

@@ -1,9 +1,7 @@
 // A buyer's whole visit, from the queue to the door, and that of the next buyer, who gets a ticket that the first gave back.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Buyer, DESKTOP, startBrowser, startFirefox } from './support/browser.js';
-import { until } from './support/programs.js';
-import { SEATS, eur, openTheatre } from './support/theatre.js';
+import { Buyer, DESKTOP, eur, openTheatre, SEATS, sharedBrowser, startFirefox, until } from './support/index.js';
 
 const PHONE = { viewport: { width: 390, height: 750 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 
@@ -16,18 +14,24 @@ const NIGHT = {
   checkout: { email: 'required', name: 'required', terms_url: 'https://playhouse.example/terms' },
 };
 
-const [theatre, chromium, firefox] = await Promise.all([openTheatre(), startBrowser(), startFirefox()]);
+const [theatre, chromium, firefox] = await Promise.all([openTheatre(), sharedBrowser(), startFirefox()]);
+after(() => firefox.close());
 const { usher } = theatre;
-after(() => Promise.all([theatre.close(), chromium.close(), firefox.close()]));
 
 /** One night at the theatre. Its steps build on each other. */
 class Night {
+  /** @param {string} label @param {string} event @param {Buyer} ada @param {Buyer} bob */
   constructor(label, event, ada, bob) {
-    Object.assign(this, { label, event, ada, bob });
+    this.label = label;
+    this.event = event;
+    this.ada = ada;
+    this.bob = bob;
   }
 
+  /** Firefox has the same markup and colours, so axe reads them only in Chromium. @param {Buyer} buyer @param {string} state */
   inspect(buyer, state) {
-    return buyer.inspect(`visit-${this.label}-${state}`);
+    const name = `visit-${this.label}-${state}`;
+    return this.label.startsWith('firefox') ? buyer.fits(name) : buyer.inspect(name);
   }
 
   async bookingOf(holder_id) {
@@ -185,7 +189,7 @@ class Night {
 for (const [engine, browser] of Object.entries({ chromium, firefox })) {
   for (const [size, device] of Object.entries({ phone: PHONE, desktop: DESKTOP })) {
     test(`the whole visit: ${engine}, ${size}`, async (t) => {
-      const [ada, bob] = [await Buyer.arrive(t, browser, device), await Buyer.arrive(t, browser, device)];
+      const [ada, bob] = [await Buyer.start(t, device, browser), await Buyer.start(t, device, browser)];
       const night = new Night(`${engine}-${size}`, await theatre.night(NIGHT), ada, bob);
       await night.queue();
       await night.choose();

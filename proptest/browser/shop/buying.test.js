@@ -1,17 +1,16 @@
 // Buyers in the sample shop, whose page has another origin than Usher and gets its tokens from the shop's backend.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Buyer, PHONE, startBrowser } from './support/browser.js';
-import { CONCERT, DERBY, startShop, until } from './support/programs.js';
+import { Buyer, CONCERT, DERBY, PHONE, startShop, until } from './support/index.js';
 
-const [shop, browser] = await Promise.all([startShop(), startBrowser()]);
-after(() => Promise.all([shop.stop(), browser.close()]));
+const shop = await startShop();
+after(() => shop.stop());
 
 const eur = (amount) => ({ amount, currency: 'EUR' });
 
 /** Checks that Usher has this booking alone for the holder, and that a webhook has told the shop. */
 async function sold(booking, holder, seatIds, cents) {
-  const facts = ({ booking_id, holder_id, seat_ids, amount, status }) => ({ booking_id, holder_id, seat_ids, amount, status });
+  const facts = (one) => Object.fromEntries(Object.keys(wanted).map((field) => [field, one[field]]));
   const wanted = { booking_id: booking.booking_id, holder_id: holder, seat_ids: seatIds, amount: eur(cents), status: 'booked' };
   assert.deepEqual(facts(booking), wanted, 'in usher-book');
   assert.deepEqual((await shop.bookingsOf(holder)).map(facts), [wanted], 'at Usher');
@@ -23,7 +22,7 @@ async function sold(booking, holder, seatIds, cents) {
 const codesOf = (page) => page.locator('usher-tickets svg.qr');
 
 test('by mouse: log in, two seats with a ticket type and a voucher, and tickets that open the door', async (t) => {
-  const ada = await Buyer.arrive(t, browser);
+  const ada = await Buyer.start(t);
   const { page } = ada;
   await page.goto(shop.origin);
   await ada.inspect('events');
@@ -70,7 +69,7 @@ test('by mouse: log in, two seats with a ticket type and a voucher, and tickets 
 });
 
 test('by keyboard alone: log in, the queue, a seat from the list, and its ticket', async (t) => {
-  const kim = await Buyer.arrive(t, browser);
+  const kim = await Buyer.start(t);
   const { page, page: { keyboard } } = kim;
 
   /** Presses Tab until the focus is there, and can be seen. */
@@ -116,10 +115,10 @@ test('by keyboard alone: log in, the queue, a seat from the list, and its ticket
 });
 
 test('on a phone, by touch: wait in the queue, then buy', async (t) => {
-  const eve = await Buyer.arrive(t, browser, PHONE);
+  const eve = await Buyer.start(t, PHONE);
   await shop.usher.setRoom(CONCERT, { state: 'paused' });
   for (const holder_id of ['first', 'second']) await shop.usher.joinQueue(CONCERT, { holder_id });
-  await eve.visit(shop, 'Eve', CONCERT);
+  await shop.open(eve, 'Eve', CONCERT);
   await eve.inspect('phone-join');
   await eve.press('join');
   await eve.finds('usher-queue[data-queue=waiting]');
@@ -144,8 +143,8 @@ test('on a phone, by touch: wait in the queue, then buy', async (t) => {
 });
 
 test('the page hears of a hold that is released, and of one that runs out', async (t) => {
-  const bob = await Buyer.arrive(t, browser);
-  await bob.visit(shop, 'Bob', DERBY);
+  const bob = await Buyer.start(t);
+  await shop.open(bob, 'Bob', DERBY);
   await bob.hold('west-1-9-1');
   await bob.press('release');
   const released = await bob.hears('release');

@@ -1,8 +1,7 @@
 // Cards and invoices in the sample shop. Stripe is faked on both sides: its script in the page, and its API for Usher.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Buyer, startBrowser } from './support/browser.js';
-import { DERBY, Program, startShop } from './support/programs.js';
+import { Buyer, DERBY, Program, startShop } from './support/index.js';
 
 const STRIPE = 'https://js.stripe.com';
 const CARDS = { works: '4242 4242 4242 4242', declined: '4000 0000 0000 9995', asksTheBank: '4000 0027 6000 3184' };
@@ -10,19 +9,19 @@ const CARDS = { works: '4242 4242 4242 4242', declined: '4000 0000 0000 9995', a
 const stripe = new Program('./stripe-api', []);
 const [, api] = await stripe.prints(/serving (\S+)/);
 const env = { STRIPE_SECRET_KEY: 'sk_test_shop', STRIPE_PUBLISHABLE_KEY: 'pk_test_shop' };
-const [shop, browser] = await Promise.all([startShop({ env, usherFlags: ['--stripe-url', api] }), startBrowser()]);
-after(() => Promise.all([shop.stop(), browser.close(), stripe.interrupt()]));
+const shop = await startShop({ env, usherFlags: ['--stripe-url', api] });
+after(() => Promise.all([shop.stop(), stripe.interrupt()]));
 
 /** Returns a buyer who holds a seat for 120.00 EUR, and has chosen how to pay. */
 async function atTheTill(t, name, seat, method) {
-  const buyer = await Buyer.arrive(t, browser);
+  const buyer = await Buyer.start(t);
   buyer.faked.push(STRIPE);
   await buyer.page.route(`${STRIPE}/**`, async (route) => {
     const { pathname } = new URL(route.request().url());
     if (pathname.startsWith('/test/')) return route.fulfill({ status: (await fetch(api + pathname, { method: 'POST' })).status });
     return route.fulfill({ path: `stripe${pathname === '/v3/' ? '/script.js' : pathname}` });
   });
-  await buyer.visit(shop, name, DERBY);
+  await shop.open(buyer, name, DERBY);
   await buyer.hold(seat);
   await buyer.page.getByRole('radio', { name: method }).check();
   return buyer;
@@ -30,7 +29,7 @@ async function atTheTill(t, name, seat, method) {
 
 async function payByCard(buyer, number) {
   await buyer.page.frameLocator('usher-checkout iframe').getByLabel('Card number').fill(number);
-  assert.deepEqual(await buyer.page.evaluate(() => window.stripeWasAskedFor), { amount: 12000, currency: 'eur' });
+  assert.deepEqual(await buyer.page.evaluate('stripeWasAskedFor'), { amount: 12000, currency: 'eur' });
   await buyer.press('book');
 }
 
@@ -121,5 +120,5 @@ test('the card and the buyer’s details stay when a seat is added to the hold',
   await field('accepted_terms').check();
   const { email, names, accepted_terms, amount, payment_method } = await kim.book();
   assert.deepEqual([email, names, accepted_terms, payment_method], ['kim@example.org', { 'west-1-3-1': 'Kim Ito', 'west-1-3-2': 'Lu Ito' }, [terms_url], 'stripe']);
-  assert.deepEqual(await kim.page.evaluate(() => window.stripeWasAskedFor), { amount: amount.amount, currency: 'eur' });
+  assert.deepEqual(await kim.page.evaluate('stripeWasAskedFor'), { amount: amount.amount, currency: 'eur' });
 });

@@ -1,16 +1,13 @@
 // What the page says must be what the server knows, also after something has changed elsewhere.
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import { Buyer, startBrowser } from './support/browser.js';
-import { until } from './support/programs.js';
-import { eur, openTheatre } from './support/theatre.js';
+import { test } from 'node:test';
+import { Buyer, eur, openTheatre, until } from './support/index.js';
 
-const [theatre, browser] = await Promise.all([openTheatre(), startBrowser()]);
+const theatre = await openTheatre();
 const { usher } = theatre;
-after(() => Promise.all([theatre.close(), browser.close()]));
 
 async function arrive(t, user, event, path) {
-  const buyer = await Buyer.arrive(t, browser);
+  const buyer = await Buyer.start(t);
   await theatre.open(buyer, user, event, path);
   return buyer;
 }
@@ -63,13 +60,13 @@ test('a buyer confirms a price that has risen since the seat was chosen', async 
   await ada.reaches('held');
   await ada.sees(ada.page.locator('.notice.warn'), /€60.*not €40/);
   await ada.inspect('price-rise');
-  assert.equal(await ada.page.locator('usher-checkout').evaluate((checkout) => checkout.book({ method: 'sandbox' })), null);
+  assert.equal(await ada.page.locator('usher-checkout').evaluate((/** @type {any} */ checkout) => checkout.book({ method: 'sandbox' })), null);
   await ada.press('accept-price');
   assert.deepEqual((await ada.book()).amount, eur(60));
 });
 
 test('a visitor whom the shop gives no token is asked to sign in, and not told that time is up', async (t) => {
-  const guest = await Buyer.arrive(t, browser);
+  const guest = await Buyer.start(t);
   guest.expected.push(/status of 401|token/);
   await theatre.open(guest, '', await theatre.night());
   await guest.sees(guest.page.locator('usher-checkout').getByRole('heading'), /sign in/i);
@@ -141,7 +138,7 @@ test('the sheet of a waiting room leads a buyer who comes back to their tickets'
   const { ticket } = await usher.joinQueue(event, { holder_id: 'ada' });
   const token = await until('the admission', async () => (await usher.queue(ticket)).admission_token);
   await theatre.sell(event, 'ada', ['A-1'], { headers: { 'Admission-Token': token } });
-  const ada = await Buyer.arrive(t, browser, { viewport: { width: 390, height: 750 }, isMobile: true, hasTouch: true });
+  const ada = await Buyer.start(t, { viewport: { width: 390, height: 750 }, isMobile: true, hasTouch: true });
   await theatre.open(ada, 'ada', event);
   await ada.sees(ada.page.locator('[data-key=queue-tickets]'));
   await ada.sees(ada.page.locator('[data-key=join]'));

@@ -1,14 +1,12 @@
 // How the pages look in other colours, languages and states, and how soon they are there. The shop runs without a bundler here.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { buyerToken } from '@usherhq/usher/backend';
-import { Buyer, DESKTOP, PHONE, startBrowser } from './support/browser.js';
-import { CONCERT, DERBY, freePort, startShop } from './support/programs.js';
+import { Buyer, buyerToken, CONCERT, DERBY, DESKTOP, freePort, PHONE, startShop } from './support/index.js';
 
-const browser = await startBrowser();
 // The last test starts it again at the same ports. The system could give away ports of its own choice in between.
-let shop = await startShop({ bundled: false, port: await freePort(), usherPort: await freePort() });
-after(() => Promise.all([shop.stop(), browser.close()]));
+const ports = { port: await freePort(), usherPort: await freePort() };
+let shop = await startShop({ bundled: false, ...ports });
+after(() => shop.stop());
 
 /** Returns how bright an element's text is, from 0 to 255. */
 const brightness = (locator) => locator.evaluate((element) => Number(/\d+/.exec(getComputedStyle(element).color)[0]));
@@ -20,9 +18,9 @@ async function pick(buyer, menu, choice) {
 }
 
 test('dark, by the shop’s switch', async (t) => {
-  const ada = await Buyer.arrive(t, browser);
+  const ada = await Buyer.start(t);
   const heading = ada.page.locator('usher-checkout h2');
-  await ada.visit(shop, 'Ada', DERBY);
+  await shop.open(ada, 'Ada', DERBY);
   assert.ok((await brightness(heading)) < 100);
   await pick(ada, 'Colours', 'Dark');
   assert.ok((await brightness(heading)) > 200);
@@ -32,9 +30,9 @@ test('dark, by the shop’s switch', async (t) => {
 });
 
 test('right-to-left, by the shop’s switch', async (t) => {
-  const leila = await Buyer.arrive(t, browser);
+  const leila = await Buyer.start(t);
   const { page } = leila;
-  await leila.visit(shop, 'leila', DERBY);
+  await shop.open(leila, 'leila', DERBY);
   await pick(leila, 'English', 'العربية');
   await leila.choose('west-1-4-3');
   for (const text of [page.locator('usher-checkout h2'), page.locator('[data-key=list]'), page.locator('footer').last()]) {
@@ -47,37 +45,38 @@ test('right-to-left, by the shop’s switch', async (t) => {
   await leila.inspect('right-to-left-booked');
 });
 
-/** Runs in the page. It notes in `window.moved` what is in motion at any frame. A flash that stands still is no motion. */
+/** Runs in the page. It returns a set, to which it adds what is in motion at any frame. A flash that stands still is no motion. */
 function watchMotion() {
   const roots = [...document.querySelectorAll('usher-seat-map, usher-checkout')].map((element) => element.shadowRoot);
   const moves = (animation) => !animation.effect.target.matches('.probe') && new Set(animation.effect.getKeyframes().map((frame) => JSON.stringify({ ...frame, offset: 0, computedOffset: 0 }))).size > 1;
-  window.moved = new Set();
+  const moved = new Set();
   (function look() {
-    if (roots.some((root) => root.getElementById('map')?.seatMap.move)) window.moved.add('map');
-    if (roots.some((root) => root.getAnimations().some(moves))) window.moved.add('styles');
+    if (roots.some((root) => /** @type {any} */ (root.getElementById('map'))?.seatMap.move)) moved.add('map');
+    if (roots.some((root) => root.getAnimations().some(moves))) moved.add('styles');
     requestAnimationFrame(look);
   })();
+  return moved;
 }
 
-for (const [reducedMotion, seat, moved] of [['no-preference', 'west-1-5-3', ['map', 'styles']], ['reduce', 'west-1-6-3', []]]) {
+for (const [reducedMotion, seat, moved] of /** @type {const} */ ([['no-preference', 'west-1-5-3', ['map', 'styles']], ['reduce', 'west-1-6-3', []]])) {
   test(`motion on a phone: ${reducedMotion}`, async (t) => {
-    const mia = await Buyer.arrive(t, browser, { ...PHONE, reducedMotion });
-    await mia.visit(shop, `mia-${reducedMotion}`, DERBY);
-    await mia.page.evaluate(watchMotion);
+    const mia = await Buyer.start(t, { ...PHONE, reducedMotion });
+    await shop.open(mia, `mia-${reducedMotion}`, DERBY);
+    const seen = await mia.page.evaluateHandle(watchMotion);
     await mia.choose(seat);
     await mia.reveal('hold');
     await mia.press('hold');
     await mia.reveal('book');
     await mia.closeSheet();
-    assert.deepEqual(await mia.page.evaluate(() => [...window.moved].sort()), moved);
+    assert.deepEqual(await seen.evaluate((all) => [...all].sort()), moved);
   });
 }
 
 test('the queue, in German', async (t) => {
-  const bob = await Buyer.arrive(t, browser, { ...DESKTOP, locale: 'de-AT' });
+  const bob = await Buyer.start(t, { ...DESKTOP, locale: 'de-AT' });
   await shop.usher.setRoom(CONCERT, { state: 'paused' });
   for (let i = 0; i < 11; i++) await shop.usher.joinQueue(CONCERT, { holder_id: `other-${i}` });
-  await bob.visit(shop, 'Bob', CONCERT);
+  await shop.open(bob, 'Bob', CONCERT);
   await bob.press('join');
   await bob.finds('usher-queue[data-queue=waiting] [part=frame][lang=de]');
   await bob.inspect('queue');
@@ -87,8 +86,8 @@ test('sold out, while the buyer looks', async (t) => {
   const { usher } = shop;
   await usher.putChart('metalist.club', `row,seats,category\n${[...'ABCDEFGH'].map((row) => `${row},1-16,Club\n`).join('')}`);
   const { event_id } = await usher.createEvent({ venue_id: 'metalist', event_date: '2030-07-01', chart_id: 'metalist.club', name: 'An evening in the club', prices: { Club: { amount: 2500, currency: 'EUR' } } });
-  const eve = await Buyer.arrive(t, browser);
-  await eve.visit(shop, 'Eve', event_id);
+  const eve = await Buyer.start(t);
+  await shop.open(eve, 'Eve', event_id);
   for (const row of 'ABCDEFGH') {
     const { hold_id } = await usher.reserve({ event_id, seat_ids: Array.from({ length: 16 }, (_, i) => `${row}-${i + 1}`), holder_id: 'others' });
     await usher.book({ hold_id, payment: { method: 'sandbox' } });
@@ -105,7 +104,7 @@ test('floors, the price filter, and the view from a seat', async (t) => {
   await usher.putChart('metalist.theatre', `floor,section,row,seats,category,view\n${rows('Ground', 'Stalls', 'Front', view)}${rows('Balcony', 'Circle', 'Rear', '')}`);
   const prices = { Front: { amount: 8000, currency: 'EUR' }, Rear: { amount: 2000, currency: 'EUR' } };
   const { event_id } = await usher.createEvent({ venue_id: 'metalist', event_date: '2030-07-02', chart_id: 'metalist.theatre', name: 'An evening at the theatre', prices });
-  const ada = await Buyer.arrive(t, browser);
+  const ada = await Buyer.start(t);
   const { page } = ada;
   ada.faked.push(new URL(view).origin);
   await page.route(view, (route) => route.fulfill({ contentType: 'image/svg+xml', body: '<svg xmlns="http://www.w3.org/2000/svg" width="600" height="340"><rect width="600" height="340" fill="teal"/></svg>' }));
@@ -124,9 +123,9 @@ test('floors, the price filter, and the view from a seat', async (t) => {
   await ada.inspect('view');
 });
 
-for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHONE, colorScheme: 'dark' } })) {
+for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHONE, colorScheme: /** @type {const} */ ('dark') } })) {
   test(`Usher’s own page, with a buyer’s token: ${name}`, async (t) => {
-    const buyer = await Buyer.arrive(t, browser, device);
+    const buyer = await Buyer.start(t, device);
     const token = buyerToken(shop.key, { holder_id: name, events: [DERBY] });
     await buyer.page.goto(`${shop.server}/?event=${DERBY}#token=${token}`);
     await buyer.mapIsReady();
@@ -148,34 +147,34 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: { ...PHON
 }
 
 test('the time until a seat can be chosen on a slow phone’s network', async (t) => {
-  const buyer = await Buyer.arrive(t, browser, PHONE);
+  const buyer = await Buyer.start(t, PHONE);
   const { page } = buyer;
-  await buyer.logIn(shop, 'Sue');
   await page.addInitScript(() => new MutationObserver(() => {
-    if (document.querySelector('usher-seat-map[data-state=ready]')) window.readyAt ??= performance.now();
+    if (document.querySelector('usher-seat-map[data-state=ready]')) performance.mark('ready');
   }).observe(document, { subtree: true, attributeFilter: ['data-state'] }));
   const network = await page.context().newCDPSession(page);
   await network.send('Network.enable');
   await network.send('Network.emulateNetworkConditions', { offline: false, latency: 560, downloadThroughput: 1_400_000 / 8, uploadThroughput: 675_000 / 8 });
   let [files, bytes] = [0, 0];
   network.on('Network.loadingFinished', ({ encodedDataLength }) => ([files, bytes] = [files + 1, bytes + encodedDataLength]));
+  await page.context().addCookies([{ name: 'shop-name', value: 'Sue', url: shop.origin }]);
   await page.goto(`${shop.origin}/event?id=${DERBY}`);
   await buyer.finds('usher-seat-map[data-state=ready]');
   // It depends on how busy the machine is, so it is only shown.
-  t.diagnostic(`a seat can be chosen after ${((await page.evaluate(() => window.readyAt)) / 1000).toFixed(1)} s, with ${files} requests and ${Math.round(bytes / 1000)} KB (1.4 Mbit/s, 560 ms, empty cache)`);
+  t.diagnostic(`a seat can be chosen after ${((await page.evaluate(() => performance.getEntriesByName('ready')[0].startTime)) / 1000).toFixed(1)} s, with ${files} requests and ${Math.round(bytes / 1000)} KB (1.4 Mbit/s, 560 ms, empty cache)`);
   await buyer.choose('west-3-4-6');
 });
 
 test('a lost connection is shown, and the buyer goes on when Usher is back', async (t) => {
-  const kim = await Buyer.arrive(t, browser);
+  const kim = await Buyer.start(t);
   kim.expected.push(/net::ERR_CONNECTION_(REFUSED|RESET)|WebSocket connection|status of 503/);
-  await kim.visit(shop, 'Kim', DERBY);
+  await shop.open(kim, 'Kim', DERBY);
   await kim.choose('west-1-8-1');
   await shop.stop();
   await kim.finds('usher-seat-map[data-live=stale]');
   await kim.inspect('lost-connection');
 
-  shop = await startShop({ bundled: false, data: shop.data, port: new URL(shop.origin).port, usherPort: new URL(shop.server).port });
+  shop = await startShop({ bundled: false, data: shop.data, ...ports });
   await kim.mapIsReady();
   await kim.press('hold');
   assert.deepEqual((await kim.book()).seat_ids, ['west-1-8-1']);
