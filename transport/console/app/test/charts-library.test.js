@@ -1,21 +1,10 @@
 // The list of charts, templates, versions, copies and exports.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { PNG } from 'pngjs';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, FORMULA, MARKUP, PLAYHOUSE } from './support/venue.js';
+import { createEvent, Designer, FORMULA, MARKUP, Person, PHONE, PLAYHOUSE, putChart, readPixels, Server, STADIUM, until } from './support/index.js';
 
 const tile = (person, text) => person.page.locator('.chart-tile').filter({ hasText: text });
 const idsIn = async (server, list) => (await server.call('GET', `/v1/${list}`)).items.map(({ chart_id }) => chart_id);
-
-/** Presses a button, and returns the text of the file that it saves. @param {Person} person @param {string} button */
-async function download(person, button) {
-  const [file] = await Promise.all([person.page.waitForEvent('download'), person.press(button)]);
-  return readFileSync(await file.path(), 'utf8');
-}
 
 /** Returns what a CSV file must keep of a chart. */
 function placesOf({ sections, areas }) {
@@ -23,9 +12,9 @@ function placesOf({ sections, areas }) {
   return [...seats.sort((a, b) => (a.seat_id < b.seat_id ? -1 : 1)), ...areas];
 }
 
-/** Waits for a tile's picture, and reports whether it has a pixel of a colour. @param {import('playwright-core').Locator} within @param {string} colour */
+/** Waits for a tile's picture, and reports whether it has a pixel of a colour. @param {import('./support/index.js').Locator} within @param {string} colour */
 async function shows(within, colour) {
-  const { data } = PNG.sync.read(await within.locator('img').screenshot());
+  const { data } = readPixels(await within.locator('img').screenshot());
   const wanted = [...Buffer.from(colour.slice(1), 'hex')];
   return data.some((_, i) => i % 4 === 0 && wanted.every((channel, k) => Math.abs(data[i + k] - channel) < 12));
 }
@@ -40,12 +29,12 @@ test('each template is accepted without a warning, and comes back from its CSV f
     await admin.press('Start drawing');
     await Designer.on(admin.page);
     await admin.press('More');
-    const [file] = await Promise.all([admin.page.waitForEvent('download'), admin.page.getByText('Download as JSON').click()]);
-    const { chart_id, warnings, chart } = await server.call('PUT', `/v1/charts/${name.split(' ')[0]}?with_chart=true`, readFileSync(await file.path(), 'utf8'));
+    const file = await admin.download(admin.page.getByText('Download as JSON'));
+    const { chart_id, warnings, chart } = await server.call('PUT', `/v1/charts/${name.split(' ')[0]}?with_chart=true`, file.text);
     assert.deepEqual(warnings, [], name);
 
     await admin.open(`/charts/${chart_id}`);
-    const again = await server.call('PUT', '/v1/charts/again?dry_run=true&with_chart=true', await download(admin, 'Export CSV'), { 'Content-Type': 'text/csv' });
+    const again = await server.call('PUT', '/v1/charts/again?dry_run=true&with_chart=true', (await admin.download('Export CSV')).text, { 'Content-Type': 'text/csv' });
     assert.deepEqual(placesOf(again.chart), placesOf(chart), name);
   }
 });
@@ -100,7 +89,7 @@ test('a long list paints only what is in sight, one chart at a time, and each on
   const server = await Server.start(t);
   const coloured = (name) => ({ ...PLAYHOUSE, name, categories: PLAYHOUSE.categories.map((category) => ({ ...category, color: '#aa4499' })) });
   for (let i = 100; i < 160; i++) await server.call('PUT', `/v1/charts/hall-${i}`, coloured(`Hall ${i}`));
-  await server.call('PUT', '/v1/charts/a-stadium', readFileSync(new URL('../../../charts/sample/metalist.csv', import.meta.url), 'utf8'), { 'Content-Type': 'text/csv' });
+  await putChart(server, 'a-stadium', STADIUM);
   const { sha256 } = (await server.call('GET', '/v1/charts?q=hall-101')).items[0];
   await server.call('PUT', '/v1/charts/hall-101/draft', { base_sha256: sha256, name: 'Renamed', seats: 1, edited: true, design: {} });
   await server.call('PUT', '/v1/charts/hall-102/draft', { name: 'Hall 102', seats: 96, edited: false, design: {} });
@@ -145,7 +134,7 @@ test('versions name their events, and are exported, restored, copied and deleted
   await row(second).getByText('Current').waitFor();
   await shop.inspect('charts-versions');
 
-  const csv = await download(shop, 'Export CSV');
+  const csv = (await shop.download('Export CSV')).text;
   assert.doesNotMatch(csv, /(^|[,;])"?=1/m);
   const again = await server.call('PUT', '/v1/charts/again?dry_run=true&with_chart=true', csv, { 'Content-Type': 'text/csv' });
   assert.deepEqual(placesOf(again.chart), placesOf(await server.call('GET', '/v1/charts/playhouse')));
@@ -153,7 +142,7 @@ test('versions name their events, and are exported, restored, copied and deleted
   await shop.openDialog(`View version ${first.slice(0, 8)}`);
   await shop.page.locator('dialog canvas').first().waitFor();
   await shop.inspect('charts-version');
-  assert.deepEqual(JSON.parse(await download(shop, 'Export JSON')), original);
+  assert.deepEqual(JSON.parse((await shop.download('Export JSON')).text), original);
   const { sha256: third } = await server.call('PUT', '/v1/charts/playhouse', { ...PLAYHOUSE, name: 'By a colleague' });
   await shop.press('Restore this version');
   await shop.sees('Somebody has published another version');
@@ -179,10 +168,10 @@ test('on a phone, an upload leads to the designer', async (t) => {
   const server = await Server.start(t);
   const admin = await Person.arrive(t, server, { device: PHONE });
   await admin.open('/charts/new/upload');
-  await admin.page.getByLabel('File', { exact: true }).setInputFiles({ name: 'hall.csv', mimeType: 'text/csv', buffer: Buffer.from('section,row,seat\nHall,A,1-7\n') });
+  await admin.upload('File', 'playhouse.json', JSON.stringify(PLAYHOUSE), 'application/json');
   await admin.fill({ 'Then open it in the designer': true });
   await admin.press('Store chart');
-  assert.equal((await (await Designer.on(admin.page)).seats()).length, 7);
+  assert.equal((await (await Designer.on(admin.page)).seats()).length, 96);
   await admin.follow('Back to the chart');
   await admin.sees('Current');
   await admin.inspect('charts-one-phone');

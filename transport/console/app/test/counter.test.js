@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import jsQR from 'jsqr';
-import { PNG } from 'pngjs';
-import { DESKTOP, Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, euros, MARKUP, sell } from './support/venue.js';
+import { createEvent, DESKTOP, euros, loseResponse, MARKUP, Person, PHONE, readQrCode, sell, Server, until } from './support/index.js';
 
-const SHOTS = process.env.CONSOLE_SCREENSHOTS ?? 'screenshots';
 const TYPES = { ticket_types: { child: { Stalls: euros(20), Balcony: euros(12.5) }, comp: { Stalls: euros(0) } }, reserved_types: { comp: {} }, ticket_type_info: { child: { display_name: 'Child' }, comp: { display_name: 'Complimentary' } } };
 
 /** Opens the counter of a new event on a server without the sandbox, unless `flags` say otherwise. @param {any} t @param {object} [settings] @param {any} [options] */
@@ -29,17 +24,6 @@ async function open(t, settings = {}, { flags = ['--payments', 'cash,card'], ...
     held: async () => (await server.call('GET', `/v1/events/${event_id}`)).seats.held,
   };
 }
-
-test('the exact amount replaces one that cannot be read', async (t) => {
-  const { person, type, ready } = await open(t);
-  await ready();
-  await type('1');
-  await person.sees('40.00 EUR');
-  await type('Enter');
-  await person.sees(/Held for \d+:\d\d/);
-  await type('50,-', 'e', 'Enter');
-  await person.sees('Sold 1 ticket');
-});
 
 test('customers are served by keyboard alone, past a waiting room and a limit per holder', async (t) => {
   const { server, person, page, event_id, type, ready, bookings } = await open(t, {
@@ -85,10 +69,9 @@ test('customers are served by keyboard alone, past a waiting room and a limit pe
     assert.equal(await page.getByRole('navigation').count(), 0);
     const ticket = page.locator('.print-ticket').nth(index);
     for (const text of [MARKUP, first.code, 'Stalls, row', 'EUR', '1 May 2030']) assert.ok((await ticket.innerText()).includes(text), text);
-    const image = PNG.sync.read(await ticket.screenshot());
-    const scanned = /** @type {any} */ (jsQR)(new Uint8ClampedArray(image.data), image.width, image.height).data;
+    const scanned = readQrCode(await ticket.screenshot());
     assert.equal((await server.call('POST', '/v1/checkins', { ticket: scanned, event_id })).seat_id, first.tickets[index].seat_id);
-    await page.locator('.print-sheet').screenshot({ path: `${SHOTS}/counter-${paper}.png` });
+    await person.screenshot(`counter-${paper}`);
     await page.emulateMedia({ media: null });
   }
 
@@ -106,7 +89,6 @@ test('customers are served by keyboard alone, past a waiting room and a limit pe
 test('a lost response sells once, and an abandoned sale holds nothing', async (t) => {
   const { server, person, page, type, ready, bookings, held } = await open(t);
   person.expected.push(/net::ERR_FAILED/);
-  const loseResponse = (route) => route.fetch().then(() => route.abort());
   await ready();
   await type('2', 'Enter');
   await person.sees('To pay: 80.00 EUR');
@@ -185,7 +167,7 @@ test('house seats are sold only deliberately, and taken seats are named', async 
   await ready();
   await type('s', 'b1', 'Enter', 'Alt+h', 'Enter');
   await person.sees('To pay: 40.00 EUR');
-  await type('e', 'Enter');
+  await type('50,-', 'e', 'Enter'); // the exact amount replaces one that cannot be read
   await person.sees('Sold 1 ticket');
   assert.deepEqual((await bookings()).map(({ tickets: [one] }) => [one.seat_id, one.ticket_type]).sort(), [['A-1', 'comp'], ['B-1', undefined]]);
 
@@ -262,8 +244,5 @@ test('the counter says why it cannot sell', async (t) => {
   await page.reload();
   await person.sees('This event is cancelled');
 
-  const viewer = await Person.arrive(t, server, { role: 'viewer' });
-  await viewer.open(path);
-  await viewer.sees('There is nothing here');
   await (await open(t, {}, { flags: ['--payments', 'sandbox'] })).person.sees('This server takes neither cash nor cards');
 });

@@ -8,8 +8,7 @@ import { emptyDesign, seatsOf } from '../src/designer/model/design';
 import { keysOnFloor } from '../src/designer/model/selection';
 import { saleOrder } from '../src/designer/paint/best';
 import { paint } from '../src/designer/paint/coat';
-import { Server } from './support/server.js';
-import { PLAYHOUSE } from './support/venue.js';
+import { PLAYHOUSE, Server } from './support/index.js';
 
 /** It is symmetrical, so most seats have a twin that is equally near. Its balcony is listed first, and lies above the stalls. */
 function theatre() {

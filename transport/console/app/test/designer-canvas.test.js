@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PNG } from 'pngjs';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { MARKUP } from './support/venue.js';
+import { colourAt, MARKUP, openDesigner, PHONE, until } from './support/index.js';
 
 function section(name, category, rows, top) {
   const seats = (row, y) => Array.from({ length: 6 }, (_, i) => ({ seat_id: `${row}${i + 1}`, number: `${i + 1}`, category, x: 10 * i, y }));
@@ -24,15 +20,12 @@ const HALL = {
   ],
 };
 
-/** @param {import('node:test').TestContext} t @param {import('./support/person.js').Arrival} [arrival] */
-async function openHall(t, arrival) {
-  const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/hall', HALL);
-  const person = await Person.arrive(t, server, arrival);
-  const designer = await Designer.open(person, 'hall');
+/** @param {import('node:test').TestContext} t @param {import('./support/index.js').Device} [device] */
+async function openHall(t, device) {
+  const { person, designer, page } = await openDesigner(t, HALL, device);
   const selected = async () => (await designer.selection()).sort().join(' ');
   const drawing = async (index) => (await designer.design()).drawings[index];
-  return { person, designer, selected, drawing, page: person.page };
+  return { person, designer, selected, drawing, page };
 }
 
 const rows = (names) => [...names].flatMap((row) => [1, 2, 3, 4, 5, 6].map((n) => row + n)).join(' ');
@@ -40,14 +33,13 @@ const rows = (names) => [...names].flatMap((row) => [1, 2, 3, 4, 5, 6].map((n) =
 /** @param {number[]} actual @param {number[]} expected */
 const near = (actual, expected) => assert.ok(actual.every((value, i) => Math.abs(value - expected[i]) < 0.6), `${actual} is not ${expected}`);
 
-/** Returns the red, green and blue of a place on the screen. @param {Designer} designer @param {[number, number]} place */
-async function colourAt(designer, place) {
+/** Returns the red, green and blue of a place on the screen. @param {import('./support/index.js').Designer} designer @param {[number, number]} place */
+async function colourOf(designer, place) {
   await designer.painted();
-  const [x, y] = await designer.onScreen(place);
-  return [...PNG.sync.read(await designer.page.screenshot({ clip: { x, y, width: 1, height: 1 } })).data.subarray(0, 3)];
+  return colourAt(designer.page, ...(await designer.onScreen(place)));
 }
 
-/** Sets a tool that notes its calls, and returns a function that takes the notes. @param {Designer} designer */
+/** Sets a tool that notes its calls, and returns a function that takes the notes. @param {import('./support/index.js').Designer} designer */
 async function takeNotes(designer) {
   await designer.evaluate(({ editor }) => {
     const notes = [];
@@ -100,9 +92,9 @@ test('a drag moves, snaps, copies and rotates, and is one step to undo', async (
     await designer.press('Control+z');
     assert.deepEqual(await designer.design(), first);
   };
-  await designer.drag([0, 80], [88, 71], { before: async () => assert.deepEqual([await designer.design(), await colourAt(designer, [90, 70])], [first, [0, 0x88, 0]]) });
+  await designer.drag([0, 80], [88, 71], { before: async () => assert.deepEqual([await designer.design(), await colourOf(designer, [90, 70])], [first, [0, 0x88, 0]]) });
   assert.deepEqual(await designer.placeOf('E6'), [140, 82], 'on the grid');
-  assert.deepEqual(await colourAt(designer, [90, 67]), [0, 0x88, 0]);
+  assert.deepEqual(await colourOf(designer, [90, 67]), [0, 0x88, 0]);
   await undo();
   await designer.drag([0, 80], [153.5, 75], { keys: ['Shift'] });
   assert.deepEqual(await designer.placeOf('D1'), [155, 80], 'its left edge is under the middle of the pit');
@@ -258,7 +250,7 @@ test('the view pans and zooms, and reveals a selection', async (t) => {
 
   await designer.show([5000, 5000], [9000, 9000]);
   await designer.evaluate(({ editor }) => editor.reveal(['E6']));
-  assert.deepEqual(await colourAt(designer, [50, 89]), [0, 0x88, 0]);
+  assert.deepEqual(await colourOf(designer, [50, 89]), [0, 0x88, 0]);
 
   // A drag that leaves the canvas pulls the map along.
   await designer.hover([50, 92]);
@@ -278,7 +270,7 @@ test('the canvas shows previews, overlays, tracings and empty floors, in both th
     editor.preview.value = { ...design, sections: design.sections.slice(0, 1).map((part) => ({ ...part, rows: part.rows.map(spread) })) };
   });
   // Buyers see seats that are twice as far apart at twice the size. Without a category they are grey.
-  const grey = await colourAt(designer, [20, -7]);
+  const grey = await colourOf(designer, [20, -7]);
   assert.ok(Math.max(...grey) < 190 && Math.max(...grey) - Math.min(...grey) < 30, `${grey}`);
   assert.deepEqual(await designer.onScreen([0, 0]), before);
 
@@ -289,8 +281,8 @@ test('the canvas shows previews, overlays, tracings and empty floors, in both th
     editor.edit('Trace', (design) => ({ ...design, tracings: [{ picture: 'plan', floor: '', x: 50, y: 30, width: 140, height: 80, rotation: 0, opacity: 1 }] }));
     editor.overlays.value = [(g, view) => Object.assign(g, { fillStyle: '#0000ff' }).fillRect(view.toScreen({ x: 100, y: 90 }).x - 5, view.toScreen({ x: 100, y: 90 }).y - 5, 10, 10)];
   });
-  await until('the plan', async () => String(await colourAt(designer, [90, 50])) === '255,0,255');
-  assert.deepEqual([await colourAt(designer, [20, 9]), await colourAt(designer, [100, 90])], [[0xcc, 0, 0], [0, 0, 255]]);
+  await until('the plan', async () => String(await colourOf(designer, [90, 50])) === '255,0,255');
+  assert.deepEqual([await colourOf(designer, [20, 9]), await colourOf(designer, [100, 90])], [[0xcc, 0, 0], [0, 0, 255]]);
   await designer.click([90, 50]);
   assert.deepEqual(await designer.selection(), []);
 
@@ -300,9 +292,9 @@ test('the canvas shows previews, overlays, tracings and empty floors, in both th
   }));
   await person.fill({ 'Floor shown': 'Upper' });
   await person.sees('This floor is empty');
-  assert.ok(Math.min(...(await colourAt(designer, [20, 89]))) > 200);
+  assert.ok(Math.min(...(await colourOf(designer, [20, 89]))) > 200);
   await page.emulateMedia({ colorScheme: 'dark' });
-  await until('the dark theme', async () => Math.max(...(await colourAt(designer, [20, 89]))) < 70);
+  await until('the dark theme', async () => Math.max(...(await colourOf(designer, [20, 89]))) < 70);
 
   await designer.evaluate(({ editor }) => editor.edit('Outline', (design) => ({
     ...design,
@@ -316,7 +308,7 @@ test('the canvas shows previews, overlays, tracings and empty floors, in both th
 test('from afar, only the selected seats are darkened', async (t) => {
   const { designer } = await openHall(t);
   await designer.show([-800, -600], [800, 600]);
-  const colours = async () => [await colourAt(designer, [20, 12]), await colourAt(designer, [20, 92])];
+  const colours = async () => [await colourOf(designer, [20, 12]), await colourOf(designer, [20, 92])];
   const plain = await colours();
   const darkened = async () => (await colours()).map((colour, i) => Math.max(...colour) < 0.6 * Math.max(...plain[i]));
   await designer.select(rows('ABC').split(' '));
@@ -326,7 +318,7 @@ test('from afar, only the selected seats are darkened', async (t) => {
 });
 
 test('fingers select, drag, pan and zoom on a phone', async (t) => {
-  const { person, designer, selected, page } = await openHall(t, { device: PHONE });
+  const { person, designer, selected, page } = await openHall(t, PHONE);
   const session = await page.context().newCDPSession(page);
   /** Each argument has the places of all fingers at one moment. @param {[number, number][][]} moments */
   async function touch(...moments) {

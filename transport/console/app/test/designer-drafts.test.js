@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { arriveAtDesigner, deleteSeats, more, saveStatus, writesOf } from './support/drafts.js';
-import { Person } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { MARKUP, PLAYHOUSE } from './support/venue.js';
+import { arriveAtDesigner, deleteSeats, Designer, MARKUP, more, Person, PLAYHOUSE, saveStatus, Server, until, writesOf } from './support/index.js';
 
 const DRAFT = '/v1/charts/playhouse/draft';
 
@@ -118,20 +114,6 @@ test('a traced picture is sent once, and stays after publishing', async (t) => {
   await person.page.reload();
   await saveStatus(person, 'Published');
   assert.deepEqual(await designer.evaluate(({ editor }) => [editor.design.value.tracings.length, Object.keys(editor.pictures.value)]), [1, ['plan']]);
-});
-
-test('a save whose response is lost is no conflict', async (t) => {
-  const server = await startWithChart(t);
-  const { person, designer } = await arriveAtDesigner(t, server);
-  person.expected.push(/ERR_FAILED/);
-  await person.page.route(`**${DRAFT}`, async (route) => {
-    await route.fetch();
-    await deleteSeats(designer, 'A-2');
-    await route.abort();
-  }, { times: 1 });
-  await deleteSeats(designer, 'A-1');
-  await saveStatus(person, 'Saved');
-  assert.deepEqual(missingIn((await server.call('GET', DRAFT)).design), ['A-1', 'A-2']);
 });
 
 test('two editors never overwrite each other unasked', async (t) => {

@@ -1,15 +1,9 @@
 // <usher-chart-designer> on a platform's page. Its page and its backend are the snippets of the guide.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, PLAYHOUSE } from './support/venue.js';
+import { createEvent, Designer, Person, PLAYHOUSE, Server, startSite, until } from './support/index.js';
 
 const guide = readFileSync(new URL('../../../../docs/console/embedding.md', import.meta.url), 'utf8');
 
@@ -48,15 +42,12 @@ async function startPlatform(t, { direct = false } = {}) {
       default: return request.headers.get('X-CSRF-Token') === 'csrf' ? passOn(request, secret) : new Response(null, { status: 400 });
     }
   }
-  const site = createServer(async (incoming, outgoing) => {
+  const origin = await startSite(t, async (incoming, outgoing) => {
     const { method, headers, url } = incoming;
     const request = new Request(`http://${headers.host}${url}`, { method, headers: /** @type {any} */ (headers), body: method === 'GET' ? undefined : new Uint8Array(await buffer(incoming)) });
     const response = await respond(request).catch((error) => new Response(String(error), { status: 502 }));
     outgoing.writeHead(response.status, Object.fromEntries(response.headers)).end(Buffer.from(await response.arrayBuffer()));
-  }).listen(0, '127.0.0.1');
-  await once(site, 'listening');
-  t.after(() => site.close().closeAllConnections());
-  const origin = `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (site.address()).port}`;
+  });
   if (direct) await usher.call('PUT', '/v1/venues/riverside/origins', { origins: [origin] });
 
   const person = await Person.arrive(t, usher, { role: null });
@@ -69,7 +60,6 @@ async function startPlatform(t, { direct = false } = {}) {
     set: (properties) => page.locator('usher-chart-designer').evaluate((host, values) => void Object.assign(host, values), properties),
     /** @param {string} name @returns {Promise<any[]>} */
     heard: (name) => page.evaluate((wanted) => /** @type {any} */ (window).heard.filter((event) => event.name === wanted), name),
-    screenshot: (name) => page.screenshot({ path: join(process.env.CONSOLE_SCREENSHOTS ?? 'screenshots', `${name}.png`) }),
   };
 }
 
@@ -83,7 +73,7 @@ async function drawSeat(person, designer, place) {
 }
 
 test('a platform embeds the designer behind its backend, and an organiser draws and publishes', async (t) => {
-  const { usher, origin, person, page, designer, set, heard, screenshot } = await startPlatform(t);
+  const { usher, origin, person, page, designer, set, heard } = await startPlatform(t);
   await page.getByRole('link', { name: 'Venues' }).waitFor();
   const seats = (await designer.seats()).length + 1;
   await drawSeat(person, designer, [0, -20]);
@@ -91,15 +81,15 @@ test('a platform embeds the designer behind its backend, and an organiser draws 
   assert.equal((await until('usher-save', async () => (await heard('usher-save')).at(-1))).chart_id, 'riverside.main');
   const look = () => page.locator('.designer').evaluate((root) => ['fontSize', 'fontStyle', 'textAlign', 'color'].map((name) => getComputedStyle(root)[name]).join());
   assert.equal(await look(), '14.4px,normal,start,rgb(19, 24, 34)');
-  await screenshot('element');
+  await person.screenshot('element');
 
   await person.press('Preview as a buyer');
   await page.locator('dialog canvas').first().waitFor();
-  await screenshot('element-preview');
+  await person.screenshot('element-preview');
   await person.press('Close');
   await person.press('Publish…');
   await person.sees('The first version');
-  await screenshot('element-publish');
+  await person.screenshot('element-publish');
   await person.press('Publish');
   await person.sees('Published riverside.main');
   const [chart] = (await usher.call('GET', '/v1/charts')).items;
@@ -122,7 +112,7 @@ test('a platform embeds the designer behind its backend, and an organiser draws 
   await page.locator('usher-chart-designer').evaluate((host) => (host.style.width = '420px'));
   await until('the narrow layout', async () => (await page.locator('.designer-sidebar').boundingBox()).width > 400);
   await designer.painted();
-  await screenshot('element-narrow.dark');
+  await person.screenshot('element-narrow.dark');
   await set({ theme: 'light' });
   await until('the light theme', async () => (await look()).endsWith('rgb(19, 24, 34)'));
 
@@ -135,7 +125,7 @@ test('a platform embeds the designer behind its backend, and an organiser draws 
 });
 
 test('with expiring keys, the designer renews its key, and cannot change another organiser’s chart', async (t) => {
-  const { usher, keys, person, page, designer, set, heard, screenshot } = await startPlatform(t, { direct: true });
+  const { usher, keys, person, page, designer, set, heard } = await startPlatform(t, { direct: true });
   const seats = (await designer.seats()).length;
   await until('the first save', async () => (await seatsInDraft(usher, 'riverside.main')) === seats);
   await usher.call('DELETE', `/v1/keys/${keys[0].key_id}`);
@@ -153,7 +143,7 @@ test('with expiring keys, the designer renews its key, and cannot change another
   await person.fill({ 'Short name': 'playhouse.mine' });
   await page.keyboard.press('Enter');
   await page.locator('dialog').getByRole('alert').waitFor();
-  await screenshot('element-refused');
+  await person.screenshot('element-refused');
 
   await set({ chart: 'playhouse' });
   await person.sees('You are not allowed to change this chart.');

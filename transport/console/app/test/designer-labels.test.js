@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { MARKUP } from './support/venue.js';
+import { MARKUP, openDesigner, PHONE } from './support/index.js';
 
 const XS = [-60, -50, -25, -15, -5, 5, 15, 25, 50, 60];
 const chairs = (name, x) => ({ name, kind: 'table', seats: [[0, -15], [15, 0], [0, 15], [-15, 0]].map(([dx, dy], i) => ({ seat_id: `${name}-${i}`, number: `${i + 1}`, category: 'Stalls', x: x + dx, y: 100 + dy })) });
@@ -21,22 +18,18 @@ const HALL = {
 };
 
 async function open(t, device) {
-  const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/hall', HALL);
-  const person = await Person.arrive(t, server, { device });
-  const designer = await Designer.open(person, 'hall');
-  const tab = (name) => person.page.getByRole('tab', { name }).click();
-  await tab('Label');
+  const { person, designer } = await openDesigner(t, HALL, device);
+  await person.openTab('Label');
   /** Returns the label of a seat on the map, and that in the design. */
   const labels = (id) => designer.evaluate(({ editor }, wanted) => [editor.shown.value, editor.design.value].map(({ sections }) => {
     const row = sections.flatMap(({ rows }) => rows).find(({ seats }) => seats.some(({ seat_id }) => seat_id === wanted));
     return `${row.name} ${row.seats.find(({ seat_id }) => seat_id === wanted).number}`;
   }), id);
-  return { person, designer, tab, labels };
+  return { person, designer, labels };
 }
 
 test('a selection is labelled with a preview, in one undo step', async (t) => {
-  const { person, designer, tab, labels } = await open(t);
+  const { person, designer, labels } = await open(t);
   await person.press('Select all seats');
   await person.fill({ 'Row names': 'A, B, C … AA, AB', 'First row': 'H', 'Skip I and O': true, 'Table and box names': '1, 2, 3', 'Seat numbers': 'Odd left, even right: 3 1 2 4' });
   await person.sees('H J K L');
@@ -54,10 +47,10 @@ test('a selection is labelled with a preview, in one undo step', async (t) => {
   await person.fill({ 'Seat numbers': 'Wings and centre: 3 1 | 101 102 | 2 4' });
   await person.sees('3 1 | 101 102 103 104 105 106 | 2 4');
   assert.deepEqual(await labels('r0-2'), ['H 101', 'r0 3']);
-  await tab('Paint');
+  await person.openTab('Paint');
   assert.deepEqual(await labels('r0-2'), ['r0 3', 'r0 3'], 'leaving the panel drops the preview');
 
-  await tab('Label');
+  await person.openTab('Label');
   await person.fill({ 'Seat numbers': 'Right to left: 4 3 2 1', 'First seat': 'x' });
   await person.sees('The first label must be one of those');
   await person.fill({ 'First seat': '' });

@@ -1,9 +1,7 @@
 // Compares the designer's model with a real server. No browser is involved.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { addDrawing } from '../src/designer/edits/add';
 import { fromChart, toChart } from '../src/designer/model/chart';
@@ -13,13 +11,14 @@ import { describeProblem } from '../src/designer/problems/problem';
 import { blank, changeRows, changeSeats, hall } from './support/designs.js';
 import { designs, rounds } from './support/edits.js';
 import { flaws, image, url, withFlaws } from './support/flaws.js';
-import { Server, until } from './support/server.js';
+import { Server } from './support/index.js';
+
+const server = await Server.start({ after }, { keys: false });
 
 const errorsOf = (design) => findProblems(design).filter(({ severity }) => severity === 'error');
 const times = (count, make) => Array.from({ length: count }, (_, i) => make(i));
 
-/** @param {Server} server */
-async function dryRun(server, design) {
+async function dryRun(design) {
   const response = await server.request('PUT', '/v1/charts/tried?dry_run=true', toChart(design));
   const text = await response.text();
   assert.ok([200, 422].includes(response.status), text);
@@ -35,12 +34,11 @@ async function assertReopens(server, id, sha256) {
 }
 
 test('the server accepts a design exactly if it has no errors', async (t) => {
-  const server = await Server.start(t, { keys: false });
   const [kinds, outcomes] = [new Set(), { accepted: 0, acceptedWithFlaws: 0, rejected: 0 }];
   await fc.assert(fc.asyncProperty(designs, fc.array(flaws, { minLength: 6, maxLength: 6 }), async (drawn, variants) => {
     for (const some of variants) {
       const design = withFlaws(drawn, some);
-      const [errors, { accepted, text }] = [errorsOf(design), await dryRun(server, design)];
+      const [errors, { accepted, text }] = [errorsOf(design), await dryRun(design)];
       if (errors.length === 0) assert.ok(accepted, text);
       // The designer is stricter about labels, halves of surrogate pairs, and numbers that JSON writes as null.
       const shared = errors.filter(({ kind }) => !['doubled-label', 'parts-disagree'].includes(kind));
@@ -57,8 +55,7 @@ test('the server accepts a design exactly if it has no errors', async (t) => {
   assert.deepEqual(expected.split(' ').filter((kind) => !kinds.has(kind)), []);
 });
 
-test('the designer and the server accept the same URLs', async (t) => {
-  const server = await Server.start(t, { keys: false });
+test('the designer and the server accept the same URLs', async () => {
   const seat = hall({ rows: 1, seats: 1 });
   const uses = [
     { urls: url, isValid: isView, using: (view) => changeSeats(seat, () => ({ view })) },
@@ -67,15 +64,14 @@ test('the designer and the server accept the same URLs', async (t) => {
   for (const { urls, isValid, using } of uses) {
     const outcomes = [0, 0];
     await fc.assert(fc.asyncProperty(fc.noBias(urls.filter(Boolean)), async (address) => {
-      assert.equal(isValid(address), (await dryRun(server, using(address))).accepted);
+      assert.equal(isValid(address), (await dryRun(using(address))).accepted);
       outcomes[Number(isValid(address))]++;
     }), rounds(400));
     assert.ok(outcomes.every((count) => count >= 20), String(outcomes));
   }
 });
 
-test('the designer and the server have the same limits', async (t) => {
-  const server = await Server.start(t, { keys: false });
+test('the designer and the server have the same limits', async () => {
   const seat = hall({ rows: 1, seats: 1 });
   const [section] = seat.sections;
   const drawings = (count, make) => times(count, (i) => ({ key: `#${i}`, floor: '', kind: 'rect', x: 0, y: 900, width: 1, height: 1, ...make(i) }));
@@ -98,17 +94,16 @@ test('the designer and the server have the same limits', async (t) => {
     for (const count of [most, most + 1]) {
       const design = make(count);
       const over = count > most;
-      assert.deepEqual([errorsOf(design).some((error) => !over || error.kind === kind), (await dryRun(server, design)).accepted], [over, !over], `${kind}: ${count}`);
+      assert.deepEqual([errorsOf(design).some((error) => !over || error.kind === kind), (await dryRun(design)).accepted], [over, !over], `${kind}: ${count}`);
     }
   }
   const viewed = (rows) => changeSeats(hall({ rows, seats: 100 }), () => ({ view: `/${'x'.repeat(511)}` }));
   const large = viewed(540);
-  assert.deepEqual([errorsOf(large), (await dryRun(server, large)).accepted], [[], true]);
+  assert.deepEqual([errorsOf(large), (await dryRun(large)).accepted], [[], true]);
   assert.deepEqual(errorsOf(viewed(570)).map(({ kind }) => kind), ['too-many-bytes']);
 });
 
-test('every imported chart opens, and is published unchanged', async (t) => {
-  const server = await Server.start(t, { keys: false });
+test('every imported chart opens, and is published unchanged', async () => {
   const filesIn = (path) => readdirSync(new URL(path, import.meta.url)).filter((name) => !/\.(md|go)$|compact\.json$/.test(name)).map((name) => new URL(path + name, import.meta.url));
   const files = ['../../../charts/sample/', '../../../charts/testdata/', '../../../web/test/testdata/'].flatMap(filesIn);
   for (const file of files) {
@@ -125,23 +120,13 @@ test('every imported chart opens, and is published unchanged', async (t) => {
 });
 
 test('the venues of the demo open without problems, and are published unchanged', async (t) => {
-  const demo = spawn(process.env.USHER_PROGRAM, ['demo', '--no-buyers', '--listen', '127.0.0.1:0', '--admin-listen', 'off']);
-  const ended = once(demo, 'close');
-  t.after(() => (demo.kill('SIGINT'), ended));
-  let printed = '';
-  for (const stream of [demo.stdout, demo.stderr]) stream.on('data', (text) => (printed += text));
-  const server = new Server('', []);
-  [server.base] = await until('the demo', () => {
-    assert.equal(demo.exitCode, null, printed);
-    return /http:\/\/127\.0\.0\.1:\d+/.exec(printed);
-  });
-  const { items } = await server.call('GET', '/v1/charts');
+  const demo = await Server.start(t, { command: 'demo', flags: ['--no-buyers'], keys: false });
+  const { items } = await demo.call('GET', '/v1/charts');
   assert.equal(items.length, 2);
-  for (const { chart_id, sha256 } of items) assert.deepEqual(findProblems(await assertReopens(server, chart_id, sha256)).map(describeProblem), []);
+  for (const { chart_id, sha256 } of items) assert.deepEqual(findProblems(await assertReopens(demo, chart_id, sha256)).map(describeProblem), []);
 });
 
-test('whatever the server stores opens, and is published unchanged', async (t) => {
-  const server = await Server.start(t, { keys: false });
+test('whatever the server stores opens, and is published unchanged', async () => {
   const seen = { stored: 0, doubled: 0 };
   await fc.assert(fc.asyncProperty(designs, flaws, async (drawn, some) => {
     const response = await server.request('PUT', '/v1/charts/made', toChart(withFlaws(drawn, some)));

@@ -1,14 +1,10 @@
 // @usherhq/usher/designer, bundled into a platform's page with the snippet of the guide.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import esbuild from 'esbuild';
-import { Designer } from './support/designer.js';
-import { Person } from './support/person.js';
-import { Server } from './support/server.js';
+import { Designer, Person, Server, startSite } from './support/index.js';
 
 const guide = readFileSync(new URL('../../../../docs/console/embedding.md', import.meta.url), 'utf8');
 const [, imports, call] = /## With a bundler[^]*?```js\n(.*)\n([^]*?)```/.exec(guide);
@@ -21,13 +17,10 @@ test('a bundled page loads the designer from a node, also after a failure, and o
   const { secret } = await usher.createKey('shop', { venues: ['riverside'] });
   const html = `<!doctype html><script type="module" src="/page.js"></script>
     <usher-chart-designer server="${usher.base}" token="${secret}" chart="riverside.main" template="cinema"></usher-chart-designer>`;
-  const site = createServer(({ url }, response) => {
+  const origin = await startSite(t, ({ url }, response) => {
     response.setHeader('Content-Security-Policy', `default-src 'self' ${usher.base}; require-trusted-types-for 'script'`);
     response.setHeader('Content-Type', url === '/page.js' ? 'text/javascript' : 'text/html').end(url === '/page.js' ? outputFiles[0].text : html);
-  }).listen(0, '127.0.0.1');
-  await once(site, 'listening');
-  t.after(() => site.close().closeAllConnections());
-  const origin = `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (site.address()).port}`;
+  });
   await usher.call('PUT', '/v1/venues/riverside/origins', { origins: [origin] });
 
   const { page } = await Person.arrive(t, usher, { role: null });

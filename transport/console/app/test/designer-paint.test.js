@@ -1,16 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { MARKUP, PLAYHOUSE } from './support/venue.js';
+import { MARKUP, openDesigner, PHONE, PLAYHOUSE, until } from './support/index.js';
 
 async function open(t, device) {
-  const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/playhouse', { ...PLAYHOUSE, focal_points: [{ x: 5, y: -4 }] });
-  const person = await Person.arrive(t, server, { device });
-  const designer = await Designer.open(person, 'playhouse');
-  await person.page.getByRole('tab', { name: 'Paint' }).click();
+  const { person, designer } = await openDesigner(t, { ...PLAYHOUSE, focal_points: [{ x: 5, y: -4 }] }, device);
+  await person.openTab('Paint');
   const seatsWith = async (has) => (await designer.seats()).filter(has).map(({ seat_id }) => seat_id).join(' ');
   const pot = (name, pressed) => person.page.getByRole('button', { name, exact: true }).and(person.page.locator(`[aria-pressed=${pressed}]`)).waitFor();
   return { person, designer, seatsWith, pot };
@@ -51,7 +45,7 @@ test('categories and marks are painted on the selection, and by brush', async (t
   await designer.press('Enter');
   assert.equal(await seatsWith((seat) => seat.restricted_view), 'C-3 C-4 C-5 C-6');
   await person.inspect('designer-brush');
-  await person.page.getByRole('tab', { name: 'Label' }).click();
+  await person.openTab('Label');
   assert.equal(await designer.evaluate(({ editor }) => editor.tool.value), undefined);
 });
 
@@ -83,7 +77,7 @@ test('the order of sale follows the focal point', async (t) => {
   await person.sees('The best seat is Stalls, row A, seat 6.');
   await person.sees('Sold last, of 95');
   await person.press('Select the focal point');
-  for (const key of ['ArrowRight', 'ArrowRight']) await person.page.keyboard.press(key);
+  await person.keys('ArrowRight', 'ArrowRight');
   await person.sees('The best seat is Stalls, row A, seat 7.');
   await person.inspect('designer-best');
 

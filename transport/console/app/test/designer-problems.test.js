@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { MARKUP, PLAYHOUSE } from './support/venue.js';
+import { MARKUP, openDesigner, PHONE, PLAYHOUSE } from './support/index.js';
 
 /** The playhouse with a doubled number, a seat on top of another, and an empty section. */
 function flawed() {
@@ -15,11 +12,8 @@ function flawed() {
 }
 
 /** Opens the flawed chart, and takes the category from row E. */
-async function openProblems(t, options) {
-  const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/playhouse', flawed());
-  const person = await Person.arrive(t, server, options);
-  const designer = await Designer.open(person, 'playhouse');
+async function openProblems(t, device) {
+  const { person, designer } = await openDesigner(t, flawed(), device);
   await designer.evaluate(({ editor }) => editor.edit('Paint', (design) => {
     const [stalls, ...others] = design.sections;
     const rows = stalls.rows.map((row) => (row.name === 'E' ? { ...row, seats: row.seats.map((seat) => ({ ...seat, category: '' })) } : row));
@@ -55,15 +49,15 @@ test('problems are listed and marked, and lead to where they are fixed', async (
 });
 
 test('the marks stay on the map in every panel, and go with the problems', async (t) => {
-  const { person, designer, page } = await openProblems(t, { device: PHONE });
+  const { person, designer, page } = await openProblems(t, PHONE);
   await designer.painted();
   await person.inspect('designer-problems-phone');
-  await page.getByRole('tab', { name: 'Edit' }).click();
+  await person.openTab('Edit');
   const overlays = () => designer.evaluate(({ editor }) => editor.overlays.value.length);
   const marked = await overlays();
   await designer.evaluate(({ editor }) => editor.edit('Delete', (design) => ({ ...design, sections: [] })));
   await page.getByRole('tab', { name: 'Problems', exact: true }).waitFor();
   assert.equal(await overlays(), marked - 1);
-  await page.getByRole('tab', { name: 'Problems' }).click();
+  await person.openTab('Problems');
   await person.sees('No problems');
 });

@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { MARKUP, PLAYHOUSE } from './support/venue.js';
+import { MARKUP, openDesigner, PHONE, PLAYHOUSE, STADIUM } from './support/index.js';
 
 const chairs = [[0, -1.5], [1.5, 0], [0, 1.5], [-1.5, 0]].map(([x, y], i) => ({ seat_id: `T-${i + 1}`, number: `${i + 1}`, category: 'Stalls', x: x - 8, y: y + 3 }));
 const HALL = {
@@ -19,18 +15,13 @@ const HALL = {
   focal_points: [{ x: 5.5, y: -5 }],
 };
 
-/** @param {import('node:test').TestContext} t @param {{chart?: unknown, device?: import('playwright-core').BrowserContextOptions}} [options] */
+/** @param {import('node:test').TestContext} t @param {{chart?: object|string, device?: import('./support/index.js').Device}} [options] */
 async function open(t, { chart = HALL, device } = {}) {
-  const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/hall', chart, typeof chart === 'string' ? { 'Content-Type': 'text/csv' } : {});
-  const person = await Person.arrive(t, server, { device });
-  const designer = await Designer.open(person, 'hall');
-  const { page } = person;
+  const { person, designer, page } = await openDesigner(t, chart, device);
   const panel = page.getByRole('tabpanel');
   const field = (label) => panel.getByLabel(label, { exact: true }).and(page.locator('input, select'));
-  const tab = (name) => page.getByRole('tab', { name, exact: true }).click();
   return {
-    person, designer, page, panel, field, tab,
+    person, designer, page, panel, field,
     press: (name) => panel.getByRole('button', { name, exact: true }).click(),
     /** Replaces a field's text, key by key. */
     async type(label, text) {
@@ -39,7 +30,7 @@ async function open(t, { chart = HALL, device } = {}) {
     },
     /** Selects the first part that a search finds, and opens its fields. */
     async choose(query) {
-      await tab('Parts');
+      await person.openTab('Parts');
       await field('Search the parts').fill(query);
       await field('Search the parts').press('Enter');
       await panel.getByRole('button', { name: 'Edit the selection' }).click();
@@ -184,9 +175,9 @@ test('seats, tables, areas and drawings have their own fields', async (t) => {
 });
 
 test('the tree selects anything by keyboard', async (t) => {
-  const { person, designer, page, panel, tab } = await open(t);
+  const { person, designer, page, panel } = await open(t);
   const first = await designer.design();
-  await tab('Parts');
+  await person.openTab('Parts');
   const tree = panel.getByRole('tree');
   const keys = async (...all) => {
     for (const key of all) await tree.press(key);
@@ -200,8 +191,8 @@ test('the tree selects anything by keyboard', async (t) => {
   await person.inspect('designer-parts');
   await keys('Space', 'ArrowLeft', 'ArrowLeft', 'End', 'Control+Enter');
   await person.sees('24 seats, 1 focal point');
-  await tab('Edit');
-  await tab('Parts');
+  await person.openTab('Edit');
+  await person.openTab('Parts');
   assert.equal(await active(), 'Focal point');
 
   await tree.getByRole('treeitem', { name: /^Row A/ }).click();
@@ -215,17 +206,17 @@ test('the tree selects anything by keyboard', async (t) => {
 });
 
 test('the panels fit a phone', async (t) => {
-  const { person, panel, choose, tab } = await open(t, { device: PHONE });
+  const { person, panel, choose } = await open(t, { device: PHONE });
   await choose('stalls'); // which scrolls to the end of Parts
   assert.equal(await panel.evaluate(({ scrollTop }) => scrollTop), 0);
   await person.inspect('designer-properties-phone');
-  await tab('Parts');
+  await person.openTab('Parts');
   await person.inspect('designer-parts-phone');
 });
 
 test('the tree of a stadium renders only the lines in view', async (t) => {
-  const { person, designer, panel, field, tab } = await open(t, { chart: readFileSync(new URL('../../../charts/sample/metalist.csv', import.meta.url), 'utf8') });
-  await tab('Parts');
+  const { person, designer, panel, field } = await open(t, { chart: STADIUM });
+  await person.openTab('Parts');
   const [tree, items] = [panel.getByRole('tree'), panel.getByRole('treeitem')];
   await field('Search the parts').fill('seat');
   await person.sees('Showing the first 500 matches.');
@@ -240,6 +231,6 @@ test('the tree of a stadium renders only the lines in view', async (t) => {
   await field('Search the parts').fill('');
   for (const key of ['Home', 'Shift+End']) await tree.press(key);
   await designer.says('39,616 seats');
-  await tab('Edit');
+  await person.openTab('Edit');
   await person.sees('To reshape rows, select those of at most 20 sections.');
 });

@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { arriveAtDesigner, deleteSeats, saveStatus, writesOf } from './support/drafts.js';
-import { PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { createEvent, euros, MARKUP, PLAYHOUSE, sell } from './support/venue.js';
-
-const HAMLET = 'playhouse:2030-05-01:19:30';
+import { arriveAtDesigner, createEvent, deleteSeats, euros, HAMLET, MARKUP, PHONE, PLAYHOUSE, putChart, saveStatus, sell, Server, STADIUM, writesOf } from './support/index.js';
 
 const currentOf = async (server) => (await server.call('GET', '/v1/charts')).items[0].sha256;
 const eventOf = (server, id = HAMLET) => server.call('GET', `/v1/events/${id}`);
@@ -211,7 +205,7 @@ test('more events than one dry run takes are all checked, and those that can mov
 
 test('a stadium is saved and published, and its changes take few elements', async (t) => {
   const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/metalist', readFileSync(new URL('../../../charts/sample/metalist.csv', import.meta.url), 'utf8'), { 'Content-Type': 'text/csv' });
+  await putChart(server, 'metalist', STADIUM);
   const { person, designer } = await arriveAtDesigner(t, server, {}, 'metalist');
   await designer.evaluate(({ editor }) => editor.select(editor.design.value.sections.slice(0, 2).flatMap(({ rows }) => rows).flatMap(({ seats }) => seats.map(({ seat_id }) => seat_id))));
   const removed = (await designer.selection()).length;

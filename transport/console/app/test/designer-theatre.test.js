@@ -1,12 +1,8 @@
 // A theatre from the empty list of charts to the door. The designer gets only mouse and key events, and is otherwise only read.
 import assert from 'node:assert/strict';
-import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { Actions } from './support/actions.js';
-import { Designer } from './support/designer.js';
-import { saveStatus } from './support/drafts.js';
-import { Person } from './support/person.js';
-import { Server, until } from './support/server.js';
+import { buyerToken } from '../../../web/backend/token.js';
+import { Actions, Buyer, Designer, Person, saveStatus, Server, until } from './support/index.js';
 
 const MOST_ACTIONS = 60;
 const EVENT = 'lyric:2030-05-01:19:30';
@@ -108,27 +104,13 @@ function assertTheatre(chart) {
   assert.deepEqual(nearest.slice(0, 2).map(({ label }) => label).sort(), ['Stalls A 1', 'Stalls A 2']);
 }
 
-/** Returns the token with which a shop sends a buyer to the seat map. */
-function buyerToken({ key_id, signing_key }, buyer) {
-  const part = (value) => Buffer.from(JSON.stringify(value)).toString('base64url');
-  const text = `${part({ alg: 'HS256', kid: key_id })}.${part({ sub: buyer, exp: Math.floor(Date.now() / 1000) + 3600, events: EVENT })}`;
-  return `${text}.${createHmac('sha256', signing_key).update(text).digest('base64url')}`;
-}
-
-/** Chooses a seat on the buyers' map, and pays for it. @param {Person} buyer @param {string} seatId @param {RegExp} label  as the basket has it */
-async function buy({ page }, seatId, label) {
+/** Chooses a seat on the buyers' map, and pays for it. @param {Buyer} buyer @param {string} seatId @param {RegExp} label  as the basket has it */
+async function buy(buyer, seatId, label) {
+  const { page } = buyer;
   const map = page.locator('#map');
   await until(`the seat ${label} on the buyers’ map`, () => map.evaluate((/** @type {any} */ element, id) => element.seatMap?.chart.indexOf(id) >= 0, seatId));
-  const [x, y] = await map.evaluate(async (/** @type {any} */ element, id) => {
-    const { seatMap } = element;
-    const seat = seatMap.chart.indexOf(id);
-    seatMap.showSeat(seat);
-    do await new Promise(requestAnimationFrame);
-    while (seatMap.move || seatMap.dirty.view);
-    const [{ left, top }, at] = [element.getBoundingClientRect(), seatMap.view.toScreen(seatMap.chart.x[seat], seatMap.chart.y[seat])];
-    return [left + at.x, top + at.y];
-  }, seatId);
-  await page.mouse.click(x, y);
+  await map.evaluate((/** @type {any} */ { seatMap }, id) => seatMap.showSeat(seatMap.chart.indexOf(id)), seatId);
+  await buyer.choose(seatId);
   await page.locator('.chosen li').filter({ hasText: label }).waitFor();
   await page.getByRole('button', { name: /^Hold / }).click();
   await page.getByRole('button', { name: 'Book now' }).click();
@@ -136,6 +118,7 @@ async function buy({ page }, seatId, label) {
 }
 
 test('a theatre of 600 seats is drawn, sold, and changed during the sale', async (t) => {
+  const buyer = await Buyer.start(t); // before the server, so as to leave before it ends
   const server = await Server.start(t);
   const person = await Person.arrive(t, server, { role: 'shop' });
   const designer = new Designer(person.page);
@@ -162,8 +145,7 @@ test('a theatre of 600 seats is drawn, sold, and changed during the sale', async
   await person.fill({ Name: 'Hamlet', Date: '2030-05-01', Time: '19:30', Premium: '55', Standard: '40', Balcony: '25', Box: '70' });
   await person.press('Create event');
   const address = await person.page.getByRole('link', { name: 'Open the buyers’ page' }).getAttribute('href');
-  const buyer = await Person.arrive(t, server, { role: null });
-  await buyer.page.goto(`${new URL(address, server.base)}#token=${buyerToken(await server.createKey('shop'), 'ada')}`);
+  await buyer.page.goto(`${new URL(address, server.base)}#token=${buyerToken(await server.createKey('shop'), { holder_id: 'ada', events: [EVENT] })}`);
   const sold = seatsOf(first).find(({ label }) => label === 'Stalls C 5').seat_id;
   await buy(buyer, sold, /Stalls.*C.*5/);
   const [booking] = (await server.call('GET', `/v1/bookings?event_id=${EVENT}`)).items;
@@ -211,52 +193,49 @@ test('a chart is drawn, labelled, painted and published without a mouse', async 
   const user = new Actions(designer);
   const control = (role, name) => page.getByRole(role, { name, exact: true }).last();
   const field = (label) => page.getByLabel(label, { exact: true });
-  const keys = async (...all) => {
-    for (const key of all) await user.key(key);
-  };
   await person.open('/charts');
   await user.tabTo(control('link', 'Draw a chart'));
-  await keys('Enter');
+  await person.keys('Enter');
   await user.tabTo(field('Name'));
   await user.type('Studio');
-  await keys('Enter');
+  await person.keys('Enter');
 
   await user.tabTo(designer.canvas);
-  await keys('d', 'Shift+ArrowUp', 'Shift+ArrowUp', 'Enter', 'r');
+  await person.keys('d', 'Shift+ArrowUp', 'Shift+ArrowUp', 'Enter', 'r');
   await user.tabTo(field('Number of rows'));
   await user.type('3');
   await user.tabTo(field('Seats in a row'));
   await user.type('6');
   await user.tabTo(designer.canvas, 'Shift+Tab');
-  await keys('Shift+ArrowDown', 'Shift+ArrowDown');
-  await keys('Enter');
+  await person.keys('Shift+ArrowDown', 'Shift+ArrowDown');
+  await person.keys('Enter');
   await designer.says('3 rows, 18 seats');
 
   await user.tabTo(control('tab', 'Edit'));
-  await keys('ArrowRight');
+  await person.keys('ArrowRight');
   await user.tabTo(field('Seat numbers'));
   await user.type('Odd');
   await user.tabTo(control('button', 'Apply'));
-  await keys('Enter');
+  await person.keys('Enter');
 
   await user.tabTo(designer.canvas, 'Shift+Tab');
-  await keys('Enter');
+  await person.keys('Enter');
   await designer.says('row A, 6 seats');
   await user.tabTo(control('tab', 'Label'));
-  await keys('ArrowRight');
+  await person.keys('ArrowRight');
   await user.tabTo(field('New category'));
   await user.type('Front');
-  await keys('Enter');
+  await person.keys('Enter');
   await user.tabTo(designer.canvas, 'Shift+Tab');
-  await keys('Enter', 'Alt+ArrowDown');
+  await person.keys('Enter', 'Alt+ArrowDown');
   await designer.says('row B, seat 5');
   await user.tabTo(control('button', 'Wheelchair'));
-  await keys('Space');
+  await person.keys('Space');
 
   await user.tabTo(control('button', 'Publish…'), 'Shift+Tab');
-  await keys('Enter');
+  await person.keys('Enter');
   await user.tabTo(control('button', 'Publish'));
-  await keys('Enter');
+  await person.keys('Enter');
   await person.sees('The chart is published.');
   const { sections: [{ rows }], drawings } = await server.call('GET', '/v1/charts/studio');
   const text = (row) => `${row.name} ${[...new Set(row.seats.map(({ category }) => category))]}: ${leftToRight(row).map(({ number, accessible }) => number + (accessible ? '♿' : '')).join(' ')}`;

@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { MARKUP } from './support/venue.js';
+import { MARKUP, openDesigner, PHONE } from './support/index.js';
 
-async function begin(t, arrival) {
-  const server = await Server.start(t);
-  const person = await Person.arrive(t, server, arrival);
-  const designer = await Designer.open(person, 'hall');
+async function begin(t, device) {
+  const { person, designer } = await openDesigner(t, undefined, device);
   const toolbar = person.page.getByRole('toolbar', { name: 'Tools' });
   return {
     person,
@@ -45,7 +40,7 @@ test('the mouse draws a stage, rows, seats, boxes and tables', async (t) => {
   await use('Round table');
   await person.page.keyboard.press('Delete');
   assert.equal((await designer.selection()).length, 275);
-  await person.page.getByRole('tab', { name: 'Label' }).click();
+  await person.openTab('Label');
   await inUse('Select');
 
   await use('Rows', { 'Number of rows': 3, 'Seats in a row': 24, 'Curve (°)': 40, 'Aisles after seats': '6, 18', 'More seats per row': 2, Section: MARKUP });
@@ -130,31 +125,27 @@ test('the mouse draws areas, outlines, shapes, a text and an icon', async (t) =>
 
 test('the keyboard alone chooses tools and draws', async (t) => {
   const { person, designer, toolbar, inUse, sections, drawings } = await begin(t);
-  const { keyboard } = person.page;
-  const keys = async (...names) => {
-    for (const name of names) await keyboard.press(name);
-  };
   await designer.press('Shift+Tab');
-  await keys('ArrowUp', 'Home', 'ArrowDown');
+  await person.keys('ArrowUp', 'Home', 'ArrowDown');
   await person.page.locator('.designer-tool-tip').filter({ hasText: 'Rows R' }).waitFor();
   assert.equal(await toolbar.locator('[tabindex="0"]').count(), 1);
-  await keys('Enter');
+  await person.keys('Enter');
   await inUse('Rows');
 
   await person.page.getByLabel('Section', { exact: true }).focus();
-  await keyboard.type('Stalls'); // letters in a field choose no tool
+  await person.page.keyboard.type('Stalls'); // letters in a field choose no tool
   await designer.press('Enter');
   await designer.says('Added 10 rows with 200 seats to Stalls.');
 
-  await keys('d', 'Shift+ArrowUp', 'Enter');
+  await person.keys('d', 'Shift+ArrowUp', 'Enter');
   await designer.says('Added a stage.');
-  await keys('p', 'Shift+ArrowUp', 'Enter', 'Shift+ArrowRight', 'Enter', 'Shift+ArrowRight', 'Enter', 'Backspace', 'Shift+ArrowUp', 'Enter', 'c');
+  await person.keys('p', 'Shift+ArrowUp', 'Enter', 'Shift+ArrowRight', 'Enter', 'Shift+ArrowRight', 'Enter', 'Backspace', 'Shift+ArrowUp', 'Enter', 'c');
   await designer.says('Added a polygon.');
-  await keys('w', 'Enter', 'Escape');
+  await person.keys('w', 'Enter', 'Escape');
   await inUse('Single row');
-  await keys('ArrowUp', 'Enter', 'Shift+ArrowLeft', 'Enter');
+  await person.keys('ArrowUp', 'Enter', 'Shift+ArrowLeft', 'Enter');
   await designer.says('Added row K');
-  await keys('Escape', 'Shift+Tab', 't', 'Shift+ArrowLeft', 'Shift+ArrowLeft', 'Enter', 'v');
+  await person.keys('Escape', 'Shift+Tab', 't', 'Shift+ArrowLeft', 'Shift+ArrowLeft', 'Enter', 'v');
   await inUse('Select');
   assert.deepEqual((await sections()).map((text) => text.split(',')[0]), ['Stalls: 11 rows', 'Tables: 1 rows']);
   assert.deepEqual(await drawings(), ['stage', 'polygon', 'table']);
@@ -162,7 +153,7 @@ test('the keyboard alone chooses tools and draws', async (t) => {
 });
 
 test('on a phone the toolbar is horizontal, and a tap draws', async (t) => {
-  const { person, designer, toolbar } = await begin(t, { device: PHONE });
+  const { person, designer, toolbar } = await begin(t, PHONE);
   assert.equal(await toolbar.getAttribute('aria-orientation'), 'horizontal');
   await toolbar.getByRole('button', { name: 'Round table' }).tap();
   await person.page.touchscreen.tap(...(await designer.onScreen([0, 0])));

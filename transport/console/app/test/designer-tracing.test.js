@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Designer } from './support/designer.js';
-import { Person } from './support/person.js';
-import { Server } from './support/server.js';
+import { openDesigner } from './support/index.js';
 
 const SEATS = Array.from({ length: 120 }, (_, i) => `<circle cx="${115 + 30 * (i % 20)}" cy="${200 + 45 * Math.floor(i / 20)}" r="12"/>`).join('');
 const PLAN = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 800 500"><g fill="none" stroke="black" stroke-width="2"><rect x="200" y="40" width="400" height="100"/>${SEATS}</g></svg>`;
@@ -11,8 +9,7 @@ const PLAN = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 800 500"><g f
 const EXIF_TURNED = Buffer.from('ffe10022' + '457869660000' + '4d4d002a00000008' + '0001' + '011200030000000100060000' + '00000000', 'hex');
 
 async function begin(t) {
-  const person = await Person.arrive(t, await Server.start(t));
-  const designer = await Designer.open(person, 'hall');
+  const { person, designer } = await openDesigner(t);
   return {
     person,
     designer,

@@ -5,12 +5,9 @@
 //
 //   USHER_PROGRAM=/path/to/usher node --test test/designer.bench.js
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Designer } from './support/designer.js';
-import { Person } from './support/person.js';
-import { Server } from './support/server.js';
+import { Designer, Person, putChart, Server, STADIUM } from './support/index.js';
 
 const RUNS = Number(process.env.CONSOLE_RUNS ?? 5);
 const FRAMES = 20;
@@ -34,7 +31,7 @@ class Stopwatch {
   /** @type {Map<string, {wall: number[], cpu: number[]}>} */
   #times = new Map();
 
-  /** @param {import('playwright-core').Page} page */
+  /** @param {import('./support/index.js').Page} page */
   static async on(page) {
     const session = await page.context().newCDPSession(page);
     await session.send('Performance.enable', { timeDomain: 'threadTicks' });
@@ -42,7 +39,7 @@ class Stopwatch {
     return new Stopwatch(page, session);
   }
 
-  /** @param {import('playwright-core').Page} page @param {import('playwright-core').CDPSession} session */
+  /** @param {import('./support/index.js').Page} page @param {import('./support/index.js').CDPSession} session */
   constructor(page, session) {
     this.page = page;
     this.session = session;
@@ -92,7 +89,7 @@ async function dragAndUndo(designer, watch, view) {
 
 test('dragging a section of the stadium, and undoing it', async (t) => {
   const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/metalist?format=csv', readFileSync(new URL('../../../charts/sample/metalist.csv', import.meta.url), 'utf8'), { 'Content-Type': 'text/csv' });
+  await putChart(server, 'metalist', STADIUM);
   const person = await Person.arrive(t, server);
   const designer = await Designer.open(person, 'metalist');
   const watch = await Stopwatch.on(person.page);

@@ -1,15 +1,6 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { chromium } from 'playwright-core';
-import { Camera, scanByHand } from './support/camera.js';
-import { launchOptions, Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, sell } from './support/venue.js';
+import { Camera, chromiumWithProfile, createEvent, newFolder, Person, PHONE, scanByHand, sell, Server, startSite, until } from './support/index.js';
 
 const NETWORK_ERRORS = /ERR_INTERNET_DISCONNECTED|ERR_CONNECTION_|ERR_FAILED|ERR_EMPTY_RESPONSE|fetching the script/;
 
@@ -63,6 +54,7 @@ test('of two doors, one goes offline, is reloaded, and sends its scans later', a
   await until('South’s list to have the entry', async () => (await stored(south)).includes(String.raw`\"door\":\"North\"`));
 
   await south.page.context().setOffline(true);
+  await south.intercept(/\/v1\//, (route) => route.abort('internetdisconnected')); // after a reload, a request can slip past setOffline
   const late = await ticket('B-1');
   await south.page.reload();
   await south.sees('Offline, with the list of');
@@ -88,6 +80,7 @@ test('of two doors, one goes offline, is reloaded, and sends its scans later', a
   await south.inspect('door-offline');
   assert.equal((await counts()).checked_in, 2);
 
+  await south.page.unrouteAll();
   await south.page.context().setOffline(false);
   await south.sees('1 conflict');
   await south.sees(/^Already in: Came in at \d\d:\d\d, North$/);
@@ -99,6 +92,8 @@ test('of two doors, one goes offline, is reloaded, and sends its scans later', a
   assert.ok(Date.parse(checked_in_at) <= afterFirstScan, 'the check-in has the time at which it was sent');
   const cached = await south.page.evaluate(async () => (await (await caches.open((await caches.keys())[0])).keys()).map(({ url }) => new URL(url).pathname));
   assert.deepEqual(cached.filter((path) => !path.startsWith('/console/')), []);
+  assert.deepEqual(cached.filter((path) => path.endsWith('.js')).sort(), ['/console/console.js', '/console/decoder.js'], 'a door does not keep the designer');
+  assert.deepEqual((await north.scripts()).filter((name) => name !== 'decoder'), ['console'], 'nor does it load it');
 });
 
 test('a slow server does not hold up the line, and a scan whose response is lost counts once', async (t) => {
@@ -144,15 +139,13 @@ test('a scan that is undone and repeated without a network counts once', async (
 test('scans outlast a restart of the browser without a server, and the end of the session; names do not', async (t) => {
   const { server, event_id, counts, ticket, door } = await evening(t);
   const [ada, bob] = [await ticket('A-1'), await ticket('A-2')];
-  const profile = mkdtempSync(join(tmpdir(), 'usher-phone-'));
-  const browser = /** @type {any} */ ({ newContext: (options) => chromium.launchPersistentContext(profile, { ...launchOptions(), ...options }) });
+  const browser = chromiumWithProfile(newFolder());
   const before = await door('North', { browser });
   await server.kill();
   assert.match(await scanByHand(before, ada.ticket), /^go: Welcome/);
   await before.page.context().close();
 
   const staff = await Person.arrive(t, server, { role: null, device: PHONE, browser });
-  t.after(() => rmSync(profile, { recursive: true }));
   staff.expected.push(NETWORK_ERRORS);
   await staff.open('/');
   await staff.sees('1 scan is not sent yet');
@@ -188,21 +181,19 @@ test('a new release replaces the phone’s copy of the console', async (t) => {
   const server = await Server.start(t, { keys: false });
   let release = 'first';
   // A proxy that makes releases of the real files, and then fails as one does when Usher is down.
-  const proxy = createServer(async (request, response) => {
+  const proxy = await startSite(t, async (request, response) => {
     const real = release && (await fetch(server.base + request.url).catch(() => undefined));
     if (!real) return response.writeHead(502).end();
     const type = real.headers.get('Content-Type') ?? '';
     const bytes = Buffer.from(await real.arrayBuffer());
     const marked = type.includes('html') || request.url.includes('worker.js');
     return response.writeHead(real.status, { 'Content-Type': type }).end(marked ? `${bytes}`.replace('<body', `<body id="${release}"`).replace(/hash:"\w+"/, `hash:"${release}"`) : bytes);
-  }).listen(0, '127.0.0.1');
-  await once(proxy, 'listening');
-  t.after(() => proxy.close().closeAllConnections());
+  });
   const staff = await Person.arrive(t, server);
   const { page } = staff;
   staff.expected.push(/status of 502|bad HTTP response code/);
   for (release of ['first', 'second']) {
-    await page.goto(`http://127.0.0.1:${/** @type {any} */ (proxy.address()).port}/console/door`);
+    await page.goto(`${proxy}/console/door`);
     await page.locator(`body#${release}`).waitFor();
     await until(`the copy of the ${release} release`, () => page.evaluate(async (name) => `${await caches.keys()}` === `usher-console-${name}` && Boolean(await caches.match('/console/')), release));
   }

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Camera, scanByHand, takeResult, typeCode } from './support/camera.js';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, euros, MARKUP, sell } from './support/venue.js';
+import { Camera, createEvent, euros, MARKUP, Person, PHONE, scanByHand, sell, Server, takeResult, typeCode, until } from './support/index.js';
 
 const german = (character) => ({ y: 'z', z: 'y', Y: 'Z', Z: 'Y', '-': 'ß', _: '?' })[character] ?? character;
 

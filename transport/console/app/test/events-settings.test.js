@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Person } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, euros, FORMULA, MARKUP, PLAYHOUSE, sell } from './support/venue.js';
+import { createEvent, euros, FORMULA, HAMLET, MARKUP, Person, PLAYHOUSE, sell, Server, until } from './support/index.js';
 
-const HAMLET = 'playhouse:2030-05-01:19:30';
 const PATH = `/v1/events/${HAMLET}`;
 
 /** Presses a button, and returns the event once its settings have changed. */
@@ -93,8 +89,7 @@ test('vouchers are added, generated, imported, exported and withdrawn', async (t
   await shop.sees('FRIEND-W9TPC4');
   await shop.inspect('events-vouchers');
 
-  const [download] = await Promise.all([shop.page.waitForEvent('download'), shop.press('Download CSV')]);
-  const csv = readFileSync(await download.path(), 'utf8');
+  const { text: csv } = await shop.download('Download CSV');
   assert.match(csv, /^FRIEND-KQ7XM2,,7.50,EUR,1,/m);
   assert.doesNotMatch(csv, /^"?=/m);
   await shop.press('Withdraw PRESS-NIGHT');

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, euros, MARKUP, PLAYHOUSE, sell } from './support/venue.js';
+import { createEvent, euros, HAMLET, MARKUP, Person, PHONE, PLAYHOUSE, sell, Server, until } from './support/index.js';
 
-const HAMLET = 'playhouse:2030-05-01:19:30';
 const eventIds = async (server) => (await server.call('GET', '/v1/events')).items.map((event) => event.event_id);
 
 test('an event is created unpublished, published and postponed', async (t) => {
@@ -139,8 +136,6 @@ test('the list has only the events of one’s venues, and a viewer can only look
   await viewer.follow('Hamlet');
   await viewer.sees('Open the buyers’ page');
   assert.equal(await viewer.page.getByText(/Manage|Settings|Cancel event/).count(), 0);
-  await viewer.open('/events/new');
-  await viewer.sees('There is nothing here');
 });
 
 test('the forms fit a phone', async (t) => {

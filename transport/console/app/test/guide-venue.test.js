@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { Designer } from './support/designer.js';
-import { Person } from './support/person.js';
-import { Server } from './support/server.js';
+import { Designer, Person, Server } from './support/index.js';
 
 const inDocs = (name) => fileURLToPath(new URL(`../../../../docs/${name}`, import.meta.url));
 const guide = readFileSync(inDocs('console/draw-a-venue.md'), 'utf8');
@@ -39,6 +37,7 @@ test('the guide leads from a picture of a plan to a chart on sale', async (t) =>
 
   const person = await Person.arrive(t, await Server.start(t));
   const { page } = person;
+  await person.open('/');
   await person.follow(next());
   await person.follow(next());
   await person.fill({ [next()]: 'Yunist' });
@@ -54,7 +53,6 @@ test('the guide leads from a picture of a plan to a chart on sale', async (t) =>
   const on = ({ x, y }) => [tracing.x + ((x - PLAN.width / 2) * tracing.width) / PLAN.width, tracing.y + ((y - PLAN.height / 2) * tracing.width) / PLAN.width];
   const drag = (left, top, right, bottom) => designer.drag(on({ x: left, y: top }), on({ x: right, y: bottom }));
   const clickAmphitheatre = () => designer.click(on(seatsIn('Amphitheatre', '15')[5]));
-  const openTab = (name) => page.getByRole('tab', { name }).click();
   await designer.click(on(seatsIn('Amphitheatre', '20')[0]));
   await designer.click(on(seatsIn('Amphitheatre', '20').at(-1)));
   await person.fill({ [next()]: 39 });
@@ -72,7 +70,7 @@ test('the guide leads from a picture of a plan to a chart on sale', async (t) =>
   }
 
   await page.keyboard.press('Control+a');
-  await openTab(next());
+  await person.openTab(next());
   await person.fill({ [next()]: '1, 2, 3', [next()]: true });
   await person.press(next());
   await clickAmphitheatre();
@@ -91,7 +89,7 @@ test('the guide leads from a picture of a plan to a chart on sale', async (t) =>
   }
 
   await clickAmphitheatre();
-  await openTab(next());
+  await person.openTab(next());
   await person.fill({ [next()]: 'Rear' });
   await person.press(next());
 

@@ -1,19 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import jsQR from 'jsqr';
-import { PNG } from 'pngjs';
-import { Camera } from './support/camera.js';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
+import { Camera, Person, PHONE, readQrCode, Server } from './support/index.js';
 
 const guide = readFileSync(new URL('../../../../docs/console/first-ticket.md', import.meta.url), 'utf8');
-
-/** Reads a QR code from the screen. @param {import('playwright-core').Locator} picture @returns {Promise<string>} */
-async function readCode(picture) {
-  const { data, width, height } = PNG.sync.read(await picture.screenshot());
-  return /** @type {any} */ (jsQR)(new Uint8ClampedArray(data), width, height).data;
-}
 
 test('the guide leads from an empty server to the first scanned ticket', async (t) => {
   // The test takes each label from the guide, in its order, so that neither can change alone.
@@ -25,16 +15,25 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   const { page } = organiser;
   await page.addInitScript(() => (window.print = () => {}));
   await page.goto(server.usher('console').trim());
+  await organiser.sees('First draw a chart');
+  await organiser.inspect('events-empty');
   await organiser.follow(next());
-  const [example] = await Promise.all([page.waitForEvent('download'), organiser.press(next())]);
-  await page.getByLabel(next(), { exact: true }).setInputFiles({ name: 'town-hall.csv', mimeType: 'text/csv', buffer: readFileSync(await example.path()) });
+  const example = await organiser.download(next());
+  await organiser.upload(next(), 'Town Hall.csv', example.text);
   await page.locator('canvas').first().waitFor();
+  await organiser.inspect('charts-upload');
+  const charts = async () => (await server.call('GET', '/v1/charts')).items.map((chart) => [chart.chart_id, chart.seats, chart.standing]);
+  assert.deepEqual(await charts(), []);
   await organiser.press(next());
+  await organiser.sees('Upload a new version');
+  assert.deepEqual(await charts(), [['town-hall', 60, 50]]);
+  await organiser.inspect('charts-one');
 
   await organiser.follow(next());
   await organiser.fill({ [next()]: 'Opening night', [next()]: '2030-05-01', [next()]: '19:30', [next()]: 20, [next()]: 15, [next()]: 10 });
   await organiser.press(next());
   await organiser.sees(next());
+  await organiser.sees('0% of 110');
 
   await organiser.follow(next());
   await page.locator('.counter-grid input:focus').waitFor();
@@ -48,7 +47,7 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   await page.getByRole('button', { name: next() }).click();
   await page.locator('.print-ticket').first().waitFor({ state: 'attached' });
   await page.emulateMedia({ media: 'print' });
-  const ticket = await readCode(page.locator('.print-ticket').first());
+  const ticket = readQrCode(await page.locator('.print-ticket').first().screenshot());
   await page.emulateMedia({ media: null });
 
   await organiser.follow(next());
@@ -59,7 +58,7 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   await organiser.press(next());
   const phone = await Person.arrive(t, server, { role: null, device: PHONE });
   const camera = await Camera.of(phone);
-  await phone.page.goto(await readCode(page.getByRole('img', { name: /QR code/ })));
+  await phone.page.goto(readQrCode(await page.getByRole('img', { name: /QR code/ }).screenshot()));
   await phone.page.getByRole('heading', { name: next(), exact: true }).waitFor();
   await organiser.press('Done');
 

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, MARKUP, PLAYHOUSE, sell } from './support/venue.js';
+import { colourAt, createEvent, MARKUP, Person, PHONE, PLAYHOUSE, putChart, sell, Server, STADIUM, until } from './support/index.js';
 
 /** A server with an event, and helpers for its map. @param {import('node:test').TestContext} t */
 async function stage(t) {
@@ -53,8 +50,7 @@ const selects = ({ page }, amount) => page.getByRole('region', { name: 'Selectio
 /** Returns the colour of the pixel beside a seat's middle, once the map is painted. @param {Person} person @param {string} seatId */
 async function colourOf(person, seatId) {
   const { x, y, pitch } = await placeOf(person, seatId);
-  const png = await person.page.screenshot({ clip: { x, y: y + pitch * 0.26, width: 1, height: 1 } });
-  return png.toString('hex');
+  return String(await colourAt(person.page, x, y + pitch * 0.26));
 }
 
 test('staff select seats, block them until a time, assign others to a channel, and release them', async (t) => {
@@ -90,6 +86,7 @@ test('staff select seats, block them until a time, assign others to a channel, a
   await staff.sees('Blocked 6 seats and 10 standing places.');
   const blocked = { seat_ids: ['A-1', 'A-2', 'A-4', 'B-1', 'B-2', 'B-3'], areas: [{ area_id: 'pit', quantity: 10, taken: 0 }], reason: MARKUP, until: '2030-04-30T18:00:00+02:00' };
   assert.deepEqual(await blocks(), [blocked]);
+  assert.ok((await server.call('GET', '/v1/audit')).items.some((entry) => entry.name === 'box-office' && entry.reason === MARKUP), 'the audit log names who did it');
   await staff.sees('30 of 40 free');
 
   await staff.press('Row');
@@ -177,32 +174,29 @@ test('on a phone, the map follows its event to another chart', async (t) => {
 
 test('all of a stadium is selected and blocked', async (t) => {
   const server = await Server.start(t);
-  await server.call('PUT', '/v1/charts/metalist?format=csv', readFileSync(new URL('../../../charts/sample/metalist.csv', import.meta.url), 'utf8'), { 'Content-Type': 'text/csv' });
+  await putChart(server, 'metalist', STADIUM);
   const { event_id } = await server.call('POST', '/v1/events', { venue_id: 'metalist', chart_id: 'metalist', event_date: '2030-05-01', name: 'Cup final' });
   const staff = await Person.arrive(t, server, { role: 'box-office' });
   await staff.open('/events');
-  const browser = await staff.page.context().newCDPSession(staff.page);
-  await browser.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const cpu = async () => 1000 * (await browser.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration').value;
-  const timed = async (what, steps) => {
-    const [used, began] = [await cpu(), performance.now()];
-    await steps();
-    t.diagnostic(`${what}: ${Math.round(performance.now() - began)} ms, of which the page's thread worked ${Math.round((await cpu()) - used)} ms`);
-  };
   await staff.follow('Cup final');
-  await timed('open', () => staff.follow('Map').then(() => staff.sees('Free 39,616')));
+  await staff.follow('Map');
+  await staff.sees('Free 39,616');
   await staff.press('Category');
-  await timed('select a category', () => click(staff, 'west-1-1-1').then(() => staff.page.locator('.map-amount').waitFor()));
+  await click(staff, 'west-1-1-1');
+  await staff.page.locator('.map-amount').waitFor();
   await staff.press('Assign to a channel');
   await staff.fill({ 'Channel name': 'sponsors' });
-  await timed('assign it', () => staff.press('Assign').then(() => staff.sees('Channel sponsors')));
+  await staff.press('Assign');
+  await staff.sees('Channel sponsors');
   await staff.press('Section');
   await click(staff, 'east-24-17-11');
   await staff.inspect('map-stadium');
-  await timed('select all', () => staff.press('Select 39,616 seats').then(() => selects(staff, '39,616 seats')));
+  await staff.press('Select 39,616 seats');
+  await selects(staff, '39,616 seats');
   await staff.press('Block');
   await staff.fill({ Reason: 'behind closed doors' });
-  await timed('block all', () => staff.press('Block').then(() => staff.sees('Blocked 39,616 seats.')));
+  await staff.press('Block');
+  await staff.sees('Blocked 39,616 seats.');
   await staff.sees('39,616 seats in');
   assert.equal((await server.call('GET', `/v1/events/${event_id}`)).seats.blocked, 39_616);
   await staff.inspect('map-stadium-blocked');

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startCrowd } from './support/crowd.js';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, MARKUP, sell } from './support/venue.js';
+import { createEvent, MARKUP, Person, PHONE, sell, Server, startCrowd, until } from './support/index.js';
 
 const LAPTOP = { viewport: { width: 1440, height: 900 } };
 const inSeconds = (n) => new Date(Date.now() + 1000 * n).toISOString();
@@ -17,8 +14,9 @@ function shows(person, label, value) {
 
 async function inspectWithoutScrolling(person, name) {
   await person.page.locator('[data-state=ready]').waitFor();
+  // After a restart, the notice of a failed read takes room until the next one.
+  await person.page.waitForFunction(() => document.documentElement.scrollHeight === innerHeight, undefined, { polling: 100 });
   await person.inspect(name);
-  assert.equal(await person.page.evaluate(() => document.documentElement.scrollHeight), person.page.viewportSize().height);
 }
 
 test('a promoter watches a sale, slows it down, pauses it and tells the line', async (t) => {
@@ -50,6 +48,7 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
   await promoter.page.locator('button:focus', { hasText: 'Resume' }).waitFor();
   const { state, reason, new_per_minute, max_active } = await room();
   assert.deepEqual([state, reason, new_per_minute, max_active], ['paused', MARKUP, 120, 3]);
+  assert.ok((await server.call('GET', '/v1/audit')).items.some((entry) => entry.name === 'box-office' && entry.action.endsWith('/room')), 'the audit log names who did it');
 
   const second = await startCrowd(server, event.event_id, { buyers: 40, name: 'later', within: 120_000 });
   await shows(promoter, 'In line', 40);
@@ -82,7 +81,8 @@ test('a buyer sees and hears the message, in the lobby and in line', async (t) =
   const { event_id } = await createEvent(server, { onsale_at: inSeconds(3600), waiting_room: { max_active: 1, new_per_minute: 60 } });
   const other = await createEvent(server, { event_date: '2030-05-02', waiting_room: { max_active: 1, new_per_minute: 60 } });
   await server.call('POST', `/v1/events/${other.event_id}/queue`, { holder_id: 'first' });
-  const { page } = await Person.arrive(t, server, { role: null, device: PHONE });
+  const buyer = await Person.arrive(t, server, { role: null, device: PHONE });
+  const { page } = buyer;
   const shown = page.locator('usher-queue .queue-message');
 
   for (const [id, state] of [[event_id, 'lobby'], [other.event_id, 'waiting']]) {
@@ -95,7 +95,7 @@ test('a buyer sees and hears the message, in the lobby and in line', async (t) =
     await say(`The stalls are sold out ${MARKUP}`);
     await shown.filter({ hasText: `The stalls are sold out ${MARKUP}` }).waitFor();
     await page.locator('#polite').filter({ hasText: `The stalls are sold out ${MARKUP}` }).waitFor({ state: 'attached' });
-    await page.screenshot({ path: `${process.env.CONSOLE_SCREENSHOTS ?? 'screenshots'}/onsale-buyer-${state}.png` });
+    await buyer.screenshot(`onsale-buyer-${state}`);
     await say('');
     await shown.waitFor({ state: 'detached' });
   }

@@ -1,39 +1,22 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, FORMULA, MARKUP, sell } from './support/venue.js';
-
-/** @param {import('node:test').TestContext} t */
-function scratchFolder(t) {
-  const folder = mkdtempSync(join(tmpdir(), 'usher-operations-'));
-  t.after(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
-  return folder;
-}
+import { createEvent, FORMULA, MARKUP, newFolder, Person, PHONE, Program, sell, Server, startSite, until, USHER } from './support/index.js';
 
 /** A shop's webhook receiver, which rejects messages until it is told otherwise. @param {import('node:test').TestContext} t */
 async function startReceiver(t) {
   const receiver = { status: 422, /** @type {string[]} */ accepted: [], url: '' };
-  const http = createServer((request, response) => {
+  receiver.url = await startSite(t, (request, response) => {
     if (receiver.status === 200) receiver.accepted.push(request.url);
     response.writeHead(receiver.status).end();
   });
-  await once(http.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => http.close().closeAllConnections());
-  receiver.url = `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (http.address()).port}`;
   return receiver;
 }
 
 test('an admin sees the checks, the nodes with their gateways, and the backups', async (t) => {
-  const server = await Server.start(t, { flags: ['--backup-to', `file://${join(mkdtempSync(join(tmpdir(), 'usher-store-')), 'store')}`] });
-  t.after(() => rmSync(join(new URL(server.flags[1]).pathname, '..'), { recursive: true }));
-  const folder = scratchFolder(t);
+  const server = await Server.start(t, { flags: ['--backup-to', `file://${join(newFolder(), 'store')}`] });
+  const folder = newFolder();
   await createEvent(server);
   const admin = await Person.arrive(t, server);
   await admin.inspectLoadingAndFailed('operations-checks', '/operations', /admin\/doctor/);
@@ -43,8 +26,8 @@ test('an admin sees the checks, the nodes with their gateways, and the backups',
   await admin.inspectLoadingAndFailed('operations-cluster', '/operations/cluster', /admin\/cluster/);
   await admin.sees('No gateway is connected');
   writeFileSync(join(folder, 'key'), (await server.createKey('gateway', { name: MARKUP })).secret, { mode: 0o600 });
-  const gateway = spawn(process.env.USHER_PROGRAM, ['gateway', '--upstream', server.base, '--key-file', join(folder, 'key'), '--listen', '127.0.0.1:0', '--admin-listen', 'off'], { stdio: 'ignore' });
-  t.after(() => gateway.kill('SIGKILL'));
+  const gateway = new Program(USHER, ['gateway', '--upstream', server.base, '--key-file', join(folder, 'key'), '--listen', '127.0.0.1:0', '--admin-listen', 'off']);
+  t.after(gateway.kill);
   await admin.sees(MARKUP);
   await admin.inspect('operations-cluster');
 
@@ -54,10 +37,7 @@ test('an admin sees the checks, the nodes with their gateways, and the backups',
   await admin.press('Download a backup');
   await admin.fill({ Reason: 'Vor dem Umzug nach Köln' });
   await admin.inspect('operations-backup-dialog');
-  const download = admin.page.waitForEvent('download');
-  await admin.press('Download');
-  await (await download).saveAs(join(folder, 'backup'));
-  server.usher('restore', '--file', join(folder, 'backup'), '--verify'); // throws unless the file is whole
+  server.usher('restore', '--file', (await admin.download('Download')).path, '--verify'); // throws unless the file is whole
 
   await admin.follow('Audit log');
   await admin.sees('Vor dem Umzug nach Köln');
@@ -105,7 +85,7 @@ test('an admin creates and revokes a key, and finds both in the audit log', asyn
 
 test('an admin adds a webhook, and retries and drops dead letters', async (t) => {
   const receiver = await startReceiver(t);
-  const secretFile = join(scratchFolder(t), 'secret');
+  const secretFile = join(newFolder(), 'secret');
   writeFileSync(secretFile, `whsec_${'a'.repeat(32)}`, { mode: 0o600 });
   const server = await Server.start(t, { flags: ['--hook', `${receiver.url}/own`, '--hook-secret-file', secretFile, '--hook-set-aside-after', '1ms', '--webhook-network', '127.0.0.0/8'] });
   const { event_id } = await createEvent(server);

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, euros, FORMULA, MARKUP, sell } from './support/venue.js';
+import { createEvent, euros, FORMULA, loseResponse, MARKUP, Person, PHONE, sell, Server, until } from './support/index.js';
 
 const CASH = { payment: { method: 'cash' }, seller: 'till 1' };
 
@@ -64,13 +61,13 @@ test('one box finds orders, in an event and over all events', async (t) => {
   await clerk.open(`/events/${event_id}/orders`);
   await lists(clerk, odd, ada);
   await clerk.inspect('orders-event');
-  const [download] = await Promise.all([clerk.page.waitForEvent('download'), clerk.press('Export CSV')]);
-  const csv = await readFile(await download.path(), 'utf8');
+  const { text: csv } = await clerk.download('Export CSV');
   assert.ok(csv.includes(`'${FORMULA}`) && csv.includes('Ada Müller') && !csv.includes('Bo Mueller'), csv);
-  const [workbook] = await Promise.all([clerk.page.waitForEvent('download'), clerk.press('Export XLSX')]);
-  assert.equal(workbook.suggestedFilename(), 'bookings.xlsx');
+  assert.equal((await clerk.download('Export XLSX')).name, 'bookings.xlsx');
   await clerk.fill({ 'Search orders': 'row a seat 4' });
   await lists(clerk, ada);
+  await clerk.fill({ 'Search orders': odd.code.toLowerCase() });
+  await lists(clerk, odd);
   await clerk.fill({ 'Search orders': 'nobody' });
   await clerk.sees('No orders match');
 
@@ -143,6 +140,9 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
     'Booked by till 1', 'Details changed by Olive', 'Seats or types changed by Olive', 'Reissued by Olive', 'Checked in at North', 'Tickets cancelled by Olive', 'Paid out by Olive',
   ]);
   await clerk.inspect('orders-page');
+  assert.ok((await server.call('GET', '/v1/audit')).items.some((entry) => entry.name === 'Olive' && entry.reason === 'ill'), 'the audit log names who did it');
+  await clerk.follow('Till');
+  for (const text of ['5.00 EUR taken', '30.00 EUR paid out']) await clerk.sees(text);
 });
 
 test('the second of two clerks is stopped', async (t) => {
@@ -210,7 +210,7 @@ test('an exchange whose sale was not confirmed is finished, and not made again',
   await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'pit', Reason: 'a wedding' });
   await clerk.sees('The buyer gets 10.00 EUR back.');
 
-  await clerk.page.route(/\/v1\/bookings$/, (route) => route.fetch().then(() => route.abort()));
+  await clerk.page.route(/\/v1\/bookings$/, loseResponse);
   await clerk.press('Exchange tickets');
   await clerk.sees('The server did not confirm this.');
   const choices = await clerk.page.getByLabel('New seat for').count();
@@ -239,7 +239,7 @@ test('a rejection after a lost response does not make the next attempt a new req
   await clerk.sees('refunds 28.50 EUR');
   const keys = new Set();
   clerk.page.on('request', (request) => request.url().endsWith('/cancel') && keys.add(request.headers()['idempotency-key']));
-  for (const [failure, text] of /** @type {const} */ ([[(route) => route.fetch().then(() => route.abort()), 'The server did not confirm this.'], [notNow, 'Not now.']])) {
+  for (const [failure, text] of /** @type {const} */ ([[loseResponse, 'The server did not confirm this.'], [notNow, 'Not now.']])) {
     await clerk.page.route(/\/cancel$/, failure);
     await clerk.press('Refund');
     await clerk.sees(text);

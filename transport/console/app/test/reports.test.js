@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, euros, FORMULA, MARKUP, sell } from './support/venue.js';
+import { createEvent, euros, FORMULA, MARKUP, Person, PHONE, sell, Server, until } from './support/index.js';
 
 const reportOf = (event) => `/events/${event.event_id}/report`;
 
@@ -14,10 +11,7 @@ async function seesRows(person, label, want) {
 }
 
 /** Returns the name and the content of the file that a button of a card saves. @param {Person} person @param {string} card @param {string} button */
-async function save({ page }, card, button) {
-  const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('region', { name: card }).getByRole('button', { name: button }).click()]);
-  return { name: file.suggestedFilename(), text: readFileSync(await file.path(), 'utf8') };
-}
+const save = (person, card, button) => person.download(person.page.getByRole('region', { name: card }).getByRole('button', { name: button }));
 
 /** Sells 170.00 EUR and refunds 40.00 of it, and checks three of the five tickets in. */
 async function sellSome(server, { event_id }) {
@@ -128,12 +122,4 @@ test('sales by day are those of the days in the event’s zone, also on a phone'
   await phone.open('/reports');
   await phone.sees('2,425.00 EUR');
   await phone.inspect('reports-venue-phone');
-});
-
-test('door staff are offered no reports', async (t) => {
-  const server = await start(t);
-  const door = await Person.arrive(t, server, { role: 'door' });
-  await door.open('/reports');
-  await door.page.getByRole('link', { name: 'Door' }).first().waitFor();
-  assert.equal(await door.page.getByText('Reports').count(), 0);
 });

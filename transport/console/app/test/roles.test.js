@@ -1,9 +1,7 @@
 // What each role is offered, and that the server rejects the rest when it is sent with the person's own session.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Person } from './support/person.js';
-import { Server } from './support/server.js';
-import { createEvent, PLAYHOUSE, sell } from './support/venue.js';
+import { createEvent, Person, PLAYHOUSE, sell, Server } from './support/index.js';
 
 const ROLES = ['door', 'viewer', 'box-office', 'shop', 'admin'];
 const from = (role) => ROLES.slice(ROLES.indexOf(role));
@@ -55,9 +53,12 @@ async function statusOf({ page, server }, [method, path, body = undefined, heade
   return page.evaluate(async ({ url, ...init }) => (await fetch(url, init)).status, { url: path, ...request });
 }
 
-/** Opens a screen, and returns whether it is there. @param {Person} person @param {string} path */
+/** Goes to a screen as a link does, and returns whether it is there. @param {Person} person @param {string} path */
 async function isOffered(person, path) {
-  await person.open(path);
+  for (const to of ['/nowhere', path]) { // the first takes the last screen away
+    await person.page.evaluate((url) => history.pushState(null, '', url), `/console${to}`);
+    await person.twoFrames();
+  }
   await person.page.waitForFunction(() => document.querySelector('main h1') && !document.querySelector('main .loading'));
   assert.deepEqual(await person.page.getByRole('alert').filter({ hasText: /\w/ }).allInnerTexts(), [], path);
   return !(await person.page.getByText('There is nothing here').isVisible());
@@ -77,6 +78,8 @@ for (const role of ROLES) {
     const person = await Person.arrive(t, server, { role, venues: role === 'admin' ? undefined : ['playhouse'] });
     const linksIn = (name) => person.page.getByRole('navigation', { name, exact: true }).getByRole('link').allInnerTexts();
     const own = all.filter((screen) => screen.roles.includes(role));
+    await person.open('/nowhere');
+    await person.sees('There is nothing here');
     await isOffered(person, `/events/${event_id}`);
     assert.deepEqual(await linksIn('Main'), own.flatMap((screen) => screen.link ?? []));
     assert.deepEqual(await linksIn('Event'), own.flatMap((screen) => screen.tab ?? []));

@@ -3,9 +3,7 @@
 //   USHER_PROGRAM=/path/to/usher node --test test/screens.bench.js
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { euros, PLAYHOUSE } from './support/venue.js';
+import { euros, Person, PHONE, PLAYHOUSE, Server } from './support/index.js';
 
 const EVENTS = 3000;
 const CHARTS = 300;

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server, until } from './support/server.js';
-import { createEvent, MARKUP } from './support/venue.js';
+import { createEvent, MARKUP, Person, PHONE, Server, until } from './support/index.js';
 
 test('a long list is loaded and rendered as far as it is scrolled', async (t) => {
   const server = await Server.start(t);

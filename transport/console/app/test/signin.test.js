@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import jsQR from 'jsqr';
-import { PNG } from 'pngjs';
-import { Person, PHONE } from './support/person.js';
-import { startProvider } from './support/provider.js';
-import { Server, until } from './support/server.js';
-import { createEvent, MARKUP } from './support/venue.js';
+import { createEvent, MARKUP, newFolder, Person, PHONE, readQrCode, Server, startProvider, until } from './support/index.js';
 
 const sessionsOf = async (server) => (await server.call('GET', '/v1/sessions')).items;
 const atSignIn = (person) => person.page.getByRole('heading', { name: 'Sign in' }).waitFor();
@@ -45,7 +39,7 @@ test('a key signs in, is kept nowhere, and a revoked session leads back to the s
   await page.getByRole('heading', { name: 'Hamlet' }).waitFor();
   assert.ok(page.url().endsWith('/map'));
 
-  const otherTab = new Person(await page.context().newPage(), server);
+  const otherTab = Object.assign(new Person(await page.context().newPage()), { server });
   await otherTab.open('/nowhere');
   await otherTab.press('Sign out');
   await atSignIn(ada);
@@ -93,10 +87,7 @@ test('an admin signs a door phone in with a QR code, and revokes it', async (t) 
   await admin.inspect('sessions-new-link');
   await admin.press('Create link');
   const code = admin.page.getByRole('img', { name: 'The link as a QR code' });
-  const scanned = await until('the code', async () => {
-    const { data, width, height } = PNG.sync.read(await code.screenshot());
-    return /** @type {any} */ (jsQR)(new Uint8ClampedArray(data), width, height)?.data;
-  });
+  const scanned = await until('the code', async () => readQrCode(await code.screenshot()));
   assert.equal(scanned, await admin.page.getByLabel('Link', { exact: true }).inputValue());
   await admin.inspect('sessions-link');
 
@@ -128,8 +119,7 @@ test('an admin signs a door phone in with a QR code, and revokes it', async (t) 
 
 test('people sign in through an identity provider, by their groups', async (t) => {
   const provider = await startProvider(t);
-  const folder = mkdtempSync(join(tmpdir(), 'usher-oidc-'));
-  t.after(() => rmSync(folder, { recursive: true }));
+  const folder = newFolder();
   writeFileSync(join(folder, 'secret'), provider.secret, { mode: 0o600 });
   const flags = ['--oidc-issuer', provider.issuer, '--oidc-client-id', 'usher', '--oidc-secret-file', join(folder, 'secret'), '--oidc-name', 'Playhouse ID', '--oidc-group', 'tills=box-office:playhouse,studio'];
   const server = await Server.start(t, { flags });

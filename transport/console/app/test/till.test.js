@@ -1,14 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Person, PHONE } from './support/person.js';
-import { Server } from './support/server.js';
-import { createEvent, FORMULA, MARKUP, sell } from './support/venue.js';
-
-async function download(person) {
-  const [file] = await Promise.all([person.page.waitForEvent('download'), person.press('Download CSV')]);
-  return readFileSync(await file.path(), 'utf8');
-}
+import { createEvent, FORMULA, MARKUP, Person, PHONE, sell, Server } from './support/index.js';
 
 test('a till is counted and closed, and its next span begins there', async (t) => {
   const server = await Server.start(t, { flags: ['--payments', 'cash,card'] });
@@ -30,7 +22,7 @@ test('a till is counted and closed, and its next span begins there', async (t) =
   await person.sees('80.00 EUR taken, 25.00 EUR paid out');
   await person.sees(MARKUP);
   await person.inspect('till');
-  assert.match(await download(person), /\n'=1\+1,.*,payout,.*,cash,0,EUR,-2500\r?\n/);
+  assert.match((await person.download('Download CSV')).text, /\n'=1\+1,.*,payout,.*,cash,0,EUR,-2500\r?\n/);
 
   await person.press('Close the till');
   await person.fill({ 'Opening float': '100', 'Counted cash': '154,50' });
@@ -42,7 +34,7 @@ test('a till is counted and closed, and its next span begins there', async (t) =
   await person.press('Close the till');
   await person.sees('Closing report');
   await person.inspect('till-closing');
-  assert.match(await download(person), /,cash,EUR,10000,8000,2500,15500,15450,-50\r?\n.*,card,EUR,0,2500,0,2500,2500,0\r?\n$/);
+  assert.match((await person.download('Download CSV')).text, /,cash,EUR,10000,8000,2500,15500,15450,-50\r?\n.*,card,EUR,0,2500,0,2500,2500,0\r?\n$/);
   await person.fill({ Paper: '80 mm receipt roll' });
   await person.press('Print');
   await page.emulateMedia({ media: 'print' });
@@ -101,8 +93,4 @@ test('a shared till takes the sales of this browser', async (t) => {
   await person.sees('40.00 EUR taken');
   await person.inspect('till-phone');
   assert.equal((await server.call('GET', `/v1/bookings?event_id=${event_id}`)).items[0].seller, 'Window 2');
-
-  const viewer = await Person.arrive(t, server, { role: 'viewer' });
-  await viewer.open('/till');
-  await viewer.sees('There is nothing here');
 });

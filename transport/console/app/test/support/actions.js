@@ -68,7 +68,7 @@ export class Actions {
     });
   }
 
-  /** Presses Tab until a control has the focus. @param {import('playwright-core').Locator} control @param {'Tab'|'Shift+Tab'} [key] */
+  /** Presses Tab until a control has the focus. @param {import('./index.js').Locator} control @param {'Tab'|'Shift+Tab'} [key] */
   async tabTo(control, key = 'Tab') {
     const element = await control.elementHandle();
     for (let i = 0; !(await element.evaluate((own) => own === document.activeElement)); i++) {

@@ -1,6 +1,7 @@
 // Drives the chart designer. Positions are [x, y] in the design's units, in which neighbouring seats are 10 apart. An empty design
 // opens with [0, 0] in the middle, and on a desktop shows about 270 to each side and 210 up and down.
 import assert from 'node:assert/strict';
+import { until } from '../../../../../proptest/browser/harness/index.js';
 
 /**
  * @typedef {[number, number]} Place
@@ -9,6 +10,13 @@ import assert from 'node:assert/strict';
  * @typedef {import('../../src/designer/model/design.ts').Design} Design
  */
 
+/** Runs in the page. It returns undefined while there is no designer. @param {(board: Board, argument: unknown) => unknown} read @param {unknown} argument */
+async function withBoard(read, argument) {
+  const root = document.querySelector('usher-chart-designer')?.shadowRoot ?? document;
+  const board = /** @type {any} */ (root.querySelector('.designer-canvas'))?.designer;
+  return board && { result: await read(board, argument) };
+}
+
 export class Designer {
   /** Opens a chart in the console, or an empty design if there is none. @param {import('./person.js').Person} person @param {string} chartId */
   static async open(person, chartId) {
@@ -16,14 +24,15 @@ export class Designer {
     return Designer.on(person.page);
   }
 
-  /** Waits for the designer on a page, also in a shadow root. @param {import('playwright-core').Page} page */
+  /** Waits for the designer on a page, also in a shadow root. @param {import('./index.js').Page} page */
   static async on(page) {
     const designer = new Designer(page);
+    await designer.canvas.waitFor({ state: 'attached' });
     await designer.painted();
     return designer;
   }
 
-  /** @param {import('playwright-core').Page} page */
+  /** @param {import('./index.js').Page} page */
   constructor(page) {
     this.page = page;
     this.canvas = page.locator('.designer-canvas');
@@ -32,8 +41,9 @@ export class Designer {
 
   /** Runs a function in the page. It gets the canvas's state, with `editor` and `view`. @template T @param {(board: Board, argument: any) => T} read @param {unknown} [argument] @returns {Promise<Awaited<T>>} */
   async evaluate(read, argument) {
-    const board = await this.canvas.evaluateHandle((element) => /** @type {any} */ (element).designer);
-    return /** @type {any} */ (board.evaluate(read, argument));
+    // One call to the browser. A locator and a handle take several, and each step of a test comes here.
+    const script = `(${withBoard})(${read}, ${JSON.stringify(argument)})`;
+    return (await until('the designer', () => this.page.evaluate(script))).result;
   }
 
   /** Waits until the canvas shows the design. */

@@ -1,11 +1,27 @@
-// Steps that the tests of drafts and of publishing share.
+// Steps that the designer's tests share.
+import { after } from 'node:test';
+import { Server } from '../../../../../proptest/browser/harness/index.js';
 import { Designer } from './designer.js';
 import { Person } from './person.js';
+import { putChart } from './venue.js';
 
-/** Signs a person in, and opens a chart in the designer. @param {import('node:test').TestContext} t @param {import('./server.js').Server} server @param {import('./person.js').Arrival} [arrival] */
+/** Signs a person in, and opens a chart in the designer. @param {import('node:test').TestContext} t @param {import('./index.js').Server} server @param {import('./person.js').Arrival} [arrival] */
 export async function arriveAtDesigner(t, server, arrival = {}, chartId = 'playhouse') {
   const person = await Person.arrive(t, server, { role: 'shop', ...arrival });
-  return { person, designer: await Designer.open(person, chartId) };
+  return { person, page: person.page, designer: await Designer.open(person, chartId) };
+}
+
+/** The server of all tests in a file that use `openDesigner`. @type {Server|undefined} */
+let shared;
+let charts = 0;
+after(() => shared?.kill());
+
+/** Opens a chart that no other test has, or an empty design. @param {import('node:test').TestContext} t @param {object|string} [chart] @param {import('./index.js').Device} [device] */
+export async function openDesigner(t, chart, device) {
+  shared ??= await Server.start({ after() {} });
+  const id = `hall-${++charts}`;
+  if (chart) await putChart(shared, id, chart);
+  return arriveAtDesigner(t, shared, { role: 'admin', device }, id);
 }
 
 /** @param {Designer} designer @param {string[]} ids */

@@ -1,74 +1,58 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { after } from 'node:test';
-import axe from 'axe-core';
-import { chromium } from 'playwright-core';
-import { TIMEOUT } from './server.js';
-
-export const DESKTOP = { viewport: { width: 1280, height: 800 } };
-export const PHONE = { viewport: { width: 375, height: 667 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
-
-/** All levels of WCAG up to 2.2 AA, and what axe advises beyond them. */
-const AXE_TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
+import { deferred, DESKTOP, Visitor } from '../../../../../proptest/browser/harness/index.js';
 
 /** A folder that build.js has written. Its script and style replace the binary's, which then need not be built again. */
 const FRESH_BUILD = process.env.CONSOLE_DIST;
 
-const SCREENSHOTS = process.env.CONSOLE_SCREENSHOTS ?? 'screenshots';
-
-/** Returns the options for the system's Chromium. It can resolve no name, so it reaches only this machine. @param {string[]} [flags] */
-export function launchOptions(flags = []) {
-  const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
-  return { executablePath, args: ['--disable-gpu', '--disable-quic', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', ...flags] };
-}
-
-/** @param {string[]} [flags] */
-export const startBrowser = (flags) => chromium.launch(launchOptions(flags));
-
-/** The browser that the tests of a file share. @type {ReturnType<typeof startBrowser>|undefined} */
-let shared;
-after(async () => (await shared)?.close());
+/** Lets a request reach the server, and its response get lost. @param {import('./index.js').Route} route */
+export const loseResponse = (route) => route.fetch().then(() => route.abort());
 
 /**
  * @typedef {object} Arrival
  * @property {string|null} [role]  that of the person's key; null: not signed in
  * @property {string} [name]
  * @property {string[]} [venues]
- * @property {import('playwright-core').BrowserContextOptions} [device]
- * @property {import('playwright-core').Browser} [browser]
+ * @property {import('./index.js').Device} [device]
+ * @property {Pick<import('./index.js').Browser, 'newContext'>} [browser]
  */
 
-/** A member of staff with a browser profile of their own. The test fails if their page throws, complains, asks another machine, or has a fault that axe finds. */
-export class Person {
-  /** @type {string[]} */
-  complaints = [];
-  /** Complaints that are no faults. The browser reports every response with an error status, and a test checks what the screen makes of it. */
-  expected = [/Failed to load resource: (the server responded with a status of 4|net::ERR_ABORTED)/];
+/** A member of staff at the console. */
+export class Person extends Visitor {
+  /** @type {import('./index.js').Server} */
+  server;
 
-  /** @param {import('node:test').TestContext} t @param {import('./server.js').Server} server @param {Arrival} [arrival] */
+  /** @param {import('node:test').TestContext} t @param {import('./index.js').Server} server @param {Arrival} [arrival] */
   static async arrive(t, server, { role = 'admin', name = role, venues, device = DESKTOP, browser } = {}) {
-    const context = await (browser ?? (await (shared ??= startBrowser()))).newContext({ locale: 'en-GB', timezoneId: 'Europe/Berlin', reducedMotion: 'reduce', ...device });
-    context.setDefaultTimeout(TIMEOUT);
-    if (FRESH_BUILD) await context.route(/\/console\/[\w-]+\.(js|css)(\?|$)/, (route) => route.fulfill({ path: join(FRESH_BUILD, basename(new URL(route.request().url()).pathname)), headers: { 'Access-Control-Allow-Origin': '*' } }));
-    const person = new Person(await context.newPage(), server);
-    t.after(async () => {
-      await context.close();
-      assert.deepEqual(person.complaints.filter((text) => !person.expected.some((pattern) => pattern.test(text))), []);
-    });
-    if (role && server.adminKey) await person.signIn((await server.createKey(role, { name, venues })).secret);
+    const person = await Person.start(t, { timezoneId: 'Europe/Berlin', ...device }, browser);
+    person.server = server;
+    if (role && server.adminKey) await person.#startSession((await server.createKey(role, { name, venues })).secret);
     return person;
   }
 
-  /** @param {import('playwright-core').Page} page @param {import('./server.js').Server} server */
-  constructor(page, server) {
-    this.page = page;
-    this.server = server;
-    // The hooks of a test run in the order of their registration, so its server ends before the page does.
-    const complain = (text) => server.running && this.complaints.push(text);
-    page.on('pageerror', (error) => complain(error.stack));
-    page.on('console', (message) => ['error', 'warning'].includes(message.type()) && complain(`${message.text()} ${message.location().url}`));
-    page.on('request', (request) => /^(blob:|data:|(http|ws)s?:\/\/127\.0\.0\.1[:/])/.test(request.url()) || complain(`a request to ${request.url()}`));
+  /** Leaves in the profile what `signIn` does, without loading the console once more for each test. @param {string} key */
+  async #startSession(key) {
+    await this.open('/icon.svg');
+    await this.page.evaluate(async (body) => {
+      const response = await fetch('/v1/sign-in', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
+      if (!response.ok) throw new Error(await response.text());
+      const { session_id, key_id } = await response.json();
+      localStorage.setItem('usher-console-session', JSON.stringify({ session_id, key_id }));
+    }, JSON.stringify({ key }));
+  }
+
+  async prepare() {
+    // The browser reports every response with an error status, and a test checks what the screen makes of it.
+    this.expected.push(/Failed to load resource: (the server responded with a status of 4|net::ERR_ABORTED)/);
+    if (!FRESH_BUILD) return;
+    const headers = { 'Access-Control-Allow-Origin': '*' };
+    await this.page.context().route(/\/console\/[\w-]+\.(js|css)(\?|$)/, (route) => route.fulfill({ path: join(FRESH_BUILD, basename(new URL(route.request().url()).pathname)), headers }));
+  }
+
+  /** The hooks of a test run in the order of their registration, so its server ends before the page does. @param {string} text */
+  complain(text) {
+    if (this.server.running) super.complain(text);
   }
 
   /** Signs in with a key, at an address whose screen loads nothing. @param {string} key */
@@ -76,7 +60,7 @@ export class Person {
     await this.open('/nowhere');
     await this.fill({ Key: key });
     await this.press('Sign in');
-    await this.page.locator('.session-account').waitFor({ state: 'attached' });
+    await this.finds('.session-account');
   }
 
   /** Opens a screen. @param {string} path  below /console */
@@ -84,15 +68,14 @@ export class Person {
     await this.page.goto(`${this.server.base}/console${path}`);
   }
 
-  /** The open dialog, or else the page. */
-  async #front() {
-    const dialog = this.page.locator('dialog[open]').last();
-    return (await dialog.count()) > 0 ? dialog : this.page;
+  /** The open dialog, or else the page. An action that waits follows a dialog that opens or closes meanwhile. */
+  get #front() {
+    return this.page.locator('body, dialog[open]').last();
   }
 
   /** Clicks the button with this name. @param {string|RegExp} name */
   async press(name) {
-    await (await this.#front()).getByRole('button', { name, exact: true }).click();
+    await this.#front.getByRole('button', { name, exact: true }).click();
   }
 
   /** Clicks a button of the screen, and waits for its dialog. @param {string} name */
@@ -111,21 +94,39 @@ export class Person {
   /** Fills in fields by their labels: text, an option's label, or whether a box is checked. @param {Record<string, string|number|boolean>} values */
   async fill(values) {
     for (const [label, value] of Object.entries(values)) {
-      const field = (await this.#front()).getByLabel(label, { exact: true }).and(this.page.locator('input, select, textarea'));
+      const field = this.#front.getByLabel(label, { exact: true }).and(this.page.locator('input, select, textarea'));
       if (typeof value === 'boolean') await field.setChecked(value);
       else if (await field.evaluate((element) => element.tagName === 'SELECT')) await field.selectOption({ label: String(value) });
       else await field.fill(String(value));
     }
   }
 
-  /**
-   * Like `page.route`, for a request that a bare key press causes. `page.route` can return before a busy page intercepts, and key
-   * presses overtake the change. Locators and navigations wait for the page anyway.
-   * @param {string|RegExp} url @param {(route: import('playwright-core').Route) => unknown} handler
-   */
-  async intercept(url, handler) {
-    await this.page.route(url, handler);
-    await this.page.evaluate(() => {}); // the page runs this after the change
+  /** @param {string} name */
+  openTab(name) {
+    return this.page.getByRole('tab', { name }).click();
+  }
+
+  /** Presses keys wherever the focus is, one after the other. @param {string[]} keys  such as Control+z */
+  async keys(...keys) {
+    for (const key of keys) await this.page.keyboard.press(key);
+  }
+
+  /** Chooses a file in the field with this label. @param {string} label @param {string} name @param {string|Buffer} content */
+  upload(label, name, content, mimeType = 'text/csv') {
+    return this.page.getByLabel(label, { exact: true }).setInputFiles({ name, mimeType, buffer: Buffer.from(content) });
+  }
+
+  /** Presses a button, and returns the file that it saves. @param {string|import('./index.js').Locator} button */
+  async download(button) {
+    const [file] = await Promise.all([this.page.waitForEvent('download'), typeof button === 'string' ? this.press(button) : button.click()]);
+    const path = await file.path();
+    return { name: file.suggestedFilename(), path, text: readFileSync(path, 'utf8') };
+  }
+
+  /** Returns the scripts that the page has loaded, by their names without the hash. */
+  async scripts() {
+    const paths = await this.page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname));
+    return paths.flatMap((path) => /(\w+)(-\w+)?\.js$/.exec(path)?.[1] ?? []);
   }
 
   /** Waits until a text is visible. @param {string|RegExp} text */
@@ -133,21 +134,25 @@ export class Person {
     return this.page.getByText(text).filter({ visible: true }).first().waitFor();
   }
 
-  /** Takes a screenshot in light and in dark, and has axe check both. @param {string} name */
+  /** Also checks the dark theme, in which only the colours differ. @param {string} name */
   async inspect(name) {
-    const { page } = this;
-    await page.evaluate(axe.source);
-    for (const colorScheme of /** @type {const} */ (['dark', 'light'])) {
-      await page.emulateMedia({ colorScheme });
-      await page.locator(`html[data-theme=${colorScheme}]`).waitFor({ state: 'attached' });
-      await page.screenshot({ path: join(SCREENSHOTS, `${name}${colorScheme === 'dark' ? '.dark' : ''}.png`), fullPage: true });
-      const runOnly = colorScheme === 'dark' ? { type: 'rule', values: ['color-contrast'] } : { type: 'tag', values: AXE_TAGS }; // only colours differ
-      const { violations, passes } = await page.evaluate((only) => /** @type {any} */ (window).axe.run({ runOnly: only, resultTypes: ['violations'] }), runOnly);
-      assert.ok(passes.length > 0, `axe has checked nothing on ${name}`);
-      this.complaints.push(...violations.flatMap((v) => v.nodes.map((node) => `${name}, ${colorScheme}: ${v.id}: ${node.target.flat().join(' ')}: ${node.failureSummary}`)));
-    }
-    assert.ok(await page.evaluate((width) => document.documentElement.scrollWidth <= width, page.viewportSize().width), `${name} is wider than the screen`);
-    assert.equal(await page.locator('b').filter({ hasText: /^x$/ }).count(), 0, `${name} shows a name as markup`);
+    await this.#prefer('dark');
+    assert.ok(await this.audit(`${name}, dark`, ['color-contrast']), `axe has checked nothing on ${name}`);
+    await this.screenshot(`${name}.dark`);
+    await this.#prefer('light');
+    await super.inspect(name);
+    assert.equal(await this.page.locator('b').filter({ hasText: /^x$/ }).count(), 0, `${name} shows a name as markup`);
+  }
+
+  /** @param {'light'|'dark'} colorScheme */
+  async #prefer(colorScheme) {
+    await this.page.emulateMedia({ colorScheme });
+    await this.page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
+  }
+
+  /** @param {string} name */
+  screenshot(name) {
+    return super.screenshot(name, { fullPage: true });
   }
 
   /**
@@ -162,7 +167,7 @@ export class Person {
     await this.page.route(request, (route) => released.then(() => route.fulfill({ status: 500, contentType: 'application/problem+json', json: problem })));
     await this.open(path);
     await this.page.locator('main .loading').first().waitFor();
-    await this.inspect(`${name}-loading`);
+    await this.fits(`${name}-loading`); // all screens have the same spinner, which designer-loading.test.js inspects
     release();
     await this.sees('The server has failed.');
     await this.inspect(`${name}-failed`);
@@ -171,10 +176,4 @@ export class Person {
     await failures.getByRole('button', { name: 'Try again' }).evaluateAll((buttons) => buttons.forEach((button) => /** @type {HTMLElement} */ (button).click()));
     await failures.first().waitFor({ state: 'detached' });
   }
-}
-
-function deferred() {
-  let resolve = () => {};
-  const promise = new Promise((done) => (resolve = () => done(undefined)));
-  return { promise, resolve };
 }

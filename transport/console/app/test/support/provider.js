@@ -1,7 +1,6 @@
 import { createHash, generateKeyPairSync, randomUUID, sign } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { startSite } from '../../../../../proptest/browser/harness/index.js';
 
 const encoded = (/** @type {unknown} */ value) => Buffer.from(JSON.stringify(value)).toString('base64url');
 
@@ -24,7 +23,7 @@ export async function startProvider(t) {
     const signed = `${encoded({ alg: 'RS256' })}.${encoded({ iss: provider.issuer, aud: 'usher', exp: Math.floor(Date.now() / 1000) + 600, nonce: attempt.nonce, ...attempt.user })}`;
     return { access_token: 'unused', token_type: 'Bearer', id_token: `${signed}.${sign('sha256', Buffer.from(signed), privateKey).toString('base64url')}` };
   }
-  const server = createServer(async (request, response) => {
+  provider.issuer = await startSite(t, async (request, response) => {
     const { issuer } = provider;
     const { pathname, searchParams } = new URL(request.url, issuer);
     if (pathname === '/authorize') return response.writeHead(302, { Location: authorize(searchParams) }).end();
@@ -33,8 +32,5 @@ export async function startProvider(t) {
         : { issuer, authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys` };
     return response.writeHead('error' in body ? 400 : 200, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => server.close().closeAllConnections());
-  provider.issuer = `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`;
   return provider;
 }

@@ -1,4 +1,5 @@
 // A small venue, and the calls that set a test's scene without the console.
+import { readFileSync } from 'node:fs';
 
 /** Texts that must stay text, on the screen and in a spreadsheet. */
 export const MARKUP = '<b>x</b>';
@@ -19,7 +20,16 @@ export const PLAYHOUSE = {
   areas: [{ area_id: 'pit', name: 'Pit', category: 'Standing', capacity: 40, x: 17, y: 3 }],
 };
 
-/** Creates an event in the playhouse, and returns it. @param {import('./server.js').Server} server @param {object} [settings] */
+/** A chart of 39,616 seats, as CSV. */
+export const STADIUM = readFileSync(new URL('../../../../charts/sample/metalist.csv', import.meta.url), 'utf8');
+
+/** @param {import('./index.js').Server} server @param {string} id @param {object|string} chart  JSON or CSV */
+export const putChart = (server, id, chart) => server.call('PUT', `/v1/charts/${id}`, chart, typeof chart === 'string' ? { 'Content-Type': 'text/csv' } : {});
+
+/** The event that `createEvent` makes by default. */
+export const HAMLET = 'playhouse:2030-05-01:19:30';
+
+/** Creates an event in the playhouse, and returns it. @param {import('./index.js').Server} server @param {object} [settings] */
 export async function createEvent(server, settings = {}) {
   await server.call('PUT', '/v1/charts/playhouse', PLAYHOUSE);
   return server.call('POST', '/v1/events', {
@@ -29,7 +39,7 @@ export async function createEvent(server, settings = {}) {
   });
 }
 
-/** Holds and pays, as a shop does, and returns the booking. @param {import('./server.js').Server} server @param {object} claim @param {object} [booking] */
+/** Holds and pays, as a shop does, and returns the booking. @param {import('./index.js').Server} server @param {object} claim @param {object} [booking] */
 export async function sell(server, claim, booking = {}) {
   const { hold_id } = await server.call('POST', '/v1/reservations', { holder_id: 'ada', ...claim });
   return server.call('POST', '/v1/bookings', { hold_id, payment: { method: 'sandbox' }, ...booking });
