@@ -70,8 +70,7 @@ test('in Arabic the list runs from right to left, and the map does not', async (
 
 test('sections are found as people type them', async (t) => {
   const ada = await visit(t, await venue.night({ chart: 'seat_id,section,row,number,category\nb,Balcón-1,A,1,all\nl,Große Loge,A,1,all\n' }));
-  await ada.keysAt('[data-key=list]', 'Enter');
-  await ada.finds('#find:focus');
+  await ada.press('list');
   for (const [typed, found] of Object.entries({ 'balcon 1': ['Balcón-1'], 'GROSSE  loge': ['Große Loge'], 'Balco\u0301n': ['Balcón-1'], pit: [] })) {
     await ada.page.fill('#find', typed);
     await ada.readsAll('.section:not([hidden]) .name', found);
@@ -80,9 +79,9 @@ test('sections are found as people type them', async (t) => {
 
 test('a seat and standing places are chosen in the list, by keyboard', async (t) => {
   const ada = await visit(t, await venue.night());
-  await ada.openFirstRow(0);
+  await ada.keysAt('[data-key=list]', 'Enter');
   await ada.run(({ $, kept }) => void (kept.count = $('.areas output').firstChild));
-  await ada.keys('Space');
+  await ada.keysAt('.seat', 'Space'); // the only row is open already
   await ada.finds('.seat[aria-pressed=true]:focus');
   await ada.map.marks('selected', ['A-1']);
   assert.ok(await ada.run(({ kept }) => kept.count.isConnected), 'the number of places was rewritten, so screen readers say it again');

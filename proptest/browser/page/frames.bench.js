@@ -3,10 +3,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { phone, visit } from './support/buyer.js';
+import { startChromium } from '../harness/index.js';
+import { phone, ProbingBuyer } from './support/buyer.js';
 import { STADIUM, upTo, Venue } from './support/venue.js';
-
-/** @typedef {import('./support/buyer.js').ProbingBuyer} Buyer */
 
 const CLAIMS = Number(process.env.USHER_FRAMES_CLAIMS ?? 50);
 const SCREENS = {
@@ -32,7 +31,7 @@ async function othersBuy(night, seats, signal) {
   }
 }
 
-/** Drags the map in a circle. Chromium responds to each event when a frame has handled it. @param {Buyer} buyer */
+/** Drags the map in a circle. Chromium responds to each event when a frame has handled it. @param {ProbingBuyer} buyer */
 async function drag(buyer) {
   const { x, y, reach } = await buyer.map.middle();
   const angles = [0, ...upTo(MOVES)].map((k) => (2 * Math.PI * k) / (MOVES + 2));
@@ -50,7 +49,7 @@ async function drag(buyer) {
   await buyer.until(({ map }, ty) => map.view.ty !== ty, before);
 }
 
-/** Turns the wheel, or pinches, as far as it goes. @param {Buyer} buyer @param {1|-1} direction  1 zooms in */
+/** Turns the wheel, or pinches, as far as it goes. @param {ProbingBuyer} buyer @param {1|-1} direction  1 zooms in */
 async function zoom(buyer, direction) {
   const { x, y, reach } = await buyer.map.middle();
   const spreads = upTo(MOVES).map((k) => reach * (0.35 + 0.25 * direction * ((2 * k) / MOVES - 1)));
@@ -100,9 +99,10 @@ for (const [screen, device] of Object.entries(SCREENS)) {
     const night = await venue.night(STADIUM);
     const seats = (await night.call('GET', '/seats')).seats.map((seat) => seat.seat_id);
     const [own] = seats.splice(20_000, 2); // in the stands
-    const buyer = await visit(t, night, { ...device, reducedMotion: 'no-preference' });
+    const browser = await startChromium(); // a browser records one trace at a time
+    t.after(() => browser.close());
+    const buyer = await ProbingBuyer.start(t, { ...device, reducedMotion: 'no-preference' }, browser);
     const { page, map } = buyer;
-    const browser = page.context().browser();
     const gestures = [];
     async function measure(name, gesture) {
       gestures.push(name);
@@ -112,6 +112,7 @@ for (const [screen, device] of Object.entries(SCREENS)) {
       await page.evaluate(() => console.timeStamp(''));
     }
 
+    await buyer.open(night);
     await map.isPainted();
     await browser.startTracing(page, { categories: ['-*', 'devtools.timeline', 'disabled-by-default-devtools.timeline'] });
     const end = new AbortController();

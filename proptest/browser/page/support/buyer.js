@@ -113,8 +113,8 @@ export class ProbingBuyer extends Buyer {
   /** Opens the list and the first row of a section, by keyboard. The row's first seat then has the focus. @param {number} section  from 0 */
   async openFirstRow(section) {
     await this.keysAt('[data-key=list]', 'Enter');
-    await this.finds('#pane:not([hidden])');
-    await this.keysAt(`.section > summary >> nth=${section}`, 'Enter');
+    await this.finds('#find:focus');
+    await this.keys(...Array(section + 1).fill('Tab'), 'Enter');
     await this.until(({ $ }) => $('.section[open] .row') !== undefined);
     await this.keys('Tab', 'Tab', 'Enter'); // past the link that shows the section on the map
     await this.until(({ $ }) => $('.row[open] .seat') !== undefined);

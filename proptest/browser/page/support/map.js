@@ -59,7 +59,7 @@ export class SeatMap {
 
   /** Returns the middle of the map, and half of its shorter side. */
   async middle() {
-    const { x, y, width, height } = await this.buyer.page.locator('#map').boundingBox();
+    const { x, y, width, height } = await this.buyer.run(({ map }) => map.host.getBoundingClientRect().toJSON());
     return { x: x + width / 2, y: y + height / 2, reach: Math.min(width, height) / 2 };
   }
 
