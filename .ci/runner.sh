@@ -5,25 +5,26 @@ NOTES=$WORK/notes # what the summary says about failed tests
 
 usage() {
 	local tier
-	echo "$1"
 	echo 'usage: .ci/run [TIER | STEP…] [--resume] [--minutes N]'
 	for tier in "${!TIERS[@]}"; do echo "  $tier: ${TIERS[$tier]}"; done
-	exit 2
 }
+
+reject() { echo "$1" && usage && exit 2; }
 
 # parse_arguments sets STEPS, RESUME and MINUTES.
 parse_arguments() {
 	STEPS=() RESUME=false MINUTES=10
 	while [ "$#" -gt 0 ]; do
 		case $1 in
+		--help) usage && exit ;;
 		--resume) RESUME=true ;;
 		--minutes)
-			[[ ${2:-} =~ ^[1-9][0-9]*$ ]] || usage '--minutes needs a positive number'
+			[[ ${2:-} =~ ^[1-9][0-9]*$ ]] || reject '--minutes needs a positive number'
 			MINUTES=$2
 			shift
 			;;
 		*)
-			[[ " ${!TIERS[*]} ${TIERS[*]} $OTHER_STEPS " = *" $1 "* ]] || usage "unknown tier or step: $1"
+			[[ " ${!TIERS[*]} ${TIERS[*]} $OTHER_STEPS " = *" $1 "* ]] || reject "unknown tier or step: $1"
 			STEPS+=(${TIERS[$1]:-$1})
 			;;
 		esac

@@ -8,7 +8,7 @@
 //	boxoffice  all that a box office does with an event, mixed, against a provider's money
 //	venues     owners of charts and series, quotas and deletions against a model
 //	claims     real claims through every entry point against a model, on one engine and on three
-//	features   all features of a box office at once, on a real engine, against a record of every ticket and every cent
+//	features   all features of a box office at once, on a real engine, against a record of every ticket and every cent; reports
 //	moments    restores of a continuous backup to random moments against a model; stores that fail
 //	erasure    erased personal data leaves all bytes of the data directories
 //	growth     how long one command takes, with the largest inputs and states
@@ -17,17 +17,17 @@
 //	cluster    real processes that are killed, upgraded and starved under load
 //	bank       the same during payments
 //	neighbors  a sale beside hostile callers: no call of it fails
-//	reports    sums of sales and attendance agree with the ledgers, whatever has happened to the bookings
 //	season     a theatre's season on three nodes: no cent and no seat is lost or doubled
-//	browser    the page in a real browser
+//	browser    the page and shops in real browsers, in JavaScript; the harness of all browser tests
 //	guides     the pages of docs/guides, followed word for word
 //	docs       links, names and wording of the documents
 //	released   this source against the last release: API, flags, frames and metrics
 //	mutation   the model tests themselves, against mutants of the source
 //
-// The first five are simulations: they start no process and wait for no clock. Two packages help the others:
+// The first five are simulations: they start no process and wait for no clock. Three packages help the others:
 //
 //	chance     random numbers, and how many rounds a test runs
+//	twins      replicas of one log, which must stay equal
 //	process    starts the real binary as nodes, kills them, and sends requests
 //
 // This directory itself tests the imports between packages, and runs the commands and programs of the README and the manual.
@@ -35,14 +35,13 @@
 // # Fast and slow tests
 //
 // Plain `go test` runs the models with few rounds. The build tag slow gives them their full rounds, which .ci/rounds lists. It
-// adds moments, playbook, reports and rush, and all tests that start nodes, a browser or the compiler. `.ci/run all` runs them.
+// adds moments, playbook and rush, and all tests that start nodes or the compiler. `.ci/run all` runs them. The seeds are
+// fixed, and USHER_PROPTEST_SEED moves all models to others.
 //
 // # Mutation tests
 //
-// A test that cannot fail checks nothing, so each model must kill mutants. Some change the input of a state machine, such as a
-// lost grant, or a sweep that one replica skips; they are in the suite's mutants_test.go. Others change the source code; they
-// are in the suite's testdata/mutants.diff. Package mutation checks that all of these compile, and builds and runs one of
-// each suite.
+// A test that cannot fail checks nothing, so each model must kill the mutants in its testdata/mutants.diff.
+// `go run ./proptest/mutation/sweep` runs them all.
 //
 // # Running for longer
 //
@@ -54,7 +53,6 @@
 //	USHER_PROPTEST_SEEDS=5000 go test ./proptest/... -run 'Replicas|FromSeeds'
 //	USHER_PROPTEST_SEED=N go test ./proptest/seats -run TestReplicas  repeats a failure
 //	USHER_PROPTEST_SEED=100000 USHER_PROPTEST_SEEDS=50000 go test ./proptest/checkout -run SagasFromSeeds   starts at that seed
-//	USHER_PROPTEST_MUTANTS=999 go test -tags slow -timeout 0 ./proptest/mutation -run MutantsAreKilled
 //	USHER_PROPTEST_SALES=1000 go test ./proptest/claims -run ClaimsAgainstModel
 //	go test ./proptest/features -run FeaturesAgainstModel -rapid.checks=1000
 //	go test -tags slow ./proptest/checkout -run SagasEveryDeath -v     prints the table

@@ -4,7 +4,7 @@
 # runs twice in the same way, and the step complete fails if a test has run nowhere.
 
 # Packages whose slow tests only compute, or wait on virtual time. They may share the cores; all other slow tests run alone.
-MODELS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice|blocks|venues|features|reports|rush|chance|mutation)(/| |\$)"
+MODELS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice|blocks|venues|features|twins|rush|chance|mutation)(/| |\$)"
 
 # The tests of the tier packaging. All others belong to the tier all.
 PACKAGING="^$MODULE/(\.ci/(recipes|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"

@@ -56,7 +56,7 @@ func testNames(t *testing.T) map[string]bool {
 // TestDocsTestCommands checks that the `go test` commands in the documents select something: go test passes
 // if its -run or -bench matches nothing.
 func TestDocsTestCommands(t *testing.T) {
-	command := regexp.MustCompile(`\bgo test (?:-tags slow )?\./(\S+)(.*)`)
+	command := regexp.MustCompile(`\bgo test (?:-tags slow )?\./([\w./-]+)(.*)`)
 	selector := regexp.MustCompile(`-(run|bench) ('[^']*'|[\w/$]+)`)
 	declared := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Benchmark)\w+)\(`)
 	selected := 0
