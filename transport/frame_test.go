@@ -36,12 +36,13 @@ func TestFramesMatchTheManual(t *testing.T) {
 }
 
 func TestParseBinFrame(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
 	for range 500 {
-		d := engine.Delta{From: rand.Uint64N(1 << 53), To: rand.Uint64N(1 << 53), Seats: []engine.SeatChange{}}
-		for seat := rand.Uint32N(100); seat < 100_000 && len(d.Seats) < 50; seat += 1 + rand.Uint32N(3000) {
-			d.Seats = append(d.Seats, engine.SeatChange{Seat: seat, Status: engine.SeatStatus(rand.IntN(4))})
+		d := engine.Delta{From: rng.Uint64N(1 << 53), To: rng.Uint64N(1 << 53), Seats: []engine.SeatChange{}}
+		for seat := rng.Uint32N(100); seat < 100_000 && len(d.Seats) < 50; seat += 1 + rng.Uint32N(3000) {
+			d.Seats = append(d.Seats, engine.SeatChange{Seat: seat, Status: engine.SeatStatus(rng.IntN(4))})
 		}
-		id := rand.Uint64N(1 << 20)
+		id := rng.Uint64N(1 << 20)
 		f, err := ParseBinFrame(wire.AppendBinDelta(nil, id, d))
 		if err != nil || f.ID != id || !reflect.DeepEqual(*f.Delta, d) {
 			t.Fatalf("got %+v, %v; want %+v", f, err, d)

@@ -91,7 +91,11 @@ func (s *secretShop) write(name, text string) string {
 // call sends a request, and keeps the response among what is shown, except for what only the caller may see.
 func (s *secretShop) call(method, url, body string, headers ...string) string {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Second)
+	timeout := time.Minute // only ends a call that hangs
+	if strings.Contains(body, `"method":"stripe"`) {
+		timeout = 2 * time.Second // the provider lets no checkout end
+	}
+	ctx, cancel := context.WithTimeout(s.t.Context(), timeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {

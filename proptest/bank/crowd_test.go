@@ -26,8 +26,7 @@ import (
 func TestTenThousandCheckouts(t *testing.T) {
 	t.Parallel()
 	n := chance.Rounds(t, "USHER_PROPTEST_CHECKOUTS", 150, 500)
-	seed := uint64(chance.FromEnv(t, "USHER_PROPTEST_SEED", int(rand.Uint32()|1)))
-	t.Logf("seed %d", seed)
+	seed := uint64(chance.FirstSeed(t))
 	b, day := newFakeProvider(t), newFaultyProvider(seed, 1+n/100)
 	b.faults, b.repeat = day.fault, day.sendings
 	b.sendsNotices.Store(true)

@@ -143,6 +143,7 @@ func (c *killClient) book(h *process.Hold) *killPending {
 		}
 		c.want(a, 201, &b)
 		h.Status, h.BookingID = "booked", b.BookingID
+		c.shop.booked.Add(1)
 	}}
 }
 

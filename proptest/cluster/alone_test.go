@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,8 +21,7 @@ import (
 // exists, and no seat was granted twice. Half of the clients share one websocket. A request that got no response has a single outcome
 // when it is retried with its key. At the end `usher check` verifies the data directory.
 func TestKill(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := uint64(chance.FirstSeed(t))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	c := process.Start(t, process.Config{Alone: true})
 	n := c.Nodes[0]
@@ -30,7 +30,10 @@ func TestKill(t *testing.T) {
 		pending := shop.crowd(t, rng, func() {
 			time.Sleep(300*time.Millisecond + time.Duration(rng.IntN(1200))*time.Millisecond)
 			// On a slow disk there is little to lose yet.
-			if err := process.Poll(func() error { return process.Unless(shop.held() >= 50*(round+1), "too few holds") }); err != nil {
+			enough := func() error {
+				return process.Unless(shop.held() >= 50*(round+1) && int(shop.booked.Load()) >= 7*(round+1), "too few holds or bookings")
+			}
+			if err := process.Poll(enough); err != nil {
 				t.Error(err)
 			}
 			n.Kill(t)
@@ -41,16 +44,13 @@ func TestKill(t *testing.T) {
 			shop.resolve(t, p)
 		}
 		shop.verify(t)
-		t.Logf("round %d: %d holds, %d bookings acknowledged so far; %d writes were cut off", round, len(shop.holds), shop.booked(), len(pending))
+		t.Logf("round %d: %d holds, %d bookings acknowledged so far; %d writes were cut off", round, len(shop.holds), shop.booked.Load(), len(pending))
 		if t.Failed() {
 			return
 		}
 	}
 	n.Stop(t)
 	c.Check(n)
-	if len(shop.holds) < 100 || shop.booked() < 20 {
-		t.Errorf("only %d holds and %d bookings: too few to test anything", len(shop.holds), shop.booked())
-	}
 }
 
 const killClients = 24
@@ -59,6 +59,7 @@ const killClients = 24
 type killShop struct {
 	api     process.API
 	sockets *process.Sockets // for every other client
+	booked  atomic.Int32
 
 	mu    sync.Mutex
 	owner map[string]string        // event and seat → hold that has it
@@ -204,13 +205,4 @@ func (s *killShop) held() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.holds)
-}
-
-func (s *killShop) booked() (n int) {
-	for _, h := range s.holds {
-		if h.Status == "booked" {
-			n++
-		}
-	}
-	return n
 }

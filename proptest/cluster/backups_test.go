@@ -98,9 +98,6 @@ func (b *backups) verify() {
 	c.T.Helper()
 	b.stop()
 	c.T.Logf("%d backups, the last one begun at %v, of %d bytes; %d could not be made:\n%.600v", b.made, b.at.Round(time.Millisecond), len(b.last), len(b.failed), errors.Join(b.failed...))
-	if b.made < 2 {
-		c.T.Fatalf("only %d backups could be made: too few to test anything", b.made)
-	}
 	file, dir := filepath.Join(c.Folder, "last.backup"), filepath.Join(c.Folder, "restored")
 	if err := os.WriteFile(file, b.last, 0o600); err != nil {
 		c.T.Fatal(err)

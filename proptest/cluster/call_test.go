@@ -22,7 +22,7 @@ func (c *clusterClient) call(call *clusterCall, w process.Request) process.Respo
 
 // prepare gives a call its request, with a key.
 func (c *clusterClient) prepare(call *clusterCall, w process.Request) {
-	w.Key = fmt.Sprintf("client-%d-%x", c.no, c.rng.Uint64())
+	w.Key = fmt.Sprintf("client-%d-%d", c.no, clusterKeys.Add(1))
 	call.write = w
 }
 

@@ -12,11 +12,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
 )
 
 // clusterClients is the number of clients. Each has one call at a time.
 const clusterClients = 12
+
+// clusterKeys numbers the idempotency keys. Random ones would repeat, since a client that starts again has the same seed.
+var clusterKeys atomic.Int64
 
 // load has the clients that use a cluster, and what they were told.
 type load struct {
@@ -65,8 +69,7 @@ func (l *load) open() []*process.Node { return *l.nodes.Load() }
 // start starts the clients. After stop it may be called again.
 func (l *load) start() {
 	l.ended.Store(false)
-	seed := rand.Uint64()
-	l.t.Logf("clients' seed %d", seed)
+	seed := uint64(chance.FirstSeed(l.t))
 	for i := range clusterClients {
 		c := &clusterClient{load: l, no: i, rng: rand.New(rand.NewPCG(seed, uint64(i)))}
 		l.clients.Go(c.run)
@@ -137,5 +140,5 @@ func (l *load) waitAccepted(c *cluster, node string, after time.Duration) time.D
 // visitor returns one more client beside those of start. Its calls begin at the given node, or at
 // any node if that is nil.
 func (l *load) visitor(i int, at *process.Node) *clusterClient {
-	return &clusterClient{load: l, no: clusterClients + i, rng: rand.New(rand.NewPCG(rand.Uint64(), 0)), first: at}
+	return &clusterClient{load: l, no: clusterClients + i, rng: rand.New(rand.NewPCG(0, uint64(i))), first: at}
 }

@@ -32,6 +32,12 @@ func TestClusterStaysSurviveLeaders(t *testing.T) {
 		}
 	}
 	b.stop()
+	c.Eventually(func() error { // the kills may have interrupted all but one
+		if b.made < 2 {
+			b.any()
+		}
+		return process.Unless(b.made >= 2, "only %d backups: %v", b.made, b.failed)
+	})
 	c.verifyStays(l)
 	b.verify()
 }
@@ -111,7 +117,6 @@ func (c *cluster) verifyStays(l *load) {
 		c.Eventually(x.take)
 	}
 	l.checkNoDoubles()
-	l.checkVolume()
 	for _, n := range nodes {
 		n.Stop(c.T)
 	}

@@ -23,15 +23,18 @@ func (c *cluster) verify(l *load) {
 	}
 	l.checkNoDoubles()
 	l.history.linearize(c.T, final)
-	l.checkVolume()
 	for _, n := range nodes {
 		n.Stop(c.T)
 	}
 	c.Inspect(nodes)
 }
 
-// end stops the load, and logs a summary.
+// end stops the load once it has made enough calls, however slow the machine is, and logs a summary.
 func (l *load) end() {
+	if l.stopped() && l.checkVolume() != nil {
+		l.start()
+	}
+	process.Eventually(l.t, l.checkVolume)
 	l.stop()
 	l.t.Log(l.history.summary())
 	for i, call := range l.history.failures(0) {
@@ -113,15 +116,15 @@ func (l *load) checkNoDoubles() {
 }
 
 // checkVolume checks that each kind of call has occurred several times: without load the test would check nothing.
-func (l *load) checkVolume() {
-	l.t.Helper()
+func (l *load) checkVolume() error {
 	counts := map[string]int{}
 	for _, c := range l.history.all() {
 		counts[string(c.verb)+" "+string(c.verdict())]++
 	}
 	for _, want := range []string{"hold ok", "hold refused", "extend ok", "release ok", "book ok", "cancel ok"} {
 		if counts[want] < 5 {
-			l.t.Errorf("only %d × %s: too few to test anything", counts[want], want)
+			return fmt.Errorf("only %d × %s: too few to test anything", counts[want], want)
 		}
 	}
+	return nil
 }

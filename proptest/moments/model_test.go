@@ -66,7 +66,7 @@ type sale struct {
 // TestRestoreToRandomMoments plays a random sale over three groups, with restarts, outages of the store and new snapshots. A restore to
 // any moment must then have exactly what the model had.
 func TestRestoreToRandomMoments(t *testing.T) {
-	first := chance.FromEnv(t, "USHER_PROPTEST_SEED", 1)
+	first := chance.FirstSeed(t)
 	for seed := range chance.Rounds(t, "USHER_PROPTEST_RESTORES", 1, 20) {
 		t.Run(fmt.Sprint("seed ", first+seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { playAndRestore(t, uint64(first+seed)) })
