@@ -82,9 +82,9 @@ func TestCrowd(t *testing.T) {
 	followers := []*client{h.follower(live.ProtocolJSON), h.follower(live.ProtocolBin), h.follower(live.ProtocolBin)}
 	var granted sync.Map
 	var crowd sync.WaitGroup
-	for who := range 8 {
+	for who := range 200 {
 		crowd.Go(func() {
-			for i := range 50 {
+			for i := range 4 {
 				pair := seatIDs([]int{(i*7 + who) % 100, (i*7 + who + 1) % 100})
 				a := h.reserve(pair...)
 				if a.status != 201 {
