@@ -22,13 +22,13 @@ func TestSagasAgainstProvider(t *testing.T) {
 	})
 }
 
-// TestSagasFromSeeds is the same without rapid.
+// TestSagasFromSeeds is the same without rapid. A few mutants survive over 9,000 runs.
 func TestSagasFromSeeds(t *testing.T) {
 	t.Parallel()
-	chance.Seeds(t, 500, 2000, reach, func(d chance.Dice) (chance.Tally, error) { return Play(d, Steps) })
+	chance.Seeds(t, 500, 10_000, reach, func(d chance.Dice) (chance.Tally, error) { return Play(d, Steps) })
 }
 
-// reach is how often each of these must occur in 2,000 runs, or the runs would not test it.
+// reach is how often each of these must occur in the full rounds, or the runs would not test it.
 var reach = map[string]int{
 	"paying to booked": 500, "paying to captured": 200, "paying to declined": 100, "paying to failed": 40, "paying to unwinding": 1,
 	"booked to captured": 400, "booked to refunding": 4, "booked to uncollected": 20, "lapsed to booked": 15, "lapsed to captured": 8, // wording:keep

@@ -43,16 +43,35 @@ func TestFeaturesFromSeeds(t *testing.T) {
 	}))
 }
 
-// inWorld returns a function that calls play with a new world, in a bubble of synctest. There the engine's own waits take no time,
-// and its timers fire only while the test waits, however busy the machine is.
+// TestFeaturesWhileAnEventIsCancelled scans the tickets for one night before the cancellation of the other has reached it.
+func TestFeaturesWhileAnEventIsCancelled(t *testing.T) {
+	t.Parallel()
+	chance.Seeds(t, 2, 60, chance.Once("event ends: two nights"), inBubble(t, func(w *world) error {
+		w.open()
+		for range 20 {
+			w.buy()
+		}
+		w.catchUp()
+		w.cancelEvent(chance.Pick(w, w.nights...))
+		return w.Verify()
+	}))
+}
+
+// inWorld returns a function that calls play with a new world.
 func inWorld(t *testing.T, play func(*world) error) func(chance.Dice) (chance.Tally, error) {
+	return func(d chance.Dice) (_ chance.Tally, err error) {
+		w := newWorld(t, d)
+		defer w.close()
+		ended := attempt(func() { err = play(w) })
+		return w.seen, cmp.Or(err, w.explain(ended))
+	}
+}
+
+// inBubble is inWorld in a bubble of synctest, where the engine's timers fire only while the test waits, however busy the machine is.
+// play must not reopen the engine: on disk, a purge sleeps with a mutex held, which can stop the bubble's time forever.
+func inBubble(t *testing.T, play func(*world) error) func(chance.Dice) (chance.Tally, error) {
 	return func(d chance.Dice) (seen chance.Tally, err error) {
-		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, d)
-			defer w.close()
-			ended := attempt(func() { err = play(w) })
-			seen, err = w.seen, cmp.Or(err, w.explain(ended))
-		})
+		synctest.Test(t, func(t *testing.T) { seen, err = inWorld(t, play)(d) })
 		return seen, err
 	}
 }

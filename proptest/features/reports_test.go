@@ -25,13 +25,12 @@ func TestReportsFromSeeds(t *testing.T) {
 	for _, s := range unpredictedSteps {
 		reach[s.name] = 1
 	}
-	chance.Seeds(t, 6, 60, reach, inWorld(t, func(w *world) error {
+	chance.Seeds(t, 6, 60, reach, inBubble(t, func(w *world) error {
 		if chance.OneIn(w, 4) {
 			w.openLarge()
 		} else {
 			w.open()
 		}
-		// The engine stays in memory. On disk, the purge after an erasure sleeps with a mutex held, which stops a bubble's time.
 		w.playAudited(where(steps, func(s step) bool { return s.name != "reopen" }), w.catchUp)
 		w.addNight("2030-05-22", "EUR")
 		w.addNight("2030-05-23", chance.Pick(w, "USD", ""))

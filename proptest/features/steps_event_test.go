@@ -133,7 +133,7 @@ func (w *world) cancelEvent(n *night) {
 		return slices.ContainsFunc(o.tickets, func(t *ticket) bool { return t.night == n })
 	})
 	// The scans come first, while the cancellation is still on its way to the other night. It travels when the engine next polls,
-	// so in the bubble of inWorld they always win.
+	// so with inBubble they always win.
 	for _, o := range where(orders, (*order).isBooked) {
 		for _, t := range where(o.with(valid), func(t *ticket) bool { return t.night != n }) {
 			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})

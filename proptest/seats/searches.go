@@ -213,8 +213,9 @@ func (x *SearchRun) overrunRing(event uint32) {
 	x.endHold()
 	var out shard.Result
 	seats, until := x.seats(event, 12), x.S.Event(event).Version()+5000
-	for unblock := false; out.Err == nil && x.S.Event(event).Version() < until; unblock = !unblock {
-		x.S.Apply(x.now, &shard.Block{Event: event, Seats: seats, Unblock: unblock}, &out)
+	// Each command but the first changes a seat. The limit on i ends the loop if a mutant changes none.
+	for i := 0; i <= 5000 && out.Err == nil && x.S.Event(event).Version() < until; i++ {
+		x.S.Apply(x.now, &shard.Block{Event: event, Seats: seats, Unblock: i%2 == 1}, &out)
 	}
 }
 

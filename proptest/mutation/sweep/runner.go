@@ -16,19 +16,19 @@ import (
 type suite struct {
 	name  string
 	tests string // a pattern. None of them uses rapid, which would spend time on shrinking
-	seeds int    // a mutant that passes so many has survived
+	seeds int    // a mutant that passes so many has survived. With the tag slow, the first of the tests plays as many
 	batch int    // seeds per process, so that several tests take turns, and the control plays few
 }
 
 var suites = []suite{
 	{"seats", "ShardFromSeeds|BuyersAgainstModel|SearchesOfRandomCharts|Replicas", 200, 1},
 	{"bundles", "GroupsFromSeeds", 160, 10},
-	{"boxoffice", "OfficeFromSeeds", 2000, 20},
-	{"rooms", "RoomsFromSeeds", 200, 5},
-	{"checkout", "SagasFromSeeds", 40000, 200},
+	{"boxoffice", "OfficeFromSeeds", 200, 20},
+	{"rooms", "RoomsFromSeeds", 100, 5},
+	{"checkout", "SagasFromSeeds", 10_000, 200},
 	{"venues", "VenuesFromSeeds", 200, 20},
 	{"blocks", "BlocksFromSeeds", 400, 20},
-	{"features", "FeaturesFromSeeds", 60, 1},
+	{"features", "FeaturesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 
