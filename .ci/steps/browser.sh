@@ -58,7 +58,7 @@ browser_benchmarks() {
 	CONSOLE_RUNS=${CONSOLE_RUNS:-1} node_tests 1 $(git ls-files '*.bench.js')
 }
 
-# browser_suite runs the test files of a directory, except those of the step browser. A file waits for a third of its time, so three
+# browser_suite runs the test files of a directory, except those of the step browser. A file often waits, so it takes three to
 # keep two cores busy.
 browser_suite() {
 	need_browser

@@ -36,7 +36,6 @@ async function buy(buyer, seat) {
   const { booking_id } = await buyer.book();
   const { holder_id, seat_ids } = await sample.usher.booking(booking_id);
   assert.deepEqual([holder_id, seat_ids], ['ada', [seat]]);
-  return booking_id;
 }
 
 for (const [day, [name, device]] of Object.entries({ desktop: DESKTOP, phone: PHONE }).entries()) {
@@ -55,17 +54,10 @@ for (const [day, [name, device]] of Object.entries({ desktop: DESKTOP, phone: PH
   });
 }
 
-test('the same page sells through a waiting room', async (t) => {
-  const ada = await open(t, PAGE);
-  await ada.passQueue();
-  await ada.inspect('guide');
-  await buy(ada, 'west-1-1-1');
-  await ada.page.getByRole('heading', { name: 'Thank you, ada' }).waitFor();
-});
-
-test('so does the page with a bundler', async (t) => {
+test('the page with a bundler sells through a waiting room', async (t) => {
   const ada = await open(t, `${PAGE.replace(/<script.*?<\/script>/gs, '')}<script type="module" src="/built/pages/bundled.js"></script>`);
   await ada.passQueue();
+  await ada.inspect('guide');
   await buy(ada, 'west-1-1-2');
 });
 
@@ -80,6 +72,8 @@ test('looks, language and texts change as the guide says', async (t) => {
   await ada.passQueue();
   await ada.page.getByRole('heading', { name: 'Wo möchten Sie sitzen?' }).waitFor();
   await ada.inspect('guide-looks');
+  await buy(ada, 'west-1-1-1');
+  await ada.page.getByRole('heading', { name: 'Thank you, ada' }).waitFor();
 });
 
 test('React in StrictMode has one connection while it is mounted, none after, and sells a seat', async (t) => {

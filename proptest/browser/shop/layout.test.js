@@ -27,18 +27,19 @@ for (const [width, height] of [[750, 390], [667, 331], [844, 390]]) {
   test(`the map has most of a window of ${width}×${height}, also while seats are held`, async (t) => {
     const ada = await openDemo(t, width, height);
     const { page } = ada;
+    const look = (name) => (width === 750 ? ada.fits(name) : ada.inspect(name)); // axe sees the smallest and the largest
     await hasMap(ada, 0.6);
     const drawn = await page.locator('#map').evaluate((/** @type {any} */ { seatMap: { view } }) => (view.box.bottom - view.box.top) * view.scale);
     assert.ok(drawn > height / 2, `the stadium is ${drawn}px high`);
     await ada.sees(page.locator('.legend li'), /€/);
-    await ada.inspect(`low-${width}`);
+    await look(`low-${width}`);
 
     await ada.press('prices');
     await ada.sees(page.getByLabel('Highest price'));
-    await ada.inspect(`low-${width}-filter`);
+    await look(`low-${width}-filter`);
     await ada.press('list');
     await ada.sees(page.locator('.section > summary'));
-    await ada.inspect(`low-${width}-list`);
+    await look(`low-${width}-list`);
     await ada.press('list');
 
     await ada.reveal('best');
@@ -48,7 +49,7 @@ for (const [width, height] of [[750, 390], [667, 331], [844, 390]]) {
     await ada.reaches('held');
     await ada.closeSheet();
     await hasMap(ada, 0.5);
-    await ada.inspect(`low-${width}-held`);
+    await look(`low-${width}-held`);
   });
 }
 

@@ -1,7 +1,7 @@
 // Cards and invoices in the sample shop. Stripe is faked on both sides: its script in the page, and its API for Usher.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Buyer, DERBY, Program, startShop } from './support/index.js';
+import { Buyer, DERBY, eur, Program, startShop } from './support/index.js';
 
 const STRIPE = 'https://js.stripe.com';
 const CARDS = { works: '4242 4242 4242 4242', declined: '4000 0000 0000 9995', asksTheBank: '4000 0027 6000 3184' };
@@ -12,6 +12,11 @@ const env = { STRIPE_SECRET_KEY: 'sk_test_shop', STRIPE_PUBLISHABLE_KEY: 'pk_tes
 const shop = await startShop({ env, usherFlags: ['--stripe-url', api] });
 after(() => Promise.all([shop.stop(), stripe.interrupt()]));
 
+// Not the shop's stadium, whose map takes longer to load than a payment.
+await shop.usher.putChart('metalist.box', 'section,row,seats,category\nBox,A,1-6,Box\nBox,B,1-6,Box\n');
+const { keep_after_decline } = await shop.usher.event(DERBY);
+const { event_id } = await shop.usher.createEvent({ venue_id: 'metalist', event_date: '2030-07-01', chart_id: 'metalist.box', name: 'A recital', prices: { Box: eur(120) }, keep_after_decline });
+
 /** Returns a buyer who holds a seat for 120.00 EUR, and has chosen how to pay. */
 async function atTheTill(t, name, seat, method) {
   const buyer = await Buyer.start(t);
@@ -21,7 +26,7 @@ async function atTheTill(t, name, seat, method) {
     if (pathname.startsWith('/test/')) return route.fulfill({ status: (await fetch(api + pathname, { method: 'POST' })).status });
     return route.fulfill({ path: `stripe${pathname === '/v3/' ? '/script.js' : pathname}` });
   });
-  await shop.open(buyer, name, DERBY);
+  await shop.open(buyer, name, event_id);
   await buyer.hold(seat);
   await buyer.page.getByRole('radio', { name: method }).check();
   return buyer;
@@ -49,7 +54,7 @@ async function paidByCard(buyer, holder) {
 }
 
 test('a card that works, after a number that is too short', async (t) => {
-  const ada = await atTheTill(t, 'Ada', 'west-1-2-1', 'Card');
+  const ada = await atTheTill(t, 'Ada', 'Box-A-1', 'Card');
   await payByCard(ada, '4242');
   await reads(ada, 'Your card number is incomplete.');
   await ada.inspect('payment-stripe');
@@ -58,7 +63,7 @@ test('a card that works, after a number that is too short', async (t) => {
 });
 
 test('a card that is declined leaves the seat for another card', async (t) => {
-  const bob = await atTheTill(t, 'Bob', 'west-1-2-2', 'Card');
+  const bob = await atTheTill(t, 'Bob', 'Box-A-2', 'Card');
   await payByCard(bob, CARDS.declined);
   await reads(bob, /Your card does not cover this amount. The payment was declined/);
   await bob.reaches('held');
@@ -69,7 +74,7 @@ test('a card that is declined leaves the seat for another card', async (t) => {
 });
 
 test('a card whose bank asks the buyer, who reloads the page and approves', async (t) => {
-  const eve = await atTheTill(t, 'Eve', 'west-1-2-3', 'Card');
+  const eve = await atTheTill(t, 'Eve', 'Box-A-3', 'Card');
   await payByCard(eve, CARDS.asksTheBank);
   await eve.finds('iframe[title="Your bank"]');
   assert.deepEqual(await shop.bookingsOf('eve'), []);
@@ -79,7 +84,7 @@ test('a card whose bank asks the buyer, who reloads the page and approves', asyn
 });
 
 test('a buyer who refuses at the bank can pay with another card', async (t) => {
-  const sue = await atTheTill(t, 'Sue', 'west-1-2-4', 'Card');
+  const sue = await atTheTill(t, 'Sue', 'Box-A-4', 'Card');
   await payByCard(sue, CARDS.asksTheBank);
   await atTheBank(sue, 'Refuse');
   await sue.reaches('held');
@@ -89,7 +94,7 @@ test('a buyer who refuses at the bank can pay with another card', async (t) => {
 });
 
 test('the shop’s own payment: an invoice, which its backend books', async (t) => {
-  const kim = await atTheTill(t, 'Kim', 'west-1-2-5', 'Invoice');
+  const kim = await atTheTill(t, 'Kim', 'Box-A-5', 'Invoice');
   kim.expected.push(/422.*\/invoice/);
   await kim.press('book');
   await reads(kim, 'Please enter your e-mail address.');
@@ -103,22 +108,22 @@ test('the shop’s own payment: an invoice, which its backend books', async (t) 
 
 test('the card and the buyer’s details stay when a seat is added to the hold', async (t) => {
   const terms_url = `${shop.origin}/terms`;
-  await shop.usher.changeEvent(DERBY, { checkout: { email: 'required', ticket_names: 'required', terms_url } });
-  t.after(() => shop.usher.changeEvent(DERBY, { checkout: null }));
-  const kim = await atTheTill(t, 'Kim', 'west-1-3-1', 'Card');
+  await shop.usher.changeEvent(event_id, { checkout: { email: 'required', ticket_names: 'required', terms_url } });
+  t.after(() => shop.usher.changeEvent(event_id, { checkout: null }));
+  const kim = await atTheTill(t, 'Kim', 'Box-B-1', 'Card');
   const field = (name) => kim.page.locator(`[data-key="order-${name}"]`);
   await kim.page.frameLocator('usher-checkout iframe').getByLabel('Card number').fill(CARDS.works);
   await field('email').fill('kim@example.org');
-  await field('names.west-1-3-1').fill('Kim Ito');
-  await kim.choose('west-1-3-2');
-  await field('names.west-1-3-2').waitFor();
+  await field('names.Box-B-1').fill('Kim Ito');
+  await kim.choose('Box-B-2');
+  await field('names.Box-B-2').waitFor();
   await kim.press('book');
   await reads(kim, 'Please accept the terms');
   await kim.inspect('order-details');
 
-  await field('names.west-1-3-2').fill('Lu Ito');
+  await field('names.Box-B-2').fill('Lu Ito');
   await field('accepted_terms').check();
   const { email, names, accepted_terms, amount, payment_method } = await kim.book();
-  assert.deepEqual([email, names, accepted_terms, payment_method], ['kim@example.org', { 'west-1-3-1': 'Kim Ito', 'west-1-3-2': 'Lu Ito' }, [terms_url], 'stripe']);
+  assert.deepEqual([email, names, accepted_terms, payment_method], ['kim@example.org', { 'Box-B-1': 'Kim Ito', 'Box-B-2': 'Lu Ito' }, [terms_url], 'stripe']);
   assert.deepEqual(await kim.page.evaluate('stripeWasAskedFor'), { amount: amount.amount, currency: 'eur' });
 });

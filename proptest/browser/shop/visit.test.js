@@ -186,19 +186,20 @@ class Night {
   }
 }
 
-for (const [engine, browser] of Object.entries({ chromium, firefox })) {
-  for (const [size, device] of Object.entries({ phone: PHONE, desktop: DESKTOP })) {
-    test(`the whole visit: ${engine}, ${size}`, async (t) => {
-      const [ada, bob] = [await Buyer.start(t, device, browser), await Buyer.start(t, device, browser)];
-      const night = new Night(`${engine}-${size}`, await theatre.night(NIGHT), ada, bob);
-      await night.queue();
-      await night.choose();
-      await night.change();
-      await night.book();
-      await night.door();
-      await night.takeBack();
-      await night.waitingList();
-      await night.offer();
-    });
-  }
+// Firefox gets the phone's layout, which asks more of a browser: it has the sheet.
+const VISITS = /** @type {const} */ ([['chromium-phone', chromium, PHONE], ['chromium-desktop', chromium, DESKTOP], ['firefox-phone', firefox, PHONE]]);
+
+for (const [label, browser, device] of VISITS) {
+  test(`the whole visit: ${label}`, async (t) => {
+    const [ada, bob] = [await Buyer.start(t, device, browser), await Buyer.start(t, device, browser)];
+    const night = new Night(label, await theatre.night(NIGHT), ada, bob);
+    await night.queue();
+    await night.choose();
+    await night.change();
+    await night.book();
+    await night.door();
+    await night.takeBack();
+    await night.waitingList();
+    await night.offer();
+  });
 }
