@@ -56,6 +56,7 @@ type File struct {
 	Plain     []byte
 	kind      string
 	plainTag  string
+	packing   sync.Once
 	packed    []byte // gzip; nil if that would not be smaller
 	packedTag string
 }
@@ -64,13 +65,17 @@ type File struct {
 func New(name string, content []byte) *File {
 	f := &File{kind: typeOf(name), Plain: content, plainTag: tagOf(content)}
 	f.Version = strings.Trim(f.plainTag, `"`)
-	if len(content) < worthPacking {
-		return f
+	return f
+}
+
+// pack compresses the file at its first request, so that the first visitor does not wait for all files of a page.
+func (f *File) pack() {
+	if len(f.Plain) < worthPacking {
+		return
 	}
-	if packed := compress(content); len(packed) < len(content)*9/10 {
+	if packed := compress(f.Plain); len(packed) < len(f.Plain)*9/10 {
 		f.packed, f.packedTag = packed, tagOf(packed)
 	}
-	return f
 }
 
 // worthPacking is the size, in bytes, from which a compressed file can save a packet.
@@ -115,6 +120,7 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Access-Control-Allow-Origin", "*")
 		h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	}
+	f.packing.Do(f.pack)
 	body, tag := f.Plain, f.plainTag
 	if f.packed != nil {
 		h.Set("Vary", "Accept-Encoding")
