@@ -1,6 +1,6 @@
 # Chooses the steps, runs them, and keeps their results. .ci/run reads this file, and .ci/testreport tests it.
 
-PASSED=$WORK/ran # a line for each test that has run: "package test", or the path of a JavaScript file
+RAN=$WORK/ran     # a line for each test that has run: "package test", or the path of a JavaScript file
 NOTES=$WORK/notes # what the summary says about failed tests
 
 usage() {
@@ -48,7 +48,7 @@ run_step() {
 	local name=$1 start=$SECONDS result=passed
 	rm -rf "$WORK/step"
 	mkdir "$WORK/step"
-	cp "$PASSED" "$WORK/ran-before"
+	cp "$RAN" "$WORK/ran-before"
 	: >"$NOTES"
 	# Not in a condition: there, set -e would be off inside the step.
 	set +e
@@ -56,7 +56,7 @@ run_step() {
 	[ "$?" = 0 ] || result=FAILED
 	set -e
 	echo "$result $((SECONDS - start))" >"$WORK/step/result"
-	comm -13 <(sort "$WORK/ran-before") <(sort "$PASSED") >"$WORK/step/ran"
+	comm -13 <(sort "$WORK/ran-before") <(sort "$RAN") >"$WORK/step/ran"
 	cp "$NOTES" "$WORK/step/notes"
 }
 
@@ -70,7 +70,7 @@ main() {
 	results=$CACHE/results/$(echo "$ROOT $tree ${STEPS[*]} $MINUTES" | sha256sum | cut -c-16)
 	"$RESUME" || rm -rf "$results"
 	mkdir -p "$results"
-	touch "$results" "$PASSED"
+	touch "$results" "$RAN"
 	find "$CACHE/results" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
 
 	for name in "${STEPS[@]}"; do
@@ -78,7 +78,7 @@ main() {
 		from=$results/$name
 		if [ -d "$from" ]; then
 			echo "  an earlier run has this result; its output is in $from/log"
-			cat "$from/ran" >>"$PASSED"
+			cat "$from/ran" >>"$RAN"
 		else
 			run_step "$name"
 			if [ -n "$tree" ] && [ "$(tree_hash)" = "$tree" ]; then

@@ -72,24 +72,25 @@ node_tests() (
 	local files
 	files=$(ls -S "${@:2}") || return
 	export -f node_test
-	export ROOT PASSED CONSOLE_APP
+	export ROOT RAN NOTES CONSOLE_APP
 	xargs -P "$1" -n 1 bash -c 'node_test "$0"' <<<"$files"
 )
 
-# node_test runs one file, and adds it to $PASSED if it has tests and all of them passed. A skipped test has not. The time limit only
+# node_test runs one file, and fails unless it has tests and all of them passed. A skipped test has not. The time limit only
 # ends a file that hangs.
 node_test() {
 	local flags=() log count
+	echo "$1" >>"$RAN"
 	if grep -q "from '[./]*/src/" "$1"; then # it imports the console's TypeScript
 		cd "$CONSOLE_APP" && flags=(--import tsx)
 	fi
 	if log=$(timeout --foreground -k 5 900 node "${flags[@]}" --test-reporter=tap "$ROOT/$1" 2>&1) &&
 		count=$(grep -oP '^# tests \K[1-9]\d*$' <<<"$log") && grep -qx "# pass $count" <<<"$log"; then
-		echo "$1" >>"$PASSED"
 		printf 'ok  %3d tests %4d s  %s\n' "$count" "$SECONDS" "$1"
 		sed -n '/^1\.\./q; /^# Subtest/d; s/^# /      /p' <<<"$log" # what the tests have measured
 	else
 		printf '%s\nFAILED, skipped or without tests: %s\n' "$log" "$1"
+		echo "$1 failed" >>"$NOTES"
 		return 1
 	fi
 }

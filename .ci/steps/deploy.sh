@@ -15,7 +15,7 @@ deploy() {
 	deploy/helm/generate
 	diff -ru "$WORK/deploy-before" deploy || { echo "these files were out of date, and deploy/helm/generate has regenerated them"; return 1; }
 
-	(cd .ci/deploylint && PATH=$WORK:$PATH go_test "$PASSED" .)
+	(cd .ci/deploylint && PATH=$WORK:$PATH go_test "$RAN" .)
 	verify_unit
 	promtool check rules deploy/alerts.yaml
 	promtool test rules .ci/alerts_test.yaml

@@ -8,7 +8,7 @@ test_platform() {
 	binary=$WORK/usher-$1-$2$(GOOS=$1 go env GOEXE)
 	need_usher
 	CGO_ENABLED=0 GOOS=$1 GOARCH=$2 go build -trimpath -o "$binary" ./cmd/usher
-	USHER_PROPTEST_BINARY=$WORK/usher go_test "$PASSED" ./.ci/platforms -run "^$3\$" -binary "$binary"
+	USHER_PROPTEST_BINARY=$WORK/usher go_test "$RAN" ./.ci/platforms -run "^$3\$" -binary "$binary"
 }
 
 # arm64 runs the binary for linux/arm64 under qemu-user.

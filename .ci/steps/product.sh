@@ -57,19 +57,19 @@ recipes() {
 	need_monitoring_crds
 	need_client_tools
 	[ "$(id -u)" = 0 ] || as='sudo --preserve-env env'
-	go_test "$PASSED" ./.ci/recipes -parallel 4 -timeout 60m -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
+	go_test "$RAN" ./.ci/recipes -parallel 4 -timeout 60m -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
 }
 
 # The checks below are modules of their own, so that programs that embed the engine do not depend on their libraries.
 
 # stripemock checks the requests to Stripe against Stripe's description of its API.
-stripemock() { cd engine/payment/stripe/mocktest && go_test "$PASSED" ./...; }
+stripemock() { cd engine/payment/stripe/mocktest && go_test "$RAN" ./...; }
 
 # acme has a node get certificates from Pebble, the test server of Let's Encrypt, on loopback.
 acme() {
 	need_usher
 	cd .ci/acme
-	go_test "$PASSED" . -usher "$WORK/usher"
+	go_test "$RAN" . -usher "$WORK/usher"
 }
 
 # compare tests the command that measures Usher beside other systems, and measures one row with each of them.
@@ -82,7 +82,7 @@ compare() {
 	have etcd || unpack etcd-server
 	need_postgres
 	cd cmd/compare
-	go_test "$PASSED" ./... -tags slow
+	go_test "$RAN" ./... -tags slow
 	go run . --quick --usher "$WORK/usher" --only real-many,claims,http,map --out "$WORK/compare"
 }
 
@@ -90,7 +90,7 @@ compare() {
 clients() {
 	need_usher
 	need_client_tools
-	(cd transport/client && go_test "$PASSED" . -usher "$WORK/usher")
+	(cd transport/client && go_test "$RAN" . -usher "$WORK/usher")
 	.ci/clients/run "$WORK/usher" "$WORK/clients"
-	echo .ci/clients/backend.test.ts >>"$PASSED"
+	echo .ci/clients/backend.test.ts >>"$RAN"
 }

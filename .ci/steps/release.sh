@@ -55,13 +55,13 @@ release() {
 	have rpm || missing+=(rpm)
 	have zsh && have fish && [ -e /usr/share/bash-completion/bash_completion ] || missing+=(zsh fish bash-completion)
 	[ "${#missing[@]}" = 0 ] || apt_install "${missing[@]}"
-	(cd deploy/package/licenses && go_test "$PASSED" .)
+	(cd deploy/package/licenses && go_test "$RAN" .)
 
 	tagged_copy "$WORK/release"
 	build_release "$WORK/release"
 
-	go_test "$PASSED" ./.ci/release -release "$WORK/release" || rc=1
+	go_test "$RAN" ./.ci/release -release "$WORK/release" || rc=1
 	[ "$(id -u)" = 0 ] || as='sudo --preserve-env env'
-	go_test "$PASSED" ./.ci/recipes -tags slow -run '^TestInstall' -parallel 2 -exec "$as 'PATH=$PATH'" -tools "$WORK" || rc=1
+	go_test "$RAN" ./.ci/recipes -tags slow -run '^TestInstall' -parallel 2 -exec "$as 'PATH=$PATH'" -tools "$WORK" || rc=1
 	return "$rc"
 }

@@ -33,7 +33,7 @@ vet() { in_each_module on_packages go vet; }
 
 # crossvet vets the program and its tests for the other systems. See .ci/crossvet.
 crossvet() {
-	(cd .ci/crossvet && go_test "$PASSED" . && go build -o "$WORK/crossvet" .)
+	(cd .ci/crossvet && go_test "$RAN" . && go build -o "$WORK/crossvet" .)
 	"$WORK/crossvet" -tags slow -for darwin/arm64,windows/amd64,linux/arm64 ./...
 }
 

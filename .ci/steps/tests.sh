@@ -28,7 +28,7 @@ go_test() {
 # go_test_slow runs tests with the tag slow, which gives the models their full rounds. Its arguments are packages, then flags.
 go_test_slow() {
 	need_usher
-	USHER_PROPTEST_BINARY=$WORK/usher ROUNDS=.ci/rounds go_test "$PASSED" "$@" -tags slow
+	USHER_PROPTEST_BINARY=$WORK/usher ROUNDS=.ci/rounds go_test "$RAN" "$@" -tags slow
 }
 
 # pending prints "package test" for each test of the main module that has these build tags and is not in the file.
@@ -49,19 +49,19 @@ run_listed() {
 tests() {
 	local rc=0 tool
 	mkdir -p "$WORK/forbidden"
-	for tool in go npm npx node chromium; do ln -sf "$ROOT/.ci/forbidden" "$WORK/forbidden/$tool"; done
+	for tool in go npm npx node chromium{,-headless-shell}; do ln -sf "$ROOT/.ci/forbidden" "$WORK/forbidden/$tool"; done
 	export FORBIDDEN_CALLS=$WORK/forbidden.log
 	# With -exec, since go test puts its own directory first in the PATH of tests.
 	go_test "$WORK/fast" ./... ./.ci/testreport -exec "env 'PATH=$WORK/forbidden:$PATH'" || rc=1
 	[ ! -s "$FORBIDDEN_CALLS" ] || { sort -u "$FORBIDDEN_CALLS"; rc=1; }
 	# The models run again, with their full rounds.
-	awk -v module="$MODULE" '/^[^#]/ { print module "/" $1 " " }' .ci/rounds | grep -vFf - "$WORK/fast" >>"$PASSED"
+	awk -v module="$MODULE" '/^[^#]/ { print module "/" $1 " " }' .ci/rounds | grep -vFf - "$WORK/fast" >>"$RAN"
 	return "$rc"
 }
 
 # docs checks the documents: their links and names, and that their commands and programs work.
 docs() {
-	pending "$PASSED" slow | grep -E "^$MODULE/proptest(/docs)? | TestManual" | run_listed go_test_slow
+	pending "$RAN" slow | grep -E "^$MODULE/proptest(/docs)? | TestManual" | run_listed go_test_slow
 	need_weblint
 	node .ci/weblint/manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
 }
@@ -87,7 +87,7 @@ disaster() {
 }
 
 # slow_tests prints the tests that have not run yet, and that grep -E finds with these arguments.
-slow_tests() { pending "$PASSED" slow | grep -E "$@"; }
+slow_tests() { pending "$RAN" slow | grep -E "$@"; }
 
 # models runs the models with their full rounds, and the slow tests of packages without goroutines.
 models() { slow_tests "$MODELS|$SEQUENTIAL" | run_listed go_test_slow; }
@@ -97,7 +97,6 @@ slow() { slow_tests -v "^$MODULE/proptest|$SEQUENTIAL" | run_listed go_test_slow
 
 # real_time runs the suites of proptest that start nodes, one at a time.
 real_time() {
-	have nginx || unpack nginx
 	.ci/released/build >/dev/null # now, and not beside a test
 	slow_tests "^$MODULE/proptest" | grep -Ev "$MODELS|/disaster " | run_listed go_test_slow -p 1
 }
@@ -106,10 +105,10 @@ real_time() {
 # those of grep -E.
 require_all_ran() {
 	need_testreport
-	"$WORK/testreport" -pending -everywhere -ran "$PASSED" -rounds .ci/rounds >"$WORK/missing"
-	git ls-files -co --exclude-standard '*.test.'{js,mjs,ts} | sort | comm -23 - <(sort "$PASSED") >>"$WORK/missing"
+	"$WORK/testreport" -pending -everywhere -ran "$RAN" -rounds .ci/rounds >"$WORK/missing"
+	git ls-files -co --exclude-standard '*.test.'{js,mjs,ts} | sort | comm -23 - <(sort "$RAN") >>"$WORK/missing"
 	! grep -E "$@" "$WORK/missing" || { echo "these tests ran in no step"; return 1; }
-	echo "  all $(sort -u "$PASSED" | wc -l) tests have run"
+	echo "  all $(sort -u "$RAN" | wc -l) tests have run"
 }
 
 complete() { require_all_ran -v "$PACKAGING"; }

@@ -54,7 +54,7 @@ tools() {
 	have git || missing+=(git)
 	have curl || missing+=(curl ca-certificates)
 	have gcc || missing+=(gcc libc6-dev) # for the race detector
-	have chromium || missing+=(chromium)
+	have chromium || missing+=(chromium) # for diagrams
 	have node || missing+=(nodejs)
 	have npm || missing+=(npm)
 	[ "${#missing[@]}" = 0 ] || apt_install "${missing[@]}"
@@ -67,8 +67,8 @@ tools() {
 	go mod download -modfile "$WORK/download.mod"
 }
 
-# need_usher builds $WORK/usher, once for all steps.
-need_usher() { [ -x "$WORK/usher" ] || go build -o "$WORK/usher" ./cmd/usher; }
+# need_usher builds $WORK/usher, once for all steps. Without its commit, the binary would hash itself at each start.
+need_usher() { [ -x "$WORK/usher" ] || go build -buildvcs=true -o "$WORK/usher" ./cmd/usher; }
 
 # need_testreport builds $WORK/testreport. It never has the race detector.
 need_testreport() { [ -x "$WORK/testreport" ] || CGO_ENABLED=0 go -C "$ROOT" build -o "$WORK/testreport" ./.ci/testreport; }

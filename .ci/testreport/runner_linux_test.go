@@ -13,9 +13,9 @@ import (
 const project = `set -euo pipefail
 ROOT=$PWD WORK=$(mktemp -d) OTHER_STEPS=
 declare -A TIERS=([change]=one [all]='one two three')
-one() { echo one >&3; echo 'a test' >>"$PASSED"; }
+one() { echo one >&3; echo 'a test' >>"$RAN"; }
 two() { echo two >&3; eval "$SECOND"; true; }
-three() { echo three >&3; grep -q 'a test' "$PASSED"; }
+three() { echo three >&3; grep -q 'a test' "$RAN"; }
 exec 3>"$CACHE/steps"
 git init --quiet
 . "$RUNNER"
