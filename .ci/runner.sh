@@ -84,7 +84,7 @@ main() {
 			if [ -n "$tree" ] && [ "$(tree_hash)" = "$tree" ]; then
 				cp -rT "$WORK/step" "$from.partial" && mv "$from.partial" "$from"
 			else
-				tree= from=$WORK/step # for good: later steps may use what was built from the changed files
+				tree= from=$WORK/step # permanently: later steps may use what was built from the changed files
 				echo '  files have changed during this run, so --resume cannot use this result'
 			fi
 		fi

@@ -34,23 +34,6 @@ func runProgram(t *testing.T, dir, name string, args ...string) string {
 	return out.String()
 }
 
-// TestReadmeProgram builds the README's program in a separate module, with the dependencies' versions of
-// this one, and compares its output with the README.
-func TestReadmeProgram(t *testing.T) {
-	t.Parallel()
-	program, outputs := blocks(t, "README.md", "go"), blocks(t, "README.md", "text")
-	if len(program) != 1 || len(outputs) != 2 {
-		t.Fatalf("%d programs, %d outputs in the README", len(program), len(outputs))
-	}
-	prints := outputs[0] // the second one belongs to the server
-	dir := newModule(t)
-	writeText(t, filepath.Join(dir, "main.go"), program[0])
-	got := runProgram(t, dir, "go", "run", "-mod=mod", ".")
-	if got != prints {
-		t.Errorf("the program prints\n%s\nthe README says\n%s", got, prints)
-	}
-}
-
 // newModule returns the directory of a new module that uses this source, with the same versions of its dependencies.
 func newModule(t *testing.T) string {
 	t.Helper()

@@ -57,6 +57,7 @@ release() {
 	[ "${#missing[@]}" = 0 ] || apt_install "${missing[@]}"
 	(cd deploy/package/licenses && go_test "$RAN" .)
 
+	in_each_module go mod verify >/dev/null
 	tagged_copy "$WORK/release"
 	build_release "$WORK/release"
 

@@ -24,10 +24,7 @@ on_packages() {
 	"$@" -tags slow "${packages[@]}"
 }
 
-modules() {
-	in_each_module go mod tidy -diff
-	in_each_module go mod verify >/dev/null
-}
+modules() { in_each_module go mod tidy -diff; }
 
 vet() { in_each_module on_packages go vet; }
 

@@ -70,8 +70,8 @@ func commandLine(t *testing.T) (flags map[string][]string, variables []string) {
 	return flags, variables
 }
 
-// readsVariable matches a call that reads an environment variable.
-var readsVariable = regexp.MustCompile(`\b(?:Getenv|LookupEnv|FromEnv|Rounds)\((?:t, )?"(USHER_[A-Z0-9_]+)"`)
+// readsVariable matches code that reads an environment variable.
+var readsVariable = regexp.MustCompile(`(?:(?:Getenv|LookupEnv|FromEnv|Rounds)\((?:t, )?"|Variable = "|process\.env\.)(USHER_[A-Z0-9_]+)`)
 
 // testVariables returns the environment variables that tests, and the packages under proptest, read.
 func testVariables(t *testing.T) (variables []string) {
@@ -80,10 +80,10 @@ func testVariables(t *testing.T) (variables []string) {
 		if err != nil {
 			return err
 		}
-		if d.Name() == ".git" && d.IsDir() {
+		if (d.Name() == ".git" || d.Name() == "node_modules") && d.IsDir() {
 			return filepath.SkipDir
 		}
-		if strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "../../proptest/") && strings.HasSuffix(path, ".go") {
+		if strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "../../proptest/") && (strings.HasSuffix(path, ".go") || strings.HasSuffix(path, ".js")) {
 			for _, m := range readsVariable.FindAllStringSubmatch(readFile(t, path), -1) {
 				variables = append(variables, m[1])
 			}

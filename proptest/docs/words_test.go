@@ -4,10 +4,13 @@ package docs_test
 
 import (
 	"bytes"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"regexp/syntax"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -70,12 +73,6 @@ const keepMarker = "wording:keep"
 
 // TestWording checks documents, API descriptions, messages, help texts and comments for banned words.
 func TestWording(t *testing.T) {
-	var groups []string
-	for _, w := range bannedWords {
-		groups = append(groups, "("+strings.NewReplacer("(", "(?:", " ", lineBreak).Replace(w.pattern)+")")
-	}
-	banned := regexp.MustCompile(`\b(?:` + strings.Join(groups, "|") + `)(?:[^\w]|$)`)
-
 	root := os.DirFS(filepath.Join("..", ".."))
 	checked := 0
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -92,16 +89,8 @@ func TestWording(t *testing.T) {
 			return err
 		}
 		checked++
-		prose := strings.ToLower(notProse.ReplaceAllString(string(text), "_"))
-		lines := strings.Split(prose, "\n")
-		for _, match := range banned.FindAllStringSubmatchIndex(prose, -1) {
-			line := strings.Count(prose[:match[0]], "\n")
-			for i, w := range bannedWords {
-				from, to := match[2*i+2], match[2*i+3]
-				if from >= 0 && !strings.Contains(lines[line], keepMarker) && !inCode(name, lines[line], prose[from:to]) {
-					t.Errorf("%s:%d: %q: write %s", name, line+1, prose[from:to], w.use)
-				}
-			}
+		for _, found := range findBanned(name, string(text)) {
+			t.Error(found)
 		}
 		return nil
 	})
@@ -111,6 +100,63 @@ func TestWording(t *testing.T) {
 	if checked < 1000 {
 		t.Errorf("checked only %d files: is the root of the repository right?", checked)
 	}
+}
+
+func TestWordingFindsWrappedPhrases(t *testing.T) {
+	got := findBanned("a.go", "// amended, `damaged`\n\nvar damaged int\n// It Takes the\n// lead.\n\n// for good, wording:keep")
+	if len(got) != 1 || !strings.HasPrefix(got[0], "a.go:4:") {
+		t.Errorf("got %q, want the phrase in line 4", got)
+	}
+}
+
+// phrase is an element of bannedWords, compiled.
+type phrase struct {
+	*regexp.Regexp
+	tree *syntax.Regexp
+	use  string
+}
+
+var phrases = func() (all []phrase) {
+	for _, w := range bannedWords {
+		re := regexp.MustCompile(`\b(` + strings.ReplaceAll(w.pattern, " ", lineBreak) + `)(?:\W|$)`)
+		tree, _ := syntax.Parse(re.String(), syntax.Perl) // it has just compiled
+		all = append(all, phrase{re, tree, w.use})
+	}
+	return all
+}()
+
+func findBanned(file, text string) (found []string) {
+	first := 1 // the paragraph's line
+	for paragraph := range strings.SplitAfterSeq(text, "\n\n") {
+		lower := strings.ToLower(paragraph)
+		for _, p := range phrases {
+			if !hasLiterals(lower, p.tree) {
+				continue
+			}
+			prose := strings.ToLower(notProse.ReplaceAllString(paragraph, "_"))
+			for _, match := range p.FindAllStringSubmatchIndex(prose, -1) {
+				n, word := strings.Count(prose[:match[0]], "\n"), prose[match[2]:match[3]]
+				if line := strings.Split(prose, "\n")[n]; !strings.Contains(line, keepMarker) && !inCode(file, line, word) {
+					found = append(found, fmt.Sprintf("%s:%d: %q: write %s", file, first+n, word, p.use))
+				}
+			}
+		}
+		first += strings.Count(paragraph, "\n")
+	}
+	return found
+}
+
+// hasLiterals reports whether text has the literals that any match needs. Package regexp alone takes a minute for the repository.
+func hasLiterals(text string, re *syntax.Regexp) bool {
+	switch re.Op {
+	case syntax.OpLiteral:
+		return strings.Contains(text, string(re.Rune))
+	case syntax.OpConcat, syntax.OpCapture:
+		return !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !hasLiterals(text, sub) })
+	case syntax.OpAlternate:
+		return slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return hasLiterals(text, sub) })
+	}
+	return true
 }
 
 // inCode reports whether word is an identifier in a line of Go or JavaScript, rather than part of a comment or string.

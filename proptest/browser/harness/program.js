@@ -20,7 +20,7 @@ process.on('exit', () => {
 });
 // By default a signal skips the handler above, and it does not reach the programs' process groups.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
-// Node skips a test's other clean-ups once one has failed. What they would have ended must not keep the file running for ever.
+// Node skips a test's other clean-ups once one has failed. What they would have ended must not keep the file running forever.
 after(() => void setTimeout(() => process.exit(1), TIMEOUT).unref());
 
 /** Returns an empty directory, which is removed when the file's tests end. */
