@@ -199,7 +199,13 @@ func (p *pkg) outputOf(test string) string {
 		return strings.Join(lines, "")
 	}
 	before, end := lines[:len(lines)-most], lines[len(lines)-most:]
-	own := slices.DeleteFunc(slices.Clone(before), func(line string) bool { return !testLine.MatchString(line) })
+	var own []string
+	for i, line := range before {
+		// A message may go on for a few lines.
+		if slices.ContainsFunc(before[max(0, i-4):i+1], testLine.MatchString) {
+			own = append(own, line)
+		}
+	}
 	own = own[:min(len(own), most)]
 	return fmt.Sprintf("%s(%d lines left out)\n%s", strings.Join(own, ""), len(before)-len(own), strings.Join(end, ""))
 }

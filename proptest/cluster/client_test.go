@@ -49,7 +49,9 @@ type stakeAck struct {
 // run buys until the load is stopped.
 func (c *clusterClient) run() {
 	for !c.load.stopped() {
+		c.load.calling.RLock()
 		c.load.history.add(c.nextCall())
+		c.load.calling.RUnlock()
 		time.Sleep(c.load.pause/2 + rand.N(c.load.pause))
 	}
 }

@@ -34,6 +34,7 @@ type load struct {
 	nodes   atomic.Pointer[[]*process.Node]
 	ended   atomic.Bool
 	clients sync.WaitGroup
+	calling sync.RWMutex // read-locked for each call
 
 	mu     sync.Mutex
 	stakes []*stake
@@ -83,6 +84,18 @@ func (l *load) stopped() bool { return l.ended.Load() }
 func (l *load) stop() {
 	l.ended.Store(true)
 	l.clients.Wait()
+}
+
+// bringBack starts a stopped node, and waits until the next one may stop. A call has two tries, so none that has met this outage
+// may still be in flight.
+func (l *load) bringBack(c *cluster, n *process.Node) {
+	c.T.Helper()
+	n.Start(c.T)
+	c.WaitReady(n)
+	l.calling.Lock()
+	ready := l.history.now()
+	l.calling.Unlock()
+	l.waitAccepted(c, n.ID, ready)
 }
 
 func (l *load) addStake(s *stake) {

@@ -120,8 +120,7 @@ func TestClusterCertificatesRenewed(t *testing.T) {
 	}
 	for _, n := range c.Nodes {
 		n.Stop(t)
-		n.Start(t)
-		c.WaitReady(n)
+		l.bringBack(c, n)
 	}
 	l.stop()
 	checkFew(t, 0, "the change of all certificates, at ERROR,", errors())

@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"testing"
-	"time"
 
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/proptest/process"
@@ -24,12 +23,8 @@ func TestClusterRollingRestart(t *testing.T) {
 	errors := c.logged("ERROR")
 	for range rolls {
 		for _, n := range c.Nodes {
-			time.Sleep(time.Second)
-			at := l.history.now()
 			n.Stop(t)
-			n.Start(t)
-			c.WaitReady(n)
-			l.waitAccepted(c, n.ID, at)
+			l.bringBack(c, n)
 		}
 	}
 	c.spread()

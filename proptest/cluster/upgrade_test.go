@@ -40,15 +40,12 @@ func upgradeFrom(t *testing.T, released string) {
 	l.hotGroup(c)
 	for _, n := range c.Nodes {
 		c.sellAtAllNodes(l)
-		at := l.history.now()
 		n.Stop(t)
 		n.Binary = process.Binary(t)
 		if l.sale != nil {
 			c.compareDigests(released, n) // now, since the released binary cannot read what follows the last node's upgrade
 		}
-		n.Start(t)
-		c.WaitReady(n)
-		l.waitAccepted(c, n.ID, at)
+		l.bringBack(c, n)
 	}
 	c.sellAtAllNodes(l)
 	c.spread()
