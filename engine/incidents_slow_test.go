@@ -52,10 +52,12 @@ type incidentSale struct {
 // limits, holders and retries must be as the model has them.
 func TestSaleSurvivesIncidents(t *testing.T) {
 	t.Parallel()
-	seen := map[string]int{}
+	var seen []map[string]int // by seed
 	for seed := range uint64(6) {
+		seen = append(seen, map[string]int{})
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			s := openIncidentSale(t, seed, seen)
+			t.Parallel()
+			s := openIncidentSale(t, seed, seen[seed])
 			incidents := []func(){s.panicAndSkip, s.erase, s.restoreStore, s.restoreFile, s.restart}
 			for i := range 150 {
 				if i%10 == 9 {
@@ -67,12 +69,13 @@ func TestSaleSurvivesIncidents(t *testing.T) {
 			}
 		})
 	}
-	for _, what := range []string{"skip", "restart while halted", "erased", "store", "file", "limit", "taken", "resold", "retry"} {
-		if seen[what] == 0 {
-			t.Errorf("no run had %q: %v", what, seen)
+	t.Cleanup(func() {
+		for _, what := range []string{"skip", "restart while halted", "erased", "store", "file", "limit", "taken", "resold", "retry"} {
+			if !slices.ContainsFunc(seen, func(run map[string]int) bool { return run[what] > 0 }) {
+				t.Errorf("no run had %q: %v", what, seen)
+			}
 		}
-	}
-	t.Log(seen)
+	})
 }
 
 func openIncidentSale(t *testing.T, seed uint64, seen map[string]int) *incidentSale {

@@ -45,13 +45,14 @@ var (
 // TestExtremeValues takes every field of every described call, and sends extreme values in it. No response may be a 500 or
 // unreadable, a write that says not_applied must have changed nothing, and all reads must work afterwards.
 func TestExtremeValues(t *testing.T) {
+	t.Parallel()
 	for _, call := range servedCalls() {
 		if fields := described().Fields(call); len(fields) > 0 && !strings.HasPrefix(call, "GET ") {
-			t.Run(call, func(t *testing.T) { newExtremes(t).sendAll(call) })
+			t.Run(call, func(t *testing.T) { newExtremes(t, len(fields)).sendAll(call) })
 		}
 	}
 	t.Run("reads", func(t *testing.T) {
-		x := newExtremes(t)
+		x := newExtremes(t, 1) // reads use up no seats
 		for _, call := range servedCalls() {
 			if strings.HasPrefix(call, "GET ") {
 				x.sendAll(call)
@@ -66,8 +67,10 @@ type extremes struct {
 	reads []asked // one or more for each GET route, made before any extreme value could close a sale
 }
 
-func newExtremes(t *testing.T) *extremes {
-	x := &extremes{rightsWorld: newRightsWorldOf(t, 24_000)}
+// newExtremes returns a server with enough seats for a call with so many fields: each has up to 40 values, and a request that is
+// applied uses a few seats. Every read of the hall costs in proportion.
+func newExtremes(t *testing.T, fields int) *extremes {
+	x := &extremes{rightsWorld: newRightsWorldOf(t, 1000+100*fields)}
 	for _, row := range rights {
 		if strings.HasPrefix(row.call, "GET ") && row.call != "GET /v1/live" && row.call != "GET /v1/relay" { // websockets
 			x.nextHolder()

@@ -27,6 +27,7 @@ var ofNodes = []string{
 
 // TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.
 func TestSuitesThroughGateway(t *testing.T) {
+	t.Parallel()
 	again := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^Test", "-test.skip=^("+strings.Join(ofNodes, "|")+")$")
 	again.Env = append(os.Environ(), "USHER_TEST_GATEWAY=1")
 	if out, err := again.CombinedOutput(); err != nil {

@@ -130,21 +130,21 @@ raced_packages() {
 	concurrent_packages | grep -Fxf "$WORK/concurrent"
 }
 
-# race runs the fast tests of the log, the engine and the socket code with the race detector. Of shard, only TestFrozen has a
+# race runs the fast tests of the log and the engine with the race detector. Of shard, only TestFrozen has a
 # second goroutine, which reads a snapshot.
 race() {
 	local rc=0 packages
 	use_race_detector
-	packages=$(raced_packages raftfsm engine transport/internal)
+	packages=$(raced_packages raftfsm engine)
 	go_test /dev/null -race -parallel 2 $packages || rc=1
 	go_test /dev/null -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }
 
-# race_api does the same for the API, the CLI and the other packages that start a goroutine.
+# race_api does the same for the API, the socket code and the CLI. The package transport takes longest, so it begins.
 race_api() {
 	use_race_detector
-	go_test /dev/null -race -parallel 2 $(raced_packages transport cmd ':!transport/internal')
+	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages cmd)
 }
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.

@@ -22,10 +22,19 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/usherhq/usher/cmd/usher/internal/version"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-func TestMain(m *testing.M) { testscript.Main(moreInParallel{m}, map[string]func(){"usher": main}) }
+func TestMain(m *testing.M) { testscript.Main(moreInParallel{m}, map[string]func(){"usher": scriptMain}) }
+
+// scriptMain is main for scripts. A test binary has no commit, so each server would hash it, which takes longer than all else at its start.
+func scriptMain() {
+	if os.Getenv("IDENTIFY_BUILD") == "" && !slices.Contains(os.Args, "--version") {
+		version.This = func() version.Build { return version.Build{} }
+	}
+	main()
+}
 
 // moreInParallel runs more tests at once than there are CPUs, because the tests mostly wait for servers.
 type moreInParallel struct{ *testing.M }

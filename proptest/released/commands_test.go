@@ -53,7 +53,9 @@ func lostOfCommandLine(old, now string) (lost []string, err error) {
 }
 
 func helpOf(binary string, command ...string) (string, error) {
-	out, err := exec.Command(binary, append(command, "--help")...).Output()
+	help := exec.Command(binary, append(command, "--help")...)
+	help.Env = []string{"GOGC=off"} // it ends at once, hundreds of times
+	out, err := help.Output()
 	if err != nil {
 		return "", fmt.Errorf("%s %s --help: %w", binary, strings.Join(command, " "), err)
 	}

@@ -30,12 +30,14 @@ func reportLost(t *testing.T, lost []string, err error) {
 }
 
 func TestGoAPIStays(t *testing.T) {
+	t.Parallel()
 	_, source := newest(t)
 	lost, err := lostOfGoAPI(source, "../..")
 	reportLost(t, lost, err)
 }
 
 func TestCommandLineStays(t *testing.T) {
+	t.Parallel()
 	binary, _ := newest(t)
 	lost, err := lostOfCommandLine(binary, process.Binary(t))
 	reportLost(t, lost, err)
@@ -43,6 +45,7 @@ func TestCommandLineStays(t *testing.T) {
 
 // TestHTTPAPIStays sends the same requests to both binaries.
 func TestHTTPAPIStays(t *testing.T) {
+	t.Parallel()
 	binary, source := newest(t)
 	both := &pair{old: startServer(t, binary), now: startServer(t, process.Binary(t)), asked: map[string]bool{}}
 	for _, check := range []func() error{both.calls, both.frames, both.metrics, func() error { return both.allRoutes(source) }} {
