@@ -54,12 +54,13 @@ vulnerabilities() {
 # TypeScript types, and the clients for backends. It is not a check, and runs only when it is named.
 generate() {
 	go generate ./...
+	(need_console; need_client_tools) &
 	need_weblint
 	node .ci/weblint/types.mjs transport/web/types
-	need_console
-	node transport/console/app/build.js
-	need_client_tools
+	wait $!
+	node transport/console/app/build.js &
 	"$WORK/clients/generate/run"
+	wait $!
 }
 
 checksums() { git ls-files -z -co --exclude-standard | sort -z | xargs -0 sha256sum 2>/dev/null || true; } # a file may be deleted

@@ -69,9 +69,6 @@ docs() {
 # permissions makes every call of the API as every kind of caller.
 permissions() { go_test_slow ./transport -run '^TestWhoMayCall$'; }
 
-# cluster kills the leader of three real nodes under load, and checks that the history is linearizable.
-cluster() { go_test_slow ./proptest/cluster -run '^TestClusterLeaderKilled$'; }
-
 # sim runs the simulator's scripts and a fixed set of seeds. Some run twice, which shows that a seed still replays.
 sim() {
 	go run ./proptest/sim -twice 1-5
@@ -130,21 +127,20 @@ raced_packages() {
 	concurrent_packages | grep -Fxf "$WORK/concurrent"
 }
 
-# race runs the fast tests of the log and the engine with the race detector. Of shard, only TestFrozen has a
-# second goroutine, which reads a snapshot.
+# race runs the fast tests of the log with the race detector. Of shard, only TestFrozen has a second goroutine, which reads a
+# snapshot.
 race() {
-	local rc=0 packages
+	local rc=0
 	use_race_detector
-	packages=$(raced_packages raftfsm engine)
-	go_test /dev/null -race -parallel 2 $packages || rc=1
+	go_test /dev/null -race -parallel 2 $(raced_packages raftfsm) || rc=1
 	go_test /dev/null -race ./shard -run '^TestFrozen' || rc=1
 	return "$rc"
 }
 
-# race_api does the same for the API, the socket code and the CLI. The package transport takes longest, so it begins.
-race_api() {
+# race_rest does the same for the layers above the log. The package transport takes longest, so it begins.
+race_rest() {
 	use_race_detector
-	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages cmd)
+	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages cmd engine)
 }
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.

@@ -26,11 +26,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-func TestMain(m *testing.M) { testscript.Main(moreInParallel{m}, map[string]func(){"usher": scriptMain}) }
+func TestMain(m *testing.M) {
+	testscript.Main(moreInParallel{m}, map[string]func(){"usher": scriptMain})
+}
 
 // scriptMain is main for scripts. A test binary has no commit, so each server would hash it, which takes longer than all else at its start.
+// Only help.txtar and monitor.txtar look at the result.
 func scriptMain() {
-	if os.Getenv("IDENTIFY_BUILD") == "" && !slices.Contains(os.Args, "--version") {
+	if !slices.Contains(os.Args, "--version") && !slices.Contains(os.Args, "--monitor-listen") {
 		version.This = func() version.Build { return version.Build{} }
 	}
 	main()
