@@ -43,9 +43,14 @@ func (c *clusterClient) again(call *clusterCall, first *process.Node, a process.
 	return c.try(call, c.otherNode(first))
 }
 
-// otherNode returns a node for the second try.
+// otherNode returns a node for the second try. If there is no other, it waits until the first is back.
 func (c *clusterClient) otherNode(first *process.Node) *process.Node {
 	rest := process.Others(c.load.open(), first)
+	if len(rest) == 0 {
+		c.load.outage.RLock()
+		defer c.load.outage.RUnlock()
+		return first
+	}
 	return rest[c.rng.IntN(len(rest))]
 }
 
@@ -62,7 +67,7 @@ func (c *clusterClient) try(call *clusterCall, n *process.Node) process.Response
 
 // tried records an attempt that has ended now.
 func (c *clusterClient) tried(call *clusterCall, n *process.Node, start time.Duration, a process.Response, err error) {
-	t := attempt{node: n.ID, start: start, end: c.load.history.now()}
+	t := attempt{node: n.ID, start: start, end: c.load.history.now(), response: a}
 	t.verdict, t.said = verdictOf(a, err)
 	call.tries = append(call.tries, t)
 }

@@ -1,8 +1,6 @@
 // Package cluster has tests of real processes. It exports nothing. Partitions, pauses and failing disks are left to the
 // simulator in package sim.
 //
-// TestKill kills the binary of one node under load, restarts it, and asks for everything that it had acknowledged.
-//
 // Clusters of nodes run on loopback addresses. Their clients call every node, half of them over one websocket, and may retry a call at another one with the
 // same idempotency key. A history has the beginning, the end and the result of each call: done, refused, not applied, or
 // unknown. At the end porcupine looks for an order of each seat's calls that explains all responses. (A call of unknown outcome
@@ -19,6 +17,7 @@
 //	TestClusterRollingRestart    SIGTERM one by one: every client gets a response
 //	TestClusterGrowsAndShrinks   a fourth and a fifth node join, the first is removed: every client gets a response
 //	TestClusterWipedNode         refused under its old id, accepted under a new one
+//	TestKill                     SIGKILL of a node without a cluster
 //	TestSeatModelDetectsEveryFault, TestUnansweredTriesStayOpen   the checker itself
 //
 // For stays of several nights, each night's event is in another group. The groups' leaders are killed in turn, the nodes'
@@ -55,5 +54,5 @@
 //	USHER_PROPTEST_ROLLS=5 go test -tags slow ./proptest/cluster -v -run ClusterRolling         times around
 //	USHER_PROPTEST_KEEP=/tmp/nodes go test -tags slow ./proptest/cluster -run Cluster           data and logs stay there
 //
-// Begin reading at alone_test.go (one node), then kill_test.go (a cluster).
+// Begin reading at kill_test.go.
 package cluster

@@ -37,6 +37,7 @@ type attempt struct {
 	node       string
 	start, end time.Duration // of the history
 	verdict    verdict
+	response   process.Response
 	said       string // the response, or the error
 }
 

@@ -35,6 +35,7 @@ type load struct {
 	ended   atomic.Bool
 	clients sync.WaitGroup
 	calling sync.RWMutex // read-locked for each call
+	outage  sync.RWMutex // locked while the only node is down
 
 	mu     sync.Mutex
 	stakes []*stake
@@ -92,10 +93,14 @@ func (l *load) bringBack(c *cluster, n *process.Node) {
 	c.T.Helper()
 	n.Start(c.T)
 	c.WaitReady(n)
+	l.waitAccepted(c, n.ID, l.awaitCallsInFlight())
+}
+
+// awaitCallsInFlight waits until the calls that have begun have ended, and returns when that was.
+func (l *load) awaitCallsInFlight() time.Duration {
 	l.calling.Lock()
-	ready := l.history.now()
-	l.calling.Unlock()
-	l.waitAccepted(c, n.ID, ready)
+	defer l.calling.Unlock()
+	return l.history.now()
 }
 
 func (l *load) addStake(s *stake) {

@@ -16,7 +16,9 @@ func (c *cluster) verify(l *load) {
 	l.end()
 	c.resolveSearches(l)
 	nodes := c.Running()
-	c.AwaitApplied(nodes)
+	if !c.Alone {
+		c.AwaitApplied(nodes)
+	}
 	final := c.awaitSameMaps(l, nodes)
 	for _, n := range nodes {
 		c.verifyStakes(l, n)

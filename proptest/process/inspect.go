@@ -52,7 +52,7 @@ func (c *Cluster) Inspect(nodes []*Node) {
 	for _, p := range rep.Problems {
 		c.T.Error(p)
 	}
-	if len(rep.Compared) != c.Shards+1 {
+	if !c.Alone && len(rep.Compared) != c.Shards+1 {
 		c.T.Errorf("digests of %d groups were compared: %v", len(rep.Compared), rep.Compared)
 	}
 }
