@@ -39,6 +39,18 @@ func TestChangeLeavesTheEndOfTheSale(t *testing.T) {
 	}
 }
 
+func TestPostponementKeepsTicketsAndHolds(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
+	sold, held := book(t, e, hold(t, e, ids[0], "A-1")), hold(t, e, ids[0], "A-2")
+	before := must(e.SignedTickets(t.Context(), sold.BookingID))(t)
+	mustChange(t, e, ids[0], func(s *engine.EventSpec) { s.EventDate = "2099-12-24" })
+	if after := must(e.SignedTickets(t.Context(), sold.BookingID))(t); len(after) != 1 || after[0].Signed != before[0].Signed {
+		t.Errorf("the tickets were %+v, and are %+v", before, after)
+	}
+	book(t, e, held)
+}
+
 // TestNewRulesCountWhatIsThere: a limit, a hold time and an orphan rule that an event gets later hold for the next claim.
 func TestNewRulesCountWhatIsThere(t *testing.T) {
 	t.Parallel()

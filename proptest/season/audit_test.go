@@ -60,7 +60,7 @@ func (b *books) auditProvider(f *faults) {
 		}
 	}
 	for _, s := range b.ledger {
-		if !s.imported && (took[s] != s.paid || returned[s] != s.back) {
+		if took[s] != s.paid || returned[s] != s.back {
 			f.add("provider", "took %d and returned %d cents for %+v", took[s], returned[s], *s)
 		}
 	}
@@ -82,7 +82,7 @@ func (b *books) auditBookings(f *faults, book string, list []booking) {
 func (b booking) sale() *sale {
 	s := &sale{
 		bookingID: b.BookingID, eventID: b.EventID, holderID: b.HolderID,
-		paid: b.Amount.Amount, back: b.Refunded.Amount, cancelled: b.Status != "booked", imported: b.Imported,
+		paid: b.Amount.Amount, back: b.Refunded.Amount, cancelled: b.Status != "booked",
 	}
 	for _, t := range b.Tickets {
 		s.places = append(s.places, place{t.place(), t.Price.Amount, t.CheckedInAt != ""})
@@ -97,7 +97,7 @@ func (s *sale) line() string {
 		places = append(places, fmt.Sprintf("%+v", p))
 	}
 	slices.Sort(places)
-	return fmt.Sprintf("%s of %s for %s: paid %d, back %d, cancelled %v, imported %v, %v", s.bookingID, s.holderID, s.eventID, s.paid, s.back, s.cancelled, s.imported, places)
+	return fmt.Sprintf("%s of %s for %s: paid %d, back %d, cancelled %v, %v", s.bookingID, s.holderID, s.eventID, s.paid, s.back, s.cancelled, places)
 }
 
 // auditSeats checks that the seat maps have exactly the ledger's places booked, and all others on sale. A seat that the ledger

@@ -24,11 +24,8 @@ func (th *theatre) buy(n night, holder string, ids ...string) *sale {
 }
 
 // pay books a hold, which must cost what its places cost together.
-func (th *theatre) pay(h hold, places []place) *sale { return th.payWithFee(h, places, 0) }
-
-// payWithFee is pay for an event with a fee per booking, in cents.
-func (th *theatre) payWithFee(h hold, places []place, fee int64) *sale {
-	s := &sale{eventID: h.EventID, holderID: h.HolderID, holdID: h.HoldID, places: places, paid: fee}
+func (th *theatre) pay(h hold, places []place) *sale {
+	s := &sale{eventID: h.EventID, holderID: h.HolderID, holdID: h.HoldID, places: places}
 	for _, p := range places {
 		s.paid += p.price
 	}
@@ -58,11 +55,10 @@ func (th *theatre) giveBack(s *sale, seat string) {
 }
 
 // cancel cancels all of a sale.
-func (th *theatre) cancel(s *sale) (b booking) {
+func (th *theatre) cancel(s *sale) {
 	th.waitForCapture(s)
-	th.call("DELETE "+s.path(), nil).into(http.StatusOK, &b)
+	th.call("DELETE "+s.path(), nil).is(http.StatusOK)
 	s.cancel()
-	return b
 }
 
 // move gives a sale another seat for one of its own. The buyer pays the difference, or gets it back.

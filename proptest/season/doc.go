@@ -3,8 +3,9 @@
 // The theatre calls only the public API, at changing nodes. Its payment provider (payment/stripe/fakestripe) runs in the test's
 // process, and so survives every node. The theatre keeps a ledger by its own price list. At the end the ledger, the provider, the
 // bookings, the feed, the seat maps and the lists for the doors must agree on every cent and every seat.
+// Rules that need no cluster, such as those of imports, fees, tables and chart changes, are left to package features.
 //
-//	TestSeason                    30 events, from the import of old bookings to the check-in
+//	TestSeason                    30 events, from the first sale to the check-in
 //	TestAuditDetectsEveryFault    the comparison at the end detects a lost cent, a doubled seat, and more
 //
 // With a larger cancelled event:

@@ -67,7 +67,7 @@ func (th *theatre) turnAway(keys ticketKeys) {
 	th.scan(0, old[0].Signed).refused("ticket_ended")
 	th.scan(1, old[1].Signed).refused("ticket_ended")
 
-	foreign := th.tickets(th.ledger.of(dinnerNight)[0])[0].Signed
+	foreign := th.tickets(th.ledger.of(moveNight)[0])[0].Signed
 	th.scan(2, foreign).refused("ticket_foreign")
 	// A valid ticket's text, with the signature of another ticket.
 	forged := old[2].Signed[:strings.LastIndex(old[2].Signed, ".")] + old[0].Signed[strings.LastIndex(old[0].Signed, "."):]

@@ -44,7 +44,7 @@ func (th *theatre) cancelGala() {
 	th.t.Logf("node %s was killed after %d of %d refunds; the provider had made %d", leader.ID, e.Refunds.Done, e.Refunds.Total, stall.made.Load())
 	th.provider.resume()
 
-	th.together(int(soldOutNight-grownNight-1), func(i int) { th.buy(grownNight+1+night(i), "consoled", "S1-1", "S1-2") })
+	th.together(int(soldOutNight-moveNight-1), func(i int) { th.buy(moveNight+1+night(i), "consoled", "S1-1", "S1-2") })
 	waitFor("all refunds", func() (any, bool) {
 		done := e.Refunds.Done
 		e = th.event(galaNight)

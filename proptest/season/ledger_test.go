@@ -21,13 +21,12 @@ type sale struct {
 	places     []place // that the buyer has now
 	paid, back int64   // cents, in all
 	cancelled  bool
-	imported   bool // the old system took its money
 }
 
 // place is a seat, or a place in the pit.
 type place struct {
 	id     string
-	price  int64 // cents that go back for it: with its fees, and less its discount
+	price  int64 // cents that go back for it
 	cameIn bool
 }
 
@@ -64,10 +63,7 @@ func (s *sale) take(id string) place {
 	return p
 }
 
-// cancel notes that the buyer has no place any more, and gets all money back that Usher took.
+// cancel notes that the buyer has no place any more, and gets all money back.
 func (s *sale) cancel() {
-	s.cancelled, s.places = true, nil
-	if !s.imported {
-		s.back = s.paid
-	}
+	s.cancelled, s.places, s.back = true, nil, s.paid
 }

@@ -4,7 +4,6 @@ package season
 
 import (
 	"fmt"
-	"net/http"
 	"sync"
 	"sync/atomic"
 )
@@ -38,45 +37,4 @@ func (th *theatre) changePrices() {
 	e := th.event(priceNight)
 	need(e.SettingsVersion == 11, "the settings have version %d after ten changes", e.SettingsVersion)
 	th.call("PATCH "+priceNight.path(), object{"prices": object{"stalls": euros(100)}, "if_version": 10}).refused("settings_changed")
-}
-
-// sellToFamilies sells with a price for children, two fees, and a voucher that twelve families want and five get.
-func (th *theatre) sellToFamilies() {
-	const child, ticketFee, bookingFee, uses = 2000, 150, 200, 5
-	adult := listPrices["stalls"]
-	th.change(familyNight, object{
-		"ticket_types": object{"child": object{"stalls": euros(child)}},
-		"ticket_rules": object{"child": object{"per_needed": 2}},
-		"fees": object{
-			"service": object{"per": "ticket", "amount": euros(ticketFee)},
-			"postage": object{"per": "booking", "amount": euros(bookingFee)},
-		},
-		"vouchers":           object{"FAMILY": object{"percent": 10, "uses": uses}},
-		"keep_after_decline": true,
-	})
-	th.claim(familyNight, "alone", object{"seats": []object{{"seat_id": "S1-1", "ticket_type": "child"}}}).refused("tickets_missing")
-
-	var discounted atomic.Int64
-	families := make([]*sale, 12)
-	th.together(len(families), func(i int) {
-		holder, first, second := fmt.Sprint("family-", i), stallsSeat(2*i), stallsSeat(2*i+1)
-		both := []object{{"seat_id": first}, {"seat_id": second, "ticket_type": "child"}}
-		a, percent := th.claim(familyNight, holder, object{"seats": both, "voucher": "family"}), int64(90)
-		if a.Code == "voucher_used_up" {
-			a, percent = th.claim(familyNight, holder, object{"seats": both}), 100
-		} else {
-			discounted.Add(1)
-		}
-		h := a.hold()
-		if i%3 == 0 { // the seats stay for a second card
-			th.call("POST /v1/bookings", object{"hold_id": h.HoldID, "payment": declinedCard}).is(http.StatusPaymentRequired)
-		}
-		families[i] = th.payWithFee(h, []place{{id: first, price: adult*percent/100 + ticketFee}, {id: second, price: child*percent/100 + ticketFee}}, bookingFee)
-	})
-	need(discounted.Load() == uses, "%d families got a voucher of %d uses", discounted.Load(), uses)
-
-	// A ticket's fee goes back with the ticket, and that of the booking with the booking.
-	th.together(8, func(i int) { th.giveBack(families[i], stallsSeat(2*i+1)) })
-	th.cancel(families[0])
-	th.cancel(families[11])
 }

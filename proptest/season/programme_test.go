@@ -19,11 +19,7 @@ type night int
 const (
 	premiere night = iota // the doors open for it
 	priceNight
-	familyNight
-	postponedNight
 	moveNight
-	dinnerNight
-	grownNight
 
 	soldOutNight night = nights - 3 // in the studio
 	resaleNight  night = nights - 2 // in the studio
@@ -51,10 +47,10 @@ func (n night) chart() string {
 const pit = "pit"
 
 // categories has the category of a seat by the first letter of its id.
-var categories = map[byte]string{'S': "stalls", 'C': "circle", 'T': "table", 'B': "balcony", 'p': "standing"}
+var categories = map[byte]string{'S': "stalls", 'C': "circle", 'p': "standing"}
 
 // listPrices are the prices at the start of the season, in cents by category.
-var listPrices = map[string]int64{"stalls": 4500, "circle": 2900, "table": 8000, "balcony": 1900, "standing": 1500}
+var listPrices = map[string]int64{"stalls": 4500, "circle": 2900, "standing": 1500}
 
 // listPrice returns what a seat or a place in the pit costs at the start of the season.
 func listPrice(id string) int64 { return listPrices[categories[id[0]]] }
@@ -75,9 +71,8 @@ func stallsSeat(i int) string { return fmt.Sprintf("S%d-%d", 1+i/rowLength, 1+i%
 
 // row is a row of a chart. Its section is named after its category.
 type row struct {
-	name  string
-	ids   []string
-	whole bool
+	name string
+	ids  []string
 }
 
 func rows(letter string, n, length int) (all []row) {
@@ -86,13 +81,6 @@ func rows(letter string, n, length int) (all []row) {
 		all = append(all, row{name: name, ids: seats(name, 1, length)})
 	}
 	return all
-}
-
-// houseRows are ten rows of stalls, four of the circle, two tables that are sold whole, and one that is sold by seat.
-func houseRows() []row {
-	tables := rows("T", 3, 8)
-	tables[0].whole, tables[1].whole = true, true
-	return append(append(rows("S", 10, rowLength), rows("C", 4, rowLength)...), tables...)
 }
 
 // storeChart stores a chart with the rows, and with a pit if that has a capacity.
@@ -109,7 +97,7 @@ func (th *theatre) storeChart(id string, rows []row, pitCapacity int) {
 			seats = append(seats, object{"seat_id": id, "number": strings.TrimPrefix(id, r.name+"-"), "category": category})
 		}
 		section := sections[len(sections)-1]
-		section["rows"] = append(section["rows"].([]object), object{"name": r.name, "whole": r.whole, "seats": seats})
+		section["rows"] = append(section["rows"].([]object), object{"name": r.name, "seats": seats})
 	}
 	chart := object{"sections": sections}
 	if pitCapacity > 0 {
@@ -122,10 +110,10 @@ func (th *theatre) storeChart(id string, rows []row, pitCapacity int) {
 
 // announce stores the charts and creates all events.
 func (th *theatre) announce() {
-	th.storeChart("house", houseRows(), 50)
+	th.storeChart("house", append(rows("S", 10, rowLength), rows("C", 4, rowLength)...), 50)
 	th.storeChart("studio", rows("S", 2, 6), 0)
 	th.storeChart("arena", append(rows("S", 1+th.gala/rowLength, rowLength), rows("C", 1, rowLength)...), 0)
-	sells := map[string][]string{"house": {"stalls", "circle", "table", "standing"}, "studio": {"stalls"}, "arena": {"stalls", "circle"}}
+	sells := map[string][]string{"house": {"stalls", "circle", "standing"}, "studio": {"stalls"}, "arena": {"stalls", "circle"}}
 	th.together(nights, func(i int) {
 		n, prices := night(i), object{}
 		for _, category := range sells[n.chart()] {
@@ -159,12 +147,7 @@ func (th *theatre) sellEveryNight() {
 		}
 	})
 	for n := range soldOutNight {
-		sold := 0
-		for _, s := range th.ledger.of(n) {
-			if !s.imported {
-				sold++
-			}
-		}
+		sold := len(th.ledger.of(n))
 		need(sold == pairs, "%s has %d sales, want one for each of %d pairs", n.id(), sold, pairs)
 	}
 }

@@ -12,12 +12,9 @@ type money struct {
 func euros(cents int64) money { return money{cents, "EUR"} }
 
 type event struct {
-	EventID         string `json:"event_id"`
-	EventDate       string `json:"event_date"`
-	OffsaleAt       string `json:"offsale_at"`
-	SettingsVersion int    `json:"settings_version"`
+	SettingsVersion int `json:"settings_version"`
 	Status          string
-	Seats           struct{ Total, Available int }
+	Seats           struct{ Available int }
 	Refunds         struct{ Total, Done, Failed int }
 }
 
@@ -34,9 +31,7 @@ type booking struct {
 	EventID       string `json:"event_id"`
 	HolderID      string `json:"holder_id"`
 	PaymentStatus string `json:"payment_status"`
-	ToReturn      money  `json:"to_return"`
 	Status        string
-	Imported      bool
 	Amount        money
 	Refunded      money
 	Tickets       []ticket

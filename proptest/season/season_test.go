@@ -17,14 +17,9 @@ func TestSeason(t *testing.T) {
 		play func()
 	}{
 		{"the programme goes on sale", th.announce},
-		{"subscribers come from the old system", th.importSubscribers},
 		{"people buy for every night", th.sellEveryNight},
 		{"prices change while people buy", th.changePrices},
-		{"families pay with ticket types, fees and vouchers", th.sellToFamilies},
-		{"a night is postponed", th.postpone},
 		{"people move to better and cheaper seats", th.upgradeAndDowngrade},
-		{"a party of eight takes a table", th.sellTables},
-		{"the house gets another row", th.growChart},
 		{"the waiting list fills the last seats", th.fillLastSeats},
 		{"a buyer's seats are resold", th.resell},
 		{"the gala sells out", th.sellGala},
