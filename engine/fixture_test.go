@@ -23,7 +23,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testkit.Waiting(8)
+	testkit.Waiting(16)
 	goleak.VerifyTestMain(m)
 }
 

@@ -137,10 +137,10 @@ race() {
 	return "$rc"
 }
 
-# race_rest does the same for the layers above the log. The package transport takes longest, so it begins.
+# race_rest does the same for the layers above the log. The longest begin.
 race_rest() {
 	use_race_detector
-	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages cmd engine)
+	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages engine) $(raced_packages cmd)
 }
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.

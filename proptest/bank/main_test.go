@@ -7,6 +7,10 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
+func TestMain(m *testing.M) {
+	testkit.Waiting(3)
+	os.Exit(process.Main(m))
+}

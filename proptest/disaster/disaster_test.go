@@ -35,6 +35,7 @@ type disaster struct {
 
 // TestDisksLost: three nodes sell through outages of the store and a failover, and then lose their disks at once.
 func TestDisksLost(t *testing.T) {
+	t.Parallel()
 	d := &disaster{t: t, weed: startSeaweed(t, "backups")}
 	identity, keyFile := must(age.GenerateHybridIdentity()), filepath.Join(t.TempDir(), "backup.key")
 	check(t, os.WriteFile(keyFile, []byte(identity.String()), 0o600))

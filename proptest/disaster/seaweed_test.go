@@ -185,6 +185,7 @@ func background(t *testing.T, c *exec.Cmd) (kill func()) {
 }
 
 func TestSeaweedConformance(t *testing.T) {
+	t.Parallel() // it mostly waits for SeaweedFS to start
 	s := startSeaweed(t, "backups")
 	storetest.Run(t, func(t *testing.T) objectstore.Store {
 		return s.open(t, "backups/"+strings.ReplaceAll(t.Name(), "/", "-"))
