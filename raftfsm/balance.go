@@ -59,7 +59,7 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	case leader == id:
 		return "", false // it leads already
 	case s == nil:
-		return "it is unreachable", false
+		return "it is unreachable", true // after its restart, the backoff between dials can last 3 s more
 	case !s.Ready:
 		return "it is not ready: " + s.Problem, false
 	case led == nil || g >= len(s.Groups):

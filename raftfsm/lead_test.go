@@ -153,3 +153,15 @@ func TestRestartsAreNotDisturbed(t *testing.T) {
 		}
 	}
 }
+
+// TestSpreadWaitsForARestartedNode: a node can be ready while another one's connection to it is still in its backoff.
+func TestSpreadWaitsForARestartedNode(t *testing.T) {
+	v := &view{
+		groups:   1,
+		members:  []*directory.Member{{NodeID: "a", State: directory.MemberActive}, {NodeID: "b", State: directory.MemberActive}},
+		statuses: map[string]*NodeStatus{"a": {Ready: true, Groups: []Status{{State: "Leader", Voters: []string{"a", "b"}}}}},
+	}
+	if s := new(LeadSpread); !s.conclude(v) {
+		t.Errorf("it gives up at once: %+v", s)
+	}
+}

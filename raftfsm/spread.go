@@ -41,7 +41,7 @@ const (
 	spreadPause = 250 * time.Millisecond
 	// spreadTries is how many times a move of a group's lead is tried, because an election may interfere.
 	spreadTries = 3
-	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that do not follow the new leaders yet.
+	// spreadTimeout is how long after the last move SpreadLeads waits for nodes that cannot lead yet.
 	spreadTimeout = 5 * time.Second
 )
 
