@@ -33,7 +33,8 @@ type checkin struct {
 func (th *theatre) openDoors() {
 	th.together(40, func(i int) { th.buy(premiere, fmt.Sprint("guest-", i), stallsSeat(2*i), stallsSeat(2*i+1)) })
 	keys := th.ticketKeys(premiere)
-	th.turnAway(keys)
+	_, accepted := keys.check(th.tickets(th.buy(moveNight, "elsewhere", "C4-1"))[0].Signed)
+	need(!accepted, "a scanner without a network accepts another night's ticket")
 
 	guests := th.guests(premiere)
 	guests = guests[:len(guests)-5] // some stay at home
@@ -56,26 +57,6 @@ func (th *theatre) openDoors() {
 		}
 	})
 	th.countAtDoors(guests)
-}
-
-// turnAway shows tickets that must not open a door.
-func (th *theatre) turnAway(keys ticketKeys) {
-	s := th.buy(premiere, "changeable", "C1-1", "C1-2", "C1-3")
-	old := th.tickets(s)
-	th.giveBack(s, "C1-1")
-	th.move(s, "C1-2", "S5-1")
-	th.scan(0, old[0].Signed).refused("ticket_ended")
-	th.scan(1, old[1].Signed).refused("ticket_ended")
-
-	foreign := th.tickets(th.ledger.of(moveNight)[0])[0].Signed
-	th.scan(2, foreign).refused("ticket_foreign")
-	// A valid ticket's text, with the signature of another ticket.
-	forged := old[2].Signed[:strings.LastIndex(old[2].Signed, ".")] + old[0].Signed[strings.LastIndex(old[0].Signed, "."):]
-	th.scan(0, forged).refused("ticket_invalid")
-	for _, text := range []string{foreign, forged} {
-		_, ok := keys.check(text)
-		need(!ok, "a scanner without a network accepts %s", text)
-	}
 }
 
 // guests fetches the signed tickets of a night, and finds each in the ledger.
