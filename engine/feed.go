@@ -113,8 +113,12 @@ func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 		if err != nil || len(page.Items) > 0 || page.More {
 			return page, err
 		}
+		replicas.Pause(ctx)
 		select {
 		case <-changed:
+			if err := replicas.Resume(ctx); err != nil {
+				return page, err
+			}
 		case <-timeout.C:
 			return page, nil
 		case <-ctx.Done():

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/replicas"
 )
 
 const (
@@ -33,12 +34,10 @@ type entry struct {
 // renew calls fn with an event's tally, which may be nil, and stores the result.
 func (c *cache) renew(ctx context.Context, eventID string, fn func(old *tally) (*tally, error)) (*tally, error) {
 	e := c.entry(eventID)
-	select {
-	case e.turn <- struct{}{}:
-		defer func() { <-e.turn }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	if err := replicas.Acquire(ctx, e.turn); err != nil {
+		return nil, err
 	}
+	defer func() { <-e.turn }()
 	t, err := fn(e.tally)
 	if err == nil && t != e.tally {
 		e.tally = t

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"hash/maphash"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -114,8 +116,9 @@ func (s *Service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 		if err != nil {
 			return nil, err
 		}
-		if runtime.Gosched(); ctx.Err() != nil {
-			return nil, ctx.Err()
+		runtime.Gosched()
+		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0)); err != nil {
+			return nil, err
 		}
 	}
 	return w.finish(&s.cache), nil

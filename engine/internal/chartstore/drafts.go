@@ -52,6 +52,10 @@ func (s *Store) Draft(ctx context.Context, chartID string, by directory.Scope) (
 	}); err != nil {
 		return nil, nil, nil, err
 	}
+	// The caller decodes the pictures, and so has them twice.
+	if err := replicas.Use(ctx, int(r.Design.Bytes+2*r.Pictures.Bytes)); err != nil {
+		return nil, nil, nil, err
+	}
 	if design, err = unpackDraft(chartID, packedDesign); err == nil && packedPictures != nil {
 		pictures, err = unpackDraft(chartID, packedPictures)
 	}

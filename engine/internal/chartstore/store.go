@@ -157,12 +157,19 @@ func (s *Store) RetryIfDropped(ctx context.Context, group int, send func() error
 	}
 }
 
-// Pack compresses a chart's canonical JSON, or a part of a draft, into the document that is sent through the log.
-func Pack(sum Sum, seats uint32, canonical []byte) *shard.Chart {
+// encoders keeps the tables of zstd, which take 1.6 MB. An editor saves a draft every few seconds.
+var encoders = sync.Pool{New: func() any {
 	z, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
 	if err != nil {
 		panic(err) // unreachable: only invalid options are an error
 	}
+	return z
+}}
+
+// Pack compresses a chart's canonical JSON, or a part of a draft, into the document that is sent through the log.
+func Pack(sum Sum, seats uint32, canonical []byte) *shard.Chart {
+	z := encoders.Get().(*zstd.Encoder)
+	defer encoders.Put(z)
 	data := z.EncodeAll(canonical, nil)
 	return &shard.Chart{Sum: sum, Blob: sha256.Sum256(data), Seats: seats, Size: uint32(len(data)), Data: data}
 }

@@ -289,12 +289,10 @@ func renamedPlaces(was, next *chart.Index, labels bool) (codes []uint32) {
 func (m *Manager) planAlone(ctx context.Context) (done func(), err error) {
 	v, _ := m.planning.LoadOrStore(strings.Join(m.Venues(ctx), ","), make(chan struct{}, 1))
 	turn := v.(chan struct{})
-	select {
-	case turn <- struct{}{}:
-		return func() { <-turn }, nil
-	case <-ctx.Done():
-		return nil, replicas.NotApplied(ctx.Err())
+	if err := replicas.Acquire(ctx, turn); err != nil {
+		return nil, replicas.NotApplied(err)
 	}
+	return func() { <-turn }, nil
 }
 
 // sameCategories reports whether all seats and areas of the old chart have the same categories in the new one, both given by

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
@@ -68,7 +70,7 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
 	for fresh := 0; w.at.group <= w.last; {
-		more, err := false, ctx.Err()
+		more, err := false, cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
 		if err == nil && fresh != w.at.group {
 			fresh = w.at.group
 			err = set.AwaitFreshness(ctx, fresh)

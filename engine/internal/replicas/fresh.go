@@ -20,31 +20,12 @@ const StaleWait = 500 * time.Millisecond
 // event or a room yet that the directory lists.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
-// Pauser is told when a call waits for replication. engine.Pauser documents it.
-type Pauser interface {
-	Pause()
-	Resume(context.Context) error
-}
-
-type pauserKey struct{}
-
-// WithPauser returns a context whose calls tell p of their waits.
-func WithPauser(ctx context.Context, p Pauser) context.Context {
-	return context.WithValue(ctx, pauserKey{}, p)
-}
-
-func pause(ctx context.Context) {
-	if p, ok := ctx.Value(pauserKey{}).(Pauser); ok {
-		p.Pause()
-	}
-}
-
 // AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may
 // also wait for the context's Pauser, so the caller must hold no lock. A list calls it with a context of OneRead.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	l, r := readOf(ctx)
 	if r != nil && r.fresh[group].Load() {
-		return nil
+		return Use(ctx, 0)
 	}
 	err := s.awaitLevel(ctx, group, l)
 	if r != nil && err == nil {
@@ -54,22 +35,13 @@ func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 }
 
 func (s *Set) awaitLevel(ctx context.Context, group int, l Level) error {
-	switch l {
-	case Local:
-		return nil
-	case Stale:
-		if !s.awaitWritesBriefly(ctx, group) {
-			return nil
-		}
-	default:
-		if err := s.CatchUp(ctx, group, l); err != nil {
-			return err
-		}
+	switch {
+	case l != Local && l != Stale:
+		return s.CatchUp(ctx, group, l)
+	case l == Stale && s.awaitWritesBriefly(ctx, group):
+		return Resume(ctx)
 	}
-	if p, ok := ctx.Value(pauserKey{}).(Pauser); ok {
-		return p.Resume(ctx)
-	}
-	return nil
+	return Use(ctx, 0)
 }
 
 // awaitWritesBriefly waits up to StaleWait for this process's own writes. After one read has waited
@@ -81,7 +53,7 @@ func (s *Set) awaitWritesBriefly(ctx context.Context, group int) (waited bool) {
 	if g.Applied() >= newest || s.gaveUpAt[group].Load() >= newest {
 		return false
 	}
-	pause(ctx)
+	Pause(ctx)
 	ctx, cancel := context.WithTimeout(ctx, StaleWait)
 	defer cancel()
 	_, wait := s.BeginWait(ctx, timing.CatchUp, group)
@@ -121,9 +93,17 @@ func (s *Set) AwaitWrites(ctx context.Context, group int) error {
 
 // CatchUp waits until Reader shows what the group's leader has now. It waits out elections. l is
 // Leader or Linearizable. With Linearizable the leader first confirms that it still leads. A call that acts on the absence of
-// something needs that: a deposed leader lacks what its successor has acknowledged.
-func (s *Set) CatchUp(ctx context.Context, group int, l Level) (err error) {
-	pause(ctx)
+// something needs that: a deposed leader lacks what its successor has acknowledged. It may also wait for the context's
+// Pauser, so the caller must hold no lock but one from Acquire.
+func (s *Set) CatchUp(ctx context.Context, group int, l Level) error {
+	Pause(ctx)
+	if err := s.catchUp(ctx, group, l); err != nil {
+		return err
+	}
+	return Resume(ctx)
+}
+
+func (s *Set) catchUp(ctx context.Context, group int, l Level) (err error) {
 	ctx, wait := s.BeginWait(ctx, timing.CatchUp, group)
 	defer func() { wait.End(err) }()
 	ctx, cancel := context.WithTimeout(ctx, ElectionWait)

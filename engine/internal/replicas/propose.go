@@ -33,6 +33,7 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 			return command.Result{}, err
 		}
 	}
+	Pause(ctx)
 	r, err := s.Decide(ctx, group, r, retryable)
 	if err != nil {
 		return command.Result{}, err
@@ -160,7 +161,6 @@ func AfterSteps(done int, err error) error {
 
 // Commit proposes a command that is safe to retry, and returns a rejection as the error.
 func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error) {
-	pause(ctx)
 	r := propose.NewRequest()
 	r.Cmd = cmd
 	res, err := s.Propose(ctx, group, r, true)

@@ -30,7 +30,7 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error 
 		if err != nil || version >= want {
 			return err
 		}
-		if time.Now().After(end) || !s.backOff(ctx) {
+		if Pause(ctx); time.Now().After(end) || !s.backOff(ctx) {
 			return &versionError{what, want, version}
 		}
 	}

@@ -65,9 +65,11 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	if r.media == answer.TypeJSON {
 		return Response{Status: http.StatusOK, Header: header, Value: page}, nil
 	}
-	var lines bytes.Buffer
-	err = exports.NDJSON[engine.FeedItem](&lines).Write(page.Items)
-	return Response{Status: http.StatusOK, Header: header, Type: r.media, Body: lines.Bytes()}, err
+	return Response{Status: http.StatusOK, Header: header, Type: r.media, Value: page, Encode: func() ([]byte, error) {
+		var lines bytes.Buffer
+		err := exports.NDJSON[engine.FeedItem](&lines).Write(page.Items)
+		return lines.Bytes(), err
+	}}, nil
 }
 
 // feed asks the engine for a page. When the server stops, waiting callers get engine.ErrClosed.

@@ -35,7 +35,7 @@ type Sizes struct {
 
 // Budget has the pools of a server. The zero value limits nothing.
 type Budget struct {
-	Requests  *Pool // bytes of calls in flight: their bodies, and the responses that a batch has collected
+	Requests  *Pool // bytes of calls in flight: their bodies, and responses that are being built or collected
 	Responses *Pool // bytes of responses that clients have yet to read
 	Turns     *Pool // costly reads that run
 	Writes    *Pool // costly writes that run, and large bodies that are being parsed

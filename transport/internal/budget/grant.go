@@ -87,7 +87,9 @@ func (g *Grant) release() {
 }
 
 func (g *Grant) add(n int) {
-	g.n += n
+	if g.n += n; g.pool.watcher != nil {
+		g.pool.watcher(n)
+	}
 	for a := g.account; a != nil; a = a.parent {
 		a.used += n
 	}

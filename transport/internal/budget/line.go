@@ -38,6 +38,15 @@ func (l *line) remove(place *list.Element) {
 
 // Wait is like Grow, but waits for room until ctx ends or the timeout is over. The grant must not be released meanwhile.
 func (g *Grant) Wait(ctx context.Context, n int, timeout time.Duration) error {
+	return g.wait(ctx, n, timeout, false)
+}
+
+// WaitFirst is like Wait, but ahead of the party's other waiters. It is for a call that has begun, so that few are half done.
+func (g *Grant) WaitFirst(ctx context.Context, n int, timeout time.Duration) error {
+	return g.wait(ctx, n, timeout, true)
+}
+
+func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bool) error {
 	if g == nil {
 		return nil
 	}
@@ -46,7 +55,7 @@ func (g *Grant) Wait(ctx context.Context, n int, timeout time.Duration) error {
 	full := p.exceeded(g.account, n)
 	if full == nil {
 		g.add(n)
-	} else if timeout > 0 && p.await(ctx, g, n, timeout) {
+	} else if timeout > 0 && p.await(ctx, g, n, timeout, first) {
 		full = nil
 	}
 	p.mu.Unlock()
@@ -60,9 +69,11 @@ func (g *Grant) Wait(ctx context.Context, n int, timeout time.Duration) error {
 }
 
 // await reports whether g has got n units in time. The caller holds mu, which is unlocked meanwhile.
-func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration) bool {
+func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration, first bool) bool {
 	w := &waiter{grant: g, n: n, line: &g.account.own, ready: make(chan struct{})}
-	w.place = w.line.push(w)
+	if w.place = w.line.push(w); first {
+		w.line.members.MoveToFront(w.place)
+	}
 	p.mu.Unlock()
 	timer := time.NewTimer(timeout)
 	select {

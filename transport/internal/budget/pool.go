@@ -29,6 +29,7 @@ type Pool struct {
 	bodies   map[heldBody]bodyUse // see Grant.Keep
 	unread   list.List            // of the *Grant that can be cut off, oldest first
 	rejected uint64
+	watcher  func(change int) // may be nil
 }
 
 // sharing says how large the shares of a pool are.
@@ -74,6 +75,21 @@ func (p *Pool) Stats() (used int, rejected uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.root.used, p.rejected
+}
+
+// Watch makes the pool report the units that are taken or given back, except bodies. It is for tests. f must not use the pool.
+func (p *Pool) Watch(f func(change int)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.watcher = f
+}
+
+// Share returns how many bytes a party can hold of a pool that is otherwise idle.
+func (p *Pool) Share(party Party) int {
+	if p == nil {
+		return 0
+	}
+	return p.size / (1 + party.weight())
 }
 
 // Open returns an empty grant, which must be released.

@@ -283,3 +283,16 @@ func TestPoolKeepsItsBooks(t *testing.T) {
 		}
 	})
 }
+
+func TestWaitFirstPassesThePartysOwnWaiters(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPool("p", "slots", 1, slog.New(slog.DiscardHandler))
+		held := p.TryTake(Party{}, 1)
+		go p.Wait(t.Context(), Party{}, 1, time.Second) // would keep the slot
+		synctest.Wait()
+		time.AfterFunc(time.Millisecond, held.Release)
+		if err := p.Open(Party{}).WaitFirst(t.Context(), 1, time.Second); err != nil {
+			t.Error(err)
+		}
+	})
+}

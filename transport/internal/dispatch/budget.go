@@ -15,7 +15,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file and turn.go alone charge requests to the budget. A request with a small body and a small response takes nothing from it.
+// This file, turn.go and result.go alone charge requests to the budget. A request with a small body and a small response takes
+// nothing from it.
 
 // What a body is counted as, with the values that are parsed from it.
 const (
@@ -41,8 +42,7 @@ const (
 // held is what a request has taken from the budget. Each field may be nil.
 type held struct {
 	memory, slot *budget.Grant
-	turn         *turn         // of a costly read
-	writeTurn    *budget.Grant // see takeWriteTurn
+	turn         *turn // of a costly call, or of a large body while it is parsed
 }
 
 // Party returns whose shares the request uses.
@@ -198,7 +198,7 @@ func (r *Request) WaitsForFeed() {
 	if r.Err() == nil {
 		r.held.slot, r.err = r.pipeline.Budget.FeedWaits.Take(r.Party(), 1)
 	}
-	r.held.turn.end()
+	r.held.turn.Pause() // the engine takes it again for each page. One of an application might keep it while it waits
 }
 
 // countStall counts a request that holds n bytes if it still waits for its client after stallTime, until end is called. The
@@ -216,8 +216,11 @@ func (r *Request) countStall(n int) (end func()) {
 // send sends the response. Sending takes as long as the client likes, so the request first gives back all that it held, and
 // then holds only what the response needs.
 func (r *Request) send() (err error) {
-	r.giveBack()
 	res, b := &r.Response, &r.pipeline.Budget
+	if res.Stream != nil { // it may be written from the result
+		defer r.held.turn.end().Release()
+	}
+	r.giveBack()
 	switch {
 	case r.Nested: // its batch or websocket counts it
 	case res.Stream != nil && res.Type != "": // a list; pages and websockets have no type
@@ -246,8 +249,7 @@ func (r *Request) CountUnread() {
 }
 
 func (r *Request) giveBack() {
-	r.held.turn.end()
-	r.held.writeTurn.Release()
+	r.held.turn.end().Release()
 	r.held.memory.Release()
 	r.held.slot.Release()
 	r.Unread.Release()

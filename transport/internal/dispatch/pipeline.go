@@ -154,6 +154,9 @@ func (r *Request) try(respond func(*Request) (Response, error)) (err error) {
 	if r.Response, err = respond(r); err != nil {
 		return err
 	}
+	if err := r.countEncoding(); err != nil {
+		return err
+	}
 	if err := r.Response.encode(); err != nil {
 		return err
 	}

@@ -15,9 +15,11 @@ type Response struct {
 	Location string      // "" for none
 	Header   http.Header // further headers; may be nil, and is never modified
 
-	Value any    // is encoded as JSON
-	Body  []byte // must not change afterwards
+	Value  any                    // is encoded as JSON
+	Encode func() ([]byte, error) // encodes Value as Type instead; may be nil
+	Body   []byte                 // must not change afterwards
 	// Parts are sent before Body, so that shared bodies need not be copied into one. Only the main listener supports them.
+	// With a Value, which must then be an object that has fields, they are its opening brace and its first fields.
 	Parts [][]byte
 	// Stream takes the connection over, for a download or a websocket. Only the main listener supports it. It sets its own
 	// headers. An error that it returns before it has written anything becomes the response.
@@ -48,9 +50,14 @@ func (res *Response) size() int {
 }
 
 func (res *Response) encode() (err error) {
-	if res.Value != nil {
+	if res.Encode != nil {
+		res.Body, err = res.Encode()
+	} else if res.Value != nil {
 		res.Type = answer.TypeJSON
 		res.Body, err = answer.Marshal(res.Value)
+		if res.Parts != nil {
+			res.Body[0] = ','
+		}
 	}
 	return err
 }

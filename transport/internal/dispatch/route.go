@@ -140,7 +140,8 @@ func (t Route) EvenIfClosed() Route {
 	return t
 }
 
-// Costly marks a call that can take milliseconds of CPU. Such calls take turns, so that nobody can take all CPUs.
+// Costly marks a call that can take milliseconds of CPU, at most in proportion to its organizer's data. Such calls take turns, so
+// that nobody can take all CPUs. Any other call must have a small, constant cost.
 func (t Route) Costly() Route {
 	t.costly = true
 	return t

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
@@ -10,32 +11,41 @@ import (
 	"github.com/usherhq/usher/transport/internal/budget"
 )
 
-// turnLength is when a read loses its turn. One that takes longer is waiting for something, such as a disk.
-const turnLength = time.Second
+// How long a call may keep its turn, since it may be waiting for something, such as a disk. A long scan then takes another one.
+const (
+	readTurn  = time.Second
+	writeTurn = 10 * time.Second // an upload can take seconds
+)
 
-// turn is a costly read's permission to use a CPU. It is an [engine.Pauser], so a read gives it up while it waits for
-// replication. It is apart from its Request, because a context can outlive that.
+// turn is a costly call's permission to use a CPU. It is an [engine.Meter], so a call gives it up while it waits for
+// replication, and takes it again afterwards. It is apart from its Request, because a context can outlive that.
 type turn struct {
-	pool    *budget.Pool
+	write   bool
+	pool    *budget.Pool // nil for a caller who needs no turns
 	party   budget.Party
 	backlog func() <-chan struct{} // see Request.Backlog
 
 	mu      sync.Mutex
-	grant   *budget.Grant // nil unless the read has its turn
-	expiry  *time.Timer   // of grant
-	resumes bool          // the read needs a turn again after a pause
+	grant   *budget.Grant // nil unless the call has its turn, or that has expired
+	expires time.Time
+	expiry  *time.Timer // releases grant
+	resumes bool        // the call needs a turn again after a pause
+	result  result      // of a read
 }
+
+var _ engine.Meter = (*turn)(nil)
 
 // needsTurns is false for the HTTP requests of trusted callers: these callers cannot be told apart.
 func (r *Request) needsTurns() bool { return r.Caller.Identity != nil || r.Nested }
 
-// WithTurn prepares the request for TakeTurn and TakeTurnOnce, and returns the context for the engine.
+// WithTurn prepares a read for TakeTurn and TakeTurnOnce, and returns the context for the engine.
 func (r *Request) WithTurn(ctx context.Context) context.Context {
-	if !r.needsTurns() {
-		return ctx
+	b := &r.pipeline.Budget
+	t := &turn{party: r.Party(), backlog: r.Backlog, result: result{pool: b.Requests}}
+	if r.held.turn = t; r.needsTurns() {
+		t.pool = b.Turns
 	}
-	r.held.turn = &turn{pool: r.pipeline.Budget.Turns, party: r.Party(), backlog: r.Backlog}
-	return engine.WithPauser(ctx, r.held.turn)
+	return engine.WithPauser(ctx, t)
 }
 
 // TakeTurn waits until a read may use a CPU, and until its client has read enough of the earlier responses.
@@ -52,32 +62,48 @@ func (t *turn) begin(ctx context.Context, resumes bool) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.resumes = resumes
-	return t.take(ctx)
+	return t.take(ctx, false)
 }
 
-func (t *turn) take(ctx context.Context) error {
+func (t *turn) take(ctx context.Context, again bool) error {
+	if t.pool == nil || t.grant != nil && time.Until(t.expires) > 0 {
+		return nil
+	}
 	defer timing.Begin(ctx, timing.Queue).End()
-	for t.grant == nil {
-		grant, err := t.pool.Wait(ctx, t.party, 1, turnTimeout)
-		if grant == nil {
-			return err
+	length := readTurn
+	if t.write {
+		length = writeTurn
+	}
+	for t.release(); ; {
+		grant := t.pool.Open(t.party)
+		err := t.await(ctx, grant, again)
+		if err == nil && (t.backlog == nil || t.backlog() == nil) {
+			t.grant, t.expires, t.expiry = grant, time.Now().Add(length), time.AfterFunc(length, grant.Release)
+			return nil
 		}
-		if t.backlog == nil || t.backlog() == nil {
-			t.grant, t.expiry = grant, time.AfterFunc(turnLength, grant.Release)
-			break
+		if grant.Release(); err == nil {
+			err = awaitBacklog(ctx, t.backlog)
 		}
-		grant.Release()
-		if err := awaitBacklog(ctx, t.backlog); err != nil {
+		if err != nil {
 			return err
 		}
 	}
-	return nil
 }
 
-// Pause implements [engine.Pauser].
-func (t *turn) Pause() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+// await fills a grant. A call that has begun goes before its party's new ones, so under overload it is these that are rejected.
+func (t *turn) await(ctx context.Context, g *budget.Grant, again bool) error {
+	switch {
+	case t.write && again: // it may have been applied, and so must not fail for lack of a turn
+		return g.WaitFirst(context.WithoutCancel(ctx), 1, math.MaxInt64)
+	case t.write:
+		return g.Wait(ctx, 1, uploadTimeout)
+	case again:
+		return g.WaitFirst(ctx, 1, turnTimeout)
+	}
+	return g.Wait(ctx, 1, turnTimeout)
+}
+
+func (t *turn) release() {
 	if t.grant != nil {
 		t.expiry.Stop()
 		t.grant.Release()
@@ -85,25 +111,39 @@ func (t *turn) Pause() {
 	}
 }
 
+// Pause implements [engine.Pauser].
+func (t *turn) Pause() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.release()
+}
+
 // Resume implements [engine.Pauser].
-func (t *turn) Resume(ctx context.Context) error {
+func (t *turn) Resume(ctx context.Context) error { return t.Use(ctx, 0) }
+
+// Use implements [engine.Meter].
+func (t *turn) Use(ctx context.Context, bytes int) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.resumes {
 		return nil
 	}
-	return t.take(ctx)
+	if err := t.result.grow(ctx, t.party, bytes); err != nil {
+		return err
+	}
+	return t.take(ctx, true)
 }
 
-// end gives the turn up permanently.
-func (t *turn) end() {
+// end gives the turn up permanently. The caller must release the memory of the result, which may be nil.
+func (t *turn) end() (memory *budget.Grant) {
 	if t == nil {
-		return
+		return nil
 	}
 	t.mu.Lock()
-	t.resumes = false
-	t.mu.Unlock()
-	t.Pause()
+	defer t.mu.Unlock()
+	t.release()
+	memory, t.result, t.resumes = t.result.grant, result{}, false
+	return memory
 }
 
 // awaitBacklog waits while a client is behind with reading earlier responses.
@@ -124,36 +164,29 @@ const largeBody = 256 << 10
 // takeWriteTurn waits until a write may use a CPU. Go's scheduler has no priorities: while all CPUs have such work, each step of
 // a claim waits for a time slice of 10 ms. These turns are apart from those of reads, so that an organizer's upload, which can take
 // seconds, does not keep its buyers from the seat map.
-func (r *Request) takeWriteTurn() (err error) {
-	if r.held.writeTurn == nil && r.needsTurns() {
-		defer r.Times.Begin(timing.Queue).End()
-		r.held.writeTurn, err = r.pipeline.Budget.Writes.Wait(r.Context(), r.Party(), 1, uploadTimeout)
+func (r *Request) takeWriteTurn() error {
+	if r.held.turn == nil && r.needsTurns() {
+		r.held.turn = &turn{write: true, pool: r.pipeline.Budget.Writes, party: r.Party()}
 	}
-	return err
+	return r.TakeTurn()
 }
 
 // endParsing gives up the turn of a large body, unless the call needs it too.
 func (r *Request) endParsing() {
-	if !r.costlyWrite {
-		r.held.writeTurn.Release()
+	if t := r.held.turn; t != nil && t.write && !r.costlyWrite {
+		t.Pause()
 	}
 }
 
 // Costly is Route.Costly for a POST of which only some requests are costly. A route calls it when it has read such a body.
 func (r *Request) Costly() { r.costlyWrite = true }
 
-// turnForCall gives a costly write a turn until the engine first waits for the log.
+// turnForCall gives a costly write its turn.
 func (r *Request) turnForCall() error {
-	if !r.costlyWrite {
+	if !r.costlyWrite || !r.needsTurns() {
 		return nil
 	}
 	err := r.takeWriteTurn()
-	r.ctx = engine.WithPauser(r.ctx, untilPause{r.held.writeTurn})
+	r.ctx = engine.WithPauser(r.ctx, r.held.turn)
 	return err
 }
-
-// untilPause is an [engine.Pauser] that does not resume: a write that may have been applied must not fail for lack of a turn.
-type untilPause struct{ turn *budget.Grant }
-
-func (u untilPause) Pause()                     { u.turn.Release() }
-func (untilPause) Resume(context.Context) error { return nil }

@@ -31,9 +31,19 @@ func Routes(e *backend.Backend) []dispatch.Route {
 	return []dispatch.Route{
 		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readFilter, s.List, parts.OK).Costly(),
 		dispatch.Define("PUT", path, access.Make, scope.Chart, read, s.Save, parts.OK).Long(),
-		dispatch.Define("GET", path, access.Make, scope.Chart, readChartID, s.Get, parts.OK).Long().Costly(),
+		dispatch.Define("GET", path, access.Make, scope.Chart, readChartID, s.Get, whole).Long().Costly(),
 		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDeletion, parts.WithoutResult(s.Delete), parts.NoContent),
 	}
+}
+
+// whole sends a design as it is stored. The encoder would copy it twice, and write six bytes for each < in it.
+func whole(d draft.WithDesign) dispatch.Response {
+	res := parts.OK(struct {
+		draft.Draft
+		Pictures map[string]string `json:"pictures"`
+	}{d.Draft, d.Pictures})
+	res.Parts = [][]byte{[]byte(`{"design":`), d.Design}
+	return res
 }
 
 func readFilter(c *dispatch.Request) draft.Filter {
