@@ -352,7 +352,14 @@ type BookingQuery struct {
 	Limit int    // 1…1000; 0 means 100
 
 	Scope *access.Identity // list only what this caller may see; see InScope
+
+	// Scan makes it cheap to read all pages of a query with Search or Newest: give each page the same new(BookingScan). Without
+	// it, each page looks at all events again.
+	Scan *BookingScan
 }
+
+// BookingScan keeps a search from one page to the next. It is not safe for concurrent use.
+type BookingScan search.Scan
 
 // BookingPage is one page of bookings, by event, oldest first, unless the query has Search or Newest.
 type BookingPage struct {
@@ -386,11 +393,14 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 		if errors.Is(err, ErrUnknownBooking) {
 			return b, false, nil // the first event's group has lost it, or does not know it yet
 		}
-		return b, q.selects(&b), err
+		if err != nil || !q.selects(&b) {
+			return b, false, err
+		}
+		return b, true, replicas.Use(ctx, bookingBytes+ticketBytes*len(b.Tickets))
 	}
 	var page records.Page[Booking]
 	if q.searches() {
-		page, err = search.Bookings(ctx, e.catalog, e.access, search.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed}, read)
+		page, err = search.Bookings(ctx, e.catalog, e.access, search.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed, Scan: (*search.Scan)(q.Scan)}, read)
 	} else {
 		page, err = records.Bookings(ctx, e.catalog, query, read)
 	}
@@ -399,6 +409,9 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 	}
 	return BookingPage(page), nil
 }
+
+// About how much memory a Booking takes, and each of its tickets.
+const bookingBytes, ticketBytes = 1 << 10, 400
 
 // maxSearch is the most bytes of BookingQuery.Search. A signed ticket fits.
 const maxSearch = 2048

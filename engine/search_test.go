@@ -81,8 +81,12 @@ func TestSearchPagesThroughManyEvents(t *testing.T) {
 	slices.Reverse(smiths)
 	check := func(when string, q engine.BookingQuery, want []string) {
 		t.Helper()
-		if got := orderNumbers(t, e.Engine, q); !slices.Equal(got, want) {
-			t.Errorf("%s, %q finds %d bookings, want %d: %.200q", when, q.Search, len(got), len(want), got)
+		scan := new(engine.BookingScan)
+		for _, q.Scan = range []*engine.BookingScan{nil, scan, scan} {
+			if got := orderNumbers(t, e.Engine, q); !slices.Equal(got, want) {
+				t.Errorf("%s, %q finds %d bookings, want %d: %.200q", when, q.Search, len(got), len(want), got)
+			}
+			must(e.Bookings(t.Context(), q))(t) // leaves the scan in the middle of the list
 		}
 	}
 	check("on sale", engine.BookingQuery{Newest: true, Limit: 97}, all)

@@ -35,8 +35,9 @@ type BookingQuery struct {
 type bookingWalk struct {
 	walk
 	BookingQuery
-	found []position // by the last scan
-	want  int        // how many a scan should find
+	found  []position // by the last scan
+	want   int        // how many a scan should find
+	orders int        // how many the last scan could look at
 }
 
 // Bookings returns one page of bookings. read may get parts: see WholeBooking. In a search for orders or a code it also gets
@@ -112,9 +113,10 @@ func (w *bookingWalk) scanBookings(s *shard.State) {
 	}
 }
 
-// scanOrders scans up to ScanAtOnce orders.
+// scanOrders scans up to ScanAtOnce orders. It begins with few, since what it finds beyond the page is found again for the next one.
 func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
-	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, ScanAtOnce, false
+	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
+	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, w.orders, false
 	for _, at := range o.FindOrders(&w.Order, nil) {
 		if w.selects(o, at) {
 			w.found = append(w.found, position{w.at.group, at.Event, at.Booking})

@@ -2,9 +2,9 @@ package search
 
 import (
 	"cmp"
+	"container/heap"
 	"context"
 	"math"
-	"slices"
 	"sort"
 
 	"github.com/usherhq/usher/engine/internal/records"
@@ -17,11 +17,25 @@ import (
 // copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
 const copiedAtOnce = 512
 
-// source is an event to scan.
-type source struct {
-	group  int
-	event  uint32
-	newest int64 // no booking of it has a higher sortTime
+// source is an event to scan. It has the event's place, and no result that is left in the event has a higher rank.
+type source struct{ rank }
+
+func sourceOf(group int, event uint32, newest int64) *source {
+	return &source{rank{at: newest, place: place{group, event, math.MaxUint32}}}
+}
+
+// sources is a heap with the highest first, so that a page scans only the events that it can have results of.
+type sources []*source
+
+func (h sources) Len() int           { return len(h) }
+func (h sources) Less(i, j int) bool { return h[i].compare(h[j].rank) > 0 }
+func (h sources) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *sources) Push(src any)      { *h = append(*h, src.(*source)) }
+
+func (h *sources) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
 }
 
 // addSources adds the events of a group that can have results.
@@ -36,10 +50,10 @@ func (s *searcher) addSources(group int) error {
 				case state.Archived(no) && s.Text != "":
 					archived[facts.ID] = latest(facts)
 				case state.Archived(no):
-					s.sources = append(s.sources, source{group, no, latest(facts)})
+					s.sources = append(s.sources, sourceOf(group, no, latest(facts)))
 				case state.Event(no).Bookings() > 0:
 					ev := state.Event(no)
-					s.sources = append(s.sources, source{group, no, sortTime(facts, ev.Booking(ev.Bookings()).BookedAt)})
+					s.sources = append(s.sources, sourceOf(group, no, sortTime(facts, ev.Booking(ev.Bookings()).BookedAt)))
 				}
 			}
 			more = int(no) < state.Events()
@@ -54,7 +68,7 @@ func (s *searcher) addSources(group int) error {
 			q.Budget = records.ScanAtOnce
 			for _, at := range o.FindOrders(&q, nil) {
 				if id := o.Seats().Facts(at.Event).ID; archived[id] != 0 {
-					s.sources, archived[id] = append(s.sources, source{group, at.Event, archived[id]}), 0
+					s.sources, archived[id] = append(s.sources, sourceOf(group, at.Event, archived[id])), 0
 				}
 			}
 		}); err != nil {
@@ -64,7 +78,8 @@ func (s *searcher) addSources(group int) error {
 	return nil
 }
 
-// highest returns the next results below a rank. If there are fewer than wanted, they are the last.
+// highest returns the next results below a rank, which must not be higher than in the call before. If there are fewer than
+// wanted, they are the last.
 func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, error) {
 	found := &best{want: want}
 	for _, r := range s.exact {
@@ -73,15 +88,19 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 		}
 	}
 	found.trim()
-	slices.SortFunc(s.sources, func(a, b source) int { return cmp.Compare(b.newest, a.newest) })
-	var buf []candidate
-	for _, src := range s.sources {
-		if found.excludes(rank{at: src.newest, place: place{group: math.MaxInt}}) {
-			break
-		}
-		if err := s.scan(ctx, src, below, found, &buf); s.only != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
+	var unfinished []*source
+	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
+		src := heap.Pop(&s.sources).(*source)
+		first, err := s.scan(ctx, src, below, found)
+		if s.only != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
 			return nil, err
 		}
+		if first != (rank{}) {
+			src.rank, unfinished = first, append(unfinished, src)
+		}
+	}
+	for _, src := range unfinished {
+		heap.Push(&s.sources, src)
 	}
 	return found.ranks, nil
 }
@@ -93,11 +112,13 @@ type candidate struct {
 	isPart bool // its order is stored with another event
 }
 
-// scan adds the results of one event, from its newest booking below a rank.
-func (s *searcher) scan(ctx context.Context, src source, below rank, found *best, buf *[]candidate) error {
+// scan adds the results of one event, from its newest booking below a rank. It returns the highest rank that such a result
+// can have; zero if there is none.
+func (s *searcher) scan(ctx context.Context, src *source, below rank, found *best) (first rank, _ error) {
+	var excluded rank
 	for next := -1; next != 0; {
-		batch := (*buf)[:0]
-		if err := cmp.Or(ctx.Err(), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
+		batch := s.buf[:0]
+		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
 			facts, ev := o.Seats().Facts(src.event), o.Seats().Event(src.event)
 			rankOf := func(n int) rank {
 				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), place: place{src.group, src.event, uint32(n)}}
@@ -108,7 +129,7 @@ func (s *searcher) scan(ctx context.Context, src source, below rank, found *best
 			for end := max(next-copiedAtOnce, 0); next > end; next-- {
 				c := candidate{rank: rankOf(next)}
 				if found.excludes(c.rank) {
-					next = 0
+					excluded, next = c.rank, 0
 					return
 				}
 				if s.admits(o, ev, &c) {
@@ -116,23 +137,23 @@ func (s *searcher) scan(ctx context.Context, src source, below rank, found *best
 				}
 			}
 		})); err != nil {
-			return err
+			return first, err
 		}
-		*buf = batch
+		s.buf = batch
 		had := len(found.ranks)
 		for i := range batch {
 			matches, err := s.matches(ctx, &batch[i])
 			if err = replicas.SkipHalted(ignoreUnknown(err), &s.partial); err != nil {
-				return err
+				return first, err
 			} else if matches {
-				found.ranks = append(found.ranks, batch[i].rank)
+				found.ranks, first = append(found.ranks, batch[i].rank), cmp.Or(first, batch[i].rank)
 			}
 		}
 		if len(found.ranks) > had {
 			found.trim()
 		}
 	}
-	return nil
+	return cmp.Or(first, excluded), nil
 }
 
 // admits applies the filters to a booking, and completes its candidate.

@@ -7,6 +7,7 @@ package search
 
 import (
 	"cmp"
+	"container/heap"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -27,6 +28,22 @@ type Query struct {
 	records.BookingQuery
 	Text string // empty: all bookings
 	Owed bool   // leave out bookings that cannot owe anything. The caller checks the others
+	Scan *Scan  // may be nil
+}
+
+// Scan keeps a search from one page to the next.
+type Scan struct {
+	searcher *searcher
+	next     string // the cursor at which it can go on
+}
+
+// resume returns the searcher that has made the page before, or nil. A cursor is bound to its query, except for the scope.
+func (k *Scan) resume(q *Query) *searcher {
+	was := *k
+	if *k = (Scan{}); was.searcher == nil || was.next != q.After || was.searcher.Scope != q.Scope {
+		return nil
+	}
+	return was.searcher
 }
 
 // place is where a booking is stored.
@@ -82,27 +99,32 @@ func latest(event shard.EventFacts) int64 {
 // sortTime returns the time by which a booking is sorted. Within an event it grows with the booking's number.
 func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, latest(event)) }
 
-// searcher has what the rounds of one page share.
+// searcher has what the rounds of a page share, and the pages of a Scan.
 type searcher struct {
 	Query
 	catalog *catalog.Catalog
 	only    *catalog.Event // nil: all events in scope
 	words   words
 	exact   map[place]rank // by the place of the whole booking
-	sources []source
+	sources sources
+	buf     []candidate
 	partial bool // a halted group was left out
 }
 
 // Bookings returns one page of bookings. read may get parts, as for records.Bookings, and must check the query's event, state and scope.
 func Bookings[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Access, q Query, read records.Read[T]) (page records.Page[T], err error) {
-	s := &searcher{Query: q, catalog: c, words: wordsOf(q.Text), exact: map[place]rank{}}
 	list := append(q.List(""), "newest", q.Text)
 	after, err := parseCursor(q.After, list)
 	if err != nil {
 		return page, err
 	}
-	if err := s.prepare(ctx, secrets); err != nil {
-		return page, err
+	q.Scan = cmp.Or(q.Scan, new(Scan))
+	s := q.Scan.resume(&q)
+	if s == nil {
+		s = &searcher{Query: q, catalog: c, words: wordsOf(q.Text), exact: map[place]rank{}}
+		if err := s.prepare(ctx, secrets); err != nil {
+			return page, err
+		}
 	}
 	page.Items = []T{}
 	last := after // of the page's last item, so that a cursor tells nothing about bookings that the caller may not see
@@ -119,6 +141,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Ac
 			case !ok:
 			case len(page.Items) == q.Limit:
 				page.Next, page.Incomplete = last.cursor(list), s.partial
+				*q.Scan = Scan{s, page.Next}
 				return page, nil
 			default:
 				page.Items, last = append(page.Items, item), after
@@ -143,11 +166,12 @@ func (s *searcher) prepare(ctx context.Context, secrets *access.Access) (err err
 	switch {
 	case s.EventID == "":
 		s.partial, err = s.catalog.Replicas.EachRunningGroup(ctx, s.addSources)
+		heap.Init(&s.sources)
 	case !s.Scope.Reaches(s.EventID):
 		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, s.EventID)
 	default:
 		if s.only, err = s.catalog.Visible(ctx, s.EventID); err == nil {
-			s.sources = []source{{s.only.Group, s.only.No, math.MaxInt64}}
+			s.sources = sources{sourceOf(s.only.Group, s.only.No, math.MaxInt64)}
 			err = s.catalog.Replicas.AwaitFreshness(ctx, s.only.Group)
 		}
 	}

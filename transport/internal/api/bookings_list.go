@@ -79,6 +79,7 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	if r.entries {
 		name, begin = "ledger", exports.Ledgers
 	}
+	r.query.Scan = new(engine.BookingScan)
 	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Engine.Event(ctx, id) }}
 	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
 	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
@@ -105,6 +106,10 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 		},
 		Show: answer.Booking,
 	}
-	page.Items, page.Next, err = list.Page(ctx, q.After, q.Limit)
+	read := list.Page
+	if q.Scan != nil { // an export shows no cursors, and a look ahead would make its scan start again
+		read = list.Fill
+	}
+	page.Items, page.Next, err = read(ctx, q.After, q.Limit)
 	return page, err
 }

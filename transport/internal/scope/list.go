@@ -23,19 +23,19 @@ const defaultLimit = 100
 
 // Page returns a page with only the caller's items, which are never nil. It has a cursor only if the caller has more.
 func (l List[T]) Page(ctx context.Context, after string, limit int) (items []T, next string, err error) {
-	items, next, err = l.fill(ctx, after, limit)
+	items, next, err = l.Fill(ctx, after, limit)
 	if err == nil && next != "" && !Unlimited(Of(ctx)) {
 		var later []T
-		if later, _, err = l.fill(ctx, next, 1); len(later) == 0 {
+		if later, _, err = l.Fill(ctx, next, 1); len(later) == 0 {
 			next = ""
 		}
 	}
 	return items, next, err
 }
 
-// fill reads until it has limit items, or the list ends. The last read asks only for what is missing, so next follows an item of
+// Fill reads until it has limit items, or the list ends. The last read asks only for what is missing, so next follows an item of
 // the caller.
-func (l List[T]) fill(ctx context.Context, after string, limit int) (items []T, next string, err error) {
+func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, next string, err error) {
 	items = []T{}
 	for want := cmp.Or(limit, defaultLimit); ; after, limit = next, want-len(items) {
 		var got []T
