@@ -1,11 +1,11 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm"
@@ -34,25 +34,32 @@ func (a *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, er
 }
 
 // Notes returns the entries of an action that have a note and were not rejected, the oldest first. They have only Number, At, Name,
-// Reason and Note. It does not check the caller's permission. Errors: read errors.
+// Reason, Status and Note. It does not check the caller's permission. Errors: read errors.
 func (a *Access) Notes(ctx context.Context, action string) ([]AuditEntry, error) {
+	return a.NotesOf(ctx, action, "", nil)
+}
+
+// NotesOf is like Notes, for notes that are JSON objects. It selects those with this "seller", unless that is empty. With venues,
+// it leaves out those whose "venues" lists only others. It costs nothing for the notes that it does not select.
+func (a *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
 	if err := a.ready(ctx); err != nil {
 		return nil, err
 	}
 	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
 		return nil, err
 	}
-	var log directory.AuditLog
-	if err := a.view(func(d *directory.Directory) { log = d.AuditLog() }); err != nil {
+	var noted []*audit.Entry
+	if err := a.view(func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {
 		return nil, err
 	}
+	slices.SortFunc(noted, func(a, b *audit.Entry) int { return cmp.Compare(a.Number, b.Number) })
 	var all []AuditEntry
-	for one := range log.Newest() {
+	for _, one := range slices.Compact(noted) {
 		var r record
-		if one.Pool == audit.Changes && strings.Contains(one.Action, `"note":`) && json.Unmarshal([]byte(one.Action), &r) == nil && r.Action == action {
-			all = append(all, AuditEntry{Number: one.Number, At: timeOf(one.At), Name: r.Name, Reason: r.Reason, Note: r.Note})
+		if json.Unmarshal([]byte(one.Action), &r) == nil && r.Action == action {
+			_ = json.Unmarshal([]byte(one.Result), &r) // there may be none
+			all = append(all, AuditEntry{Number: one.Number, At: timeOf(one.At), Name: r.Name, Reason: r.Reason, Status: r.Status, Note: r.Note})
 		}
 	}
-	slices.Reverse(all)
 	return all, nil
 }

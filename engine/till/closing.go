@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -75,7 +76,8 @@ type record struct {
 	// After is the number of the till's newest closing when the sums were read; 0: none.
 	After uint32 `json:"after,omitempty"`
 
-	number uint32
+	number    uint32
+	confirmed bool // its writer has seen that no other closing came first
 }
 
 func venuesOf(ctx context.Context) []string {
@@ -141,21 +143,33 @@ func (b beginnings) earliest(venues []string) time.Time {
 // closingsOf returns the closings of the caller's till with this name, the oldest first. Of two that were written at once for the
 // same money, the first in the log counts.
 func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, error) {
-	entries, err := s.audit.Notes(ctx, action)
-	var all []record
-	for _, e := range entries {
-		r := record{number: e.Number}
-		if json.Unmarshal([]byte(e.Note), &r) != nil || r.Seller != seller {
-			continue
+	venues := venuesOf(ctx)
+	all, err := s.recordsOf(ctx, seller, venues)
+	if slices.ContainsFunc(all, func(r record) bool { return !r.confirmed && !r.isWithin(venues) }) {
+		all, err = s.recordsOf(ctx, seller, nil) // it may have lost to a closing of other venues
+	}
+	valid := all[:0]
+	for _, r := range all {
+		if r.confirmed || !slices.ContainsFunc(valid, r.overlaps) {
+			valid = append(valid, r)
 		}
-		r.ClosedAt, r.ClosedBy = e.At, e.Name
-		_, r.Reason, _ = strings.Cut(e.Reason, "\n")
-		if !slices.ContainsFunc(all, r.overlaps) {
+	}
+	return slices.DeleteFunc(valid, func(r record) bool { return !r.concerns(venues) }), err
+}
+
+// recordsOf returns the attempts to close a till that concern these venues and were not rejected, the oldest first.
+func (s *Service) recordsOf(ctx context.Context, seller string, venues []string) ([]record, error) {
+	entries, err := s.audit.NotesOf(ctx, action, seller, venues)
+	all := make([]record, 0, len(entries))
+	for _, e := range entries {
+		r := record{number: e.Number, confirmed: e.Status == http.StatusCreated}
+		if json.Unmarshal([]byte(e.Note), &r) == nil {
+			r.ClosedAt, r.ClosedBy = e.At, e.Name
+			_, r.Reason, _ = strings.Cut(e.Reason, "\n")
 			all = append(all, r)
 		}
 	}
-	venues := venuesOf(ctx)
-	return slices.DeleteFunc(all, func(r record) bool { return !r.concerns(venues) }), err
+	return all, err
 }
 
 // lastUntil returns the closing that ended last, up to a time; nil if there is none.
@@ -192,7 +206,7 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 		return Closing{}, err
 	}
 	for s.audit.Now().Before(q.To) { // for at most clockSkew. A sale in that time would be in no closing
-		if !clock.Sleep(ctx, 10*time.Millisecond) {
+		if replicas.Pause(ctx); !clock.Sleep(ctx, 10*time.Millisecond) {
 			return Closing{}, &outcome.Error{Outcome: outcome.NotApplied, Err: ctx.Err()}
 		}
 	}
@@ -284,7 +298,7 @@ func entryOf(ctx context.Context) access.AuditEntry {
 
 // write adds the closing to the audit log, and returns its number there.
 func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) (uint32, error) {
-	sums, err := s.sum(ctx, q.Span, earlier)
+	sums, err := s.sum(ctx, q.Span, earlier, 0)
 	if err != nil {
 		return 0, err
 	}

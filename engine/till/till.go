@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/shard/journal"
@@ -44,6 +46,7 @@ type Report struct {
 	Span
 	Items       []Item   `json:"items"`                  // by currency and method; never nil
 	Entries     []Entry  `json:"entries"`                // the newest first; never nil
+	EntryCount  int      `json:"entry_count"`            // with those that a limit has left out
 	LastClosing *Closing `json:"last_closing,omitempty"` // nil if there is none that the caller may see
 	// ClosedUntil is the end of the last closing before To, even of one that the caller may not see; zero: there is none.
 	ClosedUntil time.Time `json:"closed_until,omitzero"`
@@ -76,6 +79,11 @@ const payout = "payout"
 // Report returns the payments that a seller has taken in a span, and the refunds that they have paid out, whoever made those sales.
 // Errors: *engine.InvalidError, read errors.
 func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
+	return s.ReportUpTo(ctx, q, math.MaxInt)
+}
+
+// ReportUpTo is like Report, but keeps at most so many entries, the newest. The sums are those of all.
+func (s *Service) ReportUpTo(ctx context.Context, q Span, entries int) (Report, error) {
 	ctx = engine.WithConsistency(ctx, engine.Linearizable)
 	q.To = cmp.Or(q.To, s.audit.Now())
 	if err := q.complete(ctx); err != nil {
@@ -89,7 +97,7 @@ func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
 	if last != nil && q.From.IsZero() {
 		q.From = last.To
 	}
-	r, err := s.sum(ctx, q, all)
+	r, err := s.sum(ctx, q, all, max(entries, 0))
 	if last != nil {
 		if r.ClosedUntil = last.To; last.isWithin(venuesOf(ctx)) {
 			r.LastClosing = &last.Closing
@@ -131,18 +139,40 @@ func (q *Span) has(seller string, at time.Time) bool {
 	return seller == q.Seller && !at.Before(q.From) && at.Before(q.To)
 }
 
-// sum reads the money of a span. closings are those of its till.
-func (s *Service) sum(ctx context.Context, q Span, closings []record) (Report, error) {
+// entryBytes is about the memory of an Entry with its id, in a list that grows.
+const entryBytes = 300
+
+// sum reads the money of a span, and keeps up to limit entries. closings are those of its till.
+func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int) (Report, error) {
 	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, beginningsOf(q.From, closings)
-	if err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var noMemory error
+	counted := 0 // entries
+	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
 		r.addShare(share, Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To})
-	}); err != nil {
+		if len(r.Entries)/2 > limit {
+			r.keepNewest(limit)
+		}
+		if more := len(r.Entries) - counted; more > 0 && noMemory == nil {
+			if counted, noMemory = len(r.Entries), replicas.Use(ctx, more*entryBytes); noMemory != nil {
+				stop()
+			}
+		}
+	})
+	if err := cmp.Or(noMemory, err); err != nil {
 		return Report{}, err
 	}
-	slices.Reverse(r.Entries) // for those of one millisecond
-	slices.SortStableFunc(r.Entries, func(a, b Entry) int { return b.At.Compare(a.At) })
+	r.keepNewest(limit)
+	slices.Reverse(r.Entries)
 	slices.SortFunc(r.Items, func(a, b Item) int { return compareKinds(a.Currency, a.Method, b.Currency, b.Method) })
 	return r, nil
+}
+
+// keepNewest leaves the n newest entries, the oldest first. Those of one millisecond stay in their order.
+func (r *Report) keepNewest(n int) {
+	slices.SortStableFunc(r.Entries, func(a, b Entry) int { return a.At.Compare(b.At) })
+	r.Entries = slices.Delete(r.Entries, 0, max(len(r.Entries)-n, 0))
 }
 
 // compareKinds orders by currency, and then cash first.
@@ -185,5 +215,5 @@ func (r *Report) add(e Entry) {
 			return
 		}
 	}
-	r.Entries = append(r.Entries, e)
+	r.Entries, r.EntryCount = append(r.Entries, e), r.EntryCount+1
 }

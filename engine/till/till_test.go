@@ -243,3 +243,30 @@ func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
 		})
 	}
 }
+
+func TestLimitKeepsTheNewestEntries(t *testing.T) {
+	o := open(t)
+	ann, events := o.as("ann"), []string{o.event, enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })}
+	for i := range 12 { // the ledgers are read by event, and not by time
+		o.sell(ann, "cash", engine.HoldRequest{EventID: events[i%2], SeatIDs: []string{fmt.Sprint("A-", 1+i/2)}})
+	}
+	all := o.want(ann, "", "cash EUR 12 72000 0 72000")
+	for limit := range 14 {
+		r, err := o.tills.ReportUpTo(ann, till.Span{}, limit)
+		if err != nil || !slices.Equal(r.Entries, all.Entries[:min(limit, 12)]) || !slices.Equal(r.Items, all.Items) || r.EntryCount != 12 {
+			t.Errorf("up to %d entries: %+v: %v", limit, r, err)
+		}
+	}
+}
+
+// TestUnconfirmedClosingLosesToAnotherVenue: the node that has written a closing of two venues stops before it can reject it.
+func TestUnconfirmedClosingLosesToAnotherVenue(t *testing.T) {
+	o := open(t)
+	arena, club := o.as("ann", "arena"), o.as("ann", "club")
+	o.ok(o.tills.Close(arena, counted(o.want(arena, ""), 0)))
+	note := fmt.Sprintf(`{"seller":"ann","to":%q,"venues":["arena","club"]}`, o.clock.Now().Format(time.RFC3339Nano))
+	o.ok(o.Access().BeginNote(t.Context(), access.AuditEntry{Action: "POST /v1/till/closings", Note: note}))
+	if r := o.want(club, ""); !r.ClosedUntil.IsZero() {
+		t.Errorf("the club's till is closed until %v", r.ClosedUntil)
+	}
+}

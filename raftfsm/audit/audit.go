@@ -42,7 +42,7 @@ type Entry struct {
 }
 
 // Record is the JSON of an entry's Action or Result. Below cluster version 10, a result is an entry of its own, with Of. The log
-// does not read it.
+// reads it only for its indexes.
 type Record struct {
 	KeyID     string `json:"k,omitempty"`
 	Session   string `json:"e,omitempty"`
@@ -68,6 +68,7 @@ func (e *Entry) size() int { return overhead + len(e.Action) + len(e.Result) }
 type Log struct {
 	pending []*Entry // by number; the calls in flight, and those of nodes that stopped
 	pools   [pools]pool
+	notes   notes
 }
 
 type pool struct {
@@ -87,6 +88,7 @@ func (l *Log) Begin(e Entry) {
 	}
 	e.Pending = true
 	l.pending = append(l.pending, &e)
+	l.notes.add(&e)
 }
 
 // End gives a pending entry its result. It does nothing for any other number.
@@ -96,14 +98,16 @@ func (l *Log) End(number uint32, rejected bool, result string) {
 		return
 	}
 	e := *l.pending[at]
+	l.notes.remove(&e)
 	copy(l.pending[1:], l.pending[:at]) // most entries end in order, so this moves few
 	l.pending[0], l.pending = nil, l.pending[1:]
 	if e.Pending, e.Result = false, result; rejected {
 		e.Pool = Rejected
 	}
+	l.notes.add(&e)
 	p := &l.pools[e.Pool]
 	for p.add(&e); p.bytes > capacity[e.Pool]; {
-		p.evict()
+		l.notes.remove(p.evict())
 	}
 }
 
@@ -121,8 +125,8 @@ func (p *pool) add(e *Entry) {
 	p.bytes += e.size()
 }
 
-// evict removes the oldest entry of the largest share.
-func (p *pool) evict() {
+// evict removes and returns the oldest entry of the largest share.
+func (p *pool) evict() *Entry {
 	var id uint64
 	var largest *share
 	for i, s := range p.shares {
@@ -130,12 +134,14 @@ func (p *pool) evict() {
 			id, largest = i, s
 		}
 	}
-	size := largest.entries[0].size()
+	oldest := largest.entries[0]
+	size := oldest.size()
 	largest.entries[0], largest.entries = nil, largest.entries[1:]
 	largest.bytes -= size
 	if p.bytes -= size; len(largest.entries) == 0 {
 		delete(p.shares, id)
 	}
+	return oldest
 }
 
 // Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.
@@ -146,7 +152,9 @@ func (l *Log) Redact(number uint32, action string) {
 			return 0
 		}
 		e := *entries[at]
+		l.notes.remove(&e)
 		saved, e.Action, entries[at] = len(e.Action)-len(action), action, &e
+		l.notes.add(&e)
 		return saved
 	}
 	replace(l.pending)
@@ -184,5 +192,6 @@ func (l *Log) Restore(e Entry) error {
 	default:
 		l.pending = append(l.pending, &e)
 	}
+	l.notes.add(&e)
 	return nil
 }

@@ -143,6 +143,11 @@ func (d *Directory) AuditLog() AuditLog {
 	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze()}
 }
 
+// AuditNotes returns entries of the audit log as [audit.Log.Notes] does.
+func (d *Directory) AuditNotes(seller string, venues []string) []*audit.Entry {
+	return d.audit.entries.Notes(seller, venues)
+}
+
 // AuditLog is the audit log at one moment.
 type AuditLog struct {
 	last    uint32

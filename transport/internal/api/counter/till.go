@@ -1,8 +1,10 @@
 package counter
 
 import (
+	"cmp"
 	"context"
 	"io"
+	"math"
 	"slices"
 	"time"
 
@@ -103,13 +105,13 @@ func newest[T any](list []T, limit int) []T {
 }
 
 func (t tills) report(ctx context.Context, q query) (dispatch.Response, error) {
-	r, err := t.Report(ctx, q.Span)
-	count := len(r.Entries)
-	if r.Entries = newest(r.Entries, q.limit); err != nil || !q.IsSheet() {
-		return parts.OK(struct {
-			till.Report
-			EntryCount int `json:"entry_count"`
-		}{r, count}), err
+	limit := cmp.Or(q.limit, math.MaxInt)
+	if q.IsSheet() && !q.entries {
+		limit = 0
+	}
+	r, err := t.ReportUpTo(ctx, q.Span, limit)
+	if err != nil || !q.IsSheet() {
+		return parts.OK(r), err
 	}
 	write := exports.TillItems
 	if q.entries {

@@ -1,0 +1,73 @@
+package audit
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// notes indexes the changes that have a Record.Note, pending or not, by the note's seller, each of its venues, and their number. The
+// venue "" stands for all. The index follows from the entries, so it is not stored.
+type notes map[string]map[string]map[uint32]*Entry
+
+// subjectOf returns where an entry is in the index; no venues if it is not there.
+func subjectOf(e *Entry) (seller string, venues []string) {
+	if e.Pool != Changes || !strings.Contains(e.Action, `"note":`) {
+		return "", nil
+	}
+	var r Record
+	var note struct {
+		Seller string
+		Venues []string
+	}
+	if json.Unmarshal([]byte(e.Action), &r) != nil || json.Unmarshal([]byte(r.Note), &note) != nil || len(note.Venues) == 0 {
+		return note.Seller, []string{""}
+	}
+	return note.Seller, note.Venues
+}
+
+func (n *notes) add(e *Entry) {
+	seller, venues := subjectOf(e)
+	for _, venue := range venues {
+		if *n == nil {
+			*n = notes{}
+		}
+		if (*n)[seller] == nil {
+			(*n)[seller] = map[string]map[uint32]*Entry{}
+		}
+		if (*n)[seller][venue] == nil {
+			(*n)[seller][venue] = map[uint32]*Entry{}
+		}
+		(*n)[seller][venue][e.Number] = e
+	}
+}
+
+func (n notes) remove(e *Entry) {
+	seller, venues := subjectOf(e)
+	for _, venue := range venues {
+		if delete(n[seller][venue], e.Number); len(n[seller][venue]) == 0 {
+			delete(n[seller], venue)
+		}
+		if len(n[seller]) == 0 {
+			delete(n, seller)
+		}
+	}
+}
+
+// Notes returns the changes whose note is of this seller, and of one of these venues or of all. An empty argument selects any. The
+// entries have no order, and one of several venues may repeat.
+func (l *Log) Notes(seller string, venues []string) (found []*Entry) {
+	selected := l.notes
+	if seller != "" {
+		selected = notes{seller: l.notes[seller]}
+	}
+	for _, byVenue := range selected {
+		for venue, entries := range byVenue {
+			if venue == "" || len(venues) == 0 || slices.Contains(venues, venue) {
+				found = slices.AppendSeq(found, maps.Values(entries))
+			}
+		}
+	}
+	return found
+}
