@@ -321,3 +321,27 @@ func TestSignInThroughAProvider(t *testing.T) {
 	down := newServer(t, onlyNode, onEngine(h.engine), config(func(c *Config) { c.SignIn.Provider = &echoingProvider{down: true} }))
 	down.post("/v1/sign-in/oidc", "").fails(502, "identity_provider_failed")
 }
+
+// A page on a sibling host name can set any cookie for the console's, unless its name begins with __Host-.
+func TestPlantedAttempt(t *testing.T) {
+	h := newServer(t, onlyNode, noEvent, config(func(c *Config) { c.SignIn.Provider = &echoingProvider{} }))
+	const origin, site = "Origin: https://office.example", "Sec-Fetch-Site: same-origin"
+	begun := h.post("/v1/sign-in/oidc", "", origin, site).is(200)
+	back, cookie := must(url.Parse(begun.str("url"))).Query(), begun.raw.Cookies()[0]
+	body := fmt.Sprintf(`{"code":%q,"state":%q}`, back.Get("code"), back.Get("state"))
+	h.post("/v1/sign-in", body, origin, site, "Cookie: "+strings.TrimPrefix(cookie.Name, "__Host-")+"="+cookie.Value).fails(401, "unauthenticated")
+	removed := h.post("/v1/sign-in", body, origin, site, "Cookie: "+cookie.Name+"="+cookie.Value).is(201).raw.Cookies()[0]
+	for _, c := range []*http.Cookie{cookie, removed} {
+		if c.Name != cookie.Name || !c.Secure || c.Path != "/" || c.Domain != "" {
+			t.Errorf("browsers would ignore %s", c)
+		}
+	}
+}
+
+func TestPlantedSession(t *testing.T) {
+	h := newServer(t, onlyNode, noEvent)
+	own, other := h.sessionFor("viewer"), h.sessionFor("shop")
+	planted := strings.Replace(other.cookie, other.id, own.id, 1)
+	h.get("/v1/caller", planted, "Usher-Session: "+own.id).fails(401, "unauthenticated")
+	h.dialStatus(401, own.protocols(), planted, "Origin: "+h.url)
+}

@@ -54,6 +54,7 @@ test('usher console prints a link that works once, and the session survives a re
   await isSignedIn(ada, 'Ada');
   assert.doesNotMatch(ada.page.url(), /usl_/);
   await ada.page.goto(link);
+  await ada.press('Sign in with the link');
   await ada.sees('The link was already used');
   await ada.inspect('signin-used-link');
   await ada.press('Continue as Ada');
@@ -76,6 +77,20 @@ test('usher console prints a link that works once, and the session survives a re
   await isSignedIn(ada, 'Ada');
   await ada.press('Sign out');
   await ada.sees('You are still signed in');
+});
+
+test('a link replaces a session only after a click', async (t) => {
+  const server = await Server.start(t);
+  const ada = await Person.arrive(t, server, { name: 'Ada', device: PHONE });
+  const link = server.usher('console', '--name', 'Bob').trim();
+  await ada.page.goto(link);
+  await ada.sees('This link replaces your session');
+  await ada.inspect('signin-replace');
+  await ada.press('Continue as Ada');
+  await isSignedIn(ada, 'Ada');
+  await ada.page.goto(link);
+  await ada.press('Sign in with the link');
+  await isSignedIn(ada, 'Bob');
 });
 
 test('an admin signs a door phone in with a QR code, and revokes it', async (t) => {
@@ -139,6 +154,16 @@ test('people sign in through an identity provider, by their groups', async (t) =
   assert.equal(ada.page.url(), `${server.base}/console/orders?from=here`);
   const [entry] = (await server.call('GET', '/v1/audit')).items;
   assert.deepEqual([entry.name, entry.privilege], ['ada@example.com', 'sign_in']);
+
+  // The browser has the cookie of an attempt that this tab did not begin, as if a sibling host name had set it.
+  provider.user = { sub: '8', email: 'mallory@example.com', groups: ['tills'] };
+  const { url } = await (await ada.page.request.post(`${server.base}/v1/sign-in/oidc`)).json();
+  await ada.page.goto(url);
+  await ada.sees('did not begin in this tab');
+  await ada.page.route(/\/authorize/, (route) => route.fulfill({ status: 302, headers: { Location: url } }), { times: 1 });
+  await Promise.all([ada.page.waitForEvent('load'), ada.press('Sign in with Playhouse ID')]); // now it has begun another
+  await ada.press('Continue as ada@example.com');
+  assert.deepEqual((await sessionsOf(server)).map(({ name }) => name), ['ada@example.com']);
 });
 
 test('a server without keys needs no sign-in and says so, and an idle screen notices the end of its session', async (t) => {

@@ -19,6 +19,9 @@ import (
 // A session's secret is in a cookie that scripts cannot read. The cookie counts only for a request that names the session, since
 // the buyers' page has the same origin, and only for one from the origin that signed in. The cookie's name has the session's id
 // too: cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
+//
+// A sibling host name can set a cookie of that name, but gains nothing: only the secret of the named session counts. hostOnly
+// would send the secret to every path of the host, such as those of an application that embeds Usher.
 
 // Header names the session of a request. It is not among the headers that CORS allows.
 const Header = "Usher-Session"
@@ -27,6 +30,7 @@ const (
 	protocolPrefix = "usher.session." // a websocket cannot have headers, so it offers this and the id as a subprotocol
 	cookiePrefix   = "usher_"
 	cookiePath     = "/v1"
+	hostOnly       = "__Host-" // no other host name can set a cookie with this prefix. It needs HTTPS and the path /
 )
 
 // Named returns the id of the session that a request names, "" if it names none.
@@ -52,10 +56,15 @@ func Secret(h request.Header, id string) (string, error) {
 	switch {
 	case site != "" && site != "same-origin", secret != "" && origin != "" && origin != signedInAt, isSocket && origin == "":
 		return "", fmt.Errorf("%w: only the pages of the origin that signed in may use a session", access.ErrUnauthenticated)
-	case secret == "" || !access.IsSessionID(id):
+	case !isSecretOf(id, secret):
 		return "", access.ErrSessionEnded // the browser has dropped the cookie
 	}
 	return secret, nil
+}
+
+// isSecretOf reports whether a secret can be that of this session. Package access finds the session "ses_ID" by "uss_ID_…".
+func isSecretOf(id, secret string) bool {
+	return access.IsSessionID(id) && strings.HasPrefix(secret, "uss_"+strings.TrimPrefix(id, "ses_")+"_")
 }
 
 func cookieValue(h request.Header, name string) string {
@@ -91,10 +100,16 @@ func (s *Service) readBrowser(c *dispatch.Request) browser {
 	return browser{s.OriginOf(c), c.Header, c.ResponseHeader()}
 }
 
+func (b browser) secure() bool { return strings.HasPrefix(b.origin, "https:") }
+
 // setCookie sets a cookie for life, or removes it if that is 0.
 func (b browser) setCookie(name, value string, life time.Duration) {
+	path := cookiePath
+	if strings.HasPrefix(name, hostOnly) {
+		path = "/"
+	}
 	b.set.Add("Set-Cookie", (&http.Cookie{
-		Name: name, Value: value, Path: cookiePath, MaxAge: cmp.Or(int((life+time.Second-1)/time.Second), -1),
-		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: strings.HasPrefix(b.origin, "https:"),
+		Name: name, Value: value, Path: path, MaxAge: cmp.Or(int((life+time.Second-1)/time.Second), -1),
+		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: b.secure(),
 	}).String())
 }

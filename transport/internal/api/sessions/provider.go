@@ -20,6 +20,14 @@ const (
 	attemptLife   = 15 * time.Minute
 )
 
+// attemptCookie returns the name of the cookie that has an attempt's secret.
+func (b browser) attemptCookie(state string) string {
+	if b.secure() {
+		return hostOnly + attemptPrefix + state
+	}
+	return attemptPrefix + state
+}
+
 // attemptOf derives an attempt from a secret in the browser's cookie, so no node needs to remember it.
 func attemptOf(secret, origin string) identity.Attempt {
 	derive := func(purpose string) string {
@@ -45,7 +53,7 @@ func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 	if err != nil {
 		return redirect{}, ofProvider(err)
 	}
-	b.setCookie(attemptPrefix+a.State, secret, attemptLife)
+	b.setCookie(b.attemptCookie(a.State), secret, attemptLife)
 	return redirect{address}, nil
 }
 
@@ -53,7 +61,7 @@ func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person,
 	if s.Provider == nil {
 		return access.Person{}, errNoProvider
 	}
-	secret := cookieValue(r.headers, attemptPrefix+r.state)
+	secret := cookieValue(r.headers, r.attemptCookie(r.state))
 	a := attemptOf(secret, r.origin)
 	if secret == "" || a.State != r.state {
 		return access.Person{}, fmt.Errorf("%w: this sign-in took too long, or began in another browser: try again", access.ErrUnauthenticated)

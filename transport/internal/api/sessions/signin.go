@@ -78,7 +78,7 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 	s.Access.End(entry, http.StatusCreated, "/v1/sessions/"+started.SessionID)
 	_ = s.signOut(ctx, r.browser) // if that fails, the earlier session ends by itself
 	if r.state != "" {
-		r.setCookie(attemptPrefix+r.state, "", 0)
+		r.setCookie(r.attemptCookie(r.state), "", 0)
 	}
 	r.setCookie(cookiePrefix+started.SessionID, started.Secret+"|"+r.origin, started.Left)
 	return started.Session, nil

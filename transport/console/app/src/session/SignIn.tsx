@@ -7,7 +7,7 @@ import { t } from '../text/t';
 import { Button, explain, Form, Notice, TextField, useTitle } from '../ui';
 import { goToProvider } from './arrival';
 import { caller } from './caller';
-import { prompt, refresh, signIn } from './state';
+import { prompt, refresh, signIn, type Prompt } from './state';
 
 const COMMAND = 'usher console';
 
@@ -33,21 +33,31 @@ function why(error: unknown): string {
   return `${text.replace(/^[a-z](?=[a-z]* (?!is in no group))/, (letter) => letter.toUpperCase())}.`;
 }
 
-export function SignIn({ options, ended, error }: { options: Api['SignInOptions']; ended?: boolean; error?: unknown }) {
+export function SignIn({ options, ended, error, link }: Prompt & { options: Api['SignInOptions'] }) {
   const who = caller.value;
-  const leave = () => goToProvider().catch((failed: unknown) => (prompt.value = { error: failed }));
+  const show = (failed: unknown) => (prompt.value = { error: failed });
+  const leave = () => goToProvider().catch(show);
   function goOn() {
     prompt.value = undefined;
     void refresh();
+  }
+  const stay = who?.session_id && <Button onClick={goOn}>{t('Continue as {name}', { name: who.name ?? '' })}</Button>;
+  if (link) {
+    return (
+      <Entrance title={t('Sign in')}>
+        <Form submit={t('Sign in with the link')} onSubmit={() => signIn({ link }).catch(show)}>
+          <Notice tone="warn">{t('This link replaces your session in all tabs. Use it only if you expected it.')}</Notice>
+        </Form>
+        {stay || <Button onClick={goOn}>{t('Cancel')}</Button>}
+      </Entrance>
+    );
   }
   return (
     <Entrance title={t('Sign in')}>
       {error ? <Notice tone="bad">{why(error)}</Notice> : ended && <Notice tone="warn">{t('Your session has ended. Sign in again to go on where you were.')}</Notice>}
       {options.provider && <Button kind="primary" icon={LogIn} onClick={leave}>{t('Sign in with {provider}', { provider: options.provider })}</Button>}
       {options.sessions ? <Ways options={options} /> : <p>{t('Sign in to the application that this console belongs to, and then reload this page.')}</p>}
-      {who?.session_id
-        ? <Button onClick={goOn}>{t('Continue as {name}', { name: who.name ?? '' })}</Button>
-        : options.keyless === 'everything' && <Button onClick={goOn}>{t('Continue without signing in')}</Button>}
+      {stay || (options.keyless === 'everything' && <Button onClick={goOn}>{t('Continue without signing in')}</Button>)}
     </Entrance>
   );
 }

@@ -1,11 +1,15 @@
-// A browser arrives at /console/sign-in from a one-time link, or back from the identity provider.
+// A browser arrives at /console/sign-in from a one-time link, or back from the identity provider. Any other site can send
+// it there too, so the address alone must never replace a session.
 import { call } from '../api/client';
+import { credentials } from '../api/credentials';
 import { t } from '../text/t';
-import { prompt, refresh, resume, signIn, watchSession } from './state';
+import { prompt, refresh, resume, signIn, watchSession, type Prompt } from './state';
 
 const ARRIVAL = '/console/sign-in';
 const START = '/console/';
 const RETURN_TO = 'usher-console-return-to';
+/** The `state` of the sign-in that this tab has begun; '' if the provider's address does not show it. */
+const BEGUN = 'usher-console-state';
 
 /** Signs in with what the address has, or takes up the session that the browser has. */
 export function arrive(): void {
@@ -20,22 +24,30 @@ async function takeAddress(): Promise<void> {
   const query = new URLSearchParams(location.search);
   const [code, state, refusal] = ['code', 'state', 'error'].map((name) => query.get(name));
   history.replaceState(null, '', (!link && sessionStorage.getItem(RETURN_TO)) || START); // the history must not keep a token
-  sessionStorage.removeItem(RETURN_TO);
+  const begun = sessionStorage.getItem(BEGUN);
+  for (const key of [RETURN_TO, BEGUN]) sessionStorage.removeItem(key);
   try {
-    if (link) await signIn({ link });
-    else if (code && state) await signIn({ code, state });
+    if (link && credentials.sessionId) await ask({ link });
+    else if (link) await signIn({ link });
+    else if (code && state && (begun === state || begun === '')) await signIn({ code, state });
+    else if (code) throw new Error(t('This sign-in did not begin in this tab, so it was ignored.'));
     // Anybody can write this address, so it must not put words on the screen.
     else if (refusal) throw new Error(t('The identity provider did not sign you in ({reason}).', { reason: /^\w{1,40}$/.test(refusal) ? refusal : 'error' }));
     else await resume();
   } catch (error) {
-    prompt.value = { error };
-    await refresh();
+    await ask({ error });
   }
+}
+
+function ask(about: Prompt): Promise<void> {
+  prompt.value = about;
+  return refresh();
 }
 
 /** Leaves for the identity provider, which sends the person back to the current address. */
 export async function goToProvider(): Promise<void> {
   const { url } = await call('POST', '/v1/sign-in/oidc', { attempts: 1 });
   sessionStorage.setItem(RETURN_TO, location.pathname + location.search + location.hash);
+  sessionStorage.setItem(BEGUN, new URL(url, location.href).searchParams.get('state') ?? '');
   location.assign(url);
 }

@@ -10,8 +10,15 @@ import { storageKey, store, stored } from './stored';
 /** How this server lets people sign in; undefined until it has said so. */
 export const options = signal<Api['SignInOptions'] | undefined>(undefined);
 
+export interface Prompt {
+  ended?: boolean;
+  error?: unknown;
+  /** The token of a link that would replace the browser's session. */
+  link?: string;
+}
+
 /** Set while the sign-in screen is shown. */
-export const prompt = signal<{ ended?: boolean; error?: unknown } | undefined>(undefined);
+export const prompt = signal<Prompt | undefined>(undefined);
 
 /** Why it is not known who is signed in. */
 export const failure = signal<unknown>(undefined);
