@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -73,6 +74,18 @@ func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
 // Host returns the host that the client has asked for.
 func (c *httpConn) Host() string { return c.r.Host }
 
+// Base returns the base path that the client has used. A gateway names its own, but only for the API, whose responses with URLs
+// no cache may store.
+func (c *httpConn) Base() string {
+	if c.r.Header[link.ClientHeader] == nil || outsideAPI(&c.Request) {
+		return mount.Of(c.r)
+	}
+	if base := c.r.Header.Get(mount.RelayHeader); mount.Valid(base) {
+		return base
+	}
+	return ""
+}
+
 func (c *httpConn) Authenticate() (context.Context, error) {
 	counted := c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil && c.r.Header[link.ClientHeader] != nil
 	ctx, err := c.authenticate(c.r)
@@ -115,6 +128,7 @@ func (c *httpConn) Send() error {
 
 func (c *httpConn) write() error {
 	res := &c.Response
+	res.MoveBelow(c.Base())
 	if res.Type == problem.Type {
 		problem.ResetHeader(c.w.Header())
 	}

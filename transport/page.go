@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/mount"
 )
 
 // eagerPage is a page that knows which URLs its scripts will request first. The Server sends these URLs with the page.
@@ -36,10 +37,11 @@ func (s *Server) servePage(page http.Handler) handler {
 		if eager != nil && r.URL.Path == "/" {
 			if ev, ok := s.shownEvent(r); ok && !ev.Unpublished { // the page is the same for all callers
 				for _, address := range eager.First(ev.EventID, ev.ChartID, ev.ChartSHA256) {
-					if !strings.HasPrefix(address, eventList) {
-						address = reads + address
+					from := reads
+					if from == "" || strings.HasPrefix(address, eventList) {
+						from = mount.Of(r)
 					}
-					w.Header().Add("Link", "<"+address+">; rel=preload; as=fetch; crossorigin")
+					w.Header().Add("Link", "<"+from+address+">; rel=preload; as=fetch; crossorigin")
 				}
 			}
 		}

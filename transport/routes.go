@@ -32,7 +32,7 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	if s.mirrors != nil {
 		routes = s.forwarder().Routes(routes)
 	} else {
-		routes = slices.Concat(routes, s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.OriginOf))
+		routes = slices.Concat(routes, s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.URLOf))
 	}
 	s.pipeline.Add(routes...)
 	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {

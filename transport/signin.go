@@ -24,8 +24,8 @@ const SessionHeader = sessions.Header // "Usher-Session"
 type SignIn struct {
 	// SessionLength is how long a session lasts, up to [access.MaxSessionLength]. 0 means 12 hours.
 	SessionLength time.Duration
-	// URL is the origin at which people reach the console, such as "https://office.example.com". One-time links lead there. If it is
-	// "", that is guessed from the request for the link.
+	// URL is what precedes /console in the console's address, such as "https://office.example.com" or "https://shop.example/tickets".
+	// One-time links lead there. If it is "", that is guessed from the request for the link.
 	URL string
 	// Provider lets people sign in with their organization's accounts. Package oidc has one. If it is nil, they need a link or a key.
 	Provider identity.Provider
@@ -35,7 +35,7 @@ func (c SignIn) validate() error {
 	if n := c.SessionLength; n != 0 && (n < time.Second || n > access.MaxSessionLength) {
 		return fmt.Errorf("transport: Config.SignIn.SessionLength is %v: it must be from 1s to %v", n, access.MaxSessionLength)
 	}
-	if c.URL == "" {
+	if c.URL == "" || sessions.IsURL(c.URL) && request.Printable(c.URL) {
 		return nil
 	}
 	return checkOrigin("SignIn.URL", c.URL)

@@ -98,7 +98,7 @@ func TestOneTimeLink(t *testing.T) {
 
 	for field, body := range map[string]string{
 		"name": `"name":" ","role":"door"`, "role": `"name":"a","role":"gateway"`, "venues": `"name":"a","role":"admin","venues":["hall"]`,
-		"origin": `"name":"a","role":"door","origin":"https://a.example/x"`, "valid_seconds": `"name":"a","role":"door","valid_seconds":86401`,
+		"origin": `"name":"a","role":"door","origin":"https://a.example/console"`, "valid_seconds": `"name":"a","role":"door","valid_seconds":86401`,
 	} {
 		h.post("/v1/sessions", "{"+body+"}", asAdmin).invalid(field)
 	}

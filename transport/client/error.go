@@ -83,7 +83,7 @@ func errorOf(response *http.Response, body []byte, server string) *Error {
 		p.Outcome = ProblemOutcomeUnknown
 	}
 	if strings.HasPrefix(p.Help, "/") {
-		p.Help = server + p.Help
+		p.Help = server + p.Help[max(0, strings.LastIndex(p.Help, "/docs/")):] // server has the path at which it is mounted
 	}
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After")) // 0 without it
 	return &Error{Problem: p, RequestID: response.Header.Get("X-Request-Id"), RetryAfter: time.Duration(seconds) * time.Second}

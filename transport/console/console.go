@@ -14,9 +14,10 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/transport/internal/files"
+	"github.com/usherhq/usher/transport/internal/mount"
 )
 
-// root is where the console is served. Its files name each other by absolute paths.
+// root is where the console is served, below the base path if there is one.
 const root = "/console/"
 
 // policy also allows the QR decoder, which is WebAssembly, and images that a script has made or read from a file.
@@ -31,14 +32,14 @@ func Handler() http.Handler { return http.HandlerFunc(serve) }
 func serve(w http.ResponseWriter, r *http.Request) {
 	files.Secure(w.Header(), policy, files.NoPopups)
 	w.Header().Set("Permissions-Policy", "camera=(self), geolocation=(), microphone=()") // the door scans tickets
-	all := loaded()
+	all, base := loaded(), mount.Of(r)
 	switch f, isFile := all[r.URL.Path]; {
 	case isFile:
-		f.ServeHTTP(w, r)
+		f.Below(base).ServeHTTP(w, r)
 	case r.URL.Path+"/" == root:
-		http.Redirect(w, r, root, http.StatusMovedPermanently)
+		http.Redirect(w, r, base+root, http.StatusMovedPermanently)
 	case strings.HasPrefix(r.URL.Path, root) && !namesFile(r.URL.Path):
-		all[root+"index.html"].ServeHTTP(w, r)
+		all[root+"index.html"].Below(base).ServeHTTP(w, r)
 	default:
 		http.NotFound(w, r)
 	}

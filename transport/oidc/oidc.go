@@ -23,7 +23,7 @@ import (
 	"github.com/usherhq/usher/transport/identity"
 )
 
-// Config describes the provider, and Usher as its client. Register the console's origin followed by /console/sign-in as the
+// Config describes the provider, and Usher as its client. Register the server's URL followed by /console/sign-in as the
 // redirect URL.
 type Config struct {
 	// Issuer is the provider's URL, exactly as its tokens name it. It must use HTTPS, unless it is on loopback.

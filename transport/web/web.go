@@ -20,6 +20,7 @@ import (
 
 	"github.com/usherhq/usher/transport/apidocs"
 	"github.com/usherhq/usher/transport/internal/files"
+	"github.com/usherhq/usher/transport/internal/mount"
 )
 
 //go:generate go run -C bundle .
@@ -100,7 +101,9 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		apidocs.Handler().ServeHTTP(w, r)
 		return
 	}
-	if p.banner != nil && f == p.files["/"] {
+	isIndex := f == p.files["/"]
+	f = f.Below(mount.Of(r))
+	if p.banner != nil && isIndex {
 		f = files.New("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+p.banner(r)), 1))
 	}
 	f.ServeHTTP(w, r)

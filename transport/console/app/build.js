@@ -92,7 +92,7 @@ async function buildDecoder() {
 function linkToConsole(script, chunk) {
   const [statement, names] = new RegExp(String.raw`^import\{([^}]*)\}from"\./${chunk}";`).exec(script) ?? [];
   if (!statement || script.includes(chunk, statement.length)) throw new Error(`expected one import of ${chunk}, at the start of its sibling`);
-  return `const{${names.replaceAll(' as ', ':')}}=await import(document.querySelector('script[src^="/console/console.js"]').src);${script.slice(statement.length)}`;
+  return `const{${names.replaceAll(' as ', ':')}}=await import(document.querySelector('script[src*="/console/console.js"]').src);${script.slice(statement.length)}`;
 }
 
 /**

@@ -59,6 +59,10 @@ type File struct {
 	packing   sync.Once
 	packed    []byte // gzip; nil if that would not be smaller
 	packedTag string
+
+	mounting sync.Once
+	base     string // the first that Below was called with
+	mounted  *File  // for base
 }
 
 // New returns the file with this name, whose extension decides its type.
@@ -87,6 +91,29 @@ func Versioned(page []byte, files map[string]*File) []byte {
 		page = bytes.ReplaceAll(page, []byte(`="`+url+`"`), []byte(`="`+url+`?v=`+f.Version+`"`))
 	}
 	return page
+}
+
+// LinksBelow returns an HTML page with a base path before its absolute paths. base must be from package mount.
+func LinksBelow(base string, page []byte) []byte {
+	for _, attribute := range []string{` href="`, ` src="`} {
+		page = bytes.ReplaceAll(page, []byte(attribute+"/"), []byte(attribute+base+"/"))
+	}
+	return page
+}
+
+// Below returns the file as it is served below a base path. Only HTML differs. An application may let clients choose that path, so
+// only the page for the first one is kept and compressed.
+func (f *File) Below(base string) *File {
+	if base == "" || f.kind != types[".html"] {
+		return f
+	}
+	f.mounting.Do(func() { f.base, f.mounted = base, New(".html", LinksBelow(base, f.Plain)) })
+	if base == f.base {
+		return f.mounted
+	}
+	other := New(".html", LinksBelow(base, f.Plain))
+	other.packing.Do(func() {})
+	return other
 }
 
 // The values of Cross-Origin-Opener-Policy. With both, a page that opens this one gets no handle on it.

@@ -3,6 +3,7 @@
 package problem
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -304,6 +305,15 @@ const NextHeader = "Usher-Next"
 
 // Help is the address of the page that explains the errors, up to the code.
 const Help = "/docs/api/errors#"
+
+// HelpBelow returns JSON that has a problem document, with a base path before its help. It does not modify document.
+func HelpBelow(base string, document []byte) []byte {
+	if base == "" {
+		return document
+	}
+	const member = `"help":"` // within a string, the quotes would be escaped
+	return bytes.Replace(document, []byte(member+Help), []byte(member+base+Help), 1)
+}
 
 // json returns the problem's JSON.
 func (p *Problem) json(outcome engine.Outcome) []byte {

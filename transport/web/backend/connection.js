@@ -169,7 +169,7 @@ async function errorOf(response, base) {
     outcome: status < 500 ? 'not_applied' : 'unknown',
     ...problem,
     status,
-    help: problem.help?.startsWith('/') ? base + problem.help : problem.help,
+    help: problem.help?.startsWith('/') ? base + problem.help.replace(/^.*(?=\/docs\/)/, '') : problem.help, // base has a mounted server's path
     retryAfter: 1000 * (Number(response.headers.get('Retry-After')) || 0),
     requestId: response.headers.get('X-Request-Id') ?? '',
   });

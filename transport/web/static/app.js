@@ -20,7 +20,9 @@ const DAY = 86_400_000;
 
 const $ = (id) => document.getElementById(id);
 const parameters = new URLSearchParams(location.search);
-const usher = new Usher();
+/** The path below which the server is mounted; '' at the root. */
+const server = new URL('.', import.meta.url).pathname.slice(0, -1);
+const usher = new Usher({ base: server });
 
 const hasTakenPlace = (event) => Date.parse(event.starts_at) + DAY < Date.now();
 const isPast = (event) => isOver(event, Date.now()) || hasTakenPlace(event);
@@ -75,7 +77,7 @@ function showEvents(words, shown, others) {
 
 /** The element shares the token of the others. @param {Words} words @param {EventInfo} event */
 function showTickets(words, event) {
-  dialog(document.body, words, words.text('page.tickets'), h('usher-tickets', { event: event.event_id }));
+  dialog(document.body, words, words.text('page.tickets'), h('usher-tickets', { server, event: event.event_id }));
 }
 
 /** Returns the page's address for another event. It keeps only the language. @param {string} eventId */
@@ -104,7 +106,7 @@ async function start() {
   const queue = document.querySelector('usher-queue');
   if (parameters.get('return_url')) queue.setAttribute('return-url', parameters.get('return_url'));
   for (const element of [document.querySelector('usher-seat-map'), queue, document.querySelector('usher-checkout')]) {
-    Object.assign(element, { token, options: { reads: usher.reads || undefined }, event: eventId });
+    Object.assign(element, { server, token, options: { reads: usher.reads || undefined }, event: eventId });
   }
 }
 

@@ -53,7 +53,7 @@ type UsherEventMap = { [Name in keyof Details]: CustomEvent<Details[Name]> };
 
 /** The properties common to all elements. Elements with the same `server` and `event` share their other settings. */
 export interface UsherElement extends HTMLElement {
-  /** Such as `https://tickets.example.com`. Default: the page's own server. */
+  /** Such as `https://tickets.example.com` or `/tickets`. Default: the page's own server. */
   server: string;
   /** The `event_id`. */
   event: string;

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/transport/internal/files"
+	"github.com/usherhq/usher/transport/internal/mount"
 )
 
 //go:embed static
@@ -158,17 +159,18 @@ func (s *Site) html(v view) []byte {
 // ServeHTTP serves a page or a file, redirects an old address, or responds with a 404 page that has the navigation.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	files.Secure(w.Header(), files.Policy, files.NoPopups)
+	base := mount.Of(r)
 	if f, ok := s.files[r.URL.Path]; ok {
-		f.ServeHTTP(w, r)
+		f.Below(base).ServeHTTP(w, r)
 		return
 	}
 	if to, ok := s.moves.redirects[r.URL.Path]; ok {
-		http.Redirect(w, r, to, http.StatusMovedPermanently)
+		http.Redirect(w, r, base+to, http.StatusMovedPermanently)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(http.StatusNotFound)
-	_, _ = w.Write(s.missing) // an error here means that the client has gone
+	_, _ = w.Write(files.LinksBelow(base, s.missing)) // an error here means that the client has gone
 }
 
 // navigation returns all pages in the order of docs/README.md. A directory's README is followed by the pages that it

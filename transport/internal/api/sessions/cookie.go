@@ -89,6 +89,7 @@ func checkOwnPage(c *dispatch.Request) error {
 // browser is the sender of a request to sign in or out.
 type browser struct {
 	origin  string
+	base    string // see package mount
 	headers request.Header
 	set     http.Header // of the response
 }
@@ -97,14 +98,14 @@ func (s *Service) readBrowser(c *dispatch.Request) browser {
 	c.Reject(checkOwnPage(c))
 	c.IdempotencyKey() // checked, but not used: a secret is never stored, so no response can be repeated
 	c.ResponseHeader().Set("Cache-Control", "no-store")
-	return browser{s.OriginOf(c), c.Header, c.ResponseHeader()}
+	return browser{s.originOf(c), c.BasePath(), c.Header, c.ResponseHeader()}
 }
 
 func (b browser) secure() bool { return strings.HasPrefix(b.origin, "https:") }
 
 // setCookie sets a cookie for life, or removes it if that is 0.
 func (b browser) setCookie(name, value string, life time.Duration) {
-	path := cookiePath
+	path := b.base + cookiePath
 	if strings.HasPrefix(name, hostOnly) {
 		path = "/"
 	}

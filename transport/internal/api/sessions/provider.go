@@ -29,12 +29,12 @@ func (b browser) attemptCookie(state string) string {
 }
 
 // attemptOf derives an attempt from a secret in the browser's cookie, so no node needs to remember it.
-func attemptOf(secret, origin string) identity.Attempt {
+func (b browser) attemptOf(secret string) identity.Attempt {
 	derive := func(purpose string) string {
 		sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
 		return hex.EncodeToString(sum[:])
 	}
-	return identity.Attempt{RedirectURL: origin + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
+	return identity.Attempt{RedirectURL: b.origin + b.base + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
 }
 
 var errNoProvider = &problem.Problem{Kind: problem.NotFound, Detail: "this server has no identity provider"}
@@ -48,7 +48,7 @@ func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 		return redirect{}, errNoProvider
 	}
 	secret := rand.Text()
-	a := attemptOf(secret, b.origin)
+	a := b.attemptOf(secret)
 	address, err := s.Provider.URL(ctx, a)
 	if err != nil {
 		return redirect{}, ofProvider(err)
@@ -62,7 +62,7 @@ func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person,
 		return access.Person{}, errNoProvider
 	}
 	secret := cookieValue(r.headers, r.attemptCookie(r.state))
-	a := attemptOf(secret, r.origin)
+	a := r.attemptOf(secret)
 	if secret == "" || a.State != r.state {
 		return access.Person{}, fmt.Errorf("%w: this sign-in took too long, or began in another browser: try again", access.ErrUnauthenticated)
 	}

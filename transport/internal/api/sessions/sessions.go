@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/qrcode"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -34,7 +35,7 @@ type Service struct {
 	Access   *access.Access    // nil if an application authenticates the callers
 	Length   time.Duration     // of a session; 0: the default
 	Provider identity.Provider // nil: none
-	URL      string            // the origin at which people reach the console; "" if that is not configured
+	URL      string            // the origin and base path at which people reach the console; "" if that is not configured
 	TLS      bool              // the main listener speaks HTTPS
 	// Keyless says what callers without a key may do: one of the constants below.
 	Keyless func() (string, error)
@@ -57,7 +58,7 @@ func ifAvailable[In, Out any](s *Service, call func(context.Context, In) (Out, e
 	return call
 }
 
-// AdminRoutes returns the routes for admins. consoleAt guesses the console's origin from a request, for the address of a link.
+// AdminRoutes returns the routes for admins. consoleAt guesses Service.URL from a request, for the address of a link.
 func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispatch.Route {
 	list := func(ctx context.Context, _ parts.None) ([]access.Session, error) { return s.Access.Sessions(ctx) }
 	readLink := func(c *dispatch.Request) linkRequest { return s.readLink(c, consoleAt(c)) }
@@ -68,8 +69,11 @@ func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispat
 	}
 }
 
-// OriginOf returns the origin at which a request has reached the main listener.
-func (s *Service) OriginOf(c *dispatch.Request) string {
+// URLOf returns the origin and base path at which a request has reached the main listener.
+func (s *Service) URLOf(c *dispatch.Request) string { return s.originOf(c) + c.BasePath() }
+
+// originOf returns the origin at which a request has reached the main listener.
+func (s *Service) originOf(c *dispatch.Request) string {
 	if origin := header(c.Header, "Origin"); isOrigin(origin) && checkOwnPage(c) == nil {
 		return origin
 	}
@@ -97,6 +101,12 @@ func isOrigin(text string) bool {
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && text == u.Scheme+"://"+u.Host && len(text) <= maxOrigin
 }
 
+// IsURL reports whether text is an origin, with or without a base path. The console's own path is a likely error, and is rejected.
+func IsURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && mount.Valid(u.Path) && u.Path != "/console" && isOrigin(strings.TrimSuffix(text, u.Path))
+}
+
 type linkRequest struct {
 	access.NewLink
 	origin string
@@ -112,8 +122,8 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	}
 	r.Validity = time.Duration(body.OptionalInteger("valid_seconds", 1, int64(access.MaxLinkValidity/time.Second))) * time.Second
 	r.Length = cmp.Or(time.Duration(body.OptionalInteger("session_seconds", 1, int64(access.MaxSessionLength/time.Second)))*time.Second, s.Length)
-	if !isOrigin(r.origin) {
-		body.Refuse("origin", "must be the address of the console without a path, such as https://tickets.example.com")
+	if !IsURL(r.origin) {
+		body.Refuse("origin", "must be the address that precedes /console, such as https://tickets.example.com")
 	}
 	c.IdempotencyKey()
 	return r

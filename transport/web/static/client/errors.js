@@ -115,12 +115,15 @@ export async function errorFrom(response, isWrite, idempotencyKey, base = '') {
     retryable: typeof body.retryable === 'boolean' ? body.retryable : busy,
     outcome: isWrite ? body.outcome ?? guess : null,
     title: body.title || response.statusText,
-    help: body.help && absolute(base + body.help),
+    help: body.help && absolute(helpAt(base, body.help)),
     retryAfter: retryAfter(response.headers.get('Retry-After')),
     requestId: response.headers.get('X-Request-Id') ?? '',
     idempotencyKey,
   });
 }
+
+/** A mounted server puts its path before `help`, which `base` already has, or replaces. @param {string} base @param {string} help */
+const helpAt = (base, help) => base + String(help).replace(/^.*(?=\/docs\/)/, '');
 
 /** @param {string} url relative to the page, if there is one */
 function absolute(url) {

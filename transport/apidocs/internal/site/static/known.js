@@ -6,7 +6,9 @@
  *            admission_token?: string, fencing_token?: number}} Known
  */
 
-const KEY = 'usher.docs';
+import { BASE } from './base.js';
+
+const KEY = `usher.docs${BASE}`;
 
 /** The seats and ids that the examples have in the source, by what takes their place. */
 const EXAMPLES = {
@@ -121,7 +123,7 @@ export async function findSeats(examples) {
 /** Returns an answer, or nothing: then the examples stay as they are. @param {string} path */
 async function read(path) {
   try {
-    const answer = await fetch(path);
+    const answer = await fetch(BASE + path);
     return answer.ok ? await answer.json() : {};
   } catch {
     return {};

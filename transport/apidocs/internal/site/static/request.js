@@ -1,3 +1,4 @@
+import { BASE } from './base.js';
 import { colour, copy, pretty } from './code.js';
 import { operators } from './here.js';
 import { admission, fill, findEvent, findSeats, learn, missing } from './known.js';
@@ -79,7 +80,7 @@ class Example {
     const hint = this.form.querySelector('a');
     hint.hidden = !words;
     hint.textContent = words ?? '';
-    if (url) hint.setAttribute('href', url);
+    if (url) hint.setAttribute('href', BASE + url);
     const filled = this.fields.map(({ name }, i) => (name === 'Admission-Token' ? admission() : fill(this.first[i])));
     if (filled.join() === this.filled) return;
     this.filled = filled.join();
@@ -100,8 +101,8 @@ class Example {
       else if (field.value) headers[field.name] = field.value;
     }
     if (body && !isJSON(body)) headers['Content-Type'] = 'text/csv';
-    const origin = this.here ? location.origin : DEFAULT[operators ? 'api' : 'operators'];
-    const url = new URL(`${origin}/${path.value.trim().replace(/^\/+/, '')}`); // whatever stands behind the slash, this is a URL
+    const server = this.here ? location.origin + BASE : DEFAULT[operators ? 'api' : 'operators'];
+    const url = new URL(`${server}/${path.value.trim().replace(/^\/+/, '')}`); // whatever stands behind the slash, this is a URL
     return { method: this.method, url: url.href, headers, body };
   }
 
@@ -123,7 +124,7 @@ class Example {
     } catch {
       // shown as it is
     }
-    learn(method, new URL(url).pathname, value);
+    learn(method, new URL(url).pathname.slice(BASE.length), value);
     if (value?.code === 'seats_unavailable') {
       await findSeats(this.text);
       this.fill();

@@ -1,3 +1,5 @@
+import { BASE } from './base.js';
+
 /** A heading: its text, its address, its page, and the call that it describes. @typedef {[string, string, string, string]} Entry */
 
 /** How many headings are shown. */
@@ -11,7 +13,7 @@ export function enableSearch(nav) {
   const pages = /** @type {HTMLElement} */ (nav.querySelector('.groups'));
   /** @type {Promise<Entry[]>} */
   let index;
-  const load = () => (index ??= fetch('/docs/index.json').then((answer) => answer.json()).catch(() => {
+  const load = () => (index ??= fetch(`${BASE}/docs/index.json`).then((answer) => answer.json()).catch(() => {
     index = undefined; // the next letter tries again
     return [];
   }));
@@ -71,7 +73,7 @@ function item([text, url, page, call]) {
   const link = document.createElement('a');
   const small = document.createElement('small');
   small.textContent = [page, call].filter(Boolean).join(' · ');
-  link.href = url;
+  link.href = BASE + url;
   link.append(text, small);
   const li = document.createElement('li');
   li.append(link);

@@ -1,4 +1,5 @@
 // Gives requests and websockets the person's session, and notices when the server no longer accepts it.
+import { BASE } from './base';
 
 /** The close code of a websocket whose session has ended. */
 const SIGNED_OUT = 4501;
@@ -12,10 +13,11 @@ export const credentials = {
 /** A `fetch` that stays on this origin: the buyers' client may prefer the API-only listener, whose origin may not use the session. */
 export async function fetchInSession(address: RequestInfo | URL, init?: RequestInit): Promise<Response> {
   const { pathname, search } = new URL(String(address), location.href);
+  const route = String(address).startsWith('/') ? pathname.slice(BASE.length) : pathname; // that listener has no base path
   const headers = new Headers(init?.headers);
   if (credentials.sessionId) headers.set('Usher-Session', credentials.sessionId);
-  const response = await fetch(pathname + search, { ...init, headers });
-  if (response.status === 401 && pathname !== '/v1/caller' && pathname !== '/v1/sign-in') credentials.onRejected();
+  const response = await fetch(BASE + route + search, { ...init, headers });
+  if (response.status === 401 && route !== '/v1/caller' && route !== '/v1/sign-in') credentials.onRejected();
   return response;
 }
 

@@ -1,5 +1,6 @@
 import { ArrowLeft } from 'lucide-preact';
 import { Link } from 'wouter-preact';
+import { BASE } from '../api/base';
 import { client } from '../api/client';
 import { useLoad } from '../api/load';
 import { Designer } from '../designer/Designer';
@@ -22,5 +23,5 @@ function OwnChart({ chartId }: { chartId: string }) {
   useTitle(t('Design {name}', { name: entry ? chartName(entry.chart ?? entry.draft) : chartId }));
   const label = entry === null ? t('Back to the charts') : t('Back to the chart');
   const back = <Link href={entry === null ? '/charts' : chartPath(chartId)} className="button quiet" aria-label={label} title={label}><ArrowLeft size={16} aria-hidden /></Link>;
-  return <div class="design-page"><Designer client={client} chartId={chartId} leading={back} onPublished={load.reload} /></div>;
+  return <div class="design-page"><Designer client={client} server={BASE} chartId={chartId} leading={back} onPublished={load.reload} /></div>;
 }

@@ -2,6 +2,7 @@
 // whether the sale was made.
 import { signal } from '@preact/signals';
 import type { Attempt } from '../api/action';
+import { BASE } from '../api/base';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import type { Block } from '../map/house';
@@ -42,7 +43,7 @@ export class Sale {
   #left = false;
 
   constructor(eventId: string) {
-    this.#key = `usher-console-sale ${eventId}`;
+    this.#key = `usher-console-sale${BASE} ${eventId}`;
     this.#open = JSON.parse(sessionStorage.getItem(this.#key) ?? 'null') ?? undefined;
     if (!this.#open) this.stage.value = { at: 'choosing' };
   }

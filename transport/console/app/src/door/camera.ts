@@ -1,4 +1,5 @@
 // Reads QR codes from the phone's back camera.
+import { BASE } from '../api/base';
 import { t } from '../text/t';
 import type { createDecoder } from './decoder';
 import type { Sightings } from './sightings';
@@ -50,8 +51,8 @@ function inView(codes: { rawValue: string; boundingBox: DOMRectReadOnly }[], vid
 
 async function loadDecoder() {
   try {
-    const module: { createDecoder: typeof createDecoder } = await import(DECODER.script);
-    return await module.createDecoder(DECODER.wasm);
+    const module: { createDecoder: typeof createDecoder } = await import(BASE + DECODER.script);
+    return await module.createDecoder(BASE + DECODER.wasm);
   } catch {
     throw new Error(t('The code reader could not be loaded. Connect the phone, and reload the page.'));
   }

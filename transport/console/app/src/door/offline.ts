@@ -1,7 +1,8 @@
 // Installs the service worker, with which the console opens without a network. Only the door does, so other staff have none.
 import { signal } from '@preact/signals';
+import { BASE } from '../api/base';
 
-const WORKER = '/console/worker.js';
+const WORKER = `${BASE}/console/worker.js`;
 
 /** Whether the page would survive a reload without a network. */
 export const filesKept = signal(false);

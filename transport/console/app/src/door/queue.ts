@@ -1,5 +1,6 @@
 // This phone's scans, of all events. Each is stored before staff see its result, and is sent until the server has responded.
 import { signal } from '@preact/signals';
+import { BASE } from '../api/base';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { caller, may } from '../session/caller';
@@ -19,7 +20,7 @@ let otherTabs: BroadcastChannel | undefined;
 export function loadScans(): Promise<void> {
   return (loading ??= readScans().catch(() => []).then((stored) => {
     scans.value = stored.sort((a, b) => a.at - b.at);
-    otherTabs = new BroadcastChannel('usher-door');
+    otherTabs = new BroadcastChannel(`usher-door${BASE}`);
     otherTabs.onmessage = ({ data }: MessageEvent<Scan>) => show(data);
   }));
 }

@@ -1,10 +1,11 @@
 // What outlasts a reload. The ticket lists have names, and are removed as soon as they are not needed. The scans have none.
 import { createStore, del, promisifyRequest, set, values } from 'idb-keyval';
+import { BASE } from '../api/base';
 import type { Api } from '../api/types';
 import type { Scan } from './model';
 
-const lists = createStore('usher-door-lists', 'lists');
-const scans = createStore('usher-door-scans', 'scans');
+const lists = createStore(`usher-door-lists${BASE}`, 'lists');
+const scans = createStore(`usher-door-scans${BASE}`, 'scans');
 
 /** All that the phone has of an event, besides the pages of its list. */
 export interface Kit {
@@ -66,8 +67,8 @@ type Setting = 'name' | 'camera' | 'sound' | 'used';
 /** The phone's settings. A browser that denies storage has none. */
 export function setting(name: Setting, value?: string): string {
   try {
-    if (value !== undefined) localStorage.setItem(`usher-door-${name}`, value);
-    return localStorage.getItem(`usher-door-${name}`) ?? '';
+    if (value !== undefined) localStorage.setItem(`usher-door-${name}${BASE}`, value);
+    return localStorage.getItem(`usher-door-${name}${BASE}`) ?? '';
   } catch {
     return value ?? '';
   }

@@ -17,9 +17,10 @@ const worker = self as unknown as {
   clients: { claim(): Promise<void> };
 };
 
-const PAGE = '/console/';
-const PREFIX = 'usher-console-';
-const CACHE = PREFIX + RELEASE.hash;
+/** As in api/base.ts, which only a module can import. */
+const BASE = new URL('..', location.href).pathname.slice(0, -1);
+const PAGE = `${BASE}/console/`;
+const CACHE = `usher-console-${RELEASE.hash}${BASE}`;
 
 /** How long to wait for the server if there is a copy, milliseconds. */
 const NETWORK_TIMEOUT = 2000;
@@ -27,15 +28,15 @@ const NETWORK_TIMEOUT = 2000;
 async function install() {
   const page = await fetch(PAGE, { cache: 'no-cache' });
   if (!page.ok || page.redirected) throw new Error(`the page has the status ${page.status}`);
-  const named = [...(await page.clone().text()).matchAll(/="(\/console\/[^"]+)"/g)].map(([, url]) => url);
+  const named = [...(await page.clone().text()).matchAll(/="(\/[^"]+)"/g)].map(([, url]) => url);
   const cache = await caches.open(CACHE);
-  await cache.addAll([...new Set([...named, ...RELEASE.files])]);
+  await cache.addAll([...new Set([...named, ...RELEASE.files.map((file) => BASE + file)])]);
   await cache.put(PAGE, page);
   await worker.skipWaiting();
 }
 
 async function activate() {
-  const outdated = (await caches.keys()).filter((name) => name.startsWith(PREFIX) && name !== CACHE);
+  const outdated = (await caches.keys()).filter((name) => /^usher-console-[^/]+(.*)/.exec(name)?.[1] === BASE && name !== CACHE);
   await Promise.all(outdated.map((name) => caches.delete(name)));
   await worker.clients.claim();
 }
@@ -50,7 +51,7 @@ async function respond(request: Request, isScreen: boolean): Promise<Response> {
 
 worker.addEventListener('install', (event) => {
   // Where the browser can, calls go past the worker, so that a scan does not wait for it to start.
-  const bypass = event.addRoutes?.({ condition: { urlPattern: '/v1/*' }, source: 'network' }).catch(() => {});
+  const bypass = event.addRoutes?.({ condition: { urlPattern: `${BASE}/v1/*` }, source: 'network' }).catch(() => {});
   event.waitUntil(Promise.all([bypass, install()]));
 });
 worker.addEventListener('activate', (event) => event.waitUntil(activate()));
@@ -58,7 +59,7 @@ worker.addEventListener('fetch', (event) => {
   const { request } = event;
   const { origin, pathname } = new URL(request.url);
   if (request.method !== 'GET' || origin !== location.origin || !pathname.startsWith(PAGE)) return;
-  event.respondWith(respond(request, request.mode === 'navigate' && !/^\/console\/[^/]+\.\w+$/.test(pathname)));
+  event.respondWith(respond(request, request.mode === 'navigate' && !/^[^/]+\.\w+$/.test(pathname.slice(PAGE.length))));
 });
 
 export {};

@@ -2,6 +2,7 @@ import { CalendarClock, Copy, ExternalLink, Eye, EyeOff, Link2, Trash2, XCircle 
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import type { Attempt } from '../api/action';
+import { BASE } from '../api/base';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
@@ -62,7 +63,7 @@ function Figures({ event }: { event: Api['Event'] }) {
 }
 
 function Sale({ event }: { event: Api['Event'] }) {
-  const address = `${location.origin}/?event=${encodeURIComponent(event.event_id).replaceAll('%3A', ':')}`;
+  const address = `${location.origin}${BASE}/?event=${encodeURIComponent(event.event_id).replaceAll('%3A', ':')}`;
   const prices = Object.values(event.prices ?? {}).sort((a, b) => a.amount - b.amount).map(formatMoney);
   const limit = event.limits?.per_holder;
   const copy = () => navigator.clipboard.writeText(address).then(() => toast(t('The link is copied.')));

@@ -1,5 +1,6 @@
 import { Download } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import { BASE } from '../api/base';
 import { call, saveAs, send } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
@@ -39,7 +40,7 @@ export function Backups() {
 
 function Continuous({ status }: { status: Api['BackupStatus'] }) {
   if (!status.enabled) {
-    return <Notice tone="warn">{t('It is off. If all disks are lost, so is every sale since the last backup file.')} <a href="/docs/operations/backup">{t('Set it up')}</a></Notice>;
+    return <Notice tone="warn">{t('It is off. If all disks are lost, so is every sale since the last backup file.')} <a href={`${BASE}/docs/operations/backup`}>{t('Set it up')}</a></Notice>;
   }
   const moment = (at?: string) => at && formatDateTime(at);
   return (

@@ -1,6 +1,7 @@
 import { LogIn } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { BASE } from '../api/base';
 import { UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { t } from '../text/t';
@@ -17,7 +18,7 @@ export function Entrance({ title, children }: { title: string; children: Compone
   return (
     <main class="session-entrance">
       <div class="session-panel">
-        <div class="session-brand"><img src="/console/icon.svg" alt="" width={28} height={28} />{t('Usher')}</div>
+        <div class="session-brand"><img src={`${BASE}/console/icon.svg`} alt="" width={28} height={28} />{t('Usher')}</div>
         <h1>{title}</h1>
         {children}
       </div>

@@ -1,13 +1,14 @@
 // A browser arrives at /console/sign-in from a one-time link, or back from the identity provider. Any other site can send
 // it there too, so the address alone must never replace a session.
+import { BASE } from '../api/base';
 import { call } from '../api/client';
 import { credentials } from '../api/credentials';
 import { t } from '../text/t';
 import { prompt, refresh, resume, signIn, watchSession, type Prompt } from './state';
 
-const ARRIVAL = '/console/sign-in';
-const START = '/console/';
-const RETURN_TO = 'usher-console-return-to';
+const ARRIVAL = `${BASE}/console/sign-in`;
+const START = `${BASE}/console/`;
+const RETURN_TO = `usher-console-return-to${BASE}`;
 /** The `state` of the sign-in that this tab has begun; '' if the provider's address does not show it. */
 const BEGUN = 'usher-console-state';
 

@@ -1,4 +1,5 @@
 // What the browser keeps between visits. Nothing here is a secret: that is in a cookie which scripts cannot read.
+import { BASE } from '../api/base';
 import type { Api } from '../api/types';
 
 interface Stored {
@@ -8,7 +9,7 @@ interface Stored {
   caller: Api['Caller'];
 }
 
-export const storageKey = (name: keyof Stored) => `usher-console-${name}`;
+export const storageKey = (name: keyof Stored) => `usher-console-${name}${BASE}`;
 
 export function stored<K extends keyof Stored>(name: K): Stored[K] | undefined {
   try {

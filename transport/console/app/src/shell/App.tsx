@@ -1,5 +1,6 @@
 import { useErrorBoundary, useEffect } from 'preact/hooks';
 import { Redirect, Router, useLocation } from 'wouter-preact';
+import { BASE } from '../api/base';
 import { ServerNotice } from '../session/Account';
 import { Gate } from '../session/Gate';
 import { t } from '../text/t';
@@ -12,7 +13,7 @@ import './shell.css';
 
 export function App() {
   return (
-    <Router base="/console">
+    <Router base={`${BASE}/console`}>
       <Gate>
         <div class="shell">
           <a class="skip" href="#screen">{t('Skip to content')}</a>

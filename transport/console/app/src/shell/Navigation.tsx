@@ -1,6 +1,7 @@
 import { Menu, Moon, Sun } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
+import { BASE } from '../api/base';
 import { Account } from '../session/Account';
 import { t } from '../text/t';
 import { Button } from '../ui';
@@ -15,7 +16,7 @@ export function Navigation() {
   return (
     <header class="navigation no-print" data-open={open}>
       <div class="brand">
-        <Link href="/"><img src="/console/icon.svg" alt="" width={24} height={24} />{t('Usher')}</Link>
+        <Link href="/"><img src={`${BASE}/console/icon.svg`} alt="" width={24} height={24} />{t('Usher')}</Link>
         <Button kind="quiet" icon={Menu} aria-label={t('Menu')} aria-expanded={open} onClick={() => setOpen(!open)} />
       </div>
       <nav aria-label={t('Main')}>

@@ -1,5 +1,6 @@
 // Translation. The English text is the key, and build.js collects it from the sources, so it must be a literal in single quotes.
 // Call these functions while rendering, never while a module loads: the language is not known by then.
+import { BASE } from '../api/base';
 
 type Forms = Partial<Record<Intl.LDMLPluralRule, string>>;
 type Values = Record<string, string | number>;
@@ -19,7 +20,7 @@ export async function chooseLanguage(wanted: readonly string[], folder: string, 
 
 /** Gives the console the first of the browser's languages that it has. */
 export async function loadLanguage(available: string[] = LANGUAGES): Promise<void> {
-  document.documentElement.lang = await chooseLanguage(navigator.languages, '/console/texts/', available);
+  document.documentElement.lang = await chooseLanguage(navigator.languages, `${BASE}/console/texts/`, available);
 }
 
 /** Translates a text, and fills in its values: `t('Hello, {name}', { name })`. */
