@@ -49,7 +49,8 @@ shop() {
 console() {
 	need_browser
 	need_console
-	browser_suite $CONSOLE_APP/test
+	go build -o "$WORK/mounted" ./proptest/browser/mounted
+	MOUNTED_PROGRAM=$WORK/mounted browser_suite $CONSOLE_APP/test
 }
 
 # browser_benchmarks prints how fast the page and the console are. The console's figures are medians of CONSOLE_RUNS runs (default 1).

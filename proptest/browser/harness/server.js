@@ -51,7 +51,7 @@ export class Server {
   /** Sends a request, by default as an admin. @param {string} method @param {string} path @param {unknown} [body] @param {Record<string, string>} [headers] */
   request(method, path, body, headers = {}) {
     const sent = body === undefined || typeof body === 'string' || body instanceof Uint8Array ? /** @type {BodyInit} */ (body) : JSON.stringify(body);
-    return fetch(new URL(path, this.base), { method, body: sent, headers: { 'Content-Type': 'application/json', ...(this.adminKey && { Authorization: `Bearer ${this.adminKey}` }), ...headers } });
+    return fetch(path.startsWith('/') ? this.base + path : path, { method, body: sent, headers: { 'Content-Type': 'application/json', ...(this.adminKey && { Authorization: `Bearer ${this.adminKey}` }), ...headers } });
   }
 
   /** Like `request`, but it must succeed, and the JSON is returned. @type {(...request: Parameters<Server['request']>) => Promise<any>} */
