@@ -27,6 +27,8 @@ type SignIn struct {
 	// URL is what precedes /console in the console's address, such as "https://office.example.com" or "https://shop.example/tickets".
 	// One-time links lead there. If it is "", that is guessed from the request for the link.
 	URL string
+	// RequireURL turns that guess off, for a server without the console. Unless URL is set, a request for a link must say where it leads.
+	RequireURL bool
 	// Provider lets people sign in with their organization's accounts. Package oidc has one. If it is nil, they need a link or a key.
 	Provider identity.Provider
 }
@@ -42,7 +44,7 @@ func (c SignIn) validate() error {
 }
 
 func newSessions(cfg *Config, c *callers) *sessions.Service {
-	s := &sessions.Service{Length: cfg.SignIn.SessionLength, Provider: cfg.SignIn.Provider, URL: cfg.SignIn.URL, TLS: cfg.TLS != nil, Keyless: c.keylessMay}
+	s := &sessions.Service{Length: cfg.SignIn.SessionLength, Provider: cfg.SignIn.Provider, URL: cfg.SignIn.URL, RequireURL: cfg.SignIn.RequireURL, TLS: cfg.TLS != nil, Keyless: c.keylessMay}
 	if c.hasSessions() {
 		s.Access = c.access
 	}

@@ -101,7 +101,7 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	site.Config, site.HTTPS = n.server, n.certificates
-	s := &node.Node{Site: site}
+	s := &node.Node{Site: site, NoConsole: c.NoConsole}
 	cluster := n.engine.Cluster
 	if cluster != nil {
 		cluster.API = s.URL()
@@ -121,7 +121,11 @@ func (c *serveCmd) Run(ctx context.Context, t *term.Term) error {
 		if s.HTTPS != nil {
 			s.HTTPS.Wait(ctx)
 		}
-		t.Printf("usher: serving %[1]s\nusher: documentation at %[2]sdocs\nusher: console at %[2]sconsole/\n", s.Addresses(), s.URL())
+		console := "usher: console at " + s.URL() + "console/\n"
+		if c.NoConsole {
+			console = ""
+		}
+		t.Printf("usher: serving %s\nusher: documentation at %sdocs\n%s", s.Addresses(), s.URL(), console)
 		if c.public {
 			explainFirstKey(ctx, t, s)
 		}

@@ -19,7 +19,8 @@ import (
 // Node is an engine with its HTTP server.
 type Node struct {
 	*Site
-	Engine *engine.Engine
+	Engine    *engine.Engine
+	NoConsole bool
 }
 
 // Open starts the engine. The engine need not be ready when Open returns.
@@ -32,7 +33,9 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 		return errors.Join(err, n.monitor.close())
 	}
 	server := n.serverConfig()
-	server.Console = console.Handler()
+	if !n.NoConsole {
+		server.Console = console.Handler()
+	}
 	server.Engine = transport.View(n.Engine)
 	n.server, err = transport.New(server)
 	if err != nil {

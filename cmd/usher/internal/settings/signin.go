@@ -16,6 +16,7 @@ import (
 
 // SignInFlags say how people sign in to the console.
 type SignInFlags struct {
+	NoConsole       bool          `name:"no-console" help:"Do not serve the console or the chart designer's script. The API stays the same, but one-time links need the --console-url of another node."`
 	SessionLength   time.Duration `default:"12h" placeholder:"DURATION" help:"How long a person stays signed in to the console, up to 720h (12h)."`
 	ConsoleURL      string        `name:"console-url" placeholder:"URL" help:"Where staff reach the console, e.g. https://office.example.com. One-time links lead there. Default: the first --acme-domain, or else the node's own address."`
 	OIDCIssuer      string        `name:"oidc-issuer" placeholder:"URL" help:"Let people sign in to the console through this OpenID Connect provider. Register the console's address with the path /console/sign-in as the redirect URL."`
@@ -33,8 +34,8 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	if f.SessionLength < time.Second || f.SessionLength > access.MaxSessionLength {
 		return s, fmt.Errorf("--session-length %v: want 1s to 720h", f.SessionLength)
 	}
-	s.SessionLength, s.URL = f.SessionLength, OriginOf(f.ConsoleURL)
-	if s.URL == "" && len(domains) > 0 {
+	s.SessionLength, s.URL, s.RequireURL = f.SessionLength, OriginOf(f.ConsoleURL), f.NoConsole
+	if s.URL == "" && len(domains) > 0 && !f.NoConsole {
 		s.URL = "https://" + domains[0]
 	}
 	if host, ok := strings.CutPrefix(strings.Replace(s.URL, "https://", "http://", 1), "http://"); f.ConsoleURL != "" && (!ok || host == "" || strings.ContainsAny(host, "/?#")) {

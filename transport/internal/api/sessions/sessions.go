@@ -32,11 +32,12 @@ const pagePath = "/console/sign-in"
 
 // Service has what the routes need.
 type Service struct {
-	Access   *access.Access    // nil if an application authenticates the callers
-	Length   time.Duration     // of a session; 0: the default
-	Provider identity.Provider // nil: none
-	URL      string            // the origin and base path at which people reach the console; "" if that is not configured
-	TLS      bool              // the main listener speaks HTTPS
+	Access     *access.Access    // nil if an application authenticates the callers
+	Length     time.Duration     // of a session; 0: the default
+	Provider   identity.Provider // nil: none
+	URL        string            // the origin and base path at which people reach the console; "" if that is not configured
+	RequireURL bool              // URL is never guessed
+	TLS        bool              // the main listener speaks HTTPS
 	// Keyless says what callers without a key may do: one of the constants below.
 	Keyless func() (string, error)
 }
@@ -114,6 +115,9 @@ type linkRequest struct {
 
 // readLink needs no idempotency key: a link that was made twice expires unused.
 func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
+	if s.RequireURL {
+		guessed = ""
+	}
 	body := c.Body()
 	r := linkRequest{origin: cmp.Or(strings.TrimSuffix(body.OptionalText("origin"), "/"), s.URL, guessed)}
 	r.Name, r.Role = body.Text("name"), access.Role(body.Text("role"))
@@ -122,7 +126,9 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	}
 	r.Validity = time.Duration(body.OptionalInteger("valid_seconds", 1, int64(access.MaxLinkValidity/time.Second))) * time.Second
 	r.Length = cmp.Or(time.Duration(body.OptionalInteger("session_seconds", 1, int64(access.MaxSessionLength/time.Second)))*time.Second, s.Length)
-	if !IsURL(r.origin) {
+	if s.RequireURL && r.origin == "" {
+		body.Refuse("origin", "is required, because this server has no console: give the address of one that has (usher console --console-url)")
+	} else if !IsURL(r.origin) {
 		body.Refuse("origin", "must be the address that precedes /console, such as https://tickets.example.com")
 	}
 	c.IdempotencyKey()
