@@ -194,7 +194,7 @@ components:
         venues: {type: array, items: {type: string}, maxItems: 100, description: 'The `venue_id`s that the session is scoped to. Defaults to all venues.'}
         valid_seconds: {type: integer, minimum: 1, maximum: 86400, default: 600, description: How long the link can be opened.}
         session_seconds: {type: integer, minimum: 1, maximum: 2592000, description: 'How long the session lasts from then on. Defaults to the server''s `--session-length`.'}
-        origin: {type: string, description: 'Where the person reaches the console, such as `https://tickets.example.com`. Defaults to the server''s `--console-url`, or else to the address of this request''s node.'}
+        origin: {type: string, description: 'What precedes `/console` in the link, such as `https://tickets.example.com` or `https://shop.example/tickets`. Defaults to the server''s `--console-url`, or else to the address of this request''s node, unless that has `--no-console`.'}
     Session:
       type: object
       required: [session_id, name, role, venues, method, status, created_at, expires_at]

@@ -61,11 +61,12 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	b.begun, b.answers = time.Now(), make([]Frame, len(texts))
 	calls, claims := make([]*Call, len(texts)), make([]*Call, 0, len(texts))
 	places, others := make([]int, 0, len(texts)), []int(nil)
-	ids := callIDs(b.request.RequestID(), len(texts))
+	ids, base := callIDs(b.request.RequestID(), len(texts)), b.request.BasePath()
 	for i, text := range texts {
 		var id string
 		id, ids, _ = strings.Cut(ids, " ")
-		if calls[i] = readCall(request.ReadObject(text), b.inherited, id); b.server.IsClaim(calls[i]) {
+		calls[i] = readCall(request.ReadObject(text), b.inherited, id)
+		if calls[i].Base = base; b.server.IsClaim(calls[i]) {
 			claims, places = append(claims, calls[i]), append(places, i)
 		} else {
 			others = append(others, i)

@@ -84,10 +84,11 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 	}
 	to, status, call := make([]byte, 0, answer.UsualResponse), http.StatusCreated, c.calls[i]
 	if res.Err == nil {
-		to = append(append(appendHead(to, call.ID, status), `,"headers":{"Location":"`+api.ClaimPath+`/`...), res.Hold.HoldID...)
+		to = append(append(appendHead(to, call.ID, status), `,"headers":{"Location":"`...), call.Base...)
+		to = append(append(to, api.ClaimPath+"/"...), res.Hold.HoldID...)
 		to = answer.AppendGranted(call.endHeaders(append(to, `",`...)), res.Hold)
 	} else if taken, ok := answer.AppendTaken(call.endHeaders(append(appendHead(to, call.ID, http.StatusConflict), `,"headers":{`...)), res.Err); ok {
-		to, status = taken, http.StatusConflict
+		to, status = problem.HelpBelow(call.Base, taken), http.StatusConflict
 	} else {
 		c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, false))
 		return

@@ -28,12 +28,13 @@ type exchange struct {
 	server *Server
 	ctx    context.Context // has the caller
 	id     ID
+	base   string
 	frame  Frame
 }
 
 func (x *exchange) begin(c *Call) {
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, Nested: true, ID: c.requestID}
-	x.URL.Path, x.id = api.ClaimPath, c.ID // Do sets the URL of other calls
+	x.URL.Path, x.id, x.base = api.ClaimPath, c.ID, c.Base // Do sets the URL of other calls
 }
 
 func (x *exchange) BaseContext() context.Context { return x.ctx }
@@ -58,6 +59,7 @@ func (x *exchange) CanStream() error {
 //	{"id":7,"status":201,"headers":{"Location":"…","X-Request-Id":"…"},"body":{…}}
 func (x *exchange) Send() error {
 	res, h := &x.Response, http.Header{}
+	res.MoveBelow(x.base)
 	x.CopyHeaders(h)
 	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != answer.TypeJSON && media != problem.Type {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}

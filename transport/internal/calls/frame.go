@@ -24,6 +24,7 @@ type ID struct {
 type Call struct {
 	ID     ID
 	Method string
+	Base   string // the base path of the request for the websocket or the batch; see package mount
 
 	requestID string
 	target    string // path and query

@@ -67,6 +67,7 @@ func (c *conn) callsOf() *connCalls {
 // takeCall takes a call. Claims gather until the reader has nothing more to read; any other call has a goroutine of its own.
 func (c *conn) takeCall(body *request.Fields, size int) {
 	q, call := c.callsOf(), calls.ReadCall(body, c.opened)
+	call.Base = c.base
 	isClaim := c.server.calls.IsClaim(call)
 	if !isClaim {
 		c.decideClaims()

@@ -34,6 +34,7 @@ type conn struct {
 	life   context.Context // ends when the connection does
 	cancel func()          // ends life
 	opened []string        // the holder that the opening request names; see calls.Inherited
+	base   string          // the base path of that request
 
 	// recognise authenticates a token.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)

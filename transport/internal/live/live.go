@@ -37,6 +37,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/live/slots"
 	"github.com/usherhq/usher/transport/internal/live/socket"
+	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -202,7 +203,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	}
 	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context())) // not in life, which would keep it beside the next caller
-	c.opened = calls.Inherited(r.Header)
+	c.opened, c.base = calls.Inherited(r.Header), mount.Of(r)
 	c.recognise, c.uncount, c.slot = l.callers.Opened(r), uncount, slot
 	c.watchToken()
 	l.start(c)

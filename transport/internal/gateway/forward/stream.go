@@ -34,6 +34,7 @@ const (
 func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 	client, encoded := f.clientOf(r)
 	c, party := callOf(r, encoded), r.Party()
+	c.Base = r.BasePath()
 	return dispatch.Response{Stream: func(w http.ResponseWriter, in *http.Request) error {
 		share, err := f.Budget.Requests.Wait(in.Context(), party, streamCost, streamWait)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 
+	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -77,6 +78,8 @@ type Call struct {
 	Counted bool
 	// RequestID and Traceparent replace the client's headers, unless they are "". They are sent as headers, which older nodes ignore.
 	RequestID, Traceparent string
+	// Base is the gateway's base path, for a call over HTTP whose response is passed through unread.
+	Base string
 }
 
 // Lines returns the names and values of the headers that are sent with the call.
@@ -110,7 +113,7 @@ func (c *Call) Append(to []byte) []byte {
 // browser. Unknown ones travel, because each payment provider has its own for signatures.
 func Travels(name string) bool {
 	switch name {
-	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader,
+	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader, mount.RelayHeader,
 		"Connection", "Keep-Alive", "Content-Length", "Transfer-Encoding", "Te", "Trailer", "Upgrade", "Expect", "Proxy-Authorization",
 		"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via",
 		"User-Agent", "Referer", "Priority", "Sec-Fetch-Mode", "Sec-Fetch-Dest", "Sec-Ch-Ua", "Sec-Ch-Ua-Mobile", "Sec-Ch-Ua-Platform":

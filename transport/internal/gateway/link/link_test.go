@@ -33,7 +33,7 @@ func TestFormat(t *testing.T) {
 	readClient, err := DecodeClient(clientBytes + newer)
 	same(readClient, client, err)
 
-	call := Call{"c", "POST", "/p", http.Header{"K": {"v"}, "Cookie": {"stays"}, KeyHeader: {"stays"}}, "{}", true, false, "", ""}
+	call := Call{"c", "POST", "/p", http.Header{"K": {"v"}, "Cookie": {"stays"}, KeyHeader: {"stays"}}, "{}", true, false, "", "", ""}
 	same(string(call.Append(nil)), callBytes, nil)
 	readCall, err := DecodeCall([]byte(callBytes+newer), new(request.HeaderList))
 	same(string(readCall.Append(nil)), callBytes, err)

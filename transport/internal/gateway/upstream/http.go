@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/mount"
 	"github.com/usherhq/usher/transport/internal/observe"
 )
 
@@ -73,6 +74,9 @@ func (u *Upstream) headerOf(c *link.Call) http.Header {
 	h := http.Header{link.ClientHeader: {base64.StdEncoding.EncodeToString([]byte(c.Client))}, link.KeyHeader: {u.config.Key}}
 	for name, value := range c.Lines() {
 		h.Add(name, value)
+	}
+	if c.Base != "" {
+		h.Set(mount.RelayHeader, c.Base)
 	}
 	if c.Counted {
 		h.Set(link.CountedHeader, "1")
