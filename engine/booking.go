@@ -133,6 +133,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	}
 	b.addOrder(ref.Catalog, &order)
 	if account != nil {
+		account.HideVouchers(caller)
 		b.setMoney(account)
 		b.addDisputes(ref, n, account.Disputes)
 	}

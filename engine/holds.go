@@ -86,6 +86,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	if err != nil {
 		return Hold{}, nil, err
 	}
+	billing.HideVouchers(h.parts.known, identityFrom(ctx))
 	return h, seats, nil
 }
 

@@ -25,8 +25,8 @@ const (
 
 // What bookings have.
 const (
-	ByVoucher By = "voucher"
-	ByEvent   By = "event" // only for a venue
+	ByVoucher By = "voucher" // callers who may not read vouchers get "(hidden 1)" and so on in place of the codes
+	ByEvent   By = "event"   // only for a venue
 )
 
 // What the entries of ledgers have. Tickets count where the payment of their sale does.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/replicas"
@@ -36,7 +37,7 @@ func (s *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	return newReport(q.By, q.Top, []*tally{t}), nil
+	return s.reportFor(ctx, q.By, q.Top, []*tally{t}), nil
 }
 
 // Attendance returns how many of an event's valid tickets are checked in. q.By is ByDoor, ByTime, ByCategory, BySection,
@@ -64,7 +65,16 @@ func (s *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	return newReport(q.By, q.Top, tallies), nil
+	return s.reportFor(ctx, q.By, q.Top, tallies), nil
+}
+
+// reportFor is newReport for the caller in the context. The tallies are shared by all callers.
+func (s *Service) reportFor(ctx context.Context, by By, top int, tallies []*tally) Report {
+	r := newReport(by, top, tallies)
+	if by == ByVoucher && !s.catalog.Identity(ctx).May(access.Run) {
+		r.hideKeys()
+	}
+	return r
 }
 
 func checkDates(from, to string) error {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -139,6 +140,25 @@ func newReport(by By, top int, tallies []*tally) Report {
 		}
 	}
 	return r
+}
+
+// hideKeys replaces the items' keys by numbers. It ranks the items first, because their order would tell how the keys begin.
+func (r *Report) hideKeys() {
+	n := 0
+	for _, sales := range append([]Sales{r.Sales}, r.OtherCurrencies...) {
+		items := sales.Items
+		if last := len(items) - 1; last >= 0 && items[last].Key == "" {
+			items = items[:last]
+		}
+		slices.SortStableFunc(items, func(a, b Item) int {
+			return cmp.Or(cmp.Compare(b.Net.Amount, a.Net.Amount), cmp.Compare(b.Discounts.Amount, a.Discounts.Amount), b.Tickets-a.Tickets)
+		})
+		for i := range items {
+			n++
+			items[i].Key = fmt.Sprintf("(hidden %d)", n)
+			items[i].Name = items[i].Key
+		}
+	}
 }
 
 // mainCurrency returns the currency of most bookings. Each event counts like one, so that a report without sales has a currency.

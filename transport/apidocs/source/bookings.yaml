@@ -1205,7 +1205,7 @@ components:
         method: {type: string, description: 'The [payment method](#payment-methods), or `imported`.'}
         payment_id: {type: string}
         seller: {type: string}
-        voucher: {type: string, description: 'For the payment of the sale: the voucher that was used.'}
+        voucher: {type: string, description: 'For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`.'}
         paid_out_at: {type: string, format: date-time, description: 'When a [payout](#record-a-payout) was recorded, or an operator [resolved the refund manually](/docs/operations/payments#resolve-a-payment-manually).'}
         paid_out_by: {type: string}
         paid_out_with: {type: string, enum: [cash, card], description: 'How the refund was paid out, if the payout says so. Otherwise it was by `method`.'}

@@ -737,7 +737,7 @@ components:
           additionalProperties: {$ref: '#/components/schemas/Fee'}
         vouchers:
           type: object
-          description: 'Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. Codes are returned only by [the voucher list](#list-the-vouchers).'
+          description: 'Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see [the voucher list](#list-the-vouchers).'
           additionalProperties: {$ref: '#/components/schemas/Voucher'}
         ticket_rules:
           type: object

@@ -610,7 +610,7 @@ components:
             required: [voucher, amount]
             properties:
               event_id: {$ref: '#/components/schemas/EventID'}
-              voucher: {type: string}
+              voucher: {type: string, description: 'The code. A viewer gets `(hidden)`.'}
               amount: {$ref: '#/components/schemas/Money'}
     QuoteRequest:
       type: object
