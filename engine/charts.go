@@ -70,6 +70,9 @@ func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (
 			return info, false, err
 		}
 	}
+	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
+		return info, false, err
+	}
 	if cmd.By, err = e.events.Scope(ctx); err != nil {
 		return info, false, err
 	}
@@ -242,7 +245,7 @@ func (e *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error) {
 		input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
 		return ChartPage{}, err
 	}
-	list, err := e.catalog.OwnCharts(ctx, callerVenues(ctx), f.Query, f.After, f.Limit+1)
+	list, err := e.catalog.OwnCharts(ctx, f.Query, f.After, f.Limit+1)
 	if err != nil {
 		return ChartPage{}, err
 	}

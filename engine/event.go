@@ -358,7 +358,7 @@ func (e *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
 	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
 		return VenuePage{}, err
 	}
-	list, err := e.catalog.OwnVenues(ctx, callerVenues(ctx), f.After, f.Limit+1)
+	list, err := e.catalog.OwnVenues(ctx, f.After, f.Limit+1)
 	if err != nil {
 		return VenuePage{}, err
 	}

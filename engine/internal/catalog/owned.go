@@ -22,8 +22,12 @@ type ListedChart struct {
 	Events int // of the caller, on any of its versions
 }
 
-// OwnCharts returns up to limit charts of these venues, or of all, by id. They come after an id, and have query in their id or name.
-func (c *Catalog) OwnCharts(ctx context.Context, venues []string, query, after string, limit int) (list []ListedChart, err error) {
+// OwnCharts returns up to limit charts of the caller's venues, by id. They come after an id, and have query in their id or name.
+func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int) (list []ListedChart, err error) {
+	venues, err := c.WholeVenues(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
 		return nil, err
 	}
@@ -100,6 +104,15 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	})
 }
 
+// CheckPage rejects a caller on a page whose origin leaves it without the venue of a chart id. The log cannot: it knows only the
+// venues that share the caller's quotas.
+func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
+	if i := c.Identity(ctx); i != nil && i.Page != "" && !c.ownsChart(i, chartID) {
+		return ForeignChart(directory.ErrForeignChart)
+	}
+	return nil
+}
+
 // ForeignChart makes the error for a chart of another venue an access.ErrForbidden.
 func ForeignChart(err error) error {
 	if errors.Is(err, directory.ErrForeignChart) {
@@ -114,8 +127,12 @@ type ListedVenue struct {
 	Events int
 }
 
-// OwnVenues returns up to limit venues after an id, by id: of these, or else of all that have an event.
-func (c *Catalog) OwnVenues(ctx context.Context, venues []string, after string, limit int) (list []ListedVenue, err error) {
+// OwnVenues returns up to limit venues after an id, by id: the caller's or, if it has all, those with an event.
+func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list []ListedVenue, err error) {
+	venues, err := c.WholeVenues(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
 		return nil, err
 	}

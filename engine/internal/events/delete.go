@@ -65,6 +65,9 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 			return err
 		}
 	}
+	if err := m.Catalog.CheckPage(ctx, chartID); err != nil {
+		return err
+	}
 	if !oldVersions {
 		if err := m.checkDraftOwner(ctx, chartID); err != nil {
 			return err
@@ -73,6 +76,9 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	cmd := &directory.DeleteChart{ChartID: chartID, By: m.Venues(ctx), OldVersions: oldVersions}
 	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
 	if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
+		if i := m.Catalog.Identity(ctx); i != nil && len(i.Venues) < len(cmd.By) && errors.Is(err, directory.ErrChartInUse) {
+			return directory.ErrChartInUse // without the event, which may be of a venue that does not allow the caller's page
+		}
 		return err
 	}
 	return replicas.Applied(m.forget(ctx, "", 0))

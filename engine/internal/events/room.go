@@ -108,7 +108,11 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 		case other.WaitingRoom == nil || other.WaitingRoom.Scope != eventspec.ScopeSeries:
 			continue
 		case !settings.SameRoom(other.WaitingRoom, set.WaitingRoom):
-			return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", p.ID, set.Series)
+			name := "another event"
+			if m.Catalog.Identity(ctx).Reaches(p.ID) {
+				name = p.ID
+			}
+			return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
 		}
 		if nights++; nights >= waitroom.MaxNights {
 			return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, nights)
