@@ -24,8 +24,8 @@ type ChartInfo struct {
 	Categories int    `json:"categories"`
 	Areas      int    `json:"areas"`
 	SHA256     string `json:"sha256"` // hex, of the canonical JSON
-	// Private means that only unpublished events use the chart, so that it is unknown to callers who may see none of them. Only
-	// Chart and FindChart set it.
+	// Private means that other callers may get another version or none, because only unpublished events use one. Only Chart and
+	// FindChart set it.
 	Private bool `json:"-"`
 }
 
@@ -178,7 +178,8 @@ func chartInfo(id string, c *chart.Chart, sum [32]byte) ChartInfo {
 }
 
 // Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier one with
-// this id. The caller may change the bytes. Errors: ErrUnknownChart, read errors.
+// this id. For a caller from whom unpublished events hide the current version, the id names the newest one that it may see.
+// The caller may change the bytes. Errors: ErrUnknownChart, read errors.
 func (e *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical []byte, info ChartInfo, err error) {
 	info, sum, err := e.findChart(ctx, chartID, sha256)
 	if err != nil {
@@ -201,10 +202,7 @@ func (e *Engine) findChart(ctx context.Context, chartID, sha256 string) (info Ch
 	if chartID == "" {
 		return info, sum, input.Missing("chart_id", ErrUnknownChart)
 	}
-	if sum, err = e.catalog.ChartSum(ctx, chartID, sha256); err != nil {
-		return info, sum, err
-	}
-	private, err := e.catalog.CheckChart(ctx, chartID, sha256)
+	sum, private, err := e.catalog.VisibleChart(ctx, chartID, sha256)
 	if err != nil {
 		return info, sum, err
 	}

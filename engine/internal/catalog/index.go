@@ -22,7 +22,7 @@ type index struct {
 	listings []*Listing          // by Key
 	halted   []*Listing          // the events of groups that have halted, which are not in listings
 	groups   []int               // that have events
-	charts   sync.Map            // chart id → []string: the result of hiddenUsers
+	charts   sync.Map            // chart id → *chartUsers
 }
 
 // stamp changes whenever a group gets an event, or the settings of one change.

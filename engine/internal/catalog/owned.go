@@ -50,13 +50,15 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
 		one := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
-		one.Name, err = c.Charts.Name(one.Sum)
+		if one.Sum, err = c.listedSum(c.Identity(ctx), &owned[i]); err == nil {
+			one.Name, err = c.Charts.Name(one.Sum)
+		}
 		found := matches(one.ChartID, one.Name)
 		if err == nil && found {
 			one.Summary, err = c.Charts.Summary(one.Sum)
 		}
 		switch {
-		case errors.Is(err, directory.ErrUnknownChart): // it was deleted meanwhile
+		case errors.Is(err, directory.ErrUnknownChart): // it is hidden, or was deleted meanwhile
 		case err != nil:
 			return nil, err
 		case ctx.Err() != nil:
@@ -66,6 +68,18 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 		}
 	}
 	return list, nil
+}
+
+// listedSum returns the newest version that a caller may see of one of its own charts.
+func (c *Catalog) listedSum(i *access.Identity, current *directory.ChartVersion) ([32]byte, error) {
+	if i.May(access.Make) {
+		return current.Sum, nil
+	}
+	users, err := c.usersOf(current.ChartID)
+	if err != nil || users.show(i, current.Sum) {
+		return current.Sum, err
+	}
+	return c.newestShown(i, current.ChartID, users)
 }
 
 // ChartSearch returns a function that reports whether a chart or a draft has query in its id or name.

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -27,12 +29,9 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	if err := c.AwaitFreshness(ctx); err != nil {
 		return nil, err
 	}
-	var versions []directory.ChartVersion
-	if err := c.Replicas.RetryAfterCatchUp(ctx, 0, func() (err error) {
-		viewErr := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, err = d.ChartVersions(chartID, venues) })
-		return cmp.Or(viewErr, err)
-	}); err != nil {
-		return nil, ForeignChart(err)
+	versions, err := c.visibleVersions(ctx, chartID, venues)
+	if err != nil {
+		return nil, err
 	}
 	first := 1 + slices.IndexFunc(versions, func(v directory.ChartVersion) bool { return hex.EncodeToString(v.Sum[:]) == after })
 	if first == 0 && after != "" {
@@ -55,6 +54,29 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 		}
 	}
 	return list, nil
+}
+
+// visibleVersions returns the versions that the caller may see of a chart of its venues, the newest first.
+func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []string) ([]directory.ChartVersion, error) {
+	var versions []directory.ChartVersion
+	if err := c.Replicas.RetryAfterCatchUp(ctx, 0, func() (err error) {
+		viewErr := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, err = d.ChartVersions(chartID, venues) })
+		return cmp.Or(viewErr, err)
+	}); err != nil {
+		return nil, ForeignChart(err)
+	}
+	i := c.Identity(ctx)
+	if i.May(access.Make) {
+		return versions, nil
+	}
+	users, err := c.usersOf(chartID)
+	if err != nil {
+		return nil, err
+	}
+	if versions = users.shown(i, versions); len(versions) == 0 {
+		return nil, chartstore.Unknown(chartID, "")
+	}
+	return versions, nil
 }
 
 // eventsByVersion counts the events of some venues, or of all, on each version of a chart. It does not ask the directory, which

@@ -150,6 +150,9 @@ paths:
       summary: Read a chart
       description: |
         Returns the chart in Usher's format, regardless of the format it was uploaded in. The `ETag` is the chart's SHA-256.
+
+        A version that only unpublished events use is hidden, except from their staff and from those who may replace the chart. Without
+        `sha256`, you get the newest version that you may see.
       parameters:
       - name: chart_id
         in: path
