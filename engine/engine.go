@@ -108,6 +108,7 @@ import (
 //
 // Features:
 //
+//	picture      reads the size of pictures in charts and drafts
 //	settings     validates the settings of events
 //	events       creates, changes, ends and deletes events
 //	chartstore   charts and drafts in the log

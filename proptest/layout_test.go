@@ -25,7 +25,7 @@ var layers = map[string]int{
 
 // internalLayers defines the layers in engine/internal: a package there may import those on lower floors.
 var internalLayers = map[string]int{
-	"codes": 0, "fingerprint": 0, "floorplan": 0, "input": 0, "localtime": 0, "publicid": 0, "replicas": 0, "suggest": 0, "testhook": 0, "ticketcode": 0, "watch": 0, "webhooks": 0,
+	"codes": 0, "fingerprint": 0, "floorplan": 0, "input": 0, "localtime": 0, "picture": 0, "publicid": 0, "replicas": 0, "suggest": 0, "testhook": 0, "ticketcode": 0, "watch": 0, "webhooks": 0,
 	"erasures": 1, "rejections": 1, "sanity": 1,
 	"bundles": 1, "chartstore": 1, "claims": 1, "datadir": 1, "queue": 1, "settings": 1,
 	"catalog": 2, "checkout": 2, "metrics": 2, "nodes": 2,

@@ -7,10 +7,11 @@ import (
 
 // Limits of a chart's drawings. Every buyer downloads and paints all of them.
 const (
-	MaxDrawings   = 20_000  // in one chart
-	MaxPoints     = 200_000 // of all polygons and lines together
-	MaxImages     = 32      // drawings of the kind image
-	MaxImageBytes = 1 << 20 // of all data: URLs together
+	MaxDrawings    = 20_000     // in one chart
+	MaxPoints      = 200_000    // of all polygons and lines together
+	MaxImages      = 32         // drawings of the kind image
+	MaxImageBytes  = 1 << 20    // of all data: URLs together
+	MaxImagePixels = 32_000_000 // likewise. A browser needs 4 bytes for each
 )
 
 // A Drawing is something on the seat map that is not sold: a stage, a wall, the top of a table, a sign. It is data, never markup.

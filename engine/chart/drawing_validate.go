@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/usherhq/usher/engine/internal/picture"
 )
 
 // kindFields has, for each kind of drawing, the fields that it needs and the others that it may have, besides kind, floor and opacity.
@@ -55,11 +57,11 @@ func (v *checker) drawings(c *Chart) {
 }
 
 // DrawingsSize counts a chart's drawings against the limits. The zero value has counted none.
-type DrawingsSize struct{ drawings, points, images, bytes int }
+type DrawingsSize struct{ drawings, points, images, bytes, pixels int }
 
 // Add counts a drawing. If that would exceed a limit, it counts nothing and returns an error that names the limit.
 func (s *DrawingsSize) Add(d *Drawing) error {
-	next := DrawingsSize{s.drawings + 1, s.points + len(d.Points), s.images, s.bytes}
+	next := DrawingsSize{s.drawings + 1, s.points + len(d.Points), s.images, s.bytes, s.pixels}
 	if d.Kind == DrawImage {
 		next.images++
 	}
@@ -76,6 +78,11 @@ func (s *DrawingsSize) Add(d *Drawing) error {
 	case next.bytes > MaxImageBytes:
 		return fmt.Errorf("is too large: a chart's data: URLs may have %d bytes in all, so put the picture on a web server", MaxImageBytes)
 	}
+	pixels := picture.FromURL(d.URL).Pixels()
+	if pixels > int64(MaxImagePixels-s.pixels) {
+		return fmt.Errorf("has %d pixels: a chart's data: URLs may have %d million pixels in all, so scale the picture down", pixels, MaxImagePixels/1_000_000)
+	}
+	next.pixels += int(pixels)
 	*s = next
 	return nil
 }
@@ -233,21 +240,8 @@ func CheckImage(address string) error {
 	if err != nil || strings.ContainsAny(encoded, "\r\n") {
 		return errors.New("is not valid base64 on one line")
 	}
-	if imageType(string(file[:min(len(file), 12)])) != mediaType {
+	if picture.File(file).Type() != mediaType {
 		return fmt.Errorf("does not contain a file of the type %s", mediaType)
 	}
 	return nil
-}
-
-// imageType returns the media type of a file that begins with these bytes, by the WHATWG MIME Sniffing standard, section 6.1.
-func imageType(head string) string {
-	switch {
-	case strings.HasPrefix(head, "\x89PNG\r\n\x1a\n"):
-		return "image/png"
-	case strings.HasPrefix(head, "\xff\xd8\xff"):
-		return "image/jpeg"
-	case len(head) == 12 && head[:4] == "RIFF" && head[8:] == "WEBP":
-		return "image/webp"
-	}
-	return ""
 }

@@ -1,0 +1,107 @@
+// Package picture reads the size of an embedded picture from its header. A file of a few kilobytes can take gigabytes in the browser
+// that decodes it.
+//
+// Package image cannot do that: it lacks WebP, and rejects files that browsers show.
+package picture
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"strings"
+)
+
+// File is the content of a picture's file.
+type File []byte
+
+// FromURL returns the file in a base64 data: URL, or nil if it is none.
+func FromURL(url string) File {
+	head, encoded, _ := strings.Cut(url, ";base64,")
+	file, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil || !strings.HasPrefix(head, "data:") {
+		return nil
+	}
+	return file
+}
+
+func (f File) has(at int, text string) bool {
+	return len(f) >= at+len(text) && string(f[at:at+len(text)]) == text
+}
+
+// Other is the Type of a file that some browsers show, and whose size this package cannot read.
+const Other = "other"
+
+// Type returns the media type of a PNG, JPEG or WebP file, by the WHATWG MIME Sniffing standard, section 6.1. For other files it is
+// Other, or empty. Browsers go by the content too, whatever type a URL states.
+func (f File) Type() string {
+	switch {
+	case f.has(0, "\x89PNG\r\n\x1a\n"):
+		return "image/png"
+	case f.has(0, "\xff\xd8\xff"):
+		return "image/jpeg"
+	case f.has(0, "RIFF") && f.has(8, "WEBP"):
+		return "image/webp"
+	case f.has(0, "GIF8"), f.has(0, "BM"),
+		f.has(0, "\x00\x00\x01\x00"), f.has(0, "\x00\x00\x02\x00"), // icons and cursors
+		f.has(0, "II*\x00"), f.has(0, "MM\x00*"), // TIFF
+		f.has(4, "ftyp"),                                         // AVIF and HEIC
+		f.has(0, "\xff\x0a"), f.has(4, "JXL "), f.has(4, "jP  "): // JPEG XL and JPEG 2000
+		return Other
+	}
+	return ""
+}
+
+// Pixels returns the width times the height of a PNG, JPEG or WebP file, at most 2^60. It is 0 if the file states no size.
+func (f File) Pixels() int64 {
+	var width, height uint32
+	switch f.Type() {
+	case "image/png":
+		width, height = pngSize(f[8:])
+	case "image/jpeg":
+		width, height = jpegSize(f[2:])
+	case "image/webp":
+		width, height = webpSize(f[12:])
+	}
+	return int64(min(width, 1<<30)) * int64(min(height, 1<<30))
+}
+
+// pngSize finds the chunk IHDR. It should be the first, but Apple's tools put another before it.
+func pngSize(f File) (width, height uint32) {
+	for len(f) >= 16 {
+		if f.has(4, "IHDR") {
+			return binary.BigEndian.Uint32(f[8:]), binary.BigEndian.Uint32(f[12:])
+		}
+		f = f[min(12+int64(binary.BigEndian.Uint32(f)), int64(len(f))):]
+	}
+	return 0, 0
+}
+
+// jpegSize finds the first start of a frame. Like libjpeg, it skips stray bytes between segments.
+func jpegSize(f File) (width, height uint32) {
+	for len(f) >= 9 {
+		switch marker := f[1]; {
+		case f[0] != 0xff, marker == 0xff, marker <= 0x01, marker >= 0xd0 && marker <= 0xd9: // no segment begins here
+			f = f[1:]
+		case marker&0xf0 == 0xc0 && marker != 0xc4 && marker != 0xc8 && marker != 0xcc:
+			return uint32(binary.BigEndian.Uint16(f[7:])), uint32(binary.BigEndian.Uint16(f[5:]))
+		default:
+			f = f[min(2+int(binary.BigEndian.Uint16(f[2:])), len(f)):]
+		}
+	}
+	return 0, 0
+}
+
+// webpSize reads the first chunk: that of a lossy or a lossless picture, or the canvas into which all frames must fit.
+func webpSize(f File) (width, height uint32) {
+	var head [20]byte
+	copy(head[:], f)
+	at := func(i int) uint32 { return binary.LittleEndian.Uint32(head[i:]) }
+	switch string(head[:4]) {
+	case "VP8 ":
+		return at(14) & 0x3fff, at(16) & 0x3fff
+	case "VP8L":
+		return at(9)&0x3fff + 1, at(9)>>14&0x3fff + 1
+	case "VP8X":
+		return at(12)&0xffffff + 1, at(15)&0xffffff + 1
+	}
+	return 0, 0
+}
