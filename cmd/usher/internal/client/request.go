@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 
@@ -105,7 +104,7 @@ func Download(ctx context.Context, t *term.Term, from Target, path, format strin
 		return err
 	}
 	defer body.Close()
-	if _, err := io.Copy(t.Out, body); err != nil {
+	if err := t.Copy(body, MediaTypes[format]); err != nil {
 		return fmt.Errorf("the list is incomplete: %w", err)
 	}
 	return nil

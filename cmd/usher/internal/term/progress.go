@@ -2,7 +2,6 @@ package term
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"time"
@@ -23,10 +22,8 @@ type Progress struct {
 
 // Progress returns a bar that counts units, such as "objects". It appears at the first Set. Call End before any other output.
 func (t *Term) Progress(units string) *Progress {
-	if f, ok := t.Err.w.(*os.File); ok {
-		if info, err := f.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
-			return &Progress{out: t.Err, units: units, every: 100 * time.Millisecond, live: true}
-		}
+	if t.Err.terminal {
+		return &Progress{out: t.Err, units: units, every: 100 * time.Millisecond, live: true}
 	}
 	return &Progress{out: t.Err, units: units, every: 5 * time.Second}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -30,14 +31,24 @@ type Term struct {
 
 // New returns a Term that uses these streams.
 func New(in io.Reader, out, err io.Writer) *Term {
-	return &Term{In: in, Out: &Output{w: out}, Err: &Output{w: err}, events: map[string]*engine.Event{}}
+	return &Term{In: in, Out: newOutput(out), Err: newOutput(err), events: map[string]*engine.Event{}}
 }
 
 // Output remembers its first write error, so that callers need not check each write. main's run checks it at the end.
 type Output struct {
-	mu  sync.Mutex
-	w   io.Writer
-	Err error
+	mu       sync.Mutex
+	w        io.Writer
+	terminal bool
+	Err      error
+}
+
+func newOutput(w io.Writer) *Output {
+	s := &Output{w: w}
+	if f, ok := w.(*os.File); ok {
+		info, err := f.Stat()
+		s.terminal = err == nil && info.Mode()&os.ModeCharDevice != 0
+	}
+	return s
 }
 
 func (s *Output) Write(b []byte) (int, error) {
@@ -58,8 +69,10 @@ func (s *Output) Failed() bool {
 	return s.Err != nil
 }
 
-// Printf writes to the report.
-func (t *Term) Printf(format string, args ...any) { fmt.Fprintf(t.Out, format, args...) }
+// Printf writes to the report. It replaces control characters other than newlines and tabs.
+func (t *Term) Printf(format string, args ...any) {
+	fmt.Fprint(t.Out, strings.Map(harmless, fmt.Sprintf(format, args...)))
+}
 
 // Line writes a line to the report. Its arguments may have untrusted text.
 func (t *Term) Line(format string, args ...any) {
@@ -86,8 +99,7 @@ func (t *Term) RawJSON(raw json.RawMessage) error {
 		return err
 	}
 	line.WriteByte('\n')
-	_, err := t.Out.Write(line.Bytes())
-	return err
+	return t.copyJSON(&line)
 }
 
 // JSON writes v as the report, on one line.
@@ -96,8 +108,7 @@ func (t *Term) JSON(v any) error {
 	if err != nil {
 		return err
 	}
-	_, err = t.Out.Write(append(raw, '\n'))
-	return err
+	return t.RawJSON(raw)
 }
 
 // PrintError writes an error on one line, as text or as JSON like the log.

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 )
 
 // Counted returns "1 problem" or "2 problems".
@@ -19,7 +18,7 @@ func Counted(n int, what string) string {
 // OnScreen replaces the control characters in text from outside, and the characters that change the direction of text.
 func OnScreen(s string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+		if isControl(r) {
 			return '\ufffd'
 		}
 		return r

@@ -2,7 +2,6 @@ package events
 
 import (
 	"context"
-	"io"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -42,8 +41,7 @@ func (c *exportDraftCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	defer body.Close()
-	_, err = io.Copy(t.Out, body)
-	return err
+	return t.Copy(body, "application/json")
 }
 
 type deleteDraftCmd struct {
