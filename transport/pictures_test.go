@@ -3,6 +3,8 @@ package transport
 import (
 	"encoding/base64"
 	"encoding/binary"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -26,4 +28,17 @@ func TestPixelsOfPicturesAreLimited(t *testing.T) {
 		h.put("/v1/charts/a", tooLarge).has("32 million pixels")
 		must(chart.Decode([]byte(tooLarge))) // as for one that an earlier release has stored
 	}
+
+	save := func(url string, times int) reply {
+		var pictures []string
+		for i := range times {
+			pictures = append(pictures, fmt.Sprintf(`"p%d":%q`, i, url))
+		}
+		return h.put(hallDraft, draftWith(`,"pictures":{`+strings.Join(pictures, ",")+`}`))
+	}
+	save(png(8000, 4001), 1).invalid("pictures.p0").has("32 million")
+	save(strings.Replace(png(8000, 4001), "png", "webp", 1), 1).invalid("pictures.p0")
+	save(asPNG([]byte("GIF89a\xff\xff\xff\xff")), 1).invalid("pictures.p0")
+	save(largest, 9).invalid("pictures")
+	save(largest, 8).is(200)
 }

@@ -3,15 +3,14 @@ package draft
 import (
 	"bytes"
 	"cmp"
-	"encoding/base64"
 	"encoding/json"
-	"io"
 	"regexp"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/picture"
 )
 
 func (r *Save) check() error {
@@ -44,11 +43,14 @@ func checkDesign(design []byte) error {
 // from elsewhere nor be of a type that can have scripts.
 var pictureType = regexp.MustCompile(`^data:image/(png|jpeg|webp);base64,`)
 
+// maxPixels bounds all pictures of a draft. It allows 39 floors with the designer's largest picture, of 2,560 pixels a side.
+const maxPixels = 256_000_000
+
 func checkPictures(pictures map[string]string) error {
 	if len(pictures) > MaxPictures {
 		return input.Invalid("pictures", "has %d pictures, at most %d are allowed", len(pictures), MaxPictures)
 	}
-	total := 0
+	total, allPixels := 0, int64(0)
 	for _, name := range input.SortedKeys(pictures) {
 		url := pictures[name]
 		if total += len(url); total > MaxPicturesBytes {
@@ -57,16 +59,19 @@ func checkPictures(pictures map[string]string) error {
 		if name == "" || !input.Printable(name, MaxPictureName) {
 			return input.Invalid("pictures", "must have names of 1 to %d bytes, without control characters", MaxPictureName)
 		}
-		if prefix := pictureType.FindString(url); prefix == "" || !isBase64(url[len(prefix):]) {
+		file := picture.FromURL(url)
+		if !pictureType.MatchString(url) || len(file) == 0 || file.Type() == picture.Other {
 			return input.Invalid("pictures."+name, "must be a base64 data: URL of a PNG, JPEG or WebP file")
+		}
+		pixels := file.Pixels()
+		if pixels > chart.MaxImagePixels {
+			return input.Invalid("pictures."+name, "has %d pixels, at most %d million are allowed", pixels, chart.MaxImagePixels/1_000_000)
+		}
+		if allPixels += pixels; allPixels > maxPixels {
+			return input.Invalid("pictures", "may have at most %d million pixels in all", maxPixels/1_000_000)
 		}
 	}
 	return nil
-}
-
-func isBase64(text string) bool {
-	n, err := io.Copy(io.Discard, base64.NewDecoder(base64.StdEncoding, strings.NewReader(text)))
-	return err == nil && n > 0
 }
 
 // parseRevision returns 0 for an empty revision.

@@ -107,7 +107,7 @@ components:
         design: {type: object, additionalProperties: true, description: 'The editor''s own data, at most 16 MiB. Usher does not interpret it.'}
         pictures:
           type: object
-          description: 'Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file. At most 100, and 12 MiB in all. They replace all earlier pictures. Without this field, those stay.'
+          description: 'Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file of up to 32 million pixels. At most 100, with 12 MiB and 256 million pixels in all. They replace all earlier pictures. Without this field, those stay.'
           additionalProperties: {type: string}
     Draft:
       type: object
