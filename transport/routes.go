@@ -32,7 +32,10 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	if s.mirrors != nil {
 		routes = s.forwarder().Routes(routes)
 	} else {
-		routes = slices.Concat(routes, s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.URLOf))
+		nodeOnly := slices.Concat(s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.URLOf))
+		if routes = slices.Concat(routes, nodeOnly); s.calls != nil {
+			s.calls.NodeOnly = nodeOnly
+		}
 	}
 	s.pipeline.Add(routes...)
 	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {

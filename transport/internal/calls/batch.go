@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -39,7 +40,7 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 	if r.IdempotencyKey() != "" {
 		body.Refuse("Idempotency-Key", "belongs to a call: give each its own idempotency_key")
 	}
-	return &batch{server: s, texts: body.Elements("calls", maxBatch), inherited: Inherited(r.Header), request: r}
+	return &batch{server: s, texts: body.Elements("calls", maxBatch), inherited: Inherited(r.Header), relayed: r.Header.Values(link.ClientHeader) != nil, request: r}
 }
 
 // batch is a batch that is being served.
@@ -47,6 +48,7 @@ type batch struct {
 	server    *Server
 	texts     []string // the calls
 	inherited []string
+	relayed   bool // it has come through a gateway
 	request   *dispatch.Request
 	memory    *budget.Grant // for the calls in flight and the responses; nil if there are only claims
 	begun     time.Time
@@ -117,6 +119,7 @@ func (b *batch) do(ctx context.Context, c *Call) Frame {
 	if err := b.mayBegin(ctx); err != nil {
 		return b.server.Refuse(c, err)
 	}
+	c.relayed = b.relayed
 	frame := b.server.Do(ctx, c, nil)
 	if counted := frame.Counted(); counted != nil {
 		if err := b.keep(frame.Len(), counted); err != nil && c.Method == http.MethodGet { // a write has had its effect

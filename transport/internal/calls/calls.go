@@ -34,6 +34,8 @@ type Server struct {
 	API      *api.API
 	// Resumed is told of each call. Its caller is in the context, having been authenticated when the websocket or batch began.
 	Resumed func(context.Context)
+	// NodeOnly has the routes that gateways lack. A gateway passes a batch on without reading it, so they are refused here.
+	NodeOnly []dispatch.Route
 }
 
 // Do serves a call, which takes as long as the same HTTP request. backlog is [dispatch.Request.Backlog].
@@ -54,6 +56,9 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 		return s.Refuse(c, problem.BadField("call", badRoute))
 	}
 	s.Pipeline.Match(&x.Request)
+	if c.relayed && slices.ContainsFunc(s.NodeOnly, func(t dispatch.Route) bool { return t.Pattern == x.Resource.Pattern }) {
+		return s.Refuse(c, &problem.Problem{Kind: problem.NotFound, Detail: "no resource at " + x.URL.Path})
+	}
 	s.Pipeline.Serve(&x.Request)
 	return x.frame
 }

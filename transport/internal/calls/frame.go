@@ -31,6 +31,7 @@ type Call struct {
 	header    request.HeaderList
 	body      string // JSON; "" if there is none
 	err       error  // an error in the frame itself
+	relayed   bool   // its batch has come through a gateway
 }
 
 // ReadCall reads a call, and frees f. Invalid input becomes its response. If the request for the websocket or the batch
