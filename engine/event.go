@@ -381,7 +381,8 @@ func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded str
 	if f.Unpublished && !s.Unpublished || f.ChartID != "" && f.ChartID != chartID {
 		return false
 	}
-	if f.ChartSHA256 != "" && f.ChartSHA256 != hex.EncodeToString(chartSum[:]) {
+	var inHex [2 * len(chartSum)]byte // on the stack, since this runs for every event
+	if f.ChartSHA256 != "" && f.ChartSHA256 != string(hex.AppendEncode(inHex[:0], chartSum[:])) {
 		return false
 	}
 	if l.Cancelled {

@@ -275,7 +275,7 @@ func (d *Directory) RestoreVersion(v ChartVersion) bool {
 
 func (d *Directory) addName(v ChartVersion) {
 	d.byName[v.ChartID] = append(d.byName[v.ChartID], len(d.names))
-	d.names = append(d.names, v)
+	d.names, d.named[v.Sum] = append(d.names, v), true
 }
 
 // removeNames makes a new list, because a frozen directory may still read the old one.
@@ -283,6 +283,7 @@ func (d *Directory) removeNames(remove func(ChartVersion) bool) {
 	old := d.names
 	d.names = nil
 	clear(d.byName)
+	clear(d.named)
 	for _, v := range old {
 		if !remove(v) {
 			d.addName(v)
@@ -378,17 +379,19 @@ func (d *Directory) UnusedCharts() shard.Sums { return d.unused(d.charts.Sums())
 
 // unused removes from sums those that have an id, or that an event or a draft needs.
 func (d *Directory) unused(sums shard.Sums) shard.Sums {
-	used := make(map[[32]byte]bool)
-	for _, r := range d.drafts {
-		used[r.Design.Sum], used[r.Pictures.Sum] = true, true
+	free := make(map[[32]byte]bool, len(sums))
+	for _, sum := range sums {
+		free[sum] = !d.named[sum]
 	}
-	for i := range d.names {
-		used[d.names[i].Sum] = true
+	for _, r := range d.drafts {
+		delete(free, r.Design.Sum)
+		delete(free, r.Pictures.Sum)
 	}
 	for _, l := range d.events {
 		for _, u := range l.Charts {
-			used[u.Sum], used[u.Plan] = true, true
+			delete(free, u.Sum)
+			delete(free, u.Plan)
 		}
 	}
-	return slices.DeleteFunc(sums, func(sum [32]byte) bool { return used[sum] })
+	return slices.DeleteFunc(sums, func(sum [32]byte) bool { return !free[sum] })
 }

@@ -43,6 +43,7 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 		d.byID[d.events[at].ID] = at
 	}
 	d.load[l.Group]--
+	count(d.totals, l, -1)
 	d.removed[l.Group]++
 	unindex(d.byVenue, l.Venue(), l.ID)
 	unindex(d.series, l.Series, l.ID)

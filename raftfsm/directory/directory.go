@@ -2,8 +2,11 @@ package directory
 
 import (
 	"bytes"
+	"iter"
+	"maps"
 	"math"
 	"slices"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -120,6 +123,11 @@ type Directory struct {
 
 	integrations Integrations
 	chartLists   chartLists
+
+	// These spare a new event a walk through all events and charts. No snapshot has them.
+	totals map[string]Amounts // by venue: the sum of its events' amounts
+	named  map[[32]byte]bool  // the sums in names
+	lent   atomic.Int64       // so many of events may be read without the directory's lock: see Events
 }
 
 // New returns the empty directory of a cluster with so many shard groups.
@@ -128,6 +136,7 @@ func New(groups int) *Directory {
 		groups: groups, byName: make(map[string][]int), drafts: make(map[string]*Draft), byID: make(map[string]int),
 		load: make([]int, groups+1), removed: make([]uint32, groups+1),
 		series: make(map[string][]string), byVenue: make(map[string][]string), quotas: make(map[string]Amounts),
+		totals: make(map[string]Amounts), named: make(map[[32]byte]bool),
 	}
 }
 
@@ -147,8 +156,17 @@ func (d *Directory) Listed(eventID string) *Listed {
 	return nil
 }
 
-// Events returns all events in order of creation. The slice must not be written to.
-func (d *Directory) Events() []*Listed { return d.events[:len(d.events):len(d.events)] }
+// Events returns all events in order of creation. The slice must not be written to. Later changes do not affect it.
+func (d *Directory) Events() []*Listed {
+	d.lent.Store(int64(len(d.events)))
+	return slices.Clip(d.events)
+}
+
+// Venues returns the venues that have an event, in no order.
+func (d *Directory) Venues() iter.Seq[string] { return maps.Keys(d.byVenue) }
+
+// EventsAt returns the ids of a venue's events in order of creation. The slice must not be written to, and is valid until the next change.
+func (d *Directory) EventsAt(venue string) []string { return d.byVenue[venue] }
 
 // apply returns the event's group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
 // idempotency key, or after an unknown outcome) from another creation. Errors: shard.ErrEventExists,
@@ -214,6 +232,7 @@ func (d *Directory) add(l *Listed) {
 	d.byID[l.ID] = len(d.events)
 	d.events = append(d.events, l)
 	d.load[l.Group]++
+	count(d.totals, l, 1)
 	d.byVenue[l.Venue()] = append(d.byVenue[l.Venue()], l.ID)
 	if l.Series != "" {
 		d.series[l.Series] = append(d.series[l.Series], l.ID)
@@ -222,9 +241,15 @@ func (d *Directory) add(l *Listed) {
 
 // replace replaces the entries of events.
 func (d *Directory) replace(changed ...*Listed) {
-	d.events = slices.Clone(d.events) // a frozen directory may still read the slice
 	for _, l := range changed {
-		d.events[d.byID[l.ID]] = l
+		at := d.byID[l.ID]
+		if int64(at) < d.lent.Load() {
+			d.events = slices.Clone(d.events)
+			d.lent.Store(0)
+		}
+		count(d.totals, d.events[at], -1)
+		count(d.totals, l, 1)
+		d.events[at] = l
 	}
 }
 

@@ -204,7 +204,9 @@ func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
 	if l == nil || l.Nonce != r.Placement {
 		return false
 	}
+	count(d.totals, l, -1)
 	l.Footprint, l.ReservedAt, l.measured = r.Footprint, r.ReservedAt, true // nobody else has l yet
 	l.Charts = d.chartLists.share(r.Charts)
+	count(d.totals, l, 1)
 	return true
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -38,7 +39,7 @@ func (d *Directory) Freeze() *Frozen {
 	return &Frozen{
 		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(), Drafts: d.sortedDrafts(),
 		Quotas: d.freezeQuotas(), Deletions: slices.Clip(d.deletions), Tombstones: d.freezeTombstones(),
-		Names: slices.Clip(d.names), Listed: slices.Clip(d.events), Nodes: d.nodes, Era: d.era,
+		Names: slices.Clip(d.names), Listed: d.Events(), Nodes: d.nodes, Era: d.era,
 		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless, Sessions: d.Sessions(),
 
 		Integrations: d.integrations, erasures: d.erasures,
@@ -71,7 +72,9 @@ func (d *Directory) Check() error {
 		no   uint32
 	}
 	load, firsts := make([]int, d.groups+1), make(map[series]*Listed)
+	totals := make(map[string]Amounts)
 	for i, p := range d.events {
+		count(totals, p, 1)
 		if d.byID[p.ID] != i {
 			return fmt.Errorf("event %s is placement %d, its id leads to %d", p.ID, i, d.byID[p.ID])
 		}
@@ -80,6 +83,9 @@ func (d *Directory) Check() error {
 			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", p.ID, p.Series, p.Group, first.Group)
 		}
 		load[p.Group]++
+	}
+	if !maps.Equal(totals, d.totals) {
+		return fmt.Errorf("the venues' totals are %v, recounted %v", d.totals, totals)
 	}
 	if !slices.Equal(load, d.load) {
 		return fmt.Errorf("events by group are %v, recounted %v", d.load, load)

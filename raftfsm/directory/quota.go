@@ -133,7 +133,7 @@ func (d *Directory) freezeQuotas() (all []SetQuota) {
 // Usage returns what a venue uses, and what counts against its limits for a caller: a default is shared with the caller's other
 // venues. Read-only.
 func (d *Directory) Usage(venue string, by Scope) (own, counted Amounts) {
-	return d.usage(venue, by, growth{})
+	return d.usage(venue, by, growth{}, true)
 }
 
 // growth is what a command would add.
@@ -149,8 +149,9 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	if !d.Limited(venue, by) {
 		return nil
 	}
-	_, before := d.usage(venue, by, growth{})
-	_, after := d.usage(venue, by, g)
+	withCharts := d.mayAddCharts(g)
+	_, before := d.usage(venue, by, growth{}, withCharts)
+	_, after := d.usage(venue, by, g, withCharts)
 	if after[Events] > before[Events] || after[Charts] > before[Charts] {
 		after[Deletions]++ // what is added can be deleted
 	}
@@ -165,21 +166,42 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	return nil
 }
 
-func (d *Directory) usage(venue string, by Scope, g growth) (own, counted Amounts) {
-	tallies := map[string]*tally{venue: {}}
-	for _, v := range by {
-		tallies[v] = &tally{}
+// mayAddCharts reports whether a growth can raise Charts or ChartBytes. A new event on a chart that has an id cannot.
+func (d *Directory) mayAddCharts(g growth) bool {
+	return g.event == nil || d.Listed(g.event.ID) != nil ||
+		slices.ContainsFunc(g.event.Charts, func(u ChartUse) bool { return u.Changed || !d.named[u.Sum] })
+}
+
+// count adds an event to its venue's totals, or with the sign −1 removes it.
+func count(totals map[string]Amounts, l *Listed, sign int64) {
+	sum := totals[l.Venue()]
+	sum.addEvent(l, sign)
+	if totals[l.Venue()] = sum; sum == (Amounts{}) {
+		delete(totals, l.Venue())
 	}
-	named := d.tallyCharts(tallies, by, g)
-	for v, t := range tallies {
-		for _, id := range d.byVenue[v] {
-			if g.event == nil || id != g.event.ID {
-				t.addEvent(d, d.Listed(id), named)
-			}
-		}
+}
+
+func (a *Amounts) addEvent(l *Listed, sign int64) {
+	if l != nil && !l.Archived {
+		a[Events] += sign
+		a[Seats] += sign * int64(l.Seats)
+		a[SettingsBytes] += sign * int64(l.Settings)
+	}
+}
+
+// usage counts Charts and ChartBytes only withCharts, since that takes a walk through all charts and the venues' events.
+func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (own, counted Amounts) {
+	tallies := map[string]*tally{venue: {Amounts: d.totals[venue]}}
+	for _, v := range by {
+		tallies[v] = &tally{Amounts: d.totals[v]}
 	}
 	if g.event != nil {
-		tallies[venue].addEvent(d, g.event, named)
+		tallies[venue].addEvent(d.Listed(g.event.ID), -1)
+		tallies[venue].addEvent(g.event, 1)
+	}
+	if withCharts {
+		d.tallyCharts(tallies, by, g)
+		d.tallyEventCharts(tallies, g)
 	}
 	for _, r := range d.recentDeletions(d.time) {
 		if t := tallies[r.Venue]; t != nil {
@@ -219,14 +241,13 @@ func (t *tally) addOnce(what tallied, r Resource, n int64) {
 	}
 }
 
-// tallyCharts counts the charts and drafts that the venues own. It returns the sums of all charts that have an id.
-func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) (named map[[32]byte]bool) {
-	owners, named := d.chartOwners(by), make(map[[32]byte]bool, len(d.names))
+// tallyCharts counts the charts and drafts that the venues own.
+func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
+	owners := d.chartOwners(by)
 	for v := range tallies {
 		owners[v] = owners[v] || strings.Contains(v, ".")
 	}
 	add := func(v *ChartVersion, bytes func() int64) {
-		named[v.Sum] = true
 		if t := tallies[owners.of(v.ChartID)]; t != nil {
 			t.addOnce(tallied{v.ChartID, v.Sum}, Charts, 1)
 			t.addOnce(tallied{sum: v.Sum}, ChartBytes, bytes())
@@ -252,18 +273,25 @@ func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) (
 	if g.draft != nil {
 		addDraft(g.draft)
 	}
-	return named
 }
 
-// addEvent counts an event, and the charts that are in memory only for its sake.
-func (t *tally) addEvent(d *Directory, l *Listed, named map[[32]byte]bool) {
-	if !l.Archived {
-		t.Amounts[Events]++
-		t.Amounts[Seats] += int64(l.Seats)
-		t.Amounts[SettingsBytes] += int64(l.Settings)
+// tallyEventCharts counts the charts that are in memory only for the sake of the venues' events.
+func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
+	for v, t := range tallies {
+		for _, id := range d.byVenue[v] {
+			if g.event == nil || id != g.event.ID {
+				t.addChartsOf(d, d.Listed(id), g)
+			}
+		}
 	}
+	if g.event != nil {
+		tallies[g.event.Venue()].addChartsOf(d, g.event, g)
+	}
+}
+
+func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
 	for _, u := range l.Charts {
-		if !named[u.Sum] {
+		if !d.named[u.Sum] && (g.chart == nil || g.chart.Sum != u.Sum) {
 			t.addOnce(tallied{sum: u.Sum}, ChartBytes, d.chartBytes(u.Sum))
 		}
 		if u.Changed && !l.Archived {

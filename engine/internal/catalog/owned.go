@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -150,18 +149,16 @@ func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list 
 	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
 		return nil, err
 	}
-	all, err := c.All()
-	events := make(map[string]int)
-	for _, l := range all {
-		events[l.Venue()]++
-	}
-	if len(venues) == 0 {
-		venues = slices.Collect(maps.Keys(events))
-	}
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(venues))) {
-		if id > after && len(list) < limit {
-			list = append(list, ListedVenue{id, events[id]})
+	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		ids := slices.Values(venues)
+		if len(venues) == 0 {
+			ids = d.Venues()
 		}
-	}
+		for _, id := range slices.Compact(slices.Sorted(ids)) {
+			if id > after && len(list) < limit {
+				list = append(list, ListedVenue{id, len(d.EventsAt(id))})
+			}
+		}
+	})
 	return list, err
 }

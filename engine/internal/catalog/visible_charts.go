@@ -53,10 +53,25 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 // leader: another node may just have stored a version.
 func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
 	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Leader), chartID, hexSum)
-	if i := c.Identity(ctx); err == nil && i.Limited() && !c.ownsChart(i, chartID) { // the others need no search of all events
+	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) { // the others need no search of all events
 		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
 	}
 	return sum, err
+}
+
+// hasEventOn reports whether one of a caller's events is on a chart.
+func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (has bool) {
+	isChart := func(u directory.ChartUse) bool { return u.ChartID == chartID && u.Sum == sum }
+	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
+		for _, venue := range i.Venues {
+			for _, id := range slices.Backward(d.EventsAt(venue)) {
+				if has = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id); has {
+					return
+				}
+			}
+		}
+	})
+	return has
 }
 
 func (c *Catalog) mayReplace(i *access.Identity, chartID string) bool {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -121,20 +120,22 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 // mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: the one that was
 // created so, and the venue's events in memory whose settings were changed.
 func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
-	all, err := c.All()
-	if err != nil {
+	createdSo, byGroup := s.EventID(), make([][]*directory.Listed, c.Replicas.Groups())
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		for _, id := range d.EventsAt(s.VenueID) {
+			if p := d.Listed(id); id == createdSo {
+				ids = append(ids, id)
+			} else {
+				byGroup[p.Group] = append(byGroup[p.Group], p)
+			}
+		}
+	}); err != nil {
 		return nil, err
 	}
-	venue, createdSo := s.VenueID+":", s.EventID()
-	byGroup := make(map[int][]*directory.Listed)
-	for _, p := range all {
-		if p.ID == createdSo {
-			ids = append(ids, createdSo)
-		} else if strings.HasPrefix(p.ID, venue) && !c.Replicas.Halted(int(p.Group)) {
-			byGroup[int(p.Group)] = append(byGroup[int(p.Group)], p)
-		}
-	}
 	for group, placed := range byGroup {
+		if len(placed) == 0 || c.Replicas.Halted(group) {
+			continue
+		}
 		if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 			for _, p := range placed {
 				if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
