@@ -9,6 +9,9 @@
 // Operators get a listener that nobody else can reach: the second one of Serve, or [Server.OpsHandler]. Callers
 // are authenticated by the engine's API keys, or by [Config.Callers]. Without either, whoever reaches the API may do everything.
 //
+// Usher registers nothing on [net/http.DefaultServeMux]. But Prometheus's client imports package expvar, which serves the command
+// line and memory statistics there, at /debug/vars. Give a public listener a mux of its own.
+//
 // Stop in this order: end the context of Serve and wait until it returns, or call [Server.Close]; then close the engine.
 // No goroutine is left.
 //
@@ -17,7 +20,7 @@
 package transport
 
 // For developers of this package: it has the listeners (server, apiport), their adapters to the request pipeline (httpconn,
-// fastconn), authentication (callers, sockets, operators, relay) and CORS (origin). The packages below do not know the Server:
+// fastconn), authentication (callers, ownauth, sockets, operators, relay) and CORS (origin). The packages below do not know the Server:
 //
 //	internal/dispatch  the pipeline that every API request passes, and Define, which makes a route
 //	internal/api       the routes under /v1, in a file for each resource
