@@ -79,17 +79,31 @@ func limitsCaller(ctx context.Context, set *replicas.Set) bool {
 type Caller struct {
 	// Name separates idempotency keys: two callers with different names may use the same key.
 	Name string
-	// Holder restricts the caller to the bookings of one holder; empty means an operator, who may see all
-	// bookings. The HTTP API enforces this, not the engine. It does not separate idempotency keys.
+	// Holder is the only holder that the caller may act for. Package transport enforces this, not the engine, and treats a caller
+	// with a Holder and no Identity as a buyer. Prefer [BuyerCaller], which is also safe with an empty id.
 	Holder string
-	// Identity is the authenticated identity, and limits what it may do through package transport. A caller without one is
-	// trusted with everything. The engine itself applies the limits of buyers: see Limits.
+	// Identity is the authenticated identity, and limits what it may do through package transport. A caller with neither an
+	// Identity nor a Holder is trusted with everything. The engine itself applies the limits of buyers: see Limits.
 	Identity *access.Identity
 	// Address is where the request came from; the zero value if that is unknown.
 	Address netip.Addr
 	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets the
 	// original response.
 	MayRepeatKeyless bool
+}
+
+// BuyerCaller returns the caller for a buyer whom the application has authenticated. Through package transport it may do what a
+// buyer's token allows: queue, hold and book for this holder, and read the holder's bookings. Its Name is the id, so no other
+// caller should have that name. An empty id gives a visitor, who may see only what is public.
+func BuyerCaller(holderID string) Caller {
+	if holderID == "" {
+		return Caller{Identity: &access.Identity{Role: access.Nobody}}
+	}
+	holder, err := CanonicalHolderID(holderID)
+	if err != nil {
+		holder = holderID // its claims are rejected with the reason
+	}
+	return Caller{Name: holderID, Holder: holder, Identity: &access.Identity{Role: access.Buyer, Holder: holder}}
 }
 
 // InScope reports whether a caller may see a hold, a booking or an entry of a waiting list: it acts for the holder, and
@@ -162,7 +176,11 @@ func (v *callerValue) Value(key any) any {
 
 func (v *callerValue) APIKey() apikey.ID { return v.key }
 
-// WithCaller returns a context that carries the caller c.
+// WithCaller returns a context that carries the caller c. The engine uses it to separate idempotency keys, to apply the limits of
+// buyers and to hide what is unpublished.
+//
+// It does not authorize: direct calls of the engine stay trusted. With Bob as the caller, Book and CancelBooking still act on
+// Ada's order. Check ownership with [InScope] first, or let buyers call through package transport.
 func WithCaller(ctx context.Context, c Caller) context.Context {
 	v := &callerValue{Context: orBackground(ctx), Caller: c}
 	if c.Identity != nil {

@@ -2,12 +2,9 @@ package transport
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/netip"
-	"slices"
-	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -42,7 +39,7 @@ type callers struct {
 }
 
 func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
-	return &callers{backend: b, access: b.Keys, check: cfg.Callers, origins: o, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
+	return &callers{backend: b, access: b.Keys, check: ownCheck(cfg.Callers, cfg.Logger), origins: o, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "usher_keyless_calls_total",
 		Help: "Calls without a key that were trusted although there are keys.",
 	})}
@@ -81,16 +78,15 @@ func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
 func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	if c.check != nil {
 		caller, err := c.check(r)
-		if err != nil && !errors.Is(err, engine.ErrForbidden) {
-			err = fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
-		}
-		caller = canonical(caller)
 		if addr, known := sender.Of(r, c.proxies); known && !caller.Address.IsValid() {
 			caller.Address = addr
 		}
 		return caller, err
 	}
 	caller, err := c.with(r.Context(), r.Header.Get("Authorization"), r.Header.Get("Origin"))
+	if err == nil {
+		caller, err = c.narrowed(caller, engine.CallerFrom(r.Context()))
+	}
 	if addr, known := sender.Of(r, c.proxies); known {
 		caller.Address = addr
 	}
@@ -135,29 +131,6 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	}
 	follows, err := c.access.FollowsKeyless()
 	return engine.Caller{Name: i.Scope(), Holder: i.Holder, Identity: i, MayRepeatKeyless: follows || c.trust}, err
-}
-
-// canonical returns a caller of an embedder with its holder in the form in which the engine compares holders, and with an
-// organizer if it has venues. It does not change the embedder's Identity.
-func canonical(caller engine.Caller) engine.Caller {
-	if id, err := engine.CanonicalHolderID(caller.Holder); err == nil {
-		caller.Holder = id
-	}
-	if i := caller.Identity; i != nil {
-		holder, organizer := i.Holder, i.Organizer
-		if id, err := engine.CanonicalHolderID(holder); err == nil {
-			holder = id
-		}
-		if organizer == "" && len(i.Venues) > 0 {
-			organizer = strings.Join(slices.Sorted(slices.Values(i.Venues)), ",")
-		}
-		if holder != i.Holder || organizer != i.Organizer {
-			same := *i
-			same.Holder, same.Organizer = holder, organizer
-			caller.Identity = &same
-		}
-	}
-	return caller
 }
 
 // withoutKey returns the caller of a request without a key, although there are keys.

@@ -18,7 +18,7 @@ const CheckHeader = people.Header // "Usher-Check"
 
 // PeopleCheck configures bot protection for joining a queue and holding seats. The buyer's browser either does a proof
 // of work, or passes a verification service chosen by the operator. Callers with a shop's key are exempt, and with
-// Config.Callers so are those without an Identity. It needs the engine of [View].
+// Config.Callers so are those with full access. It needs the engine of [View].
 type PeopleCheck struct {
 	// Join and Hold select the operations that require a challenge.
 	Join, Hold bool

@@ -45,22 +45,42 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 
 func (c socketCallers) recognizer(r *http.Request) func(context.Context, string) (engine.Caller, error) {
 	if c.check != nil {
-		opening := r.Clone(context.Background())
+		opening := r.Clone(context.WithoutCancel(r.Context())) // the check may need what a middleware has put there
 		return func(ctx context.Context, token string) (engine.Caller, error) {
-			again := opening.Clone(ctx)
+			withValues, cancel := context.WithCancel(opening.Context())
+			defer cancel()
+			defer context.AfterFunc(ctx, cancel)()
+			again := opening.Clone(withValues)
 			again.Header.Set("Authorization", "Bearer "+token)
 			return c.of(again)
 		}
 	}
-	origin, address := r.Header.Get("Origin"), engine.CallerFrom(r.Context()).Address
+	opener := engine.CallerFrom(r.Context())
+	origin, address := r.Header.Get("Origin"), opener.Address
 	if !address.IsValid() {
 		address, _ = sender.Of(r, c.proxies)
 	}
+	var given *engine.Caller // by a middleware; nil if no token can be trusted, which saves memory for each websocket
+	if i := opener.Identity; i != nil && i.KeyID == "" && c.mayTrust() {
+		given = new(opener)
+	}
 	return func(ctx context.Context, token string) (engine.Caller, error) {
 		caller, err := c.with(ctx, "Bearer "+token, origin)
+		if err == nil && given != nil {
+			caller, err = c.narrowed(caller, *given)
+		}
 		caller.Address = address
 		return caller, err
 	}
+}
+
+// mayTrust reports whether a caller can have full access without a valid key.
+func (c socketCallers) mayTrust() bool {
+	if c.trust || c.access == nil {
+		return true
+	}
+	has, _ := c.access.HasKeys() // after an error, assume that it can
+	return !has
 }
 
 // Now returns ctx if its caller is still authenticated. Otherwise it returns a context whose caller may do only what
