@@ -66,7 +66,8 @@ type Config struct {
 	TracerProvider trace.TracerProvider
 	// Clock replaces the system's clock; nil means the system's.
 	Clock Clock
-	// Payments are the payment providers by method name, at least one; nil means only the sandbox.
+	// Payments are the payment providers by method name, at least one; nil means only the sandbox, which charges nothing.
+	// Serving such an engine with package transport gives a warning, even without a Logger. A sandbox that is listed here does not.
 	Payments map[string]payment.Provider
 	// PaymentGrace is how long a hold outlives its ExpiresAt while its checkout is in flight. 0 means 30 s,
 	// at most 1 h; negative means not at all.

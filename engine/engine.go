@@ -65,6 +65,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -178,6 +179,7 @@ type Engine struct {
 	registered *metrics.Registry
 	guard      *guard.Guard // runs the embedder's code
 	outbox     *outbox.Outbox
+	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
 
 	integrations *integration.Service
 	reports      *report.Service

@@ -57,6 +57,7 @@ func Open(ctx context.Context, cfg Config) (*Engine, error) {
 // methods may return ErrStarting. Only a new node of a cluster waits here, until it has joined or ctx ends.
 func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	ctx = orBackground(ctx)
+	sandboxLog := cfg.sandboxLogger()
 	if err := cfg.fill(); err != nil {
 		return nil, err
 	}
@@ -67,6 +68,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 		cfg.Clock = clock.System()
 	}
 	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
+	e.sandboxLog.Store(sandboxLog)
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
 	e.replicas.Tracer = tracing.New(cfg.TracerProvider)
 	e.ctx, e.cancel = context.WithCancel(context.Background())

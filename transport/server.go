@@ -74,6 +74,11 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if b != nil {
+		for _, e := range b.Engines() {
+			e.WarnOfDefaultSandbox(cfg.Logger)
+		}
+	}
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
 	if b != nil && b.Keys == nil && b.Core == nil && cfg.Callers == nil {

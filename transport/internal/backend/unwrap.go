@@ -22,6 +22,18 @@ func unwrap(e Engine) []*engine.Engine {
 	return s.found
 }
 
+// Engines returns the engines that are served, as far as they can be found. Unlike Core, they are not for routes to call.
+func (b *Backend) Engines() []*engine.Engine {
+	if b.Core != nil {
+		return []*engine.Engine{b.Core}
+	}
+	s := search{found: b.several}
+	if len(s.found) == 0 {
+		s.probe(b.Engine) // with Config.Callers, a wrapper's fields may be changing
+	}
+	return s.found
+}
+
 type search struct {
 	found []*engine.Engine
 	seen  map[reference]bool // wrappers may refer to each other

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -67,7 +68,8 @@ func (c *APICmd) Run(ctx context.Context, t *term.Term) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	return harness.Run(ctx, t, &c.Flags, c.InFlight+c.Clients, engine.Config{}, func(e *engine.Engine) (*apiReport, error) {
+	cfg := engine.Config{Payments: map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}}
+	return harness.Run(ctx, t, &c.Flags, c.InFlight+c.Clients, cfg, func(e *engine.Engine) (*apiReport, error) {
 		return c.measure(ctx, e)
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/web"
 )
@@ -99,7 +100,7 @@ func (c *Cmd) open(dir string, talk *term.Output, t *term.Term, page http.Handle
 	s := &node.Node{Site: &node.Site{Log: log, Listener: ln, Operators: ops, Config: transport.Config{Page: page}}}
 	// The engine gets no logger: the reason why it halts is returned as its error, and Raft's
 	// messages about elections do not help those who watch a demo.
-	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3})
+	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(0)}})
 }
 
 // demo is a running demonstration.

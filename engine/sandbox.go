@@ -1,0 +1,34 @@
+package engine
+
+import (
+	"cmp"
+	"log/slog"
+
+	"github.com/usherhq/usher/engine/guard"
+)
+
+const sandboxWarning = "buyers get seats for free, because engine.Config.Payments is nil and the default sandbox charges nothing: " +
+	"set a payment provider, or list payment.NewSandbox there if this is intended"
+
+// WarnOfDefaultSandbox tells the engine that buyers can choose their payment method. Package transport calls it. If Config.Payments
+// was nil, the first call adds that to Warnings and logs it: to log or, if that is nil, to Config.Logger or else to [slog.Default].
+func (e *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
+	if !e.isOpened() {
+		return
+	}
+	if own := e.sandboxLog.Swap(nil); own != nil {
+		e.SetWarning("default sandbox", sandboxWarning)
+		guard.Logger(cmp.Or(log, own)).Warn(sandboxWarning)
+	}
+}
+
+// sandboxLogger returns the logger for the warning, nil if there is no reason for one. c must not have its defaults yet.
+func (c *Config) sandboxLogger() *slog.Logger {
+	switch {
+	case c.Payments != nil:
+		return nil
+	case c.inMemory: // a test's output stays clean
+		return cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	}
+	return cmp.Or(c.Logger, slog.Default())
+}
