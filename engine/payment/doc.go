@@ -12,7 +12,7 @@
 //	call       finds the payment by            when the call is retried
 //	Authorize  Charge.Key                      the same payment in its current state, whatever that is
 //	Capture    PaymentID, else Call.Charge     captured, once
-//	Void       PaymentID, else Call.Charge     voided; a charge that was never made can no longer be made
+//	Void       PaymentID, else Call.Charge     voided; a charge that was never made can no longer be made, or else ErrUnknownPayment
 //	Refund     PaymentID                       Call.Amount is refunded once for each Call.Key, which
 //	                                           may take days: see Payment.Returning
 //	Lookup     PaymentID, else Charge.Key      the current state

@@ -68,13 +68,13 @@ func Run(t *testing.T, open func(t *testing.T) payment.Provider, c Charges) {
 
 // suite is one test of a provider.
 type suite struct {
-	*testing.T
+	testing.TB
 	p       payment.Provider
 	charges Charges
 	ctx     context.Context
 }
 
-func begin(t *testing.T, p payment.Provider, c Charges) *suite {
+func begin(t testing.TB, p payment.Provider, c Charges) *suite {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	t.Cleanup(cancel)
 	return &suite{t, p, c, ctx}

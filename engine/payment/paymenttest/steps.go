@@ -1,6 +1,8 @@
 package paymenttest
 
 import (
+	"errors"
+
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -41,15 +43,31 @@ func (s *suite) voidWithoutID() {
 	s.staysVoided(c, id)
 }
 
-// voidBefore: a charge that is voided before it is authorized can no longer be authorized.
+// voidBefore: a charge that is voided before it is authorized can no longer be authorized. A provider that cannot promise that
+// returns ErrUnknownPayment. Checkout then retries the same call, which must void a payment that has appeared since.
 func (s *suite) voidBefore() {
 	c := s.charge("hold_1")
+	void, promised := step(c, "", "void", c.Amount), false
 	for range 2 {
-		p, err := s.p.Void(s.ctx, step(c, "", "void", c.Amount))
-		s.checkPayment("void", p, err, payment.Voided, 0)
+		if p, err := s.p.Void(s.ctx, void); promised || !errors.Is(err, payment.ErrUnknownPayment) {
+			s.checkPayment("void", p, err, payment.Voided, 0)
+			promised = true
+		}
 	}
 	p, err := s.p.Authorize(s.ctx, c)
-	s.checkPayment("authorize after that", p, err, payment.Voided, 0)
+	switch {
+	case errors.Is(err, payment.ErrRejected) || err == nil && p.Status == payment.Declined:
+		p, err = s.p.Lookup(s.ctx, c)
+		if !errors.Is(err, payment.ErrUnknownPayment) && (err != nil || p.Status != payment.Voided && p.Status != payment.Declined) {
+			s.Errorf("lookup of a charge that was prevented: %+v, %v; want none, voided or declined", p, err)
+		}
+		return
+	case !promised && err == nil && p.Status == payment.Authorized:
+		late, err := s.p.Void(s.ctx, void)
+		s.checkPayment("the same void, once the payment exists", late, err, payment.Voided, 0)
+	default:
+		s.checkPayment("authorize after that (a Void that cannot prevent it must return ErrUnknownPayment)", p, err, payment.Voided, 0)
+	}
 	s.staysVoided(c, p.ID)
 }
 
