@@ -30,8 +30,15 @@ import (
 type Option func(*engine.Config)
 
 // WithConfig opens the engine with this configuration, such as payment providers of your own. Dir, Replicas and Cluster
-// must be empty. Give it before WithClock, because it replaces all that earlier options have set.
-func WithConfig(c engine.Config) Option { return func(to *engine.Config) { *to = c } }
+// must be empty. It replaces all that earlier options have set, but keeps their clock if it has none.
+func WithConfig(c engine.Config) Option {
+	return func(to *engine.Config) {
+		earlier := to.Clock
+		if *to = c; to.Clock == nil {
+			to.Clock = earlier
+		}
+	}
+}
 
 // WithClock lets the test move the engine's time. Several engines can have the same clock.
 func WithClock(c *Clock) Option { return func(to *engine.Config) { to.Clock = c } }

@@ -289,3 +289,11 @@ func BenchmarkOpen(b *testing.B) {
 		}
 	}
 }
+
+func TestConfigKeepsAnEarlierClock(t *testing.T) {
+	clock := enginetest.NewClock(time.Date(2080, 5, 1, 18, 0, 0, 0, time.UTC))
+	e := enginetest.Open(t, enginetest.WithClock(clock), enginetest.WithConfig(engine.Config{Groups: 1}))
+	if ev, err := e.Event(t.Context(), enginetest.Hall(t, e)); err != nil || ev.CreatedAt.Year() != 2080 {
+		t.Errorf("created at %v (%v)", ev.CreatedAt, err)
+	}
+}
