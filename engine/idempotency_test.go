@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -355,4 +357,15 @@ func TestKeysOfOthersAreTheirOwn(t *testing.T) {
 	wantIs(t, "a second request without a key", errOf(claim(ctx, "A-2")), engine.ErrIdempotencyMismatch)
 	late := engine.WithCaller(ctx, engine.Caller{Name: "box-office"})
 	wantIs(t, "a caller that always had a key", errOf(claim(late, "A-1")), engine.ErrSeatsUnavailable)
+}
+
+func TestEditedSpecPointsToChangeEvent(t *testing.T) {
+	e := enginetest.Open(t)
+	var spec engine.EventSpec
+	id := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.IdempotencyKey = "at startup"; spec = *s })
+	spec.Prices["seated"] = euros(7000)
+	_, err := e.CreateEvent(t.Context(), spec)
+	if !errors.Is(err, engine.ErrIdempotencyMismatch) || !strings.Contains(err.Error(), id) || !strings.Contains(err.Error(), "ChangeEvent") {
+		t.Error(err)
+	}
 }

@@ -150,6 +150,9 @@ func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key tx
 	if errors.Is(err, shard.ErrEventExists) {
 		return existsError(ctx, m.Catalog, id)
 	}
+	if errors.Is(err, inventory.ErrIdempotencyMismatch) {
+		return fmt.Errorf("%w: it created %s with other settings: change that event with PATCH or, in Go, ChangeEvent", err, id)
+	}
 	if err != nil {
 		return err
 	}
