@@ -205,7 +205,9 @@ const (
 	OutcomeApplied    Outcome = "applied"     // the write took effect
 )
 
-// OutcomeOf returns the outcome of the write that returned err. It is OutcomeApplied for nil.
+// OutcomeOf returns the outcome of the write that returned err. It is OutcomeApplied for nil. err must be the engine's error, or
+// wrap it. The engine marks the errors of writes that may have taken effect, so any other error gives OutcomeNotApplied, including
+// a timeout that your own code reports.
 func OutcomeOf(err error) Outcome { return Outcome(outcome.Of(err)) }
 
 // InvalidError rejects a request that can never succeed: a field is missing, malformed or out of range. Its Field is the

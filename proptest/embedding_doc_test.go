@@ -171,6 +171,33 @@ func TestEmbeddingSeveralEngines(t *testing.T) {
 	}
 }
 
+func TestEmbeddingCluster(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	data, peers := t.TempDir(), []string{process.FreeAddress(t), process.FreeAddress(t), process.FreeAddress(t)}
+	engines, errs := make([]*engine.Engine, len(peers)), make([]error, len(peers))
+	var opening sync.WaitGroup
+	for i, peer := range peers { // three addresses on loopback
+		opening.Go(func() {
+			engines[i], errs[i] = engine.Open(ctx, engine.Config{
+				Dir: filepath.Join(data, fmt.Sprint(i)), Groups: 1,
+				Cluster: &engine.Cluster{Listen: peer, Join: peers, BootstrapExpect: len(peers), Insecure: true},
+			})
+		})
+	}
+	opening.Wait()
+	for _, e := range engines {
+		defer e.Close()
+	}
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := engines[2].Event(engine.WithConsistency(ctx, engine.Linearizable), enginetest.Hall(t, engines[0])); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestEmbeddingServer(t *testing.T) {
 	e := enginetest.Open(t)
 	hello := func(http.ResponseWriter, *http.Request) {}
@@ -218,7 +245,7 @@ func TestEmbeddingCallers(t *testing.T) {
 			if user == "the box office" {
 				return engine.Caller{Name: user, Identity: &access.Identity{Role: access.BoxOffice}}, nil
 			}
-			return engine.Caller{Name: user, Holder: user, Identity: &access.Identity{Role: access.Buyer, Holder: user}}, nil
+			return engine.BuyerCaller(user), nil
 		},
 	})
 	if err != nil {

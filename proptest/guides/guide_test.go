@@ -35,6 +35,7 @@ func TestGuides(t *testing.T) {
 		"shop.md":         {"npm init", "export npm_config_offline=true npm_config_update_notifier=false && npm init"},
 		"payments.md":     {"--stripe-key-file", "--stripe-url " + stripe.URL + " --stripe-key-file"},
 	}
+	instead["go-production.md"] = instead["go.md"]
 	elsewhere := httptest.NewServer(http.HandlerFunc(answerCharts))
 	t.Cleanup(elsewhere.Close)
 	instead["charts.md"] = []string{"https://api-eu.seatsio.net", elsewhere.URL, "https://pretix.eu", elsewhere.URL,
