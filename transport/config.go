@@ -40,8 +40,9 @@ type Config struct {
 	// Pages of this host always may. Clients that are not browsers send no origin and are always accepted.
 	AllowedOrigins []string
 	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403
-	// if it is an [engine.ErrForbidden]. An [engine.Caller] without an Identity has full access. An Identity without an
-	// Organizer gets that of its Venues.
+	// if it is an [engine.ErrForbidden]. Its text goes to Logger, never to the client. Return [engine.BuyerCaller] for a buyer or
+	// a visitor: an [engine.Caller] with neither an Identity nor a Holder has full access. An Identity without an Organizer gets
+	// that of its Venues.
 	Callers func(r *http.Request) (engine.Caller, error)
 	// TrustCallers gives callers without a key full access even when keys exist, so that a shop can migrate gradually.
 	// While there are no keys they always have it, unless ClosedWithoutKeys is set.
