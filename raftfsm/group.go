@@ -419,6 +419,12 @@ func (g *Group) ViewDirectory(f func(*directory.Directory)) error {
 	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Directory).Dir) })
 }
 
+// HasRevocation reports whether this replica of a shard group has applied a revocation; false if it has halted.
+func (g *Group) HasRevocation(c command.Command) (has bool) {
+	_ = g.fsm.View(func(m machine.Machine) { has = m.(*machine.Seats).HasRevocation(c) })
+	return has
+}
+
 // Now returns the group's time in unix milliseconds, as this replica knows it.
 func (g *Group) Now() int64 { return g.clock.Now() }
 

@@ -183,8 +183,11 @@ func (a *Access) RevokeSession(ctx context.Context, sessionID string) error {
 	if err := a.awaitSessions(ctx); err != nil {
 		return err
 	}
-	if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
-		return err
+	// Whoever has an ended session's cookie can retry forever, so only the missing steps are logged.
+	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // without a directory, the proposal fails too
+		if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
+			return err
+		}
 	}
 	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.ID == sessionID }))
 }
@@ -199,8 +202,10 @@ func (a *Access) revokeSessionsInGroups(ctx context.Context, matches func(*direc
 		return err
 	}
 	var ended []apikey.Expiring
+	// A group forgets a revocation once both clocks have passed ForgetAt.
+	now := min(a.now().UnixMilli(), a.replicas.Reader(0).Now())
 	for _, s := range all {
-		if s.Started != 0 && matches(s) {
+		if s.Started != 0 && matches(s) && now < s.ForgetAt() {
 			ended = append(ended, apikey.Expiring{Key: apikey.Of(s.ID), Until: s.ForgetAt()})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // Revoked is a set of revoked keys. The zero value is empty. A copy is not affected by later changes, so it serves as a frozen
@@ -23,6 +24,17 @@ func (r *Revoked) Has(key ID) bool {
 	}
 	_, found := slices.BinarySearch(r.ids, key)
 	return found
+}
+
+// Covers reports whether c is a revocation of nothing but keys that are revoked.
+func (r *Revoked) Covers(c opcode.Command) bool {
+	switch c := c.(type) {
+	case *Revoke:
+		return r.Has(c.Key)
+	case *RevokeExpiring:
+		return !slices.ContainsFunc(c.Keys, func(e Expiring) bool { return !r.Has(e.Key) })
+	}
+	return false
 }
 
 // Add revokes a key.

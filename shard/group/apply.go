@@ -75,6 +75,9 @@ func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
 	return true
 }
 
+// HasRevocation reports whether a revocation is in effect already. Read-only.
+func (g *Group) HasRevocation(c opcode.Command) bool { return g.revoked.Covers(c) }
+
 // isRevoked reports whether the key of a command's caller is revoked, and then writes the rejection to out.
 func (g *Group) isRevoked(now int64, e *Envelope, out *shard.Result) bool {
 	if !g.revoked.Has(e.APIKey) {

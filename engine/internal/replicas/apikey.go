@@ -52,13 +52,15 @@ func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
 	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})
 }
 
-// CommitInGroups logs a revocation in every shard group.
+// CommitInGroups logs a revocation in every shard group that does not have it yet.
 func (s *Set) CommitInGroups(ctx context.Context, revocation command.Command) error {
 	ctx = WithoutCaller(ctx) // a key may revoke itself
 	errs := make([]error, s.Groups())
 	var all sync.WaitGroup
 	for group := 1; group < s.Groups(); group++ {
-		all.Go(func() { _, errs[group] = s.Commit(ctx, group, revocation) })
+		if !s.Reader(group).HasRevocation(revocation) {
+			all.Go(func() { _, errs[group] = s.Commit(ctx, group, revocation) })
+		}
 	}
 	all.Wait()
 	return cmp.Or(errs...)
