@@ -291,6 +291,14 @@ func (t *checkouts) unindex(n uint32, r *checkout) {
 	}
 }
 
+// EventOfCheckout is Checkout for only the event, and costs less.
+func (s *State) EventOfCheckout(n uint32) (uint32, bool) {
+	if r := s.checkouts.Get(n); r != nil {
+		return r.event, true
+	}
+	return 0, false
+}
+
 // Checkout returns checkout n; false if there is none or it was forgotten.
 func (s *State) Checkout(n uint32) (CheckoutInfo, bool) {
 	r := s.checkouts.Get(n)

@@ -10,8 +10,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/cespare/xxhash/v2"
-
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/audit"
@@ -117,7 +115,7 @@ func (a *Access) shareOf(e record) uint64 {
 	if r, err := a.present(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
 		organizer = organizerOf(r.byID[e.KeyID].Venues)
 	}
-	return xxhash.Sum64String(organizer + "\x00" + e.Name)
+	return audit.ShareOf(organizer, e.Name)
 }
 
 // End records an action's result: the response status, and the path of the created resource, if any. It does not wait,

@@ -2,8 +2,6 @@ package boxoffice
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
 )
@@ -99,7 +97,19 @@ func (o *Office) UnpaidOrder(checkout uint32) *Order {
 }
 
 // UnpaidCheckouts returns the checkouts that have an UnpaidOrder, in no order. Some may be forgotten. Read-only.
-func (o *Office) UnpaidCheckouts() []uint32 { return slices.Collect(maps.Keys(o.unpaid.byCheckout)) }
+func (o *Office) UnpaidCheckouts() []uint32 {
+	return o.UnpaidCheckoutsOf(func(uint32) bool { return true })
+}
+
+// UnpaidCheckoutsOf is UnpaidCheckouts for some events. A forgotten checkout may be of any. Read-only.
+func (o *Office) UnpaidCheckoutsOf(wanted func(event uint32) bool) (checkouts []uint32) {
+	for n := range o.unpaid.byCheckout {
+		if event, known := o.seats.EventOfCheckout(n); !known || wanted(event) {
+			checkouts = append(checkouts, n)
+		}
+	}
+	return checkouts
+}
 
 // EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. The reference and the terms stay if keepReference is
 // set, for the booking that the checkout may still make.

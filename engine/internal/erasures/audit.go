@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -24,25 +25,17 @@ func (r *run) redactAudit(ctx context.Context) error {
 	if err := r.catchUp(ctx, 0); err != nil {
 		return err
 	}
-	var log directory.AuditLog
-	own := make(map[string]bool) // the keys that have no venues but the erasure's
-	onlyOwn := func(venues []string) bool {
-		return len(venues) > 0 && !slices.ContainsFunc(venues, func(v string) bool { return !r.hasVenueOf(v) })
-	}
-	if err := r.viewDirectory(func(d *directory.Directory) {
-		log = d.AuditLog()
-		for _, k := range d.Keys() {
-			own[k.ID] = onlyOwn(k.Venues)
-		}
-	}); err != nil {
+	s, err := r.searchAudit(ctx)
+	if err != nil {
 		return err
 	}
 	var commits errgroup.Group
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
-	for e := range log.Newest() {
+	for _, number := range slices.Sorted(maps.Keys(s.found)) {
+		e := s.found[number]
 		var was, result audit.Record
-		if e.At > r.Until[0] || json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
+		if json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
 			continue
 		}
 		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
@@ -50,7 +43,7 @@ func (r *run) redactAudit(ctx context.Context) error {
 		if err != nil {
 			return errors.Join(err, commits.Wait())
 		}
-		isOwn := own[was.KeyID] || was.Venues != "" && onlyOwn(strings.Split(was.Venues, ","))
+		isOwn := s.ownKeys[was.KeyID] || was.Venues != "" && r.hasAll(strings.Split(was.Venues, ","))
 		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
 		}
@@ -67,6 +60,8 @@ func (r *run) redactAudit(ctx context.Context) error {
 	return nil
 }
 
+var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party}
+
 // refersTo reports whether a path names something of an event that the erasure searches, and a hold or booking that it has erased,
 // or a check-in of such a booking.
 func (r *run) refersTo(path string) (searched, erased bool, err error) {
@@ -76,7 +71,7 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 			id, _ := url.PathUnescape(part) // "" is no event's id
 			searched = searched || r.hasVenueOf(id) && (r.Kind != directory.OfEvent || id == r.EventID)
 		}
-		for _, kind := range []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party} {
+		for _, kind := range kindsInPaths {
 			if id, ok := publicid.Parse(kind, part); ok {
 				at := place{id.Group, id.Event}
 				searched = searched || r.searches(at)

@@ -226,9 +226,10 @@ func (f *findings) addPart(o *boxoffice.Office, p shard.Part) *findings {
 func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	var numbers []uint32
 	if err := r.viewOffice(g, func(o *boxoffice.Office) {
-		numbers = o.UnpaidCheckouts()
+		searched := func(event uint32) bool { return r.searches(place{g, event}) }
+		numbers = o.UnpaidCheckoutsOf(searched)
 		for c := range o.Seats().OpenCheckouts(0) {
-			if len(c.Options) > 0 && o.UnpaidOrder(c.Number) == nil {
+			if len(c.Options) > 0 && searched(c.Event) && o.UnpaidOrder(c.Number) == nil {
 				numbers = append(numbers, c.Number)
 			}
 		}
