@@ -63,6 +63,12 @@ func (r *Room) Info(now int64) RoomInfo {
 	return i
 }
 
+// AutoPace returns the room's pace and its limit, in admissions a minute. ok is false unless the room has Config.Auto, and admits.
+// It costs less than Info.
+func (r *Room) AutoPace() (pace, most uint32, ok bool) {
+	return r.pace, r.cfg.NewPerMinute, r.cfg.Auto && r.phase != Before && r.state != Paused && r.state != Closed
+}
+
 // Version returns the number of changes of the room and its tickets.
 func (r *Room) Version() uint64 { return r.version }
 

@@ -45,8 +45,11 @@ func (m *minute) countOutdated(now int64) int64 { return min(max(bucketOf(now)-m
 
 // count returns the count at now.
 func (m *minute) count(now int64) uint32 {
-	sum := m.sum
-	for k, n := int64(1), m.countOutdated(now); k <= n; k++ {
+	sum, outdated := m.sum, m.countOutdated(now)
+	if outdated == buckets { // as in every idle room
+		return 0
+	}
+	for k := int64(1); k <= outdated; k++ {
 		sum -= m.counts[(m.newest+k)%buckets]
 	}
 	return sum

@@ -24,19 +24,19 @@ const notifyWithin = 7 * 24 * time.Hour
 // Watch starts the job that does what a group's log cannot do by itself: it publishes that events have ended, and has
 // other groups cancel the bookings of cancelled events that they decide about.
 func (m *Manager) Watch(term *jobs.Runner, group int) {
-	ctx, old := term.Context(), make(map[uint32]uint32)
+	ctx, starts := term.Context(), make(map[uint32]start)
 	term.Poll(PollInterval, func() time.Duration {
 		if version, err := m.Replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
-			m.endEvents(ctx, group, old)
+			m.endEvents(ctx, group, starts)
 			m.cancelElsewhere(ctx, group)
 		}
 		return jobs.Never
 	})
 }
 
-// endEvents publishes which events of a group have ended. old has the events that had ended long before, with the version
-// of their settings.
-func (m *Manager) endEvents(ctx context.Context, group int, old map[uint32]uint32) {
+// endEvents publishes which events of a group have ended. starts has the events whose sale was found to be over outside the
+// time for a notification, so that their settings are not decoded at each poll.
+func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]start) {
 	type event struct {
 		no      uint32
 		version uint32
@@ -48,11 +48,11 @@ func (m *Manager) endEvents(ctx context.Context, group int, old map[uint32]uint3
 	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { // a replica that has halted ends nothing
 		for no := range uint32(o.Seats().Events()) {
 			if o.Seats().Archived(no) {
-				delete(old, no) // it ended long ago, and stays out of memory
+				delete(starts, no) // it ended long ago, and stays out of memory
 				continue
 			}
 			version := o.SettingsVersion(no)
-			if old[no] == version || !o.NeedsEndedNotification(now.UnixMilli(), no) {
+			if s := starts[no]; s.version == version && !isTimeToNotify(s.at, now) || !o.NeedsEndedNotification(now.UnixMilli(), no) {
 				continue
 			}
 			ev := o.Seats().Event(no)
@@ -65,8 +65,10 @@ func (m *Manager) endEvents(ctx context.Context, group int, old map[uint32]uint3
 	for _, ev := range over {
 		var s settings.Settings
 		switch err := json.Unmarshal(ev.meta, &s); {
-		case err != nil || now.Sub(s.StartsAt) > settings.EndsAfter+notifyWithin:
-			old[ev.no] = ev.version
+		case err != nil:
+			starts[ev.no] = start{version: ev.version}
+		case !isTimeToNotify(s.StartsAt, now):
+			starts[ev.no] = start{s.StartsAt, ev.version}
 		case settings.HasEnded(s.StartsAt, ev.offsale, now):
 			cmd.Events = append(cmd.Events, ev.no)
 		}
@@ -77,6 +79,11 @@ func (m *Manager) endEvents(ctx context.Context, group int, old map[uint32]uint3
 	if _, err := m.Replicas.Commit(ctx, group, cmd); err != nil {
 		m.Logger.Debug("usher: the end of events could not be stored; retrying", "group", group, "err", err)
 	}
+}
+
+func isTimeToNotify(startsAt, now time.Time) bool {
+	since := now.Sub(startsAt)
+	return settings.EndsAfter <= since && since <= settings.EndsAfter+notifyWithin
 }
 
 // cancelElsewhere cancels bookings over several events whose first event is in another group.

@@ -48,17 +48,13 @@ func (q *Queues) setPaces(ctx context.Context, g *raftfsm.Group) {
 
 // pacesToChange returns the rooms whose pace must change.
 func pacesToChange(g *raftfsm.Group, p99 time.Duration) (due []waitroom.Set) {
-	now := g.Now()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		for no := range uint32(rs.Len()) {
 			if _, archived := rs.Archived(no); archived {
 				continue
 			}
-			info := rs.Room(no).Info(now)
-			if !info.Config.Auto || info.Phase == waitroom.Before || info.State == waitroom.Paused || info.State == waitroom.Closed {
-				continue
-			}
-			if pace := nextPace(info.Pace, info.Config.NewPerMinute, p99); pace != info.Pace {
+			was, most, auto := rs.Room(no).AutoPace()
+			if pace := nextPace(was, most, p99); auto && pace != was {
 				due = append(due, waitroom.Set{Room: no, Mask: waitroom.SetPace, Pace: pace})
 			}
 		}
