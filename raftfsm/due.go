@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -24,24 +25,23 @@ const (
 // timers are the parts of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
 // and admit, offers of the box office end.
 var timers = []struct {
-	// due reports whether step has work now, and the earliest time at which it may have some, in unix milliseconds.
-	due  func(m *machine.Seats, now int64) (bool, int64)
+	at   func(due.Times) int64
 	step func(*machine.Seats) command.Command
 }{
 	{
-		func(m *machine.Seats, now int64) (bool, int64) { at := m.State.NextDue(); return at <= now, at },
+		func(t due.Times) int64 { return t.Seats },
 		func(*machine.Seats) command.Command {
 			return &shard.Expire{Limit: shard.ExpireLimit}
 		},
 	},
 	{
-		func(m *machine.Seats, now int64) (bool, int64) { return m.Rooms.Due(now), m.Rooms.NextDue(now) },
+		func(t due.Times) int64 { return t.Rooms },
 		func(m *machine.Seats) command.Command {
 			return &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
 		},
 	},
 	{
-		func(m *machine.Seats, now int64) (bool, int64) { at := m.Office.NextDue(); return at <= now, at },
+		func(t due.Times) int64 { return t.Office },
 		func(*machine.Seats) command.Command {
 			return &boxoffice.Step{Limit: stepLimit}
 		},
@@ -49,18 +49,18 @@ var timers = []struct {
 }
 
 // proposeDue is the leader's job that proposes what is due, in entries of limited size. For its result see jobs.Runner.Poll.
-func (g *Group) proposeDue(ctx context.Context) (next time.Duration) {
+func (g *Group) proposeDue(ctx context.Context, cache *due.Cache) (next time.Duration) {
 	next = jobs.Never
 	for _, timer := range timers {
 		for range stepsInTick {
 			var step command.Command
-			due, at, now := false, int64(math.MaxInt64), g.clock.Now()
+			at, now := int64(math.MaxInt64), g.clock.Now()
 			_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
-				if due, at = timer.due(m.(*machine.Seats), now); due {
+				if at = timer.at(m.(*machine.Seats).NextDue(cache, now)); at <= now {
 					step = timer.step(m.(*machine.Seats))
 				}
 			})
-			if !due {
+			if step == nil {
 				if wait := at - now; wait < next.Milliseconds() {
 					next = min(next, max(time.Duration(wait)*time.Millisecond, dueEvery))
 				}

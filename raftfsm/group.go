@@ -28,6 +28,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/tracing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -101,7 +102,8 @@ func openGroup(n *Node, no int) (*Group, error) {
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
 	if no > 0 {
 		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) {
-			term.Poll(dueEvery, func() time.Duration { return g.proposeDue(term.Context()) })
+			cache := new(due.Cache)
+			term.Poll(dueEvery, func() time.Duration { return g.proposeDue(term.Context(), cache) })
 		})
 	}
 	g.wg.Go(g.maintain)

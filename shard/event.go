@@ -119,6 +119,7 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 
 func (s *State) addEvent(e *inventory.Event) {
 	s.events = append(s.events, e)
+	s.writes.Note(e.No())
 	if e.Deleted() {
 		s.indexTombstone(e)
 		return

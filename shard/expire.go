@@ -21,14 +21,23 @@ func (c *Expire) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Limit) }
 
 // NextDue returns a time, in unix milliseconds, before which nothing expires or is forgotten. Read-only.
 func (s *State) NextDue() int64 {
-	due := int64(never)
-	for _, e := range s.events {
-		if e != nil { // nothing is due for an archived event
-			due = min(due, e.Due())
-		}
+	due := s.GroupDue()
+	for no := range s.events {
+		due = min(due, s.EventDue(uint32(no)))
 	}
-	return min(due, s.bundles.Due, s.checkouts.Due)
+	return due
 }
+
+// EventDue is NextDue for one event, which must exist. Nothing is due for an archived one.
+func (s *State) EventDue(no uint32) int64 {
+	if e := s.events[no]; e != nil {
+		return e.Due()
+	}
+	return never
+}
+
+// GroupDue is NextDue for what belongs to no event.
+func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
 
 // apply goes through events and holds in the order of their numbers, so that replicas end the same holds
 // even if the limit is reached. out.Count is how many holds ended. out.More is true if the limit was reached

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -14,6 +15,7 @@ type State struct {
 	events []*inventory.Event
 	byID   map[string]uint32 // without deleted events
 	dirty  []uint32          // numbers of the events that were written since TakeDirty, each once
+	writes *due.Writes       // of this replica only
 
 	deleted map[incarnation]uint32 // tombstones, by their epochs and by their secrets; derived
 
@@ -48,7 +50,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
+	return &State{gen: 1, writes: new(due.Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with
@@ -107,11 +109,15 @@ func (s *State) own(no uint32) *inventory.Event {
 		e = own
 		s.events[no] = e
 	}
+	s.writes.Note(no)
 	if e.MarkDirty() {
 		s.dirty = append(s.dirty, no)
 	}
 	return e
 }
+
+// Writes returns the counts of writes to events. The group's waiting rooms and office add theirs.
+func (s *State) Writes() *due.Writes { return s.writes }
 
 // TakeDirty appends the numbers of the events written since the last call, each once, and clears the list.
 func (s *State) TakeDirty(buf []uint32) []uint32 {

@@ -51,6 +51,7 @@ func (rs *Rooms) own(no uint32) *Room {
 	if rs.list[no] == nil {
 		rs.list[no], rs.archived[no] = rs.load(no), nil
 	}
+	rs.list[no].noteWrite()
 	return rs.list[no]
 }
 
@@ -113,6 +114,7 @@ func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (done 
 	for _, l := range list {
 		if r := rs.list[l.was.no]; r != nil && l.into.stored != nil && r.digestOfAll() == l.into.digest && r.evictable(archived) {
 			rs.list[r.no], rs.archived[r.no] = nil, new(l.into)
+			r.noteWrite()
 			done++
 		}
 	}

@@ -48,6 +48,7 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 	r.version++
 	delete(rs.byEvent, events[at])
 	rs.byEvent[c.Event] = no
+	rs.onWrite(c.Event)
 }
 
 // forgetNight removes a night from the live tickets that name it. Those that wait for no other night leave. An admission is for all

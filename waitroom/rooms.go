@@ -12,11 +12,21 @@ type Rooms struct {
 	byID     map[string]uint32
 	byEvent  map[uint32]uint32 // event → room
 	moved    []*Room           // see TakeMoved
+	onWrite  func(event uint32)
 }
 
 // New returns an empty set of rooms, which ask inv about seats.
 func New(inv Inventory) *Rooms {
-	return &Rooms{inv: inv, gen: 1, byID: make(map[string]uint32), byEvent: make(map[uint32]uint32)}
+	return &Rooms{inv: inv, gen: 1, onWrite: func(uint32) {}, byID: make(map[string]uint32), byEvent: make(map[uint32]uint32)}
+}
+
+// OnWrite sets a function that is called for each event of a room that a command may change.
+func (rs *Rooms) OnWrite(note func(event uint32)) { rs.onWrite = note }
+
+func (r *Room) noteWrite() {
+	for _, event := range r.events {
+		r.rooms.onWrite(event)
+	}
 }
 
 // Len returns the number of rooms. They are numbered 0…Len()-1.
@@ -69,6 +79,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 		r.events = append(r.events[:len(r.events):len(r.events)], c.Event)
 		r.version++
 		rs.byEvent[c.Event] = no
+		rs.onWrite(c.Event)
 		return no, nil
 	}
 	if c.ID == "" || len(c.ID) > MaxID || len(rs.list) >= maxRooms || !c.Config.valid() {
@@ -82,6 +93,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 func (rs *Rooms) add(r *Room) {
 	rs.list, rs.archived = append(rs.list, r), append(rs.archived, nil)
 	rs.byID[r.id] = r.no
+	r.noteWrite()
 	for _, e := range r.events {
 		rs.byEvent[e] = r.no
 	}
@@ -105,6 +117,19 @@ func (rs *Rooms) NextDue(now int64) int64 {
 		next = min(next, r.nextDue(now))
 	}
 	return next
+}
+
+// EventDue is Due and NextDue for the room of one event. It returns now if the room is due, and now+1 while it waits for its pace.
+// Read-only.
+func (rs *Rooms) EventDue(event uint32, now int64) int64 {
+	switch no, ok := rs.byEvent[event]; {
+	case !ok || rs.list[no] == nil:
+		return math.MaxInt64
+	case rs.list[no].due(now):
+		return now
+	default:
+		return max(rs.list[no].nextDue(now), now+1)
+	}
 }
 
 // Step does what is due in all rooms: it ends sessions that are over, continues draws by a bounded
@@ -140,6 +165,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 		if !r.due(now) {
 			continue
 		}
+		r.noteWrite()
 		r.openIfDue(now)
 		r.expire(now, limit)
 		r.continueDraw(draws)

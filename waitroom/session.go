@@ -143,7 +143,7 @@ func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
 	if !ok || rs.list[no] == nil { // nobody is inside an archived room
 		return
 	}
-	r := rs.list[no]
+	r := rs.own(no)
 	n := r.active.byHold.Get(holdRef{event, hold}.key())
 	if n == 0 {
 		return

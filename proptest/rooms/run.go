@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/usherhq/usher/proptest/chance"
@@ -22,6 +23,7 @@ type Run struct {
 	holds uint32 // number of holds made so far
 	steps []int  // number of steps in the draw of each room
 	watch watch
+	due   [2]cachedDue
 	saved *backup
 	eras  int
 }
@@ -134,7 +136,7 @@ func (x *Run) Verify() error {
 		if err := rs.Check(); err != nil {
 			return fmt.Errorf("copy %d fails its own check: %w", i, err)
 		}
-		if err := x.compare(rs); err != nil {
+		if err := errors.Join(x.compare(rs), x.due[i].check(x, rs)); err != nil {
 			return fmt.Errorf("copy %d: %w", i, err)
 		}
 	}

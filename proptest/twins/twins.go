@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -25,6 +26,7 @@ type Pair[M machine.Machine] struct {
 	Keys           uint32 // how many idempotency keys were made
 
 	newSecond func() M
+	due       [2]due.Cache // as a leader keeps one, also while its state is replaced
 }
 
 // New returns a pair. It calls newSecond for the second replica, and again at each restart.
@@ -46,6 +48,9 @@ func (p *Pair[M]) Apply(now int64, c command.Envelope) (shard.Result, error) {
 		}
 		if !m.Apply(m.Advance(stamp), &cmds[0], &results[i]) {
 			return shard.Result{}, fmt.Errorf("the machine does not know %T", c.Cmd)
+		}
+		if err := checkDue(m, &p.due[i]); err != nil {
+			return shard.Result{}, fmt.Errorf("replica %d after %T: %w", i+1, c.Cmd, err)
 		}
 	}
 	a, b := results[0].Result, results[1].Result
@@ -69,7 +74,24 @@ func (p *Pair[M]) Check() error {
 	if a, b := p.First.Digest(), p.Second.Digest(); a != b {
 		return fmt.Errorf("the replicas differ: %016x and %016x", a, b)
 	}
-	return p.First.Check()
+	return errors.Join(p.First.Check(), checkDue(p.Second, &p.due[1])) // it may have been restored, or have evicted events
+}
+
+// checkDue compares the cached due times of a shard group with a walk over all its events.
+func checkDue(of machine.Machine, cache *due.Cache) error {
+	m, ok := of.(*machine.Seats)
+	if !ok {
+		return nil
+	}
+	now := m.Now()
+	want := due.Times{Seats: m.State.NextDue(), Rooms: now, Office: m.Office.NextDue()}
+	if !m.Rooms.Due(now) {
+		want.Rooms = max(m.Rooms.NextDue(now), now+1)
+	}
+	if got := m.NextDue(cache, now); got != want {
+		return fmt.Errorf("at %d the cached due times are %+v, want %+v", now, got, want)
+	}
+	return nil
 }
 
 // Restart replaces the second replica by one that was restored from its snapshot, which must equal that of the first.

@@ -77,6 +77,7 @@ func (o *Office) read(event uint32) *file {
 
 // write returns an event's file for writing. It creates the file, or reloads it from the archive. The event must exist.
 func (o *Office) write(event uint32) *file {
+	o.seats.Writes().Note(event)
 	if f := o.slot(event).file; f != nil {
 		return f
 	}
@@ -147,12 +148,23 @@ func (o *Office) After(now int64) {
 
 // NextDue returns a time, in unix ms, before which Step has nothing to do. Read-only.
 func (o *Office) NextDue() int64 {
-	due := min(o.unpaid.due(), o.moves.due())
+	due := o.GroupDue()
 	for f := range o.inMemory() { // nothing is due in an archived file
 		due = min(due, f.due())
 	}
 	return due
 }
+
+// EventDue is NextDue for one event.
+func (o *Office) EventDue(event uint32) int64 {
+	if f := o.slot(event).file; f != nil {
+		return f.due()
+	}
+	return never
+}
+
+// GroupDue is NextDue for what belongs to no event.
+func (o *Office) GroupDue() int64 { return min(o.unpaid.due(), o.moves.due()) }
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
 type Step struct {
@@ -176,6 +188,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 		if f.due() > now {
 			continue
 		}
+		o.seats.Writes().Note(f.event)
 		toEnd -= o.endCancelled(now, f, toEnd)
 		left -= f.terms.forgetEnded(o.gen, o.seats.Event(f.event), now, left)
 		for _, b := range f.ledgers {

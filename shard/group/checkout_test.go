@@ -139,7 +139,7 @@ func TestSnapshotWithCheckouts(t *testing.T) {
 	m, hold := shopping(t)
 	n := m.pays(0, hold.Number)
 	raw := machineBytes(t, m.Freeze())
-	back := &world{new(group.New()), t, m.at}
+	back := &world{Group: new(group.New()), TB: t, at: m.at}
 	if err := back.Restore(bytes.NewReader(raw), nil, 0); err != nil {
 		t.Fatal(err)
 	}

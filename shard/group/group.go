@@ -34,6 +34,7 @@ func New() Group {
 // seats an invited holder may have, and the office asks them who comes before a waiting list.
 func join(s *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
 	s.SetAllowances(rooms)
+	rooms.OnWrite(s.Writes().Note)
 	office.SetQueues(rooms)
 	return Group{State: s, Rooms: rooms, Office: office}
 }

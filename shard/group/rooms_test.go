@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
@@ -19,14 +20,15 @@ import (
 type world struct {
 	*group.Group
 	testing.TB
-	at int64
+	at  int64
+	due due.Cache
 }
 
 const roomStart = 1_700_000_000_000
 
 func newWorld(t testing.TB, cfg waitroom.Config) *world {
 	t.Helper()
-	m := &world{new(group.New()), t, roomStart}
+	m := &world{Group: new(group.New()), TB: t, at: roomStart}
 	blob := []byte("chart")
 	m.ok(group.Envelope{Cmd: &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: 20, Size: uint32(len(blob)), Data: blob}})
 	for _, id := range []string{"a:2026-01-01", "a:2026-01-02", "a:2026-01-03"} {
@@ -53,6 +55,9 @@ func (m *world) do(c group.Envelope) (out group.Result) {
 	m.at = m.Advance(m.at + 1)
 	if !m.Apply(m.at, &c, &out) {
 		m.Fatalf("command %d is not for shard groups", c.Cmd.Op().Number)
+	}
+	if got, want := m.NextDue(&m.due, m.at), m.NextDue(new(due.Cache), m.at); got != want {
+		m.Fatalf("after command %d the cached due times are %+v, want %+v", c.Cmd.Op().Number, got, want)
 	}
 	return out
 }
@@ -254,7 +259,7 @@ func TestSnapshotWithRooms(t *testing.T) {
 	m.ok(commandtest.PassedHold(1, 0, 1))
 	frozen := m.Freeze()
 	raw := machineBytes(t, m.Freeze())
-	back := &world{new(group.New()), t, m.at}
+	back := &world{Group: new(group.New()), TB: t, at: m.at}
 	if err := back.Restore(bytes.NewReader(raw), nil, 0); err != nil {
 		t.Fatal(err)
 	}
