@@ -75,7 +75,7 @@ func (e *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	}
 	caller := CallerFrom(ctx)
 	if i := caller.Identity; i != nil {
-		request.Venues = slices.Sorted(slices.Values(i.Venues))
+		request.Venues, request.Organizer = slices.Sorted(slices.Values(i.Venues)), slices.Sorted(slices.Values(callerVenues(ctx)))
 	}
 	if r.EventID != "" {
 		ref, _, err := e.find(ctx, catalog.EventID(r.EventID))

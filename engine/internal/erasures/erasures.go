@@ -12,39 +12,36 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/jobs"
-	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
 // ErrUnknown means that there is no erasure with an id.
 var ErrUnknown = errors.New("usher: no such erasure")
 
-const (
-	// Wait is how long Begin waits until the state is erased. An erasure spares everything that is created later than that, so
-	// it never hits what was created after Begin has returned.
-	Wait = 10 * time.Second
-
-	pollInterval = 50 * time.Millisecond
-	retryBackoff = 5 * time.Second
-)
+// Wait is how long Begin waits until the state is erased. An erasure spares everything that is created later than that, so
+// it never hits what was created after Begin has returned.
+const Wait = 10 * time.Second
 
 // Service begins erasures, and applies them.
 type Service struct {
 	Replicas *replicas.Set
 	Within   time.Duration // from the request to the deadline
 	Logger   *slog.Logger
+
+	adding sync.Map // by organizer: see lock
 }
 
 // Request is a valid request for an erasure.
@@ -52,6 +49,8 @@ type Request struct {
 	Kind    directory.ErasureKind
 	Subject string // the holder id, the e-mail address or the event's id
 	Venues  []string
+	// Organizer has the venues of the caller's key, of which Venues may be a part. Both are sorted.
+	Organizer []string
 	// Caller and Key are the caller's name and idempotency key. Key may be empty.
 	Caller, Key string
 }
@@ -71,8 +70,58 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 	if r.Key == "" {
 		r.Key = rand.Text()
 	}
-	id, now := k.sum("erasure", r.Caller, r.Key), s.Replicas.Reader(0).Now()
-	c := &directory.ErasureSpec{ID: [16]byte(id[:]), KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
+	id, err := s.add(ctx, k, &r)
+	if errors.Is(err, inventory.ErrIdempotencyMismatch) { // another organizer may have just taken the unscoped id
+		if err = s.catchUp(ctx, 0); err == nil {
+			id, err = s.add(ctx, k, &r)
+		}
+	}
+	if err != nil {
+		return Progress{}, err
+	}
+	p, err := s.await(ctx, id)
+	return p, replicas.Applied(err)
+}
+
+// idOf returns the id of a request's erasure, and whether that exists. Nodes below shard.LineageVersion derive an id without the
+// organizer. While a retry may reach such a node, that id is used unless another organizer has it.
+func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exists bool, err error) {
+	version, err := s.Replicas.Version(ctx, shard.LineageVersion)
+	if err != nil {
+		return id, false, err
+	}
+	scoped, unscoped := k.sum("scoped erasure", strings.Join(r.Organizer, ","), r.Caller, r.Key), k.sum("erasure", r.Caller, r.Key)
+	err = s.viewDirectory(func(d *directory.Directory) {
+		id = [16]byte(scoped[:])
+		switch old := d.Erasure([16]byte(unscoped[:])); {
+		case d.Erasure(id) != nil:
+			exists = true
+		case old != nil && slices.Equal(old.Venues, r.Venues):
+			id, exists = old.ID, true
+		case old == nil && version < shard.LineageVersion:
+			id = [16]byte(unscoped[:])
+		}
+	})
+	return id, exists, err
+}
+
+// add lists an erasure in the directory, and waits until this node shows it. A retry needs no share.
+func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err error) {
+	unlock, err := s.lock(ctx, r.Organizer)
+	if err != nil {
+		return id, err
+	}
+	defer unlock()
+	id, exists, err := s.idOf(ctx, k, r)
+	if err == nil && !exists {
+		_, open := s.open()
+		err = checkShare(r.Organizer, open)
+	}
+	if err != nil {
+		return id, err
+	}
+	now := s.Replicas.Reader(0).Now()
+	c := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
 	if r.Kind == directory.OfEvent {
 		c.EventID = r.Subject
 	} else {
@@ -82,19 +131,15 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 		c.Until = append(c.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())
 	}
 	if _, err := s.Replicas.Commit(ctx, 0, (*directory.PutErasure)(c)); errors.Is(err, directory.ErrConflict) {
-		return Progress{}, replicas.NotApplied(fmt.Errorf("%w: %d erasures are in progress", outcome.ErrOverload, directory.MaxOpenErasures))
+		return id, overloaded("%d erasures are in progress", directory.MaxOpenErasures)
 	} else if err != nil {
-		return Progress{}, err
+		return id, err
 	}
-	p, err := s.await(ctx, c.ID)
-	return p, replicas.Applied(err)
+	return id, replicas.Applied(s.Replicas.AwaitWrites(ctx, 0))
 }
 
 // await returns an erasure once this node's reads show nothing of the person, or after Wait.
 func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error) {
-	if err := s.Replicas.AwaitWrites(ctx, 0); err != nil {
-		return p, err
-	}
 	wait, cancel := context.WithTimeout(ctx, Wait)
 	defer cancel()
 	for late := false; ; {
@@ -175,42 +220,6 @@ const idPrefix = "erase_"
 
 // PublicID returns an erasure's id as callers see it.
 func PublicID(id [16]byte) string { return idPrefix + publicid.Encoding.EncodeToString(id[:]) }
-
-// Start starts the job that applies erasures while this process leads the directory. Only one process may: a second one could
-// still be searching when the caller has got its response, and erase what is created then.
-func (s *Service) Start(r *jobs.Runner) {
-	for _, n := range s.Replicas.Nodes() {
-		r.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) {
-			failedAt := make(map[[16]byte]time.Time)
-			term.Poll(pollInterval, func() time.Duration { return s.applyOpen(term.Context(), failedAt) })
-		})
-	}
-}
-
-// applyOpen continues the erasures that are not finished, the oldest first. For its result see jobs.Runner.Poll.
-func (s *Service) applyOpen(ctx context.Context, failedAt map[[16]byte]time.Time) time.Duration {
-	if _, open := s.open(); len(open) == 0 {
-		return jobs.Never
-	}
-	if s.Replicas.CatchUp(ctx, 0, replicas.Leader) != nil { // a new leader may not have applied its predecessor's progress yet
-		return jobs.Never
-	}
-	k, open := s.open()
-	for _, e := range open {
-		if time.Since(failedAt[e.ID]) < retryBackoff {
-			continue
-		}
-		delete(failedAt, e.ID)
-		if err := apply(ctx, s, k, e, s.Replicas.Reader(0).Now()); err != nil && ctx.Err() == nil {
-			failedAt[e.ID] = time.Now()
-			s.Logger.Warn("usher: could not complete an erasure; retrying", "erasure_id", PublicID(e.ID), "err", err)
-		}
-	}
-	if _, left := s.open(); len(left) < len(open) {
-		return 0 // the purge may be due already
-	}
-	return jobs.Never
-}
 
 // open returns the key, and the erasures that are not finished; none if the directory has halted.
 func (s *Service) open() (k key, open []*directory.Erasure) {
