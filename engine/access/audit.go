@@ -219,22 +219,20 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
 		return page, err
 	}
-	var log directory.AuditLog
-	if err := a.view(func(d *directory.Directory) { log = d.AuditLog() }); err != nil {
-		return page, err
-	}
 	ends := map[uint32]record{} // by the number of the entry; an end is always newer than its entry
 	// Decoding an entry takes far longer than searching its JSON, which has the text as it is unless it needs escapes.
 	quoted, _ := json.Marshal(q.About)
 	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
+	log, err := directory.AuditSearch{Selects: func(e *audit.Entry) bool {
+		return (before == 0 || uint64(e.Number) < before) && !timeOf(e.At).Before(q.Since) &&
+			(!verbatim || strings.Contains(e.Action, q.About) || strings.Contains(e.Result, q.About))
+	}}.Run(a.view)
+	if err != nil {
+		return page, err
+	}
 	for one := range log.Newest() {
-		switch {
-		case timeOf(one.At).Before(q.Since):
+		if timeOf(one.At).Before(q.Since) {
 			return page, nil
-		case one.Result != "" && before != 0 && uint64(one.Number) >= before:
-			continue // on an earlier page
-		case one.Result != "" && verbatim && !strings.Contains(one.Action, q.About) && !strings.Contains(one.Result, q.About):
-			continue
 		}
 		var r record
 		if json.Unmarshal([]byte(one.Action), &r) != nil {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 	"net/url"
-	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -25,17 +23,16 @@ func (r *run) redactAudit(ctx context.Context) error {
 	if err := r.catchUp(ctx, 0); err != nil {
 		return err
 	}
-	s, err := r.searchAudit(ctx)
+	s, err := r.searchAudit()
 	if err != nil {
 		return err
 	}
 	var commits errgroup.Group
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
-	for _, number := range slices.Sorted(maps.Keys(s.found)) {
-		e := s.found[number]
+	for e := range s.found.Newest() { // with all records of chunks
 		var was, result audit.Record
-		if json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
+		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
 			continue
 		}
 		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none

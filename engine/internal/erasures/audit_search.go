@@ -1,9 +1,7 @@
 package erasures
 
 import (
-	"context"
 	"encoding/json"
-	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -19,16 +17,13 @@ import (
 // auditSearch has the entries that an erasure must decode.
 type auditSearch struct {
 	*run
-	ownKeys map[string]bool         // those that have no venues but the erasure's
-	found   map[uint32]*audit.Entry // by number
+	ownKeys map[string]bool // those that have no venues but the erasure's
+	found   directory.AuditLog
 }
 
-func (r *run) searchAudit(ctx context.Context) (*auditSearch, error) {
-	s := &auditSearch{r, make(map[string]bool), make(map[uint32]*audit.Entry)}
-	var shares []audit.ShareID
-	var rest directory.AuditLog
+func (r *run) searchAudit() (s *auditSearch, err error) {
+	s = &auditSearch{run: r, ownKeys: make(map[string]bool)}
 	if err := r.viewDirectory(func(d *directory.Directory) {
-		shares, rest = d.AuditShares()
 		for _, k := range d.Keys() {
 			if r.hasAll(k.Venues) {
 				s.ownKeys[k.ID] = true
@@ -37,30 +32,8 @@ func (r *run) searchAudit(ctx context.Context) (*auditSearch, error) {
 	}); err != nil {
 		return nil, err
 	}
-	for e := range rest.Newest() {
-		s.visit(e)
-	}
-	var id audit.ShareID
-	var left int
-	some := func(d *directory.Directory) {
-		entries := d.AuditShare(id)
-		if len(entries) > 0 && s.isForeign(d, entries[0]) {
-			entries = nil
-		}
-		end := min(left, len(entries))
-		left = max(end-searchAtOnce, 0)
-		for _, e := range entries[left:end] {
-			s.visit(e)
-		}
-	}
-	for _, id = range shares {
-		for left = math.MaxInt; left > 0 && ctx.Err() == nil; {
-			if err := r.viewDirectory(some); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return s, ctx.Err()
+	s.found, err = directory.AuditSearch{Skips: s.isForeign, Selects: s.selects}.Run(r.viewDirectory)
+	return s, err
 }
 
 // hasAll reports whether a caller is limited to venues of the erasure.
@@ -85,16 +58,14 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *audit.Entry) bool {
 	return json.Unmarshal([]byte(e.Action), &record) == nil && e.Share == audit.ShareOf(strings.Join(venues, ","), record.Name)
 }
 
-// visit selects an entry if it may have personal data, and its caller or its path may be of the erasure's venues.
-func (s *auditSearch) visit(e *audit.Entry) {
+// selects reports whether an entry may have personal data, and its caller or its path may be of the erasure's venues.
+func (s *auditSearch) selects(e *audit.Entry) bool {
 	text := e.Action
 	if e.At > s.Until[0] || !strings.Contains(text, `"h":"`) && !strings.Contains(text, `"r":"`) && !strings.ContainsAny(text, "@%") {
-		return
+		return false
 	}
 	venue, _, _ := strings.Cut(rawField(text, `"v":"`), ",")
-	if s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)] || s.mayReferTo(text) || s.mayReferTo(e.Result) {
-		s.found[e.Number] = e
-	}
+	return s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)] || s.mayReferTo(text) || s.mayReferTo(e.Result)
 }
 
 // rawField returns a field of an audit.Record whose value needs no escapes. opening cannot occur inside a JSON string.

@@ -1,0 +1,58 @@
+package directory
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/audit"
+)
+
+// searchedAtOnce is how many entries of the audit log are read under one lock.
+const searchedAtOnce = 1024
+
+// AuditSearch selects entries of the audit log. The log has the sales of all organizers, so a search does not copy it, and holds
+// the directory's lock only briefly. Its functions run under that lock.
+type AuditSearch struct {
+	// Skips reports whether to leave out a whole share, given its oldest entry. It may be nil.
+	Skips   func(*Directory, *audit.Entry) bool
+	Selects func(*audit.Entry) bool
+}
+
+// Run returns a log with the selected entries, and with all records of chunks. view calls its argument with the directory.
+func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err error) {
+	add := func(entries []*audit.Entry) {
+		for _, e := range entries {
+			if s.Selects(e) {
+				found.entries = append(found.entries, e)
+			}
+		}
+	}
+	var shares []audit.ShareID
+	err = view(func(d *Directory) {
+		shares, found.chunks = d.audit.entries.Shares(), d.audit.chunks.freeze()
+		add(d.audit.entries.Pending())
+	})
+	var share audit.ShareID
+	var left int
+	step := func(d *Directory) {
+		entries := d.audit.entries.Of(share)
+		if len(entries) > 0 && s.Skips != nil && s.Skips(d, entries[0]) {
+			entries = nil
+		}
+		end := min(left, len(entries))
+		left = max(end-searchedAtOnce, 0)
+		add(entries[left:end])
+	}
+	for _, share = range shares {
+		for left = math.MaxInt; left > 0 && err == nil; {
+			err = view(step)
+		}
+	}
+	// An entry that has ended or moved between two locks was found twice. The one with a result stays.
+	slices.SortFunc(found.entries, func(a, b *audit.Entry) int {
+		return cmp.Or(cmp.Compare(b.Number, a.Number), len(b.Result)-len(a.Result))
+	})
+	found.entries = slices.CompactFunc(found.entries, func(a, b *audit.Entry) bool { return a.Number == b.Number })
+	return found, err
+}
