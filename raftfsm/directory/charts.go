@@ -281,7 +281,7 @@ func (d *Directory) addName(v ChartVersion) {
 // removeNames makes a new list, because a frozen directory may still read the old one.
 func (d *Directory) removeNames(remove func(ChartVersion) bool) {
 	old := d.names
-	d.names = nil
+	d.names = make([]ChartVersion, 0, len(old))
 	clear(d.byName)
 	clear(d.named)
 	for _, v := range old {

@@ -19,6 +19,7 @@ import (
 type index struct {
 	placed   []*directory.Listed // that it was built from
 	stamps   []stamp             // likewise, by group
+	byPlace  []*Listing          // for each of placed
 	listings []*Listing          // by Key
 	halted   []*Listing          // the events of groups that have halted, which are not in listings
 	groups   []int               // that have events
@@ -161,54 +162,66 @@ func (x *index) sameSource(y *index) bool {
 	return len(x.placed) == len(y.placed) && (len(x.placed) == 0 || &x.placed[0] == &y.placed[0]) && slices.Equal(x.stamps, y.stamps)
 }
 
-// fill builds an index. It takes the summaries of unchanged events from old, which may be nil.
+// fill builds an index. It shares the listings of unchanged events with old, which may be nil, so that one organizer's change does
+// not cost as much as all events.
 func (c *Catalog) fill(x, old *index) error {
-	known := make(map[string]*Listing, len(x.placed))
+	x.byPlace, x.listings = make([]*Listing, len(x.placed)), make([]*Listing, 0, len(x.placed))
 	if old != nil {
-		for _, l := range old.listings {
-			known[l.ID] = l
+		at := 0
+		for _, l := range old.byPlace { // the directory keeps their order
+			if at < len(x.placed) && l.ID == x.placed[at].ID {
+				x.byPlace[at] = l
+				at++
+			}
 		}
 	}
-	byGroup := make([][]*Listing, len(x.stamps))
-	for _, p := range x.placed {
-		l := &Listing{Listed: p, Halted: x.stamps[p.Group].halted}
-		if l.Halted {
-			x.halted = append(x.halted, l)
-			continue
-		}
-		x.listings, byGroup[p.Group] = append(x.listings, l), append(byGroup[p.Group], l)
-	}
-	for group, list := range byGroup {
-		if len(list) == 0 {
+	for group := 1; group < len(x.stamps); group++ {
+		if x.stamps[group].halted || !slices.ContainsFunc(x.placed, func(p *directory.Listed) bool { return int(p.Group) == group }) {
 			continue
 		}
 		x.groups = append(x.groups, group)
-		if err := readFacts(c.Replicas, group, list); err != nil {
+		if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			for i, p := range x.placed {
+				if int(p.Group) == group {
+					x.byPlace[i] = listingOf(o, p, x.byPlace[i])
+				}
+			}
+		}); err != nil {
 			return err
 		}
 	}
-	for _, l := range x.listings {
-		if was := known[l.ID]; was != nil && was.epoch == l.epoch && was.version == l.version && l.version > 0 {
-			l.summary.Store(was.summary.Load())
+	for i, p := range x.placed {
+		if x.stamps[p.Group].halted {
+			x.byPlace[i] = &Listing{Listed: p, Halted: true}
+			x.halted = append(x.halted, x.byPlace[i])
+			continue
 		}
-		if err := c.setKey(l); err != nil {
-			return err
+		if x.listings = append(x.listings, x.byPlace[i]); x.byPlace[i].Key == "" {
+			if err := c.setKey(x.byPlace[i]); err != nil {
+				return err
+			}
 		}
 	}
 	slices.SortFunc(x.listings, func(a, b *Listing) int { return strings.Compare(a.Key, b.Key) })
 	return nil
 }
 
-// readFacts sets what a group has in memory about its events.
-func readFacts(set *replicas.Set, group int, list []*Listing) error {
-	return set.Reader(group).ViewOffice(func(o *boxoffice.Office) {
-		for _, l := range list {
-			if no, found := o.Seats().Find(l.ID); found {
-				facts := o.Seats().Facts(no)
-				l.Offsale, l.Cancelled, l.epoch, l.version = facts.OffsaleAt, o.IsCancelled(no), facts.Epoch, o.SettingsVersion(no)
-			}
-		}
-	})
+// listingOf returns was if that is still right, and otherwise a listing without a Key. was may be nil.
+func listingOf(o *boxoffice.Office, p *directory.Listed, was *Listing) *Listing {
+	no, found := o.Seats().Find(p.ID)
+	if !found {
+		return &Listing{Listed: p}
+	}
+	facts, cancelled, version := o.Seats().Facts(no), o.IsCancelled(no), o.SettingsVersion(no)
+	sameSettings := was != nil && was.epoch == facts.Epoch && was.version == version && version > 0
+	if sameSettings && was.Listed == p && was.Offsale == facts.OffsaleAt && was.Cancelled == cancelled {
+		return was
+	}
+	l := &Listing{Listed: p, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
+	if sameSettings {
+		l.summary.Store(was.summary.Load())
+	}
+	return l
 }
 
 // setKey sets an event's position in lists. Its id has its date and time, unless its settings were changed.

@@ -185,7 +185,7 @@ func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now
 			continue
 		}
 		if deletion, deleted := o.Deletion(l.ID, l.Nonce); deleted {
-			cmds = append(cmds, (*directory.RemoveEvent)(&deletion))
+			cmds = append(cmds, new(directory.RemoveEvent(deletion))) // a copy, so that the other events allocate nothing
 			continue
 		}
 		p, differs := measure(o, l, now)

@@ -32,7 +32,7 @@ func (a *API) chartRoutes() []Route {
 		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, list, parts.OK).Costly(),
 		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
-		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, parts.NoContent),
+		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, parts.NoContent).Costly(),
 		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, versions, parts.OK).Costly(),
 	}
 }

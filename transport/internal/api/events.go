@@ -34,7 +34,7 @@ func (a *API) eventRoutes() []Route {
 		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
 		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, parts.AsIs).Costly(),
 		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, cancel, parts.AsIs),
-		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, parts.NoContent),
+		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, parts.NoContent).Costly(),
 	}
 }
 

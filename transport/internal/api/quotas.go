@@ -20,7 +20,7 @@ func (a *API) quotaRoutes() []Route {
 		usage, set = quotas().Usage, quotas().Set
 	}
 	return []Route{
-		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, parts.ReadID("venue_id"), usage, parts.OK),
+		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, parts.ReadID("venue_id"), usage, parts.OK).Costly(),
 		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, set, parts.OK),
 	}
 }
