@@ -81,7 +81,7 @@ func newRightsWorld(t *testing.T) *rightsWorld { return newRightsWorldOf(t, 2000
 // newRightsWorldOf is for tests that make so many requests that they need more seats.
 func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
-	h := newServer(t, noEvent, withClock, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
+	h := newServer(t, noEvent, withClock, withCounter, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
 		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 // one holder asks in many rows
 	}))
 	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, secret: secret, seats: seats, made: 100}

@@ -66,8 +66,8 @@ docs() {
 	node .ci/weblint/manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
 }
 
-# permissions makes every call of the API as every kind of caller.
-permissions() { go_test_slow ./transport -run '^TestWhoMayCall$'; }
+# permissions makes every call of the API as every kind of caller, and measures what it costs.
+permissions() { go_test_slow ./transport -run '^(TestWhoMayCall|TestEveryCallPaysForItsCost)$'; }
 
 # sim runs the simulator's scripts and a fixed set of seeds. Some run twice, which shows that a seed still replays.
 sim() {
