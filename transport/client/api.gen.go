@@ -2289,7 +2289,7 @@ type DraftSave struct {
 	// Name What lists show. At most 1,000 bytes, and can be empty.
 	Name string `json:"name"`
 
-	// Pictures Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file. At most 100, and 12 MiB in all. They replace all earlier pictures. Without this field, those stay.
+	// Pictures Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file of up to 32 million pixels. At most 100, with 12 MiB and 256 million pixels in all. They replace all earlier pictures. Without this field, those stay.
 	Pictures map[string]string `json:"pictures,omitzero"`
 
 	// Seats What lists show.
@@ -2766,7 +2766,7 @@ type EventSpec struct {
 	// VenueID Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.
 	VenueID string `json:"venue_id"`
 
-	// Vouchers Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. Codes are returned only by the voucher list.
+	// Vouchers Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see the voucher list.
 	Vouchers map[string]Voucher `json:"vouchers,omitzero"`
 
 	// WaitingRoom Admits buyers a few at a time. Without a waiting room, everyone can buy at once.
@@ -3662,7 +3662,7 @@ type LedgerEntry struct {
 	// Type `kept` moves no money.
 	Type LedgerEntryType `json:"type"`
 
-	// Voucher For the payment of the sale: the voucher that was used.
+	// Voucher For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`.
 	Voucher string `json:"voucher,omitzero"`
 }
 
@@ -4248,7 +4248,9 @@ type PriceDiscounts struct {
 
 	// EventID The event id: `venue_id:event_date[:show_time]`.
 	EventID EventID `json:"event_id,omitzero"`
-	Voucher string  `json:"voucher"`
+
+	// Voucher The code. A viewer gets `(hidden)`.
+	Voucher string `json:"voucher"`
 }
 
 // PriceFees defines model for Price.Fees.
@@ -5131,7 +5133,7 @@ type SignInLinkRequest struct {
 	// Name The person or device, as the audit log will name it.
 	Name string `json:"name"`
 
-	// Origin Where the person reaches the console, such as `https://tickets.example.com`. Defaults to the server's `--console-url`, or else to the address of this request's node.
+	// Origin What precedes `/console` in the link, such as `https://tickets.example.com` or `https://shop.example/tickets`. Defaults to the server's `--console-url`, or else to the address of this request's node, unless that has `--no-console`.
 	Origin string `json:"origin,omitzero"`
 
 	// Role `door`, `viewer`, `box-office`, `shop` or `admin`.

@@ -2451,7 +2451,7 @@ export interface components {
             design: {
                 [key: string]: unknown;
             };
-            /** Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file. At most 100, and 12 MiB in all. They replace all earlier pictures. Without this field, those stay. */
+            /** Pictures to trace, by names of 1 to 128 bytes. Each is a base64 `data:` URL of a PNG, JPEG or WebP file of up to 32 million pixels. At most 100, with 12 MiB and 256 million pixels in all. They replace all earlier pictures. Without this field, those stay. */
             pictures?: {
                 [key: string]: string;
             };
@@ -2546,7 +2546,7 @@ export interface components {
             fees?: {
                 [key: string]: components["schemas"]["Fee"];
             };
-            /** Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. Codes are returned only by the voucher list. */
+            /** Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see the voucher list. */
             vouchers?: {
                 [key: string]: components["schemas"]["Voucher"];
             };
@@ -3233,6 +3233,7 @@ export interface components {
             }[];
             discounts?: {
                 event_id?: components["schemas"]["EventID"];
+                /** The code. A viewer gets `(hidden)`. */
                 voucher: string;
                 amount: components["schemas"]["Money"];
             }[];
@@ -3685,7 +3686,7 @@ export interface components {
             method: string;
             payment_id?: string;
             seller?: string;
-            /** For the payment of the sale: the voucher that was used. */
+            /** For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`. */
             voucher?: string;
             /** When a payout was recorded, or an operator resolved the refund manually. */
             paid_out_at?: string;
@@ -4984,7 +4985,7 @@ export interface components {
             valid_seconds?: number;
             /** How long the session lasts from then on. Defaults to the server's `--session-length`. */
             session_seconds?: number;
-            /** Where the person reaches the console, such as `https://tickets.example.com`. Defaults to the server's `--console-url`, or else to the address of this request's node. */
+            /** What precedes `/console` in the link, such as `https://tickets.example.com` or `https://shop.example/tickets`. Defaults to the server's `--console-url`, or else to the address of this request's node, unless that has `--no-console`. */
             origin?: string;
         };
         Session: {
