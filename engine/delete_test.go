@@ -12,7 +12,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/chartstore"
 	"github.com/usherhq/usher/engine/quota"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/inspect"
@@ -290,7 +289,7 @@ func TestLeftoverChartsAreDropped(t *testing.T) {
 	clock := enginetest.NewClock(firstNight)
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1}), enginetest.WithClock(clock))
 	for group := range 2 {
-		noError(t, e.Parts().Charts.Send(t.Context(), group, chartstore.Pack([32]byte{1}, 1, []byte("{}"))))
+		noError(t, e.Parts().Charts.Send(t.Context(), group, e.Parts().Charts.Pack([32]byte{1}, 1, []byte("{}"))))
 	}
 	for range 2 {
 		clock.Advance(time.Minute)

@@ -33,9 +33,9 @@ func (s *Store) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, design,
 	}); err != nil {
 		return res, err
 	}
-	docs := []*shard.Chart{Pack(cmd.Design.Sum, 0, design)}
+	docs := []*shard.Chart{s.Pack(cmd.Design.Sum, 0, design)}
 	if pictures != nil {
-		docs = append(docs, Pack(cmd.Pictures.Sum, 0, pictures))
+		docs = append(docs, s.Pack(cmd.Pictures.Sum, 0, pictures))
 	}
 	return s.commitWith(ctx, cmd, docs...)
 }

@@ -49,6 +49,7 @@ type Store struct {
 	summaries sync.Map // Sum → Summary
 
 	building singleflight.Group // see cached
+	encoders sync.Pool          // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
 }
 
 // New returns a store.
@@ -98,7 +99,7 @@ func (s *Store) Put(ctx context.Context, cmd *directory.NameChart, seats uint32,
 	}); err != nil {
 		return false, err
 	}
-	res, err := s.commitWith(ctx, cmd, Pack(cmd.Sum, seats, canonical))
+	res, err := s.commitWith(ctx, cmd, s.Pack(cmd.Sum, seats, canonical))
 	return res.Changed() > 0, err
 }
 
@@ -157,19 +158,13 @@ func (s *Store) RetryIfDropped(ctx context.Context, group int, send func() error
 	}
 }
 
-// encoders keeps the tables of zstd, which take 1.6 MB. An editor saves a draft every few seconds.
-var encoders = sync.Pool{New: func() any {
-	z, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
-	if err != nil {
-		panic(err) // unreachable: only invalid options are an error
-	}
-	return z
-}}
-
 // Pack compresses a chart's canonical JSON, or a part of a draft, into the document that is sent through the log.
-func Pack(sum Sum, seats uint32, canonical []byte) *shard.Chart {
-	z := encoders.Get().(*zstd.Encoder)
-	defer encoders.Put(z)
+func (s *Store) Pack(sum Sum, seats uint32, canonical []byte) *shard.Chart {
+	z, ok := s.encoders.Get().(*zstd.Encoder)
+	if !ok {
+		z, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1)) // only invalid options are an error
+	}
+	defer s.encoders.Put(z)
 	data := z.EncodeAll(canonical, nil)
 	return &shard.Chart{Sum: sum, Blob: sha256.Sum256(data), Seats: seats, Size: uint32(len(data)), Data: data}
 }
