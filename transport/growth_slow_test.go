@@ -141,6 +141,9 @@ func (w *rightsWorld) leastCost(column, method string, ask func(*rightsWorld) as
 	for try := range 3 {
 		w.nextHolder()
 		a := ask(w)
+		if method == "GET" { // no cache may have the event
+			w.outdateCaches()
+		}
 		if try > 0 {
 			enginetest.Drain(w, w.e)
 		}

@@ -84,6 +84,14 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 	must(w.e.Invite(ctx, invitations))
 }
 
+// outdateCaches changes the seats and the settings of the main event.
+func (w *rightsWorld) outdateCaches() {
+	for _, unblock := range []bool{false, true} {
+		must(w.e.Block(w.Context(), engine.BlockRequest{EventID: w.event, SeatIDs: []string{"s1500"}, Unblock: unblock}))
+	}
+	w.overHTTP(w.as("admin"), "PATCH", asked{path: "/v1/events/" + w.event, body: fmt.Sprintf(`{"name":%q}`, w.holder)}).is(200)
+}
+
 // largeCalls are calls that reach more of that data than their rows in the table of rights.
 var largeCalls = []right{
 	{call: "GET /v1/charts/{chart_id}/draft", about: "a large one", ask: path("/v1/charts/hall/draft")},
