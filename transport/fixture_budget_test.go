@@ -129,6 +129,6 @@ func (h *testServer) awaitIdleBudget() {
 	h.Helper()
 	b := h.budget()
 	h.eventually("the budget is given back", func() bool {
-		return used(b.Requests)+used(b.Responses)+used(b.Turns)+used(b.Uploads)+used(b.Exports)+used(b.Downloads)+used(b.FeedWaits) == 0
+		return used(b.Requests)+used(b.Responses)+used(b.Oversized)+used(b.Turns)+used(b.Uploads)+used(b.Exports)+used(b.Downloads)+used(b.FeedWaits) == 0
 	})
 }

@@ -220,11 +220,37 @@ func TestAResponseIsCountedBeforeItIsBuilt(t *testing.T) {
 		key, design := h.keyOf(access.Shop, "hall"), `{"text":"`+strings.Repeat("<", 4<<20)+`"}`
 		must(h.engine.Drafts().Save(t.Context(), draft.Save{ChartID: "hall", Design: []byte(design)}))
 
-		release := takeAll(h.budget().Requests, hallParty, 64<<10)
-		alloctest.AtMost(t, 1<<20, func() { h.get(hallDraft, key).fails(503, "overloaded").has("request-memory") })
+		release := takeAll(h.budget().Oversized, hallParty, 1)
+		alloctest.AtMost(t, 1<<20, func() { h.get(hallDraft, key).fails(503, "overloaded").has("oversized-reads") })
 		h.get("/v1/drafts", key).is(200)
 		release()
 		h.get(hallDraft, key).is(200).field("chart_id", "hall").has(design)
+		h.awaitIdleBudget()
+	})
+}
+
+// TestLargeReadsDoNotWaitForEachOther: each of these pages takes a good part of the memory, in steps, and a batch keeps some too.
+func TestLargeReadsDoNotWaitForEachOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, seats(400), config(func(c *Config) { c.Limits.RequestBytes = 4 << 20 })).unchecked()
+		var sold engine.ImportRequest
+		for i := range 400 {
+			seat := fmt.Sprint("s", i)
+			sold.Items = append(sold.Items, engine.ImportItem{EventID: testEventID, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}})
+		}
+		must(h.engine.ImportBookings(t.Context(), sold))
+		key, page := h.keyOf(access.Shop, "hall"), "/v1/bookings?limit=1000&consistency=linearizable&event_id="+testEventID
+		var frames []string
+		for i := range 6 {
+			frames = append(frames, frameOf(i, "GET", page, ""))
+		}
+		begun := time.Now()
+		for _, r := range h.batch(frames, key) {
+			r.is(200).count("items", 400)
+		}
+		if waited := time.Since(begun); waited >= time.Second {
+			t.Errorf("the batch has waited for %v", waited)
+		}
 		h.awaitIdleBudget()
 	})
 }

@@ -37,6 +37,7 @@ type Sizes struct {
 type Budget struct {
 	Requests  *Pool // bytes of calls in flight: their bodies, and responses that are being built or collected
 	Responses *Pool // bytes of responses that clients have yet to read
+	Oversized *Pool // responses that are being built although Requests has no room for them: one for each organizer
 	Turns     *Pool // costly reads that run
 	Writes    *Pool // costly writes that run, and large bodies that are being parsed
 	Uploads   *Pool // charts and lists that are being parsed and stored
@@ -64,6 +65,7 @@ func New(s Sizes, log *slog.Logger, r prometheus.Registerer) (Budget, error) {
 	b := Budget{
 		Requests:  pool("request-memory", "bytes for requests in flight", s.RequestBytes),
 		Responses: pool("response-memory", "bytes for unread responses", s.ResponseBytes),
+		Oversized: pool("oversized-reads", "slot per organizer for a read that exceeds its request-memory", 1),
 		Turns:     pool("costly-reads", "CPUs for costly reads", runtime.GOMAXPROCS(0)),
 		Writes:    pool("costly-writes", "CPUs for costly writes", runtime.GOMAXPROCS(0)),
 		Uploads:   pool("uploads", "slots for uploads", s.Uploads),
@@ -73,7 +75,7 @@ func New(s Sizes, log *slog.Logger, r prometheus.Registerer) (Budget, error) {
 		Sockets:   pool("websockets", "slots for websockets", s.Sockets),
 	}
 	b.Requests.sharing, b.Responses.sharing, b.Sockets.sharing = strict, strict, wide
-	b.Turns.sharing, b.Writes.sharing = soft, soft
+	b.Turns.sharing, b.Writes.sharing, b.Oversized.sharing = soft, soft, soft
 	b.Sockets.reserve = s.Sockets / reservePart
 	if r == nil {
 		return b, nil

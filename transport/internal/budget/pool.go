@@ -84,14 +84,6 @@ func (p *Pool) Watch(f func(change int)) {
 	p.watcher = f
 }
 
-// Share returns how many bytes a party can hold of a pool that is otherwise idle.
-func (p *Pool) Share(party Party) int {
-	if p == nil {
-		return 0
-	}
-	return p.size / (1 + party.weight())
-}
-
 // Open returns an empty grant, which must be released.
 func (p *Pool) Open(party Party) *Grant {
 	if p == nil {

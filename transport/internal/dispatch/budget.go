@@ -217,15 +217,16 @@ func (r *Request) countStall(n int) (end func()) {
 // then holds only what the response needs.
 func (r *Request) send() (err error) {
 	res, b := &r.Response, &r.pipeline.Budget
-	if res.Stream != nil { // it may be written from the result
-		defer r.held.turn.end().Release()
-	}
+	result := r.held.turn.end()
 	r.giveBack()
 	switch {
 	case r.Nested: // its batch or websocket counts it
 	case res.Stream != nil && res.Type != "": // a list; pages and websockets have no type
 		if err = r.Conn.CanStream(); err == nil {
 			r.held.slot, err = b.ForLists(r.Party()).Take(r.Party(), 1)
+		}
+		if err == nil && result > freeCost { // the list is written from it
+			defer b.Responses.Stalled(r.Party(), r.Conn.Breaker(), result).Release()
 		}
 	case res.size() > budget.Small && r.Method != http.MethodHead:
 		defer r.Times.Begin(timing.Send).End()
@@ -249,7 +250,7 @@ func (r *Request) CountUnread() {
 }
 
 func (r *Request) giveBack() {
-	r.held.turn.end().Release()
+	r.held.turn.end()
 	r.held.memory.Release()
 	r.held.slot.Release()
 	r.Unread.Release()

@@ -8,32 +8,34 @@ import (
 	"github.com/usherhq/usher/transport/internal/budget"
 )
 
-// result counts the memory of a costly read's result and of its JSON, before either is built. The zero value counts nothing.
+// result counts the memory of a costly read's result and of its JSON, before either is built.
 type result struct {
-	pool    *budget.Pool
-	grant   *budget.Grant // nil while the result is small
-	bytes   int           // that were announced
-	counted int           // that grant has
+	budget  *budget.Budget // nil for a write, which counts nothing
+	bytes   int            // that were announced
+	counted int            // that memory has
+	memory  *budget.Grant  // nil while the result is small
+	slot    *budget.Grant  // nil unless memory had no room
 }
 
-// grow counts n more bytes. It stops at half of the party's share, so that no result is too large to be read at all.
-func (m *result) grow(ctx context.Context, party budget.Party, n int) error {
-	if m.bytes += n; m.bytes <= max(freeCost, m.counted) {
+// grow counts n more bytes. It never waits for memory, since half-built results would wait for each other. Those that do not fit
+// are finished one at a time instead, so none is too large to be read.
+func (t *turn) grow(ctx context.Context, n int) (err error) {
+	m := &t.result
+	if m.bytes += n; m.budget == nil || m.slot != nil || m.bytes <= max(freeCost, m.counted) {
 		return nil
 	}
-	more := min(m.bytes+freeCost, m.pool.Share(party)/2) - m.counted // with room for the next items of a list
-	if more <= 0 {
-		return nil
+	if m.memory == nil {
+		m.memory = m.budget.Requests.Open(t.party)
 	}
-	if m.grant == nil {
-		m.grant = m.pool.Open(party)
+	more := m.bytes + freeCost - m.counted // with room for the next items of a list
+	if m.budget.Requests.HasRoom(t.party, more) && m.memory.Grow(more) == nil {
+		m.counted += more
+	} else if m.slot = m.budget.Oversized.TryTake(t.party, 1); m.slot == nil {
+		t.release() // the slot's holder needs a turn to finish
+		defer timing.Begin(ctx, timing.Queue).End()
+		m.slot, err = m.budget.Oversized.Wait(ctx, t.party, 1, turnTimeout)
 	}
-	defer timing.Begin(ctx, timing.Queue).End()
-	if err := m.grant.Wait(ctx, more, memoryTimeout); err != nil {
-		return err
-	}
-	m.counted += more
-	return nil
+	return err
 }
 
 // encodingFactor is the memory for each byte of JSON: the encoder's buffer may be twice as large, and is then copied.

@@ -41,7 +41,7 @@ func (r *Request) needsTurns() bool { return r.Caller.Identity != nil || r.Neste
 // WithTurn prepares a read for TakeTurn and TakeTurnOnce, and returns the context for the engine.
 func (r *Request) WithTurn(ctx context.Context) context.Context {
 	b := &r.pipeline.Budget
-	t := &turn{party: r.Party(), backlog: r.Backlog, result: result{pool: b.Requests}}
+	t := &turn{party: r.Party(), backlog: r.Backlog, result: result{budget: b}}
 	if r.held.turn = t; r.needsTurns() {
 		t.pool = b.Turns
 	}
@@ -90,7 +90,7 @@ func (t *turn) take(ctx context.Context, again bool) error {
 	}
 }
 
-// await fills a grant. A call that has begun goes before its party's new ones, so under overload it is these that are rejected.
+// await fills a grant. A call that resumes goes before its party's new ones, so under overload it is these that are rejected.
 func (t *turn) await(ctx context.Context, g *budget.Grant, again bool) error {
 	switch {
 	case t.write && again: // it may have been applied, and so must not fail for lack of a turn
@@ -128,22 +128,24 @@ func (t *turn) Use(ctx context.Context, bytes int) error {
 	if !t.resumes {
 		return nil
 	}
-	if err := t.result.grow(ctx, t.party, bytes); err != nil {
+	if err := t.grow(ctx, bytes); err != nil {
 		return err
 	}
-	return t.take(ctx, true)
+	return t.take(ctx, t.grant == nil || t.write) // a read that has used its turn up queues behind the short ones
 }
 
-// end gives the turn up permanently. The caller must release the memory of the result, which may be nil.
-func (t *turn) end() (memory *budget.Grant) {
+// end gives the turn up permanently. It returns the size of the result in bytes, which it no longer counts.
+func (t *turn) end() (size int) {
 	if t == nil {
-		return nil
+		return 0
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.release()
-	memory, t.result, t.resumes = t.result.grant, result{}, false
-	return memory
+	t.result.memory.Release()
+	t.result.slot.Release()
+	size, t.result, t.resumes = t.result.bytes, result{}, false
+	return size
 }
 
 // awaitBacklog waits while a client is behind with reading earlier responses.
