@@ -3,6 +3,7 @@ package drafts
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
@@ -38,11 +39,9 @@ func Routes(e *backend.Backend) []dispatch.Route {
 
 // whole sends a design as it is stored. The encoder would copy it twice, and write six bytes for each < in it.
 func whole(d draft.WithDesign) dispatch.Response {
-	res := parts.OK(struct {
-		draft.Draft
-		Pictures map[string]string `json:"pictures"`
-	}{d.Draft, d.Pictures})
-	res.Parts = [][]byte{[]byte(`{"design":`), d.Design}
+	head, _ := json.Marshal(d.Draft) // strings, numbers and times of the log can always be encoded
+	res := parts.OK(map[string]any{"pictures": d.Pictures})
+	res.Parts = [][]byte{append(head[:len(head)-1], `,"design":`...), d.Design}
 	return res
 }
 
