@@ -23,6 +23,7 @@ var ofNodes = []string{
 
 	// These count within one process what is then divided between two.
 	"TestCallsAreMeasured", "TestUnreadResponses.*", "TestBodiesHaveAShare", "TestSlotsHaveAShare", "TestReadsTakeTurns",
+	"TestEveryCallPaysForItsCost",
 }
 
 // TestSuitesThroughGateway runs this package's tests again, with the same expectations, against gateways.

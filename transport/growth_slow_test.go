@@ -49,7 +49,9 @@ func TestEveryCallPaysForItsCost(t *testing.T) {
 	}
 	for _, call := range slices.Sorted(maps.Keys(worlds[0])) {
 		small, large, beside := worlds[0][call], worlds[1][call], worlds[2][call]
-		t.Logf("%6d %6d %6d KiB, %5d unpaid, %5d charged, %5d sent: %s", small.allocated>>10, large.allocated>>10, beside.allocated>>10, large.unpaid>>10, large.charged>>10, large.sent>>10, call)
+		if testing.Verbose() {
+			t.Logf("%6d %6d %6d KiB, %5d unpaid, %5d charged, %5d sent: %s", small.allocated>>10, large.allocated>>10, beside.allocated>>10, large.unpaid>>10, large.charged>>10, large.sent>>10, call)
+		}
 		atMost := func(got, limit int, what string) {
 			if got > limit {
 				t.Errorf("%s %s: %d KiB, want at most %d", call, what, got>>10, limit>>10)
