@@ -46,7 +46,7 @@ type Report struct {
 	Span
 	Items       []Item   `json:"items"`                  // by currency and method; never nil
 	Entries     []Entry  `json:"entries"`                // the newest first; never nil
-	EntryCount  int      `json:"entry_count"`            // with those that a limit has left out
+	EntryCount  int      `json:"entry_count"`            // includes the entries that a limit has left out
 	LastClosing *Closing `json:"last_closing,omitempty"` // nil if there is none that the caller may see
 	// ClosedUntil is the end of the last closing before To, even of one that the caller may not see; zero: there is none.
 	ClosedUntil time.Time `json:"closed_until,omitzero"`

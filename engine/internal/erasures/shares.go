@@ -46,15 +46,13 @@ func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), 
 	slot := stored.(chan struct{})
 	wait, cancel := context.WithTimeout(ctx, Wait)
 	defer cancel()
-	select {
-	case slot <- struct{}{}:
+	if replicas.Acquire(wait, slot) == nil {
 		return func() { <-slot }, nil
-	case <-wait.Done():
-		if ctx.Err() != nil {
-			return nil, replicas.NotApplied(ctx.Err())
-		}
-		return nil, overloaded("too many erasures of the caller are being recorded")
 	}
+	if ctx.Err() != nil {
+		return nil, replicas.NotApplied(ctx.Err())
+	}
+	return nil, overloaded("too many erasures of the caller are being recorded")
 }
 
 // rotation gives turns to the first venues of erasures, and then to the lists that begin with that venue. So an organizer gets no

@@ -21,7 +21,8 @@ const StaleWait = 500 * time.Millisecond
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
 // AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may
-// also wait for the context's Pauser, so the caller must hold no lock. A list calls it with a context of OneRead.
+// also wait for the context's Pauser, so the caller must hold no lock but one from Acquire. A list calls it
+// with a context of OneRead.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	l, r := readOf(ctx)
 	if r != nil && r.fresh[group].Load() {

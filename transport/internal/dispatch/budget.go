@@ -198,7 +198,7 @@ func (r *Request) WaitsForFeed() {
 	if r.Err() == nil {
 		r.held.slot, r.err = r.pipeline.Budget.FeedWaits.Take(r.Party(), 1)
 	}
-	r.held.turn.Pause() // the engine takes it again for each page. One of an application might keep it while it waits
+	r.held.turn.Pause() // an application's own engine may wait without pausing. Ours takes a turn for each page
 }
 
 // countStall counts a request that holds n bytes if it still waits for its client after stallTime, until end is called. The
