@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // sheet adds tallies up, in one currency.
@@ -23,11 +25,19 @@ type row struct {
 	ordered   bool // it has its place from a chart, or from the list of events
 }
 
+// fold returns what identifies a key's row. A seller's has the spelling of the first sale.
+func (s *sheet) fold(key string) string {
+	if s.by == BySeller {
+		return spelling.Caseless(key)
+	}
+	return key
+}
+
 func (s *sheet) row(key string) *row {
-	r := s.byKey[key]
+	r := s.byKey[s.fold(key)]
 	if r == nil {
 		r = &row{key: key, name: key}
-		s.byKey[key], s.rows = r, append(s.rows, r)
+		s.byKey[s.fold(key)], s.rows = r, append(s.rows, r)
 	}
 	return r
 }
@@ -95,9 +105,9 @@ func (s *sheet) cut(top int) (rest row) {
 	for _, r := range ranked[top:] {
 		rest.add(&r.sums)
 		rest.capacity += r.capacity
-		delete(s.byKey, r.key)
+		delete(s.byKey, s.fold(r.key))
 	}
-	s.rows = slices.DeleteFunc(s.rows, func(r *row) bool { return s.byKey[r.key] == nil })
+	s.rows = slices.DeleteFunc(s.rows, func(r *row) bool { return s.byKey[s.fold(r.key)] == nil })
 	return rest
 }
 

@@ -115,7 +115,7 @@ func beginningsOf(from time.Time, closings []record) beginnings {
 		return beginnings{others: from}
 	}
 	b := beginnings{byVenue: map[string]time.Time{}}
-	for _, r := range closings { // those that cover one venue are in the order of their ends
+	for _, r := range slices.SortedStableFunc(slices.Values(closings), func(x, y record) int { return x.To.Compare(y.To) }) {
 		if r.To.After(from) {
 			continue
 		}

@@ -1,7 +1,7 @@
 // Package till tells what one seller has taken and paid out in a span of time, over all events in the caller's scope, and
 // records when that till is closed.
 //
-// A till is a name: the Seller of payments and the By of payouts. Its money is read from the ledgers, through package report.
+// A till is a name, in any letter case: the Seller of payments and the By of payouts. Its money is read from the ledgers, through package report.
 // Its closings are entries of the audit log. Each span begins where the last one ended, so that a payment is in exactly one. A
 // closing covers only the venues of whoever makes it, so the next span also has what that left open in other venues.
 package till
@@ -23,6 +23,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/shard/journal"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // Service reads and closes tills. Its methods are safe for concurrent use, and their reads are linearizable.
@@ -136,7 +137,7 @@ func sellerOf(ctx context.Context, stated string) (string, error) {
 }
 
 func (q *Span) has(seller string, at time.Time) bool {
-	return seller == q.Seller && !at.Before(q.From) && at.Before(q.To)
+	return !at.Before(q.From) && at.Before(q.To) && (seller == q.Seller || spelling.Caseless(seller) == spelling.Caseless(q.Seller))
 }
 
 // entryBytes is about the memory of an Entry with its id, in a list that grows.

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // notes indexes the changes that have a Record.Note, pending or not, by the note's seller, each of its venues, and their number. The
@@ -22,9 +24,9 @@ func subjectOf(e *Entry) (seller string, venues []string) {
 		Venues []string
 	}
 	if json.Unmarshal([]byte(e.Action), &r) != nil || json.Unmarshal([]byte(r.Note), &note) != nil || len(note.Venues) == 0 {
-		return note.Seller, []string{""}
+		note.Venues = []string{""}
 	}
-	return note.Seller, note.Venues
+	return spelling.Caseless(note.Seller), note.Venues
 }
 
 func (n *notes) add(e *Entry) {
@@ -55,12 +57,12 @@ func (n notes) remove(e *Entry) {
 	}
 }
 
-// Notes returns the changes whose note is of this seller, and of one of these venues or of all. An empty argument selects any. The
+// Notes returns the changes whose note is of this seller in any letter case, and of one of these venues or of all. An empty argument selects any. The
 // entries have no order, and one of several venues may repeat.
 func (l *Log) Notes(seller string, venues []string) (found []*Entry) {
 	selected := l.notes
 	if seller != "" {
-		selected = notes{seller: l.notes[seller]}
+		selected = notes{seller: l.notes[spelling.Caseless(seller)]}
 	}
 	for _, byVenue := range selected {
 		for venue, entries := range byVenue {

@@ -106,3 +106,10 @@ func Terms(name string) iter.Seq[Term] {
 		}
 	}
 }
+
+// Caseless returns a name in the form that it has in any letter case, with one space between its words. Unlike Fold it keeps
+// accents and punctuation.
+func Caseless(name string) string {
+	small := strings.ToLower(strings.ToUpper(name)) // some capitals have two small letters, such as σ and ς
+	return strings.Join(strings.Fields(strings.ReplaceAll(small, "ß", "ss")), " ")
+}
