@@ -31,7 +31,7 @@ type soldTicket struct {
 
 	amount    int64 // as in ticket.Ticket
 	forMoves  int64 // the part of refunded that is not for its end
-	exchanged bool  // it has had another code
+	exchanged bool  // it was sold with another place or type
 	cancelled bool  // it has ended, and its refund does not depend on a resale
 	resale    resaleState
 
@@ -83,6 +83,11 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	if booked {
 		b.tickets[max(slices.IndexFunc(b.tickets, func(t soldTicket) bool { return !t.cancelled }), 0)].bookings = 1
 	}
+	if sold.Revision != 0 {
+		for i, exchanged := range billing.Exchanged(record, sold.List, &terms) {
+			b.tickets[i].exchanged = exchanged
+		}
+	}
 	if terms.Seats == nil {
 		b.noteChannelPlaces(v.Inventory(), record.Hold, sold.List)
 	}
@@ -96,7 +101,7 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 
 // describe sets where the ticket is now, and how it was sold.
 func (t *soldTicket) describe(v txn.View, from *ticket.Ticket, terms *boxoffice.PriceTerms) {
-	t.kind, t.amount, t.exchanged = from.Type, from.Amount, from.Code != from.Key
+	t.kind, t.amount = from.Type, from.Amount
 	if no, _, inArea := inventory.SplitCode(from.Seat); inArea {
 		area := &v.Chart.Areas()[no]
 		t.category, t.section = area.Category, area.AreaID
