@@ -17,6 +17,9 @@ import (
 // MaxText is the maximum size in bytes of a dispute's id, of its reason, and of the names of its payment.
 const MaxText = 255
 
+// ErasedReason replaces the reason of a dispute whose buyer is erased.
+const ErasedReason = "(erased)"
+
 // Status is the state of a dispute.
 type Status uint8
 

@@ -136,6 +136,9 @@ func (r *run) eraseGroup(ctx context.Context, g int, events []place) error {
 			return err
 		}
 	}
+	if err := r.eraseOtherReasons(ctx, g); err != nil {
+		return err
+	}
 	return r.eraseInvitations(ctx, g, events)
 }
 

@@ -90,6 +90,9 @@ func (f *findings) commitAll(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := f.eraseReasonsOfBookings(ctx); err != nil {
+		return err
+	}
 	if err := f.erase(ctx, f.at, slices.Concat(f.parties, f.holds, f.bookings)); err != nil {
 		return err
 	}

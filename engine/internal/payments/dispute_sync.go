@@ -106,7 +106,9 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, has := range st.Disputes().All() {
 			if has.Event == ref.No && has.Method == method && has.PaymentID == r.PaymentID && has.ID == r.ID {
-				r.Payment = has.Payment
+				if r.Payment = has.Payment; has.Reason == dispute.ErasedReason {
+					r.Reason = has.Reason
+				}
 				news = has.ChangedBy(&r)
 			}
 		}

@@ -22,6 +22,7 @@ tags:
     | record | removed | stays |
     |---|---|---|
     | Booking, with its tickets, moves, resale and check-ins | `holder_id`, `email`, `buyer_name`, `names`, `metadata`; an `order_reference` that is the erased ID or address | Seats, amounts, the ledger, payment IDs, the booking's `code`, ticket IDs and codes, the accepted terms, any other `order_reference` |
+    | Chargeback | Its `reason` becomes `(erased)` if its booking is erased, or if it contains the address | Amount, status and IDs |
     | Hold | `holder_id` | An active hold keeps its seats until it expires. The buyer's token no longer reaches it |
     | Payment without a booking | Its order details. The provider's own fields go when the payment ends, at the latest after half the deadline | Amount, status and payment ID |
     | Waiting list entry | `holder_id`. A party that still waits leaves the list | An offer that was already made |
