@@ -39,6 +39,18 @@ func Decimals(currency string) int {
 	return 2
 }
 
+// Step returns the minor units of which a card payment in the currency must be a multiple: 10 if it has three decimals, 100 for
+// the ariary, and otherwise 1. See https://docs.stripe.com/currencies.
+func Step(currency string) int64 {
+	switch {
+	case currency == "MGA":
+		return 100
+	case Decimals(currency) == 3:
+		return 10
+	}
+	return 1
+}
+
 // IsCurrency reports whether code is a current ISO 4217 currency.
 func IsCurrency(code string) bool {
 	_, ok := decimals[code]

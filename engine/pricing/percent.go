@@ -36,8 +36,18 @@ func ParsePercent(text string) (Percent, error) {
 	return Percent(n), nil
 }
 
-// of returns the percentage of an amount, rounded half up.
-func (p Percent) of(amount int64) int64 { return share(amount, int64(p), 100_00, 50_00) }
+// of returns the percentage of an amount, rounded half up to a multiple of step.
+func (p Percent) of(amount, step int64) int64 {
+	return share(amount, int64(p), 100_00*step, 50_00*step) * step
+}
+
+// round rounds an amount half up to a multiple of step.
+func round(amount, step int64) int64 {
+	if step == 1 { // saves most claims a division
+		return amount
+	}
+	return (amount + step/2) / step * step
+}
 
 // share returns (amount × part + half) / whole. No operand is negative, and part is at most whole.
 func share(amount, part, whole, half int64) int64 {

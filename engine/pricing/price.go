@@ -2,6 +2,8 @@ package pricing
 
 import (
 	"slices"
+
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // Place is a seat, or one place in an area.
@@ -59,6 +61,7 @@ func (s *Settings) Price(places []Place, voucher string) *Bill {
 type List struct {
 	*Settings
 	currency string
+	step     int64      // discounts and fees are multiples of it
 	fees     []namedFee // in the order of their names
 }
 
@@ -69,7 +72,10 @@ type namedFee struct {
 
 // List returns the settings as a List.
 func (s *Settings) List() *List {
-	l := &List{Settings: s, currency: s.Currency()}
+	l := &List{Settings: s, currency: s.Currency(), step: 1}
+	if !s.AnyAmount {
+		l.step = payment.Step(l.currency)
+	}
 	for _, name := range sorted(s.Fees) {
 		l.fees = append(l.fees, namedFee{name, s.Fees[name]})
 	}
@@ -97,9 +103,10 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		b.Places[i] = PlacePrice{SeatID: p.SeatID, AreaID: p.AreaID, TicketType: p.Type, Price: money(b.Paid[i])}
 	}
 	if v.Code != "" {
-		off := v.off(sum)
+		step := max(s.step, 1) // a List can be a literal
+		off := v.off(sum, step)
 		b.Discounts = []Discount{{Voucher: v.Code, Amount: money(off)}}
-		spread(b.Paid, sum, off)
+		spread(b.Paid, sum, off, step)
 		sum -= off
 	}
 	total := sum
@@ -107,10 +114,10 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	for _, fee := range s.fees {
 		charged := int64(0)
 		if fee.Per == PerBooking {
-			charged = fee.on(sum)
+			charged = fee.on(sum, s.step)
 		} else {
 			for i := range b.Paid {
-				one := fee.on(prices[i])
+				one := fee.on(prices[i], s.step)
 				b.Paid[i] += one
 				charged += one
 			}
@@ -157,13 +164,17 @@ func (s *Settings) of(p *Place) int64 {
 	return s.Prices[p.Category].Amount
 }
 
-// Apply deducts the voucher's discount from the prices of places that are bought together, as PriceWith does.
-func (v *Voucher) Apply(prices []int64) {
+// Apply is List.Deduct for a currency in which any amount can be charged.
+func (v *Voucher) Apply(prices []int64) { new(List).Deduct(v, prices) }
+
+// Deduct deducts a voucher's discount from the prices of places that are bought together, as PriceWith does.
+func (s *List) Deduct(v *Voucher, prices []int64) {
 	sum := int64(0)
 	for _, price := range prices {
 		sum += price
 	}
-	spread(prices, sum, v.off(sum))
+	step := max(s.step, 1)
+	spread(prices, sum, v.off(sum, step), step)
 }
 
 // FeesOn returns the sum of the fees on one ticket's price, and that of the fees per booking if price is the sum of all.
@@ -171,39 +182,46 @@ func (v *Voucher) Apply(prices []int64) {
 func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
 	for _, fee := range s.fees {
 		if fee.Per == PerBooking {
-			perBooking += fee.on(price)
+			perBooking += fee.on(price, s.step)
 		} else {
-			perTicket += fee.on(price)
+			perTicket += fee.on(price, s.step)
 		}
 	}
 	return perTicket, perBooking
 }
 
 // off returns the voucher's discount on a sum, capped at the sum.
-func (v *Voucher) off(sum int64) int64 {
-	if v.Amount != nil {
-		return min(v.Amount.Amount, sum)
+func (v *Voucher) off(sum, step int64) int64 {
+	switch {
+	case v.Amount == nil && v.Percent < 100_00:
+		return min(v.Percent.of(sum, step), sum)
+	case v.Amount != nil && v.Amount.Amount < sum:
+		return min(round(v.Amount.Amount, step), sum)
 	}
-	return v.Percent.of(sum)
+	return sum
 }
 
 // on returns the fee on a price.
-func (f *Fee) on(price int64) int64 {
+func (f *Fee) on(price, step int64) int64 {
 	if f.Amount != nil {
-		return f.Amount.Amount
+		return round(f.Amount.Amount, step)
 	}
-	return f.Percent.of(price)
+	return f.Percent.of(price, step)
 }
 
 // spread distributes the discount off proportionally over the amounts, which add up to sum. No amount becomes negative.
-func spread(amounts []int64, sum, off int64) {
+// Amounts that are all multiples of step stay so, since each may be refunded alone.
+func spread(amounts []int64, sum, off, step int64) {
 	if off == 0 {
 		return
+	}
+	if step > 1 && slices.ContainsFunc(amounts, func(amount int64) bool { return amount%step != 0 }) {
+		step = 1
 	}
 	before, taken := int64(0), int64(0)
 	for i, amount := range amounts {
 		before += amount
-		until := share(before, off, sum, 0)
+		until := share(before, off, sum*step, 0) * step
 		amounts[i] -= until - taken
 		taken = until
 	}

@@ -14,6 +14,9 @@ type Settings struct {
 	Fees          map[string]Fee              // by name
 	Vouchers      map[string]Voucher          // by code, as Code returns it
 	TicketRules   map[string]TicketRule       // by ticket type
+	// AnyAmount rounds discounts and fees to the minor unit, and not to payment.Step. It is for settings from before cluster
+	// version 17, whose bookings must keep their prices.
+	AnyAmount bool
 }
 
 // ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.

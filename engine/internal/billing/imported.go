@@ -63,7 +63,9 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	}
 	for i, code := range codes {
 		if b.Places[i].Seat = code; !priced[i] {
-			b.Places[i].Amount = rest / sharing
+			if b.Places[i].Amount = rest / sharing; sharing > 1 { // so that the surcharge of a move can be charged
+				b.Places[i].Amount -= b.Places[i].Amount % payment.Step(sum.Currency)
+			}
 			rest, sharing = rest-b.Places[i].Amount, sharing-1
 		}
 	}

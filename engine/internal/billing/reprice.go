@@ -33,7 +33,7 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || then.Currency != v.Prices.Currency
 	if then != v.Prices && !p.foreign {
 		s := *v.Prices.Settings
-		s.Fees, s.Vouchers = then.Fees, then.Vouchers
+		s.Fees, s.Vouchers, s.AnyAmount = then.Fees, then.Vouchers, then.AnyAmount
 		p.list = s.List()
 	}
 	return p, nil
@@ -121,7 +121,7 @@ func (p *Pricer) applyVoucher(tickets ticket.List, prices map[int]int64) {
 		}
 	}
 	voucher, discounted := p.voucherLeft(tickets), slices.Clone(usual)
-	voucher.Apply(discounted)
+	p.list.Deduct(&voucher, discounted)
 	for n, i := range valid {
 		if _, isNew := prices[i]; isNew || voucher.Amount != nil {
 			tickets[i].Amount = p.withFees(discounted[n])

@@ -57,6 +57,9 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{}); err != nil {
 		return nil, nil, err
 	}
+	if cmd.Priced {
+		warnings = append(warnings, m.chargeWarnings(next)...)
+	}
 	if !maps.Equal(next.Prices, ref.Settings.Prices) {
 		warnings = append(warnings, next.PriceWarnings(ref.Chart.Shown().Chart())...)
 	}
@@ -88,7 +91,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown())); err != nil {
+	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
 	if *channels, err = settings.ChannelChanges(ref.ID, ref.Chart, has, spec.Channels); err != nil {
@@ -224,7 +227,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, input.Invalid("renamed_categories", "has %d new names that the event has or once had, at most %d are allowed", len(merged), boxoffice.MaxMerged)
 	}
 	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.RenamedCategories, to.Prices)
-	if err := next.CheckPrices(x.Shown()); err != nil {
+	if err := cmp.Or(next.CheckPrices(x.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
 	if err := m.checkCharges(next.Pricing()); err != nil {

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -29,7 +28,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/internal/vouchers"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -88,7 +86,8 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	if err != nil {
 		return nil, err
 	}
-	if sum != p.Create.Chart { // the seats of channels are stored by their numbers in the chart
+	set.Rounded = first.Rounded // the cluster may have been upgraded since
+	if sum != p.Create.Chart {  // the seats of channels are stored by their numbers in the chart
 		set.FirstChannels = first.FirstChannels
 	}
 	if meta, err := set.Encode(); err != nil || !bytes.Equal(meta, p.Create.Meta) {
@@ -107,7 +106,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(set.CheckPrices(x), set.SetInitialChannels(spec.Channels, x)); err != nil {
+	if err := cmp.Or(set.CheckPrices(x), set.SetInitialChannels(spec.Channels, x), m.setRounding(ctx, set)); err != nil {
 		return nil, nil, err
 	}
 	place, err := newPlacement(set, sum, key)
@@ -126,7 +125,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if place.Create.Plan, err = m.Charts.PutPlan(ctx, x); err != nil {
 		return nil, nil, err
 	}
-	return set, append(set.PriceWarnings(x.Chart()), vouchers.WarningsOf(set.Vouchers)...), m.place(ctx, place, key)
+	return set, slices.Concat(set.PriceWarnings(x.Chart()), m.chargeWarnings(set), vouchers.WarningsOf(set.Vouchers)), m.place(ctx, place, key)
 }
 
 // place commits a placement. It is safe to retry: a second placement with the same epoch finds the first one's event.
@@ -373,34 +372,4 @@ func (m *Manager) isPlaced(ctx context.Context, eventID string) (there bool, err
 	}
 	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { there = d.Placement(eventID) != nil })
 	return there, err
-}
-
-// checkCharges rejects a price that no payment method accepts, since a buyer can buy a single seat.
-func (m *Manager) checkCharges(s *pricing.Settings) error {
-	for price, field := range s.ForPlaces() {
-		if price.Amount > 0 {
-			if why := m.whyNotCharged(price); why != "" {
-				return input.Invalid(field+".amount", "%s", why)
-			}
-		}
-	}
-	return nil
-}
-
-// whyNotCharged says why no payment method accepts a price; empty if one does.
-func (m *Manager) whyNotCharged(price payment.Money) string {
-	var why []string
-	for _, method := range input.SortedKeys(m.Providers) {
-		p, ok := m.Providers[method].(payment.PriceChecker)
-		if !ok {
-			return ""
-		}
-		err := p.CheckPrice(price)
-		var refused *payment.PriceError
-		if !errors.As(err, &refused) {
-			return "" // the provider could not say, so the price is allowed
-		}
-		why = append(why, fmt.Sprintf("%s does not take %v", method, refused))
-	}
-	return strings.Join(why, "; ")
 }

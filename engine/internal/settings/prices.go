@@ -33,14 +33,14 @@ func ClonePrices(p *eventspec.PriceSettings) eventspec.PriceSettings {
 func (s *Settings) Pricing() *pricing.Settings {
 	return &pricing.Settings{
 		Prices: s.Prices, TicketTypes: s.TicketTypes, ChannelPrices: s.ChannelPrices, SeatPrices: s.SeatPrices, Fees: s.Fees,
-		Vouchers: s.Vouchers, TicketRules: s.TicketRules,
+		Vouchers: s.Vouchers, TicketRules: s.TicketRules, AnyAmount: !s.Rounded,
 	}
 }
 
 // SamePrices reports whether the same seats cost the same with both settings, without a voucher.
 func (s *Settings) SamePrices(t *Settings) bool {
 	if s.onlyByCategory() && t.onlyByCategory() {
-		return maps.Equal(s.Prices, t.Prices)
+		return maps.Equal(s.Prices, t.Prices) && s.Rounded == t.Rounded
 	}
 	a, b := s.Pricing(), t.Pricing()
 	sameCurrency := a.Currency() == b.Currency()
@@ -89,6 +89,15 @@ func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 		warnings = append(warnings, chart.Problem{Where: "prices." + cat.Name, Problem: "has no price, so all of it is free: " + strings.Join(free, ", ")})
 	}
 	return warnings
+}
+
+// RoundingWarning returns a warning if the amount of a fee or a voucher is rounded. The amount may be nil.
+func RoundingWarning(field string, m *payment.Money) []chart.Problem {
+	if m == nil || m.Amount%payment.Step(m.Currency) == 0 {
+		return nil
+	}
+	step := payment.Money{Amount: payment.Step(m.Currency), Currency: m.Currency}
+	return []chart.Problem{{Where: field, Problem: fmt.Sprintf("%v is rounded to a multiple of %v, so that the total can be charged to a card", *m, step)}}
 }
 
 func countText(n int, what string) string {

@@ -24,6 +24,8 @@ type Settings struct {
 	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil
 	// here, because it has the keys.
 	FirstChannels []byte `json:"first_channels,omitempty"`
+	// Rounded is the opposite of pricing.Settings.AnyAmount. It is set only in the currencies where that matters.
+	Rounded bool `json:"rounded,omitempty"`
 }
 
 const (

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/pricing"
 )
 
@@ -27,7 +28,7 @@ func WarningsOf(byCode map[string]pricing.Voucher) []chart.Problem {
 }
 
 // Warnings returns a warning about the codes that are too short, and one about those that are numbered consecutively. Each names
-// the first such code. They are not errors, because the codes may be printed already.
+// the first such code. They are not errors, because the codes may be printed already. Another is about the first amount that is rounded.
 func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	var short, consecutive []string
 	seen := make(map[numbered]bool)
@@ -36,6 +37,9 @@ func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 		code := pricing.Code(v.Code)
 		if n := utf8.RuneCountInString(code); n > 0 && (n < minCode || n < minValuableCode && (v.Uses == 1 || v.Percent >= 50_00)) {
 			short = append(short, code)
+		}
+		if warnings == nil {
+			warnings = settings.RoundingWarning("vouchers."+code, v.Amount)
 		}
 		if c, ok := splitNumber(code); ok {
 			if seen[numbered{c.prefix, c.n - 1}] || seen[numbered{c.prefix, c.n + 1}] {

@@ -1,3 +1,4 @@
+import { stepOf } from '../event/money.js';
 import { entry, feeOn, share } from '../event/prices.js';
 
 /**
@@ -23,27 +24,29 @@ export function billOf({ amount, price }, event) {
   if (!amount?.currency) return null;
   const { places = [], fees = [], discounts = [] } = price ?? {};
   const money = (n) => ({ amount: n, currency: amount.currency });
-  const net = discounted(places.map((p) => p.price.amount), add(discounts.map((d) => d.amount.amount)));
+  const off = add(discounts.map((d) => d.amount.amount));
+  const step = stepOf(amount.currency);
+  const net = discounted(places.map((p) => p.price.amount), off, step);
   // A hold keeps the fees that it was made with. One that has changed since cannot be split among the places.
   const perTicket = fees.filter(({ name, amount: charged }) => {
     const fee = entry(event.fees, name);
-    return fee?.per === 'ticket' && add(net.map((n) => feeOn(fee, n))) === charged.amount;
+    return fee?.per === 'ticket' && add(net.map((n) => feeOn(fee, n, step))) === charged.amount;
   });
   const included = add(perTicket.map((fee) => fee.amount.amount));
   return {
     amount,
     settled: true,
-    places: places.map((p, k) => ({ ...p, price: money(net[k] + add(perTicket.map(({ name }) => feeOn(event.fees[name], net[k])))) })),
+    places: places.map((p, k) => ({ ...p, price: money(net[k] + add(perTicket.map(({ name }) => feeOn(event.fees[name], net[k], step)))) })),
     fees: fees.filter((fee) => !perTicket.includes(fee) && fee.amount.amount > 0),
     included: included ? money(included) : undefined,
-    discounts: discounts.map((d) => ({ ...d, percent: percentOf(d.amount.amount, add(places.map((p) => p.price.amount))) })),
+    discounts: discounts.map((d) => ({ ...d, percent: percentOf(d.amount.amount, add(places.map((p) => p.price.amount)), step) })),
   };
 }
 
 /** Returns the percentage, in halves, that a discount is of a sum; undefined if there is none, and so it is a fixed amount. */
-function percentOf(off, sum) {
+function percentOf(off, sum, step) {
   const percent = sum && Math.round((200 * off) / sum) / 2;
-  return percent && feeOn({ percent }, sum) === off ? percent : undefined;
+  return percent && feeOn({ percent }, sum, step) === off ? percent : undefined;
 }
 
 /**
@@ -63,9 +66,10 @@ export function estimate(places, prices, discounts = []) {
   const money = (n) => ({ amount: n, currency });
   const gross = listed.map((price) => price?.amount ?? 0);
   const [last] = discounts;
-  const off = last?.percent ? feeOn({ percent: last.percent }, add(gross)) : Math.min(last?.amount.amount ?? 0, add(gross));
-  const net = discounted(gross, off);
-  const fees = rules.map(([name, fee]) => ({ name, amount: money(fee.per === 'ticket' ? add(net.map((n) => feeOn(fee, n))) : feeOn(fee, add(net))) }));
+  const step = stepOf(currency);
+  const off = Math.min(last?.percent ? feeOn({ percent: last.percent }, add(gross), step) : last?.amount.amount ?? 0, add(gross));
+  const net = discounted(gross, off, step);
+  const fees = rules.map(([name, fee]) => ({ name, amount: money(fee.per === 'ticket' ? add(net.map((n) => feeOn(fee, n, step))) : feeOn(fee, add(net), step)) }));
   const price = { places: places.map((p, k) => ({ ...p, price: money(gross[k]) })), fees, discounts: discounts.map((d) => ({ ...d, amount: money(off) })) };
   return { ...billOf({ amount: money(add(net) + add(fees.map((fee) => fee.amount.amount))), price }, event), settled: false };
 }
@@ -79,15 +83,16 @@ export function billOfBooking({ amount, tickets, refunded }, paid) {
   return { fees: [], discounts: [], ...(addsUp && paid), amount, settled: true, places };
 }
 
-/** Spreads a discount over prices in proportion, as `spread` in engine/pricing/price.go does. @param {number[]} prices @param {number} off */
-function discounted(prices, off) {
+/** Spreads a discount over prices in proportion, as `spread` in engine/pricing/price.go does. @param {number[]} prices @param {number} off @param {number} step */
+function discounted(prices, off, step) {
+  const unit = [off, ...prices].some((n) => n % step) ? 1 : step;
   const sum = add(prices);
   let before = 0;
   let taken = 0;
   return prices.map((price) => {
     const from = taken;
     before += price;
-    taken = off && share(before, off, sum);
+    taken = off && share(before, off, sum * unit) * unit;
     return price - (taken - from);
   });
 }

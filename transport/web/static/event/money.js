@@ -15,6 +15,11 @@ export function decimalsOf(currency) {
   return decimals[currency] ?? 2;
 }
 
+/** Returns the minor units to which discounts and fees are rounded, like `payment.Step`. @param {string} [currency] */
+export function stepOf(currency) {
+  return currency === 'MGA' ? 100 : decimalsOf(currency) === 3 ? 10 : 1;
+}
+
 /** @param {(Money|undefined)[]} list @returns {Money[]|null} one sum for each currency; null if a price is missing, because the sum would be wrong */
 export function sum(list) {
   const by = new Map();

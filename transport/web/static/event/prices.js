@@ -1,3 +1,5 @@
+import { stepOf } from './money.js';
+
 /** @typedef {import('./money.js').Money} Money */
 
 /**
@@ -90,15 +92,15 @@ export class Prices {
     const base = price?.amount ?? 0;
     let all = price;
     for (const fee of Object.values(this.event.fees)) {
-      if (fee.per === 'ticket' && (all || fee.amount)) all = { amount: (all?.amount ?? 0) + feeOn(fee, base), currency: (all ?? fee.amount).currency };
+      if (fee.per === 'ticket' && (all || fee.amount)) all = { amount: (all?.amount ?? 0) + feeOn(fee, base, stepOf((all ?? fee.amount).currency)), currency: (all ?? fee.amount).currency };
     }
     return all;
   }
 }
 
-/** Returns a fee on a price, in minor units. A percentage is rounded half up. @param {{amount?: Money, percent?: number}} fee @param {number} price */
-export function feeOn(fee, price) {
-  return fee.amount?.amount ?? share(price, Math.round((fee.percent ?? 0) * 100), 100_00, 50_00);
+/** Returns a fee on a price, in minor units. It is rounded half up to a multiple of `step`. @param {{amount?: Money, percent?: number}} fee @param {number} price @param {number} step */
+export function feeOn(fee, price, step) {
+  return step * (fee.amount ? Math.round(fee.amount.amount / step) : share(price, Math.round((fee.percent ?? 0) * 100), 100_00 * step, 50_00 * step));
 }
 
 /** Returns (amount × part + half) / whole, rounded down. The product can exceed 2^53. */
