@@ -232,7 +232,7 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 // refund; false if the amount is 0, or if another system has taken the money, and now owes it.
 func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why journal.Reason) (number uint32, ok bool) {
 	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
-	if elsewhere { // the other system may have taken less than the tickets are worth here
+	if elsewhere && why != journal.OfKept { // the other system may have taken less than the tickets are worth here
 		amount = min(amount, s.refundable(e, n))
 	}
 	s.record(now, e, journal.Entry{Payment: n, Kind: journal.Refund, Reason: why, Amount: amount})
@@ -265,6 +265,16 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 		state: CheckoutCaptured, event: e.No(), hold: b.Hold, booking: n, amount: s.PaidAmount(b), currency: b.Currency,
 		began: b.BookedAt, until: b.BookedAt, endedAt: now, returned: b.Refunded, method: method, payment: payment,
 	}
+}
+
+// reviveCheckout stores the forgotten checkout of a booking again, and returns its number. owed is how much of its money is
+// neither refunded, kept nor covered, if it is that of a cancelled bundle.
+func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
+	r := s.checkoutFrom(now, e, n)
+	if e.Booking(n).Bundle != 0 { // a part knows only its share of the refunds
+		r.returned = max(r.returned, r.amount-s.journaled(e, n, journal.Kept)-s.covered(e, n)-owed)
+	}
+	return s.newCheckout(r)
 }
 
 // CheckoutOfBooking returns the checkout that made a booking. It is rebuilt from the booking, because captured

@@ -181,11 +181,7 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		return
 	}
 	if r == nil {
-		rebuilt := s.checkoutFrom(now, e, p.Booking)
-		if e.Booking(p.Booking).Bundle != 0 { // a part knows only its share, and a bundle is refunded in one step
-			rebuilt.returned = max(rebuilt.returned, rebuilt.amount-s.journaled(e, p.Booking, journal.Kept)-s.covered(e, p.Booking)-amount)
-		}
-		n = s.newCheckout(rebuilt)
+		n = s.reviveCheckout(now, e, p.Booking, amount)
 		r = s.checkouts.Get(n)
 	}
 	next := *r

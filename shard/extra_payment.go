@@ -129,7 +129,7 @@ func (s *State) Refund(now int64, event, booking uint32, amount int64, why journ
 	}
 }
 
-// Keep makes up to amount of a booking's money the organizer's permanently: no later refund includes it. Undisputed money is kept
+// Keep makes up to amount of a booking's money the organizer's: only RefundKept refunds it. Undisputed money is kept
 // first, from the first payment on. It is for tickets that the same command then cancels, and needs TicketsVersion.
 func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	if amount == 0 {
@@ -141,6 +141,27 @@ func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	for i, n := range payments {
 		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Kept, Reason: journal.ForCancellation, Amount: parts[i]})
 	}
+}
+
+// Kept returns how much of one payment's money is kept, and could be refunded. Read-only.
+func (s *State) Kept(event, payment uint32) int64 {
+	e := s.at(event)
+	b := e.Booking(payment)
+	if b.Money == inventory.MoneyUncollected || b.Money == inventory.MoneyReturned {
+		return 0
+	}
+	return min(s.journaled(e, payment, journal.Kept), s.PaidAmount(b)-b.Refunded-s.Refunding(b))
+}
+
+// RefundKept refunds an amount of one payment, at most Kept.
+func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
+	s.beginFeed()
+	e := s.own(event)
+	if b := e.Booking(payment); b.Bundle != 0 && s.checkouts.Get(b.Checkout) == nil {
+		n := s.reviveCheckout(now, e, payment, 0)
+		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })
+	}
+	s.refundRecord(now, e, payment, amount, journal.OfKept)
 }
 
 // apportion divides an amount among the refundable money of some payments, in their order: first the money that is disputed, or

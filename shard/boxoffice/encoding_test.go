@@ -40,6 +40,7 @@ var encodings = []struct {
 	{&ChangeVouchers{Event: 1, IfVersion: 2, Limit: 3, List: []Voucher{{Code: "A", InSettings: true, Withdrawn: true, Uses: 4, Percent: 5, Amount: 6, Currency: [3]byte{'E', 'U', 'R'}}}, Key: inventory.Key{Hash: [16]byte{7}}}, "010203010a0000000141010104050c45555207"},
 	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Reason: journal.InCash, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030408000a016106"},
 	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
+	{&CorrectLedger{Event: 1, Booking: 2, Entries: []journal.Entry{{Payment: 2, Kind: journal.Refund, Reason: journal.OfKept, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102010608000a016106"},
 	{&ChangeVouchers{List: []Voucher{{Code: "A", Limits: VoucherLimits{Until: 1, Tickets: 3, PerUse: 4}}}}, "000000010d00000001410000000000000000020304"},
 	{&SetPartyTerms{Event: 1, Party: 2, Terms: Terms{Events: []EventTerms{{
 		Event: 1, Settings: 3, HoldTerms: HoldTerms{Types: []TicketType{{Name: "c", Count: 4}}, Voucher: "V", Discount: Discount{Listed: true, Percent: 6}},

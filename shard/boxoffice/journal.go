@@ -127,7 +127,7 @@ func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 		}
 		b := e.Booking(r.Payment)
 		kept, paidOut := journal.Sum(t.of(r.Payment), journal.Kept), journal.Sum(t.of(r.Payment), journal.Payout)
-		if amount := seats.PaidAmount(b); kept > amount || paidOut > amount {
+		if amount := seats.PaidAmount(b); kept < 0 || kept > amount || paidOut > amount {
 			return fmt.Errorf("of the %d that booking %d has paid, %d is kept and %d was paid out", amount, r.Payment, kept, paidOut)
 		}
 	}

@@ -1,0 +1,66 @@
+package boxoffice
+
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// CorrectLedger revises what staff have decided or entered about a booking's money. The booking may be cancelled.
+type CorrectLedger struct {
+	Event, Booking uint32
+	// Entries are ascending by payment, and their At is ignored. Each is a journal.Tender, or a refund with journal.OfKept, whose
+	// From is what the caller has read as shard.State.Kept.
+	Entries []journal.Entry
+	Key     inventory.Key
+}
+
+var opCorrectLedger = opcode.Define[CorrectLedger](opcode.Op{Number: 210, Since: shard.LineageVersion, Office: true})
+
+func (*CorrectLedger) Op() *opcode.Op { return opCorrectLedger }
+
+func (c *CorrectLedger) Fields(f *fields.Fields) {
+	f.U32(&c.Event)
+	f.U32(&c.Booking)
+	fields.List(f, &c.Entries, maxExtraPayments, func(f *fields.Fields, e *journal.Entry) { e.Fields(f) })
+	key(f, &c.Key)
+}
+
+// apply makes all of the corrections, or none. The error is ErrBookingChanged if another amount is kept by now.
+func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
+	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
+		if out.Err = c.refuse(o); out.Err != nil {
+			return
+		}
+		for _, e := range c.Entries {
+			if e.At = now; e.Kind == journal.Tender {
+				o.Record(c.Event, e)
+			} else {
+				o.seats.RefundKept(now, c.Event, e.Payment, e.Amount)
+			}
+		}
+		if out.Number = c.Booking; len(c.Entries) > 0 {
+			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
+		}
+	})
+}
+
+func (c *CorrectLedger) refuse(o *Office) error {
+	if !o.seats.BookingIsShown(c.Event, c.Booking) {
+		return inventory.ErrUnknownBooking
+	}
+	for i, e := range c.Entries {
+		switch {
+		case !e.Valid(), i > 0 && e.Payment <= c.Entries[i-1].Payment, e.Payment != c.Booking && o.PaidFor(c.Event, e.Payment) != c.Booking:
+			return inventory.ErrBadRequest
+		case e.Kind == journal.Tender:
+		case e.Reason != journal.OfKept || e.Amount > e.From:
+			return inventory.ErrBadRequest
+		case e.From != o.seats.Kept(c.Event, e.Payment):
+			return ErrBookingChanged
+		}
+	}
+	return nil
+}
