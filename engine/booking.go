@@ -46,7 +46,7 @@ type PaymentStatus string
 const (
 	PaymentAuthorized  PaymentStatus = "authorized" // authorized; the capture is in flight
 	PaymentCaptured    PaymentStatus = "captured"
-	PaymentRefunding   PaymentStatus = "refunding" // a partial or full refund is in progress
+	PaymentRefunding   PaymentStatus = "refunding" // a partial or full refund is in progress, or the counter owes some of a full one
 	PaymentRefunded    PaymentStatus = "refunded"  // fully refunded
 	PaymentUncollected PaymentStatus = "uncollected"
 	PaymentElsewhere   PaymentStatus = "elsewhere"    // collected by another system; Usher cannot refund it
@@ -68,7 +68,8 @@ type Booking struct {
 	PaymentMethod string        `json:"payment_method,omitempty"` // as in BookRequest
 	PaymentStatus PaymentStatus `json:"payment_status,omitempty"` // empty for bookings of versions without checkouts in the log
 	Amount        *Money        `json:"amount,omitempty"`         // the price of all items, and of changes; nil when no seat has a price
-	Refunded      *Money        `json:"refunded,omitempty"`       // what providers have refunded or, if the shop collected the sale, the shop's refunds; nil if none
+	Refunded      *Money        `json:"refunded,omitempty"`       // what providers have refunded or, if the shop collected the sale, the shop's refunds, even those in Owed; nil if none
+	Owed          *Money        `json:"owed,omitempty"`           // the refunds that no provider makes, and that have yet to be paid out; nil if none
 	Tickets       []Ticket      `json:"tickets,omitempty"`        // for the seats and places that are not cancelled
 	Status        BookingStatus `json:"status"`
 	BookedAt      time.Time     `json:"booked_at"`
@@ -140,8 +141,20 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	return b, nil
 }
 
+// bookingAfter returns the ReadBack of an operation that changes booking n.
+func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Result) (Booking, error) {
+	return func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+		b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+		b.Version = res.Version
+		return b, err
+	}
+}
+
 func (b *Booking) setMoney(a *billing.Account) {
 	b.Ledger, b.PaymentStatus, b.Amount = a.Ledger, paymentStatus[a.State], billing.Money(a.Amount, a.Currency)
+	if b.PaymentMethod = a.Method; a.Ledger != nil && a.Ledger.Owed > 0 {
+		b.Owed = billing.Money(a.Ledger.Owed, a.Currency)
+	}
 	if a.Refunded > 0 {
 		b.Refunded = billing.Money(a.Refunded, a.Currency)
 	}
@@ -268,11 +281,7 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 			}
 			return nil
 		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-			b.Version = res.Version
-			return b, err
-		},
+		ReadBack: bookingAfter(ctx, n),
 	}, n, r.IfRevision))
 }
 

@@ -278,9 +278,10 @@ const (
 
 // RefundCounts is the refund progress of a cancelled event, counting one refund per priced booking.
 type RefundCounts struct {
-	Total  int `json:"total"`  // excludes imported bookings, which another system must refund
-	Done   int `json:"done"`   // fully refunded
-	Failed int `json:"failed"` // the provider rejects them, and an operator must act: OpenPayments says why. Usher keeps retrying
+	Total  int `json:"total"`          // excludes Owed, so Done and Failed add up to it without anybody's help
+	Done   int `json:"done"`           // fully refunded
+	Failed int `json:"failed"`         // the provider rejects them, and an operator must act: OpenPayments says why. Usher keeps retrying
+	Owed   int `json:"owed,omitempty"` // staff have yet to pay them out. Then they count in Total and Done
 }
 
 // ChannelCount counts a channel's seats: Available + Held + Booked == Total.

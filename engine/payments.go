@@ -2,23 +2,16 @@ package engine
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/dispute"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // PaymentQuery selects a page of payments of all events.
@@ -213,83 +206,4 @@ func (e *Engine) TrustsCaller(method string) bool {
 	}
 	_, believes := e.payments.Providers[method].(payment.Believer)
 	return believes
-}
-
-// PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
-type PayoutRequest struct {
-	BookingID      string
-	Method         string // only the refunds of payments by this method; empty: all
-	Amount         *Money // what the caller pays out, which must be all that is owed; nil: not checked
-	By             string // who pays it out, as BookRequest.Seller
-	With           string // "cash" or "card"; empty: by the method of each payment
-	IdempotencyKey string
-}
-
-// PayOut marks the refunds that the shop or an earlier system owes a buyer as paid. It moves no money. Without Amount it is not an
-// error if nothing is owed. Errors: ErrBookingChanged if another amount is owed, ErrUnknownBooking, *InvalidError, idempotency
-// errors, and consensus errors.
-func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
-	with, err := billing.Tender(r.With)
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), err)
-	if err != nil {
-		return Booking{}, err
-	}
-	fields := []string{r.BookingID, r.Method, fmt.Sprint(r.Amount), r.By}
-	if r.With != "" {
-		fields = append(fields, "with "+r.With)
-	}
-	by, err := e.payments.Seller(identityFrom(ctx), "by", r.By)
-	if err != nil {
-		return Booking{}, err
-	}
-	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: fields, Optimistic: true,
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd := &boxoffice.PayOut{Event: ref.No, Booking: n, Key: key}
-			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by, with) })
-		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-			b.Version = res.Version
-			return b, err
-		},
-	})
-}
-
-// RecordDispute records a dispute or changes it, and returns the booking. A closed dispute does not reopen, but its outcome
-// can be corrected. Errors: ErrUnknownBooking, *InvalidError.
-func (e *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), payments.CheckDispute(&r))
-	if err != nil {
-		return Booking{}, err
-	}
-	var report dispute.Report
-	return commit(ctx, txn.Op[Booking]{
-		Event: ref, Key: idempotencyKey(ctx, "dispute", r.IdempotencyKey), Idempotent: true, Optimistic: true,
-		Fields: []string{r.BookingID, r.DisputeID, string(r.Status), r.PaymentID, fmt.Sprint(r.Amount), r.Reason},
-		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			var err error
-			if report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return payments.DisputeReport(v, n, &r) }); err != nil {
-				return nil, err
-			}
-			cmd, err := e.payments.DisputeCommand(ctx, ref, &report)
-			if err != nil {
-				return nil, err
-			}
-			cmd.Key = key
-			return cmd, nil
-		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-			e.payments.AfterDispute(ctx, ref, &report, res)
-			return readBooking(ctx, ref, n, txn.Fresh, false)
-		},
-	})
-}
-
-// Disputes lists disputes. Errors: *InvalidError, read errors.
-func (e *Engine) Disputes(ctx context.Context, q ledger.DisputeQuery) (ledger.DisputePage, error) {
-	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
-		return ledger.DisputePage{}, err
-	}
-	return e.payments.ListDisputes(ctx, &q)
 }

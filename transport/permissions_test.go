@@ -150,6 +150,8 @@ var rights = []right{
 	{call: "POST /v1/bookings/{booking_id}/move/preview", ask: (*rightsWorld).previewMove, want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "GET /v1/bookings/{booking_id}/history", ask: (*rightsWorld).history, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/bookings", about: "by a search", ask: bookings("limit=1000&sort=newest", ""), want: "401 401   200 200- 200-   200 200 200 200   200- 200- 200-"},
+	{call: "POST /v1/bookings/{booking_id}/refund", ask: ofKeptCash("/refund", `{}`), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
+	{call: "POST /v1/bookings/{booking_id}/tender", ask: ofKeptCash("/tender", `{"method":"card"}`), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/{booking_id}/payout", ask: (*rightsWorld).payout, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/bookings/{booking_id}/disputes", ask: (*rightsWorld).dispute, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/disputes", ask: (*rightsWorld).disputes, want: "401 401   403 403 403   403 200 200 200   403 200- 200-"},

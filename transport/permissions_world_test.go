@@ -72,6 +72,16 @@ func (w *rightsWorld) payout() asked {
 	return asked{path: "/v1/bookings/" + id + "/payout", body: "{}"}
 }
 
+// ofKeptCash asks about a sale in cash that was cancelled without a refund.
+func ofKeptCash(route, body string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{w.seat()}, HolderID: w.holder}))
+		w.booking = must(w.e.Book(w.Context(), engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "cash"})).BookingID
+		must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: w.booking, KeepAll: true}))
+		return asked{path: "/v1/bookings/" + w.booking + route, body: body}
+	}
+}
+
 func aBookingFile(w *rightsWorld) asked {
 	return asked{path: "/v1/bookings/import-file", body: fmt.Sprintf("order,event_id,seat_id\n%s,%s,%s\n", w.holder, w.event, w.seat()), headers: []string{"Content-Type: text/csv"}}
 }

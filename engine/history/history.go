@@ -27,8 +27,9 @@ type Item struct {
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
 
 	Method   string         `json:"method,omitempty"`   // of the payment that the amounts are about, if it is only one
-	Paid     *payment.Money `json:"paid,omitempty"`     // this and the next three are nil if there is no such money
+	Paid     *payment.Money `json:"paid,omitempty"`     // this and the next four are nil if there is no such money
 	Refunded *payment.Money `json:"refunded,omitempty"` // for PaidOut, what was handed over
+	Owed     *payment.Money `json:"owed,omitempty"`     // a refund that has yet to be paid out, and is not in Refunded
 	Kept     *payment.Money `json:"kept,omitempty"`     // of a cancellation, and not refunded
 	Disputed *payment.Money `json:"disputed,omitempty"` // by a chargeback
 }
@@ -54,7 +55,9 @@ const (
 	Cancelled        Type = "cancelled"
 	Returned         Type = "returned" // a payment for a move that was not made
 	PaidOut          Type = "paid_out"
-	Listed           Type = "listed" // for resale
+	KeptRefunded     Type = "kept_refunded"
+	TenderCorrected  Type = "tender_corrected" // to Method
+	Listed           Type = "listed"           // for resale
 	Withdrawn        Type = "withdrawn"
 	Resold           Type = "resold"
 	CheckedIn        Type = "checked_in"

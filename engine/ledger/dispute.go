@@ -36,7 +36,7 @@ type DisputeRequest struct {
 
 // DisputeQuery selects disputes.
 type DisputeQuery struct {
-	EventID string                // empty: any; a multi-event booking counts for its first event
+	EventID string                // empty: any; a multi-event booking counts for each of its events
 	Status  payment.DisputeStatus // empty: any
 	After   string                // Next of the previous page
 	Limit   int                   // 1…1000; 0 means 100

@@ -45,7 +45,7 @@ type Type string
 const (
 	Payment            Type = "payment"
 	Refund             Type = "refund"
-	Kept               Type = "kept" // moves no money: this much is not refunded for cancelled tickets
+	Kept               Type = "kept" // moves no money: this much is not refunded for cancelled tickets. Cancelled once it has gone back after all
 	Chargeback         Type = "chargeback"
 	ChargebackReversal Type = "chargeback_reversal"
 )
@@ -59,6 +59,7 @@ const (
 	Move         Reason = "move" // to other seats, or another ticket type
 	Cancellation Reason = "cancellation"
 	Resale       Reason = "resale"
+	Waived       Reason = "waived" // staff have refunded money that was kept
 )
 
 // State says whether an entry's money has moved.

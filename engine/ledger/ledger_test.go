@@ -21,10 +21,10 @@ type office struct {
 	event string
 }
 
-func open(t *testing.T) *office {
-	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{
+func open(t *testing.T, more ...enginetest.Option) *office {
+	e := enginetest.Open(t, append([]enginetest.Option{enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{
 		"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"),
-	}}))
+	}})}, more...)...)
 	return &office{t, e, enginetest.Hall(t, e)}
 }
 

@@ -22,6 +22,7 @@ type Account struct {
 	Ledger *ledger.Ledger // nil if nothing has a price
 
 	// These are as in engine.Booking.
+	Method                     string
 	Currency                   [3]byte
 	Amount, Refunded, ToReturn int64
 	State                      inventory.MoneyState
@@ -43,7 +44,7 @@ type Debt struct {
 func AccountOf(v txn.View, booking uint32) *Account {
 	ev := v.Inventory()
 	sale := paymentOf(v, booking, ledger.Sale)
-	a := &Account{Currency: sale.Currency, Amount: sale.entry.Amount, State: sale.Money, byShop: sale.byShop}
+	a := &Account{Method: sale.entry.Method, Currency: sale.Currency, Amount: sale.entry.Amount, State: sale.Money, byShop: sale.byShop}
 	a.addPayment(v, &sale, true)
 	spent := v.Seats().ExtraPayments(v.No, booking)
 	for _, n := range v.Office.PaymentsOf(v.No, booking) {
@@ -67,12 +68,23 @@ func AccountOf(v txn.View, booking uint32) *Account {
 	}
 	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return cmp.Or(at(x).Compare(at(y)), rank(x)-rank(y)) })
 	a.Ledger = ledger.New(string(a.Currency[:]), a.entries)
+	// A shop's backend need not record its payouts, so only the counter's debts keep a payment from being refunded.
+	if a.State == inventory.MoneyReturned && slices.ContainsFunc(a.Debts, func(d Debt) bool { return isTender(d.Method) }) {
+		a.State = inventory.MoneyReturning
+	}
 	for _, r := range v.Office.Resales(v.No, booking) {
 		if r.Status == boxoffice.ResaleOpen && ev.Booking(booking).State == inventory.BookingBooked {
 			a.Ledger.ForResale += r.Amount
 		}
 	}
 	return a
+}
+
+// ledgerOf returns the ledger of one payment.
+func ledgerOf(v txn.View, p *paymentRecord) *ledger.Ledger {
+	var a Account
+	a.addPayment(v, p, true)
+	return ledger.New(string(p.Currency[:]), a.entries)
 }
 
 // stateOfBoth returns the state that stands for two payments.
@@ -88,9 +100,10 @@ func stateOfBoth(a, b inventory.MoneyState) inventory.MoneyState {
 // paymentRecord is the booking record of a sale or of an extra payment.
 type paymentRecord struct {
 	*inventory.Booking
-	number uint32
-	entry  ledger.Entry
-	byShop bool
+	number    uint32
+	entry     ledger.Entry
+	byShop    bool
+	enteredAs string // the method before any correction
 }
 
 func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
@@ -100,8 +113,8 @@ func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
 		Type: ledger.Payment, Reason: why, State: ledger.Succeeded, Amount: v.Seats().PaidAmount(p.Booking), At: localtime.FromLog(p.BookedAt),
 		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
 	}
-	p.entry.Method, p.entry.PaymentID, _ = strings.Cut(string(ev.BookingPayment(n)), ":")
-	p.byShop = v.Catalog.CollectedByShop(p.entry.Method)
+	p.enteredAs, p.entry.PaymentID, _ = strings.Cut(string(ev.BookingPayment(n)), ":")
+	p.entry.Method, p.byShop = correctedMethod(v, n, p.enteredAs), v.Catalog.CollectedByShop(p.enteredAs)
 	switch c, _ := v.Seats().Checkout(p.Checkout); {
 	case p.Money == inventory.MoneyElsewhere:
 		p.entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
@@ -114,7 +127,7 @@ func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
 }
 
 var reasons = map[journal.Reason]ledger.Reason{
-	journal.ForCancellation: ledger.Cancellation, journal.ForMove: ledger.Move, journal.ForResale: ledger.Resale,
+	journal.ForCancellation: ledger.Cancellation, journal.ForMove: ledger.Move, journal.ForResale: ledger.Resale, journal.OfKept: ledger.Waived,
 }
 
 // addPayment adds the entries of a payment. spent says whether it is part of the booking's Amount.
@@ -130,23 +143,25 @@ func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
 		return
 	}
 	entries := v.Office.Journal(v.No, p.number)
-	r := newRefunds(v, p, journal.Sum(entries, journal.Refund), journal.Sum(entries, journal.Kept))
+	kept, methodThen := journal.Sum(entries, journal.Kept), p.enteredAs
+	r := newRefunds(v, p, journal.Sum(entries, journal.Refund), kept)
 	for e := range entries {
 		next := p.entry
 		next.Reason, next.Amount, next.At = reasons[e.Reason], e.Amount, localtime.FromLog(e.At)
 		switch e.Kind {
 		case journal.Kept:
-			next.Type, next.State, next.Amount = ledger.Kept, ledger.Succeeded, min(e.Amount, r.mayKeep)
-			if r.mayKeep -= next.Amount; next.Amount > 0 {
-				r.entries = append(r.entries, next)
-			}
+			next.Type, next.State = ledger.Kept, ledger.Succeeded
+			r.entries = append(r.entries, next)
+		case journal.Tender:
+			methodThen = tenders[e.Reason]
 		case journal.Refund:
 			r.add(next, p.byShop || p.Money == inventory.MoneyElsewhere)
 		case journal.Payout:
-			r.payOut(e)
+			r.payOut(e, methodThen)
 		}
 	}
-	a.addDisputes(v, p, &r)
+	chargedBack := a.addDisputes(v, p, &r)
+	r.limitKept(kept, p.entry.Amount-chargedBack)
 	a.entries = append(a.entries, r.entries...)
 	debt := r.debt(p.number)
 	if debt.Amount > 0 {

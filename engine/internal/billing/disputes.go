@@ -27,8 +27,9 @@ func coveredRefunds(v txn.View, payment uint32) (entries []journal.Entry) {
 	return entries
 }
 
-// addDisputes lists the chargebacks of a payment, and sets them off against its refunds that nobody has made yet.
-func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) {
+// addDisputes lists the chargebacks of a payment, and sets them off against its refunds that nobody has made yet. It returns
+// what the bank has taken.
+func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) (chargedBack int64) {
 	taken, open := int64(0), false
 	for _, d := range v.Seats().Disputes().Of(dispute.Payment{Event: v.No, Booking: p.number}) {
 		a.Disputes = append(a.Disputes, *d)
@@ -38,6 +39,7 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) {
 			e.Type, e.At = ledger.ChargebackReversal, localtime.FromLog(d.ClosedAt)
 			a.entries = append(a.entries, e)
 		} else {
+			chargedBack += d.Amount
 			taken, open = taken+d.Amount-d.Covered, open || d.Status == dispute.Open
 		}
 	}
@@ -56,6 +58,7 @@ func (a *Account) addDisputes(v txn.View, p *paymentRecord, r *refunds) {
 		}
 	}
 	r.returned -= max(replaced-r.unfinished, 0) // a shop's refund is complete for the checkout before the shop has paid it
+	return chargedBack
 }
 
 // split ends entry i after amount, and returns the index of the entry that has the rest.

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -12,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/journal"
 )
@@ -21,7 +23,6 @@ import (
 type refunds struct {
 	entries  []ledger.Entry
 	returned int64 // how much the checkout has completed
-	mayKeep  int64 // how much of the payment is not refunded
 
 	unfinished int64 // how much it has yet to complete
 
@@ -43,7 +44,7 @@ func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 	case p.Bundle != 0 && p.Refunded == p.Amount: // a record counts only up to its own part's amount
 		r.done = max(journaled-r.pending-covered(v, p.number), 0)
 	}
-	r.returned, r.unfinished, r.mayKeep = r.done, r.pending, p.entry.Amount-r.done-r.pending
+	r.returned, r.unfinished = r.done, r.pending
 	r.covered = coveredRefunds(v, p.number)
 	earlier := p.entry
 	earlier.Reason, earlier.At, earlier.Amount = "", time.Time{}, r.done+r.pending-journaled
@@ -99,8 +100,26 @@ func (r *refunds) each(yield func(from int64, e *ledger.Entry) bool) {
 	}
 }
 
-// payOut marks the refunds that a payout settles.
-func (r *refunds) payOut(p *journal.Entry) {
+// limitKept cancels the entries of kept money that has gone back, by a refund or a chargeback. kept is the journal's sum, and left
+// what chargebacks have left of the payment.
+func (r *refunds) limitKept(kept, left int64) {
+	for _, e := range r.each {
+		left -= e.Amount
+	}
+	kept = max(min(kept, left), 0)
+	for i := 0; i < len(r.entries); i++ {
+		if e := r.entries[i]; e.Type == ledger.Kept {
+			if e.Amount > kept {
+				i = r.split(i, kept)
+				r.entries[i].State = ledger.Cancelled
+			}
+			kept = max(kept-e.Amount, 0)
+		}
+	}
+}
+
+// payOut marks the refunds that a payout settles. method is the one that their payment had at the time.
+func (r *refunds) payOut(p *journal.Entry, method string) {
 	from, end := int64(0), p.From+p.Amount
 	for i := 0; i < len(r.entries) && from < end; i++ {
 		if e := r.entries[i]; e.Type != ledger.Refund || e.State == ledger.Cancelled {
@@ -111,6 +130,9 @@ func (r *refunds) payOut(p *journal.Entry) {
 		e := &r.entries[i]
 		if p.From <= from {
 			e.State, e.PaidOutAt, e.PaidOutBy, e.PaidOutWith = ledger.Succeeded, localtime.FromLog(p.At), p.By, tenders[p.Reason]
+			if method != e.Method {
+				e.PaidOutWith = cmp.Or(e.PaidOutWith, method)
+			}
 		}
 		from += e.Amount
 	}
@@ -129,6 +151,8 @@ func (r *refunds) debt(payment uint32) journal.Entry {
 
 var tenders = map[journal.Reason]string{journal.InCash: "cash", journal.ByCard: "card"}
 
+func isTender(method string) bool { return method == "cash" || method == "card" }
+
 // Tender returns how the journal records a way of paying out; 0 for the empty name.
 func Tender(name string) (journal.Reason, error) {
 	for reason, known := range tenders {
@@ -140,6 +164,22 @@ func Tender(name string) (journal.Reason, error) {
 		return 0, input.Invalid("with", "%q is not cash or card", name)
 	}
 	return 0, nil
+}
+
+// IsRefundedByHand reports whether no provider makes the refunds of a booking record.
+func IsRefundedByHand(v txn.View, n uint32) bool {
+	method, _, _ := bytes.Cut(v.Inventory().BookingPayment(n), []byte(":"))
+	return v.Inventory().Booking(n).Money == inventory.MoneyElsewhere || v.Catalog.CollectedByShop(string(method))
+}
+
+// Owes reports whether such a record has a refund that has yet to be paid out. For the usual ones it builds no ledger.
+func Owes(v txn.View, n uint32) bool {
+	entries, b := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
+	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
+	if refunds := journal.Sum(entries, journal.Refund); undisputed && refunds > 0 && (refunds == b.Refunded || b.Money == inventory.MoneyElsewhere && refunds == b.Amount) {
+		return refunds > journal.Sum(entries, journal.Payout)
+	}
+	return ledgerOf(v, new(paymentOf(v, n, ledger.Sale))).Owed > 0
 }
 
 // PlanPayout fills in the command that settles what is owed for payments by a method; empty: by any. amount may be nil.
@@ -183,5 +223,16 @@ func ToKeep(v txn.View, booking uint32, refund int64, keep *payment.Money, all b
 	case keep.Amount < 0 || keep.Amount > refund || keep.Amount > 0 && keep.Currency != most.Currency:
 		return 0, input.Invalid("keep", "%v is not between 0 and the %v that would be refunded", *keep, *most)
 	}
+	if RemainingOf(v, booking).ByProvider > 0 {
+		return keep.Amount, checkRefundable("keep", refund-keep.Amount, *most)
+	}
 	return keep.Amount, nil
+}
+
+// checkRefundable rejects a part of a provider's payment that no card can be credited with, since its refund would fail forever.
+func checkRefundable(field string, part int64, of payment.Money) error {
+	if step := payment.Step(of.Currency); part%step != 0 && of.Amount%step == 0 {
+		return input.Invalid(field, "must be a multiple of %v, like every refund to a card", payment.Money{Amount: step, Currency: of.Currency})
+	}
+	return nil
 }

@@ -48,9 +48,7 @@ func (r *Remaining) add(v txn.View, n uint32, why ledger.Reason) {
 	if p.State != inventory.BookingBooked || p.Currency == [3]byte{} {
 		return
 	}
-	var a Account
-	a.addPayment(v, &p, true)
-	l := ledger.New(string(p.Currency[:]), a.entries)
+	l := ledgerOf(v, &p)
 	r.Currency = l.Currency
 	if left := max(l.Net-l.Kept, 0); p.byShop || p.Money == inventory.MoneyElsewhere {
 		r.ByHand += left

@@ -2,33 +2,37 @@ package events
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/checkout"
 	"github.com/usherhq/usher/engine/internal/records"
+	"github.com/usherhq/usher/engine/internal/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Refunds counts the refunds of a cancelled event, as engine.RefundCounts does.
-type Refunds struct{ Total, Done, Failed int }
+type Refunds struct{ Total, Done, Failed, Owed int }
 
 // CountRefunds counts the refunds of an event that was cancelled at this time, in unix ms.
 func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
 	c := &Refunds{}
 	for next, last := uint32(1), uint32(1); next <= last; {
-		if err := ref.Replicas.Reader(ref.Group).View(func(s *shard.State) {
-			ev := s.Event(ref.No)
-			last = ev.Bookings()
-			for range records.ScanAtOnce {
-				if next > last {
-					return
-				}
-				c.add(s, ev, next, at)
-				next++
+		var bundles []shard.Txn
+		err := txn.Local(ctx, ref, func(v txn.View) error {
+			last = v.Inventory().Bookings()
+			for end := min(next+records.ScanAtOnce-1, last); next <= end; next++ {
+				bundles = c.add(v, next, at, bundles)
 			}
-		}); err != nil {
+			return nil
+		})
+		for i := 0; i < len(bundles) && err == nil; i++ {
+			err = c.addBundle(ctx, ref, bundles[i])
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -46,25 +50,61 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 // askRefunds is how long to wait for the node that refunds.
 const askRefunds = time.Second
 
-// add counts a booking with the payments for its moves, unless Usher collected no payment for it, or it was cancelled
-// before the event.
-func (c *Refunds) add(s *shard.State, ev *inventory.Event, n uint32, at int64) {
+// add counts a booking with the payments for its moves, unless nothing was paid for it, or it was cancelled before the event. It
+// appends a bundle that staff refund, since only its first event knows whether they have.
+func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []shard.Txn) []shard.Txn {
+	s, ev := v.Seats(), v.Inventory()
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
-	if cancelled && b.CancelledAt < at || s.PaidFor(ev.No(), n) != 0 {
-		return
+	if cancelled && b.CancelledAt < at || s.PaidFor(v.No, n) != 0 {
+		return bundles
 	}
-	taken, back := false, cancelled
-	for _, record := range append(s.ExtraPayments(ev.No(), n), n) {
-		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected && p.Money != inventory.MoneyElsewhere {
+	taken, back, byHand := false, cancelled, make([]uint32, 0, 2)
+	for _, record := range append(s.ExtraPayments(v.No, n), n) {
+		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
 			taken, back = true, back && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
+			if billing.IsRefundedByHand(v, record) {
+				byHand = append(byHand, record)
+			}
 		}
 	}
-	if !taken {
-		return
+	switch r, _ := s.Bundle(b.Bundle); {
+	case !taken:
+	case !cancelled || !back && r.Home == 0: // otherwise another group refunds it
+		c.Total++
+	case len(byHand) > 0 && r.Home != 0:
+		return append(bundles, shard.Txn{Home: r.Home, Bundle: r.At})
+	case len(byHand) > 0 && b.Bundle != 0:
+		return append(bundles, shard.Txn{Home: uint16(v.Group), Bundle: b.Bundle})
+	default:
+		c.addFinished(slices.ContainsFunc(byHand, func(record uint32) bool { return billing.Owes(v, record) }))
 	}
-	c.Total++
-	if r, _ := s.Bundle(b.Bundle); back || cancelled && r.Home != 0 { // another group refunds it
-		c.Done++
+	return bundles
+}
+
+// addFinished counts a booking for which no provider has anything left to do.
+func (c *Refunds) addFinished(owed bool) {
+	if owed {
+		c.Owed++
+	} else {
+		c.Total, c.Done = c.Total+1, c.Done+1
 	}
+}
+
+// addBundle counts a bundle that add has appended. It is owed unless its group tells otherwise.
+func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, home shard.Txn) error {
+	var b shard.BundleInfo
+	if err := txn.Group(ref.Replicas, int(home.Home), func(s *shard.State) { b, _ = s.Bundle(home.Bundle) }); err != nil || b.State != shard.BundleCancelled {
+		c.Owed++
+		return nil
+	}
+	first, err := ref.Catalog.ByNumber(ctx, int(home.Home), b.Parts[0].Event)
+	if err != nil {
+		return err
+	}
+	return txn.Local(ctx, first, func(v txn.View) error {
+		n := b.Parts[0].Booking
+		c.addFinished(n > v.Inventory().Bookings() || billing.Owes(v, n))
+		return nil
+	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/usherhq/usher/engine/internal/billing"
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/fingerprint"
 	"github.com/usherhq/usher/engine/internal/input"
@@ -46,11 +47,11 @@ func newDisputeCounter() *prometheus.CounterVec {
 // DisputeMetric returns the metric of disputes.
 func (s *Service) DisputeMetric() prometheus.Collector { return s.disputes }
 
-// DisputeCommand returns the command that records a report. It cancels the booking if the event's settings say so, but not
-// once one of its events has begun: a buyer who was there would get a refund if the dispute is won.
+// DisputeCommand returns the command that records a report. It cancels the booking if one of its events says so, but not
+// once one of them has begun: a buyer who was there would get a refund if the dispute is won.
 func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dispute.Report) (*shard.RecordDispute, error) {
-	cmd, when := &shard.RecordDispute{Report: *r}, ref.Settings.CancelOnDispute
-	if when == "" || r.Booking == 0 || r.Status != dispute.Lost && r.Status != statuses[when] {
+	cmd := &shard.RecordDispute{Report: *r}
+	if r.Booking == 0 || r.Status == dispute.Won {
 		return cmd, nil
 	}
 	bundle, err := txn.Get(ctx, ref, func(v txn.View) (b shard.BundleInfo, _ error) {
@@ -65,7 +66,12 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dis
 	}
 	parts, err := records.Parts(ctx, ref, &bundle)
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
-	cmd.Cancel = !slices.ContainsFunc(append(parts, records.Part{Event: ref}), hasBegun)
+	cancels := func(p records.Part) bool {
+		when := p.Event.Settings.CancelOnDispute
+		return when == payment.DisputeOpen || when == statusNames[r.Status]
+	}
+	parts = append(parts, records.Part{Event: ref})
+	cmd.Cancel = slices.ContainsFunc(parts, cancels) && !slices.ContainsFunc(parts, hasBegun)
 	return cmd, err
 }
 
@@ -85,7 +91,7 @@ func (s *Service) AfterDispute(ctx context.Context, ref *catalog.Event, r *dispu
 		level = slog.LevelInfo
 	}
 	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(statusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
-		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String(), "reason", r.Reason)
+		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String()) // no erasure could remove a reason from here
 }
 
 // CheckDispute rejects what is invalid whatever the booking.
@@ -112,16 +118,16 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 	if !st.BookingIsShown(v.No, booking) {
 		return r, inventory.ErrUnknownBooking
 	}
-	for _, n := range append([]uint32{booking}, v.Office.PaymentsOf(v.No, booking)...) {
+	for _, n := range billing.Payments(v, booking) {
 		p := dispute.Payment{Event: v.No, Booking: n}
-		method, id, _ := strings.Cut(string(e.BookingPayment(n)), ":")
-		if q.PaymentID != "" && q.PaymentID != id {
+		paid := billing.SaleOf(v, n)
+		if q.PaymentID != "" && q.PaymentID != paid.PaymentID {
 			continue
 		}
 		if at, has := st.Disputes().Find(p, q.DisputeID); at != 0 {
 			r = has.Report
 		} else if r.ID == "" {
-			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: st.PaidAmount(e.Booking(n)), Currency: e.Booking(n).Currency, Method: method, PaymentID: id}
+			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: e.Booking(n).Currency, Method: paid.Method, PaymentID: paid.PaymentID}
 		}
 	}
 	switch {
@@ -170,12 +176,16 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		group    int
 		position string // sorts by age, and says nothing about other organizers' disputes
 	}
+	var only *catalog.Event
+	if q.EventID != "" {
+		only, _ = s.catalog.Event(ctx, q.EventID) // an unknown event has no disputes, and a halted group makes the page incomplete
+	}
 	var found []listed
 	page.Incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
 				id := st.Facts(r.Event).ID
-				if q.EventID != "" && id != q.EventID || !q.Scope.Reaches(id) || q.Status != "" && r.Status != statuses[q.Status] {
+				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != statuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, only) {
 					continue
 				}
 				if at := positionOf(r, id); at > string(after) {
@@ -201,6 +211,15 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		page.Items[i] = DescribeDispute(ref, f.shown, &f.Record)
 	}
 	return page, nil
+}
+
+// hasPartIn reports whether a dispute of a group is about a multi-event booking with tickets for an event, which may be nil.
+func hasPartIn(st *shard.State, group int, r *dispute.Record, event *catalog.Event) bool {
+	if event == nil || r.Booking == 0 {
+		return false
+	}
+	b, _ := st.Bundle(st.Event(r.Event).Booking(r.Booking).Bundle)
+	return slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return cmp.Or(int(p.Group), group) == event.Group && p.Event == event.No })
 }
 
 // positionOf orders disputes of the same millisecond by their ids. The payment's id, which is random, only breaks a tie of those.

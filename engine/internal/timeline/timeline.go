@@ -54,7 +54,7 @@ func Of(ctx context.Context, ref *catalog.Event, booking uint32) (history.Histor
 
 // turn orders the items of one millisecond: the cancellation of an event comes before that of its booking, and that before a payout.
 func turn(kind history.Type) int {
-	return slices.Index([]history.Type{history.EventCancelled, history.Cancelled, history.PaidOut}, kind)
+	return slices.Index([]history.Type{history.EventCancelled, history.Cancelled, history.KeptRefunded, history.PaidOut}, kind)
 }
 
 // item returns the item of a type at a time, and adds it if it is new. It is valid until the next call.
@@ -88,6 +88,12 @@ func (t *timeline) addSale(v txn.View, booking uint32) {
 	if b.State == inventory.BookingCancelled {
 		t.logged(history.Cancelled, b.CancelledAt)
 	}
+	for _, n := range billing.Payments(v, booking) {
+		for _, c := range billing.Corrections(v, n) {
+			it := t.logged(history.TenderCorrected, c.At)
+			it.Method, it.By = c.Method, c.By
+		}
+	}
 	for _, d := range account.Disputes {
 		opened := t.logged(history.Disputed, d.OpenedAt)
 		opened.Reason, opened.Disputed = d.Reason, billing.Money(d.Amount, account.Currency)
@@ -101,7 +107,7 @@ var outcomes = map[dispute.Status]history.Type{dispute.Won: history.DisputeWon, 
 
 func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {
-		if first := it.Paid == nil && it.Refunded == nil && it.Kept == nil; first {
+		if first := it.Paid == nil && it.Refunded == nil && it.Owed == nil && it.Kept == nil; first {
 			it.Method = e.Method
 		} else if it.Method != e.Method {
 			it.Method = ""
@@ -122,14 +128,16 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 			kind = history.Cancelled
 		}
 		switch it := t.item(kind, e.At, ""); {
+		case e.Type == ledger.Kept: // also if it has gone back since
+			add(it, &it.Kept, &e)
 		case e.State == ledger.Cancelled:
+		case e.State == ledger.Owed:
+			add(it, &it.Owed, &e)
 		case e.Type == ledger.Payment:
 			add(it, &it.Paid, &e)
 			it.By = e.Seller
 		case e.Type == ledger.Refund:
 			add(it, &it.Refunded, &e)
-		case e.Type == ledger.Kept:
-			add(it, &it.Kept, &e)
 		}
 		if !e.PaidOutAt.IsZero() {
 			it := t.item(history.PaidOut, e.PaidOutAt, "")
@@ -142,6 +150,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 
 var kinds = map[ledger.Reason]history.Type{
 	ledger.Sale: history.Booked, ledger.Move: history.Moved, ledger.Cancellation: history.TicketsCancelled, ledger.Resale: history.Resold,
+	ledger.Waived: history.KeptRefunded,
 }
 
 // unspentPayments returns the ids of the payments for moves that were not made.

@@ -167,8 +167,10 @@ tags:
     - **Seller.** This is the name of the key that made the sale or signed the buyer's token, unless staff state a `seller`. A refund
       has the method and the seller of the payment that it returns. The newest payment is refunded first. Buyers see no sellers.
     - **Owed.** Usher cannot refund `external`, `cash`, `card` and imported payments. Their refunds are `owed` until you
-      [record the payout](#record-a-payout). List these bookings with `owed=true`.
-    - **Kept.** A cancellation can [keep money](#cancel-some-seats). That money is never refunded later, even if the event is cancelled.
+      [record the payout](#record-a-payout). List these bookings with `owed=true`. `refunded` includes what is owed, so subtract
+      the ledger's `owed` before you show its `refunded` to a person.
+    - **Kept.** A cancellation can [keep money](#cancel-some-seats). No later cancellation refunds it, not even that of the event.
+      Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment.
     - **Several events.** Each event has entries for its share. Money that is kept counts for the first events first.
     - **Refunds from before cluster version 11** are one entry per payment, with a time and a reason only if the booking was cancelled.
       Those of `external` payments count as paid out.
@@ -585,7 +587,7 @@ paths:
       tags: [Bookings]
       x-right: run
       summary: Cancel a booking
-      description: Cancels the whole booking. The seats go back on sale and are refunded automatically. Cancelling it again succeeds.
+      description: Cancels the whole booking. The seats go back on sale and are [refunded or owed](#the-ledger). Cancelling it again succeeds.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -692,7 +694,7 @@ paths:
       summary: Cancel some seats
       description: |
         Cancels [some tickets](#changing-tickets), or the whole booking if you name none. Their seats go back on sale, and they are
-        refunded automatically. The [ledger](#the-ledger) shows the refund's amount and progress.
+        refunded. The [ledger](#the-ledger) shows the refund's amount and progress.
 
         To charge a cancellation fee, send it as `keep`. With `"refund": false`, you keep all that would have been refunded.
 
@@ -785,6 +787,57 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Booking'}
       x-errors: [unknown_booking, booking_changed, idempotency_mismatch]
+  /v1/bookings/{booking_id}/refund:
+    post:
+      operationId: refundKept
+      tags: [Bookings]
+      x-right: run
+      summary: Refund kept money
+      description: |
+        Refunds money that a cancellation has kept, such as its fee. It goes back like any refund: through the provider, or as `owed`.
+        The [ledger](#the-ledger) gets a refund with the reason `waived`. While a chargeback is open, the request is rejected.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/KeptRefundRequest'}
+            example: {}
+      responses:
+        '200':
+          description: The booking.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+      x-errors: [unknown_booking, booking_changed, idempotency_mismatch]
+  /v1/bookings/{booking_id}/tender:
+    post:
+      operationId: correctTender
+      tags: [Bookings]
+      x-right: run
+      summary: Correct cash to card
+      description: |
+        Changes a payment at the counter from `cash` to `card`, or back, up to 20 times. No money moves. The ledger, the reports and
+        the till then show it as if it had been entered so, and the booking's history shows the correction. Payouts and
+        [closings](/docs/api/counter#close-a-till) that were already recorded stay as they are.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TenderRequest'}
+            example: {method: card}
+      responses:
+        '200':
+          description: The booking.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+      x-errors: [unknown_booking, idempotency_mismatch]
   /v1/bookings/{booking_id}/disputes:
     post:
       operationId: recordDispute
@@ -830,7 +883,7 @@ paths:
       summary: List chargebacks
       description: Lists the [chargebacks](/docs/operations/payments#chargebacks) of the events that the caller may see, oldest first.
       parameters:
-      - {name: event_id, in: query, schema: {type: string}, description: 'Only this event. A multi-event booking counts for its first event.'}
+      - {name: event_id, in: query, schema: {type: string}, description: 'Only this event. A multi-event booking counts for each of its events.'}
       - {name: status, in: query, schema: {type: string, enum: [open, won, lost]}, description: Only disputes with this status.}
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {name: limit, in: query, description: The page size., schema: {type: integer, format: int64, minimum: 1, maximum: 1000, default: 100}}
@@ -856,7 +909,7 @@ paths:
         move is atomic: all tickets change, or none. The booking keeps its old tickets until the move succeeds. If its seats change,
         it gets a new `hold_id`.
 
-        If the tickets then cost less, the difference is refunded automatically. If they cost more, it is charged to `payment`:
+        If the tickets then cost less, the difference is refunded. If they cost more, it is charged to `payment`:
 
         | response | |
         |---|---|
@@ -1138,9 +1191,10 @@ components:
         payment_status:
           type: string
           enum: [authorized, captured, refunding, refunded, uncollected, elsewhere, disputed, charged_back]
-          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
+          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
         amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
-        refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0.'}
+        refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.'}
+        owed: {$ref: '#/components/schemas/Money', description: 'The refunds that the buyer does not have yet, because you have to [pay them out](#record-a-payout). Absent if it is 0.'}
         seller: {type: string, description: 'Who [sold](#the-ledger) the booking.'}
         ledger: {$ref: '#/components/schemas/Ledger', description: 'Absent if no seat has a price, and in the response to a sale.'}
         payment: {$ref: '#/components/schemas/HoldPayment', description: 'The in-progress payment for the price difference. Only in the 202 response to a move.'}
@@ -1197,7 +1251,7 @@ components:
       required: [type, state, amount, event_id, method]
       properties:
         type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal], description: '`kept` moves no money.'}
-        reason: {type: string, enum: [sale, move, cancellation, resale]}
+        reason: {type: string, enum: [sale, move, cancellation, resale, waived], description: '`waived` is a refund of money that was kept.'}
         state: {type: string, enum: [pending, owed, succeeded, cancelled], description: '`pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.'}
         amount: {type: integer, format: int64, minimum: 0}
         at: {type: string, format: date-time, description: 'When the payment was made, or the refund became due.'}
@@ -1234,7 +1288,7 @@ components:
       properties:
         type:
           type: string
-          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, listed, withdrawn, resold, checked_in, checked_out, scanned_twice, disputed, dispute_won, dispute_lost, event_cancelled]
+          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, kept_refunded, tender_corrected, listed, withdrawn, resold, checked_in, checked_out, scanned_twice, disputed, dispute_won, dispute_lost, event_cancelled]
           description: '`changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.'
         at: {type: string, format: date-time}
         by: {type: string, description: 'A seller, or the name of a key or a person.'}
@@ -1244,6 +1298,7 @@ components:
         method: {type: string, description: 'The payment method that the amounts are about, if it is only one.'}
         paid: {$ref: '#/components/schemas/Money'}
         refunded: {$ref: '#/components/schemas/Money', description: 'For `paid_out`: what was handed over.'}
+        owed: {$ref: '#/components/schemas/Money', description: 'A refund that has yet to be paid out. It is not in `refunded`.'}
         kept: {$ref: '#/components/schemas/Money'}
         disputed: {$ref: '#/components/schemas/Money'}
     HistoryPlace:
@@ -1261,6 +1316,19 @@ components:
         method: {type: string, description: 'Only the refunds of payments by this method, such as `cash` or `imported`.'}
         by: {type: string, maxLength: 128, description: 'Who pays. Defaults to the name of your key.'}
         with: {type: string, enum: [cash, card], description: 'How you pay, for the [till''s report](/docs/api/counter). By default, each refund counts as paid out by the method of its payment.'}
+    KeptRefundRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        amount: {$ref: '#/components/schemas/Money', description: 'At most the ledger''s `kept`, which is the default.'}
+        if_revision: {type: string, description: 'See [Conditional changes](#conditional-changes).'}
+    TenderRequest:
+      type: object
+      additionalProperties: false
+      required: [method]
+      properties:
+        method: {type: string, enum: [cash, card], description: How the buyer has really paid.}
+        payment_id: {type: string, description: 'The payment of a move, from the ledger. By default, that of the sale.'}
     BookingPage:
       type: object
       required: [items]

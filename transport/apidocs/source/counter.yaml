@@ -14,7 +14,7 @@ tags:
 
     ## Tills
 
-    A till is a name: the `seller` of payments and the `by` of [payouts](/docs/api/bookings#record-a-payout). Both default to the
+    A till is a name, in any letter case: the `seller` of payments and the `by` of [payouts](/docs/api/bookings#record-a-payout). Both default to the
     caller's name. Its [report](#read-a-tills-report) adds up the [ledgers](/docs/api/bookings#the-ledger) of all events in the
     caller's scope, and its [closing](#close-a-till) records what was counted.
 

@@ -32,8 +32,8 @@ paths:
         3. the price for its category, from the seat's channel, or else from `prices`
 
         A voucher discounts the places in a reservation, and `fees` are added afterwards. Usher computes the amount when the seats
-        are held, and every hold includes a [breakdown](/docs/api/reservations#hold-seats). Amounts are rounded half up to the minor
-        unit.
+        are held, and every hold includes a [breakdown](/docs/api/reservations#hold-seats). Discounts and fees are rounded half up to an
+        amount that a card can be charged: the minor unit, but 0.010 in currencies with three decimals, and whole ariary.
 
         **Size.** `ticket_types`, `seat_prices`, `vouchers` and each other object can have 1,000 entries, and all settings together
         can take 64 KiB as JSON. That is about 1,000 seat prices, or 1,000 vouchers with a percentage. The error names the largest
@@ -302,7 +302,8 @@ paths:
       description: |
         Permanently cancels an event. All further claims get 409 `event_cancelled`. Holds are released, and bookings are cancelled
         and fully refunded. This continues in the background after the response, and survives server failures.
-        [`GET`](#read-an-event) reports progress in `refunds` until all refunds are complete. A failed refund needs manual action;
+        [`GET`](#read-an-event) reports progress in `refunds` until all refunds are complete. Those that no provider makes are
+        `owed` until you pay them out. A failed refund needs manual action;
         [open payments](/docs/operations/payments#alarms) shows the cause.
 
         - With `"refund":false`, bookings are left as they are and nothing is refunded. You can then cancel them individually, or
@@ -753,7 +754,7 @@ components:
           additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
-        cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.'}
+        cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless one of the booking''s events has begun. By default, its tickets stay valid.'}
         strategy:
           type: string
           enum: [direct, skip_locked, optimistic, lease, queue, auto]
@@ -1051,7 +1052,8 @@ components:
           description: 'Refund progress for a [cancelled](#cancel-an-event) event, counting one refund per priced booking. Absent if there is nothing to refund.'
           required: [total, done, failed]
           properties:
-            total: {type: integer, format: int64}
+            total: {type: integer, format: int64, description: 'Without `owed`, so `done` and `failed` add up to it as soon as the providers have responded.'}
+            owed: {type: integer, format: int64, description: 'Refunds that you have yet to [pay out](/docs/api/bookings#record-a-payout). Each then counts in `total` and `done`. Absent if it is 0.'}
             done: {type: integer, format: int64}
             failed: {type: integer, format: int64, description: Refunds that the payment provider is rejecting. Usher keeps retrying them.}
         channels:

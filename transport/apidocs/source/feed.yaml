@@ -12,10 +12,10 @@ tags:
     | `booking.seats_cancelled` | some seats were cancelled; `seat_ids`, `areas` and `tickets` list what remains |
     | `booking.moved` | it has new seats and new tickets; a refund may be in progress |
     | `booking.cancelled` | it was fully cancelled; a refund may be in progress |
-    | `booking.refunded` | a refund was made; `refunded` is the total so far |
+    | `booking.refunded` | a refund was made, or is now `owed` by you; `refunded` is the total so far |
     | `booking.uncollected` | the capture failed, and the booking is cancelled |
     | `booking.disputed` | a [chargeback](/docs/operations/payments#chargebacks) has opened, has closed, or has replaced a refund. It may have cancelled the booking |
-    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, or tickets were reissued or got other types or labels |
+    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, its ledger was corrected, or tickets were reissued or got other types or labels |
     | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type [by default](/docs/reference/feed#imported-bookings) |
     | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
     | `booking.checked_in` | one of its [tickets](/docs/api/door) was checked in, or a check-in was undone; see each ticket's `checked_in_at` |

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -19,6 +20,7 @@ import (
 func (a *API) bookingRoutes() []Route {
 	e := a.Engine
 	payOut := backend.Method(e, "PayOut", e.Core.PayOut)
+	correct, refund := backend.Method(e, "CorrectTender", e.Core.CorrectTender), backend.Method(e, "RefundKept", e.Core.RefundKept)
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(backend.Method(e, "TrustsCaller", e.Core.TrustsCaller)), a.book, bookReply),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, parts.AsIs).Costly(),
@@ -26,6 +28,8 @@ func (a *API) bookingRoutes() []Route {
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, e.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, payOut, bookingReply).If(payOut != nil),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, correct, bookingReply).If(correct != nil),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, refund, bookingReply).If(refund != nil),
 	}
 }
 
@@ -186,6 +190,16 @@ func readPayout(c *Request) engine.PayoutRequest {
 		BookingID: c.Path("booking_id"), Method: body.OptionalText("method"), Amount: optionalMoney(body, "amount"), By: body.OptionalText("by"),
 		With: body.OptionalText("with"), IdempotencyKey: c.IdempotencyKey(),
 	}
+}
+
+func readTender(c *Request) ledger.TenderCorrection {
+	body := c.Body()
+	return ledger.TenderCorrection{BookingID: c.Path("booking_id"), Method: body.Text("method"), PaymentID: body.OptionalText("payment_id"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+func readKeptRefund(c *Request) ledger.KeptRefund {
+	body := c.Body()
+	return ledger.KeptRefund{BookingID: c.Path("booking_id"), Amount: optionalMoney(body, "amount"), IfRevision: body.OptionalText("if_revision"), IdempotencyKey: c.IdempotencyKey()}
 }
 
 func optionalMoney(body *request.Fields, name string) *engine.Money {

@@ -65,6 +65,8 @@ var calls = map[string]call{
 	"POST /move":     {[]history.Type{history.Moved}, history.Moved},
 	"POST /reissue":  {[]history.Type{history.Reissued}, history.Reissued},
 	"POST /payout":   {causes: []history.Type{history.PaidOut}},
+	"POST /refund":   {causes: []history.Type{history.KeptRefunded}},
+	"POST /tender":   {causes: []history.Type{history.TenderCorrected}},
 	"POST /resale":   {causes: []history.Type{history.Listed}},
 	"DELETE /resale": {causes: []history.Type{history.Withdrawn}},
 	"POST /disputes": {causes: []history.Type{history.Disputed, history.DisputeWon, history.DisputeLost}},

@@ -15,7 +15,7 @@ type eventCancelCmd struct {
 	Event    string `arg:"" placeholder:"ID" help:"The event."`
 	Reason   string `required:"" placeholder:"TEXT" help:"The reason. Everybody who can see the event can read it."`
 	NoRefund bool   `help:"Do not cancel or refund the bookings."`
-	Wait     bool   `help:"Wait until every refund has either succeeded or been refused by the provider."`
+	Wait     bool   `help:"Wait until every refund has succeeded, was refused by the provider, or is yours to pay out."`
 	DryRun   bool   `help:"Only show how many bookings would be cancelled, and what would be refunded."`
 	client.ReadFlags
 }

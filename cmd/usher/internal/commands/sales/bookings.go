@@ -18,20 +18,22 @@ import (
 
 // BookingsCmd groups the commands for what was sold.
 type BookingsCmd struct {
-	Create   bookingsCreateCmd   `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
-	List     bookingsListCmd     `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
-	Show     bookingsShowCmd     `cmd:"" help:"Show a booking: order, payment and tickets."`
-	Change   bookingsChangeCmd   `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
-	History  bookingsHistoryCmd  `cmd:"" help:"Show what has happened to a booking, by whom and why."`
-	Move     bookingsMoveCmd     `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
-	Reissue  bookingsReissueCmd  `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
-	Cancel   bookingsCancelCmd   `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
-	Ledger   bookingsLedgerCmd   `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
-	PayOut   bookingsPayOutCmd   `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
-	Export   bookingsExportCmd   `cmd:"" help:"Export all bookings of an event or a holder, as CSV, XLSX or JSON."`
-	Import   bookingsImportCmd   `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
-	Dispute  bookingsDisputeCmd  `cmd:"" help:"Record a chargeback that no provider reports, or its outcome."`
-	Disputes bookingsDisputesCmd `cmd:"" help:"List chargebacks, oldest first."`
+	Create         bookingsCreateCmd         `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
+	List           bookingsListCmd           `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
+	Show           bookingsShowCmd           `cmd:"" help:"Show a booking: order, payment and tickets."`
+	Change         bookingsChangeCmd         `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
+	History        bookingsHistoryCmd        `cmd:"" help:"Show what has happened to a booking, by whom and why."`
+	Move           bookingsMoveCmd           `cmd:"" help:"Give tickets other seats or types, and charge or refund the difference."`
+	Reissue        bookingsReissueCmd        `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
+	Cancel         bookingsCancelCmd         `cmd:"" help:"Cancel a booking or some of its seats, and refund them."`
+	Ledger         bookingsLedgerCmd         `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
+	PayOut         bookingsPayOutCmd         `cmd:"" help:"Record that you have paid a buyer the refunds that you owe."`
+	RefundKept     bookingsRefundKeptCmd     `cmd:"" help:"Refund money that a cancellation has kept, such as its fee."`
+	CorrectPayment bookingsCorrectPaymentCmd `cmd:"" help:"Change a payment at the counter from cash to card, or back."`
+	Export         bookingsExportCmd         `cmd:"" help:"Export all bookings of an event or a holder, as CSV, XLSX or JSON."`
+	Import         bookingsImportCmd         `cmd:"" help:"Import bookings from another system, as CSV, XLSX or ODS."`
+	Dispute        bookingsDisputeCmd        `cmd:"" help:"Record a chargeback that no provider reports, or its outcome."`
+	Disputes       bookingsDisputesCmd       `cmd:"" help:"List chargebacks, oldest first."`
 }
 
 // paymentFlags say how something is paid.
@@ -274,13 +276,7 @@ func printBooking(t *term.Term, b *engine.Booking) {
 	for _, key := range slices.Sorted(maps.Keys(b.Metadata)) {
 		t.Field("field", fmt.Sprintf("%s=%v", key, b.Metadata[key]))
 	}
-	t.Field("payment", term.Joined(b.PaymentMethod, b.PaymentID, string(b.PaymentStatus)))
-	t.Field("amount", values.MoneyText(b.Amount))
-	t.Field("refunded", values.MoneyText(b.Refunded))
-	t.Field("to return", values.MoneyText(b.ToReturn))
-	if l := b.Ledger; l != nil && l.Kept > 0 {
-		t.Field("kept", engine.Money{Amount: l.Kept, Currency: l.Currency}.String())
-	}
+	printMoney(t, b)
 	for _, d := range b.Disputes {
 		t.Field("dispute", term.Joined(d.DisputeID, string(d.Status), values.MoneyText(&d.Amount), d.Reason))
 	}

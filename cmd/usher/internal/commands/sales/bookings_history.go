@@ -23,13 +23,13 @@ func (c *bookingsHistoryCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)+"/history"), func(t *term.Term, h *history.History) {
-		table := term.Table{Header: "TIME\tWHAT\tSEATS\tPAID\tREFUNDED\tKEPT\tBY\tREASON"}
+		table := term.Table{Header: "TIME\tWHAT\tSEATS\tPAID\tREFUNDED\tOWED\tKEPT\tBY\tREASON"}
 		for _, it := range h.Items {
 			var places []string
 			for _, p := range it.Places {
 				places = append(places, cmp.Or(p.SeatID, p.AreaID))
 			}
-			table.Add(t.Time(h.EventID, it.At), it.Type, strings.Join(places, ", "), values.MoneyText(it.Paid), values.MoneyText(it.Refunded), values.MoneyText(it.Kept), cmp.Or(it.By, it.Door), it.Reason)
+			table.Add(t.Time(h.EventID, it.At), it.Type, strings.Join(places, ", "), values.MoneyText(it.Paid), values.MoneyText(it.Refunded), values.MoneyText(it.Owed), values.MoneyText(it.Kept), cmp.Or(it.By, it.Door), it.Reason)
 		}
 		table.Print(t)
 	})

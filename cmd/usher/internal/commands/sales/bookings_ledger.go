@@ -1,6 +1,7 @@
 package sales
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
 )
 
 type bookingsLedgerCmd struct {
@@ -44,6 +46,37 @@ func (c *bookingsPayOutCmd) Run(ctx context.Context, t *term.Term) error {
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/payout", body), printLedger)
 }
 
+type bookingsRefundKeptCmd struct {
+	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Amount  string `env:"-" placeholder:"AMOUNT" help:"How much, e.g. 5.00EUR. Default: all that is kept."`
+	client.WriteFlags
+}
+
+// Run refunds the money, and prints the ledger.
+func (c *bookingsRefundKeptCmd) Run(ctx context.Context, t *term.Term) error {
+	body := map[string]any{}
+	if err := addAmount(body, "amount", c.Amount); err != nil {
+		return err
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/refund", body), printLedger)
+}
+
+type bookingsCorrectPaymentCmd struct {
+	Booking   string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
+	Method    string `arg:"" placeholder:"cash|card" help:"How the buyer has really paid."`
+	PaymentID string `env:"-" placeholder:"ID" help:"The payment of a move. Default: that of the sale."`
+	client.WriteFlags
+}
+
+// Run corrects the payment, and prints the ledger.
+func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *term.Term) error {
+	body := map[string]any{"method": c.Method}
+	if c.PaymentID != "" {
+		body["payment_id"] = c.PaymentID
+	}
+	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/tender", body), printLedger)
+}
+
 // addAmount adds the value of a flag to the body of a request, under the flag's name, unless it is empty.
 func addAmount(body map[string]any, flag, text string) error {
 	if text == "" {
@@ -55,6 +88,29 @@ func addAmount(body map[string]any, flag, text string) error {
 	}
 	body[flag] = amount
 	return nil
+}
+
+// printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
+func printMoney(t *term.Term, b *engine.Booking) {
+	l, status, refunded := cmp.Or(b.Ledger, &ledger.Ledger{}), b.PaymentStatus, int64(0)
+	if l.Owed > 0 && status == engine.PaymentRefunded {
+		status = engine.PaymentRefunding
+	}
+	for _, e := range l.Entries {
+		if e.Type == ledger.Refund && e.State == ledger.Succeeded {
+			refunded += e.Amount
+		}
+	}
+	unlessZero := func(name string, amount int64) {
+		if amount > 0 {
+			t.Field(name, engine.Money{Amount: amount, Currency: l.Currency}.String())
+		}
+	}
+	t.Field("payment", term.Joined(b.PaymentMethod, b.PaymentID, string(status)))
+	t.Field("amount", values.MoneyText(b.Amount))
+	unlessZero("refunded", refunded)
+	unlessZero("to return", l.Owed)
+	unlessZero("kept", l.Kept)
 }
 
 func printLedger(t *term.Term, b *engine.Booking) {
@@ -73,7 +129,7 @@ func printLedger(t *term.Term, b *engine.Booking) {
 	}
 	table.Print(t)
 	t.Field("paid", text(l.Paid))
-	t.Field("refunded", text(l.Refunded))
+	t.Field("refunded", text(l.Refunded-l.Owed))
 	if l.ChargedBack > 0 {
 		t.Field("chargeback", text(l.ChargedBack))
 	}

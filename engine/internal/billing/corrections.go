@@ -1,0 +1,104 @@
+package billing
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/journal"
+)
+
+// maxCorrections limits the corrections of one payment's method, since each stays in memory.
+const maxCorrections = 20
+
+// Payments returns the records of a booking's payments: that of its sale, and then those of its moves.
+func Payments(v txn.View, booking uint32) []uint32 {
+	return append([]uint32{booking}, v.Office.PaymentsOf(v.No, booking)...)
+}
+
+// Correction is a change of a payment's method.
+type Correction struct {
+	Method, By string
+	At         int64 // unix ms
+}
+
+// Corrections returns those of a payment, the oldest first.
+func Corrections(v txn.View, payment uint32) (all []Correction) {
+	for e := range v.Office.Journal(v.No, payment) {
+		if e.Kind == journal.Tender {
+			all = append(all, Correction{tenders[e.Reason], e.By, e.At})
+		}
+	}
+	return all
+}
+
+func correctedMethod(v txn.View, payment uint32, entered string) string {
+	if isTender(entered) {
+		if all := Corrections(v, payment); len(all) > 0 {
+			return all[len(all)-1].Method
+		}
+	}
+	return entered
+}
+
+// PlanTender returns the entries of a boxoffice.CorrectLedger that gives a payment another method; none if it has that method.
+func PlanTender(v txn.View, booking uint32, r *ledger.TenderCorrection, by string) ([]journal.Entry, error) {
+	if !isTender(r.Method) || !v.Catalog.CollectedByShop(r.Method) {
+		return nil, input.Invalid("method", "%q is not cash or card", r.Method)
+	}
+	for _, n := range Payments(v, booking) {
+		switch p := paymentOf(v, n, ledger.Sale); {
+		case r.PaymentID != "" && r.PaymentID != p.entry.PaymentID:
+		case !p.byShop || !isTender(p.enteredAs) || p.entry.Amount == 0:
+			return nil, input.Invalid("method", "can be corrected only for money that was taken at the counter")
+		case p.entry.Method == r.Method:
+			return nil, nil
+		case len(Corrections(v, n)) >= maxCorrections:
+			return nil, input.Invalid("method", "was corrected %d times, which is the limit", maxCorrections)
+		default:
+			tender, err := Tender(r.Method)
+			return []journal.Entry{{Payment: n, Kind: journal.Tender, Reason: tender, Amount: p.entry.Amount, By: by}}, err
+		}
+	}
+	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", r.PaymentID)
+}
+
+// PlanKeptRefund returns the entries of a boxoffice.CorrectLedger that refunds kept money, from the last payment on. amount is nil
+// for all of it.
+func PlanKeptRefund(v txn.View, booking uint32, amount *payment.Money) (entries []journal.Entry, _ error) {
+	a := AccountOf(v, booking)
+	if slices.ContainsFunc(a.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
+		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
+	}
+	var kept payment.Money
+	if a.Ledger != nil {
+		kept = payment.Money{Amount: a.Ledger.Kept, Currency: a.Ledger.Currency}
+	}
+	left := kept.Amount
+	if amount != nil {
+		if left = amount.Amount; left <= 0 || left > kept.Amount || amount.Currency != kept.Currency {
+			return nil, input.Invalid("amount", "%v must be more than 0, and at most the %v that is kept", *amount, kept)
+		}
+	}
+	for _, n := range slices.Backward(Payments(v, booking)) {
+		p := paymentOf(v, n, ledger.Sale)
+		shown, stored := ledgerOf(v, &p).Kept, v.Seats().Kept(v.No, n)
+		part := min(left, shown)
+		if left -= part; part == 0 {
+			continue
+		}
+		if !p.byShop && p.Money != inventory.MoneyElsewhere {
+			if err := checkRefundable("amount", part, *Money(shown, p.Currency)); err != nil {
+				return nil, err
+			}
+		}
+		// The log still counts what a chargeback has taken of the kept money, and will set that off against this refund.
+		refund := journal.Entry{Payment: n, Kind: journal.Refund, Reason: journal.OfKept, Amount: part + stored - shown, From: stored}
+		entries = slices.Insert(entries, 0, refund)
+	}
+	return entries, nil
+}
