@@ -11,6 +11,13 @@ export function confirmation({ booking, chart, words }, lines, tickets) {
     booking.tickets?.length > 0 && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),
     lines.list(chart.seatsOf(booking.seat_ids), placesOf(chart, booking.areas), false),
     sum('total', 'booking.paid', booking.amount),
-    sum('total.back', 'booking.refunded', booking.refunded),
+    sum('total.back', 'booking.refunded', refundedOf(booking)),
+    booking.owed && h('p.hint', {}, words.text('cancel.owed', { amount: words.money(booking.owed) })),
   );
+}
+
+/** Returns the refunds that have reached the buyer; undefined if none. @param {import('../usher.js').Booking} booking */
+function refundedOf({ ledger }) {
+  const amount = ledger?.entries.reduce((all, e) => all + (e.type === 'refund' && e.state === 'succeeded' ? e.amount : 0), 0);
+  return amount ? { amount, currency: ledger.currency } : undefined;
 }

@@ -170,7 +170,7 @@ export default {
   'sale.hint.out': 'Plätze werden wieder frei, wenn Reservierungen ablaufen oder jemand storniert. Lassen Sie diese Seite geöffnet: Freie Plätze erscheinen sofort.',
   'sale.hint.nothing': 'Im Moment sind hier keine Plätze im Verkauf. Das kann sich ändern. Lassen Sie diese Seite geöffnet: Freie Plätze erscheinen sofort.',
   'sale.hint.over': 'Für diese Veranstaltung werden hier keine Tickets mehr verkauft. Ihre reservierten Plätze können Sie noch buchen.',
-  'sale.hint.refunds': 'Wenn Sie Tickets bezahlt haben, erhalten Sie Ihr Geld automatisch zurück.',
+  'sale.hint.refunds': 'Online-Zahlungen werden automatisch erstattet. Wenn Sie an der Kasse oder auf anderem Weg bezahlt haben, wenden Sie sich für die Erstattung an die Verkaufsstelle.',
   'sale.hint.cancelled': 'Wenn Sie Tickets haben, wenden Sie sich bitte an den Ticketservice.',
   'sale.hint.guest': 'Hier können Sie sich die Plätze ansehen. Um Plätze zu wählen, melden Sie sich bitte beim Ticketanbieter an.',
   'sale.hint.ended': 'Um Plätze zu wählen, melden Sie sich bitte erneut an.',
@@ -344,6 +344,7 @@ export default {
   'cancel.done': 'Storniert: {what}.',
   'cancel.refunding': 'Die Erstattung von {amount} ist unterwegs.',
   'cancel.refunded': 'Wir haben Ihnen {amount} erstattet.',
+  'cancel.owed': 'Die Verkaufsstelle muss Ihnen noch {amount} zurückzahlen.',
   'cancel.final': 'Eine Stornierung lässt sich nicht rückgängig machen.',
 
   'tickets.loading': 'Ihre Tickets werden geladen…',

@@ -182,7 +182,7 @@ export default {
   'sale.hint.out': 'Seats become available again when buyers run out of time or cancel. Leave this page open to see them right away.',
   'sale.hint.nothing': 'No seats are on sale here at the moment, but some may be later. Leave this page open to see them right away.',
   'sale.hint.over': 'Tickets for this event are not sold here any more. Seats that you hold can still be booked.',
-  'sale.hint.refunds': 'If you have paid for tickets, you will be refunded automatically.',
+  'sale.hint.refunds': 'Online payments are refunded automatically. If you paid at the box office or in another way, ask the seller for your refund.',
   'sale.hint.cancelled': 'If you have tickets, please ask the box office.',
   'sale.hint.guest': 'You can look at the seats here. To choose some, sign in with the ticket seller.',
   'sale.hint.ended': 'To choose seats, please sign in again.',
@@ -362,6 +362,7 @@ export default {
   'cancel.done': 'Cancelled: {what}.',
   'cancel.refunding': '{amount} is on its way back to you.',
   'cancel.refunded': '{amount} has been refunded to you.',
+  'cancel.owed': 'The seller has yet to pay {amount} back to you.',
   'cancel.final': 'A cancellation cannot be undone.',
 
   // tickets, and giving them back

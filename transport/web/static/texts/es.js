@@ -170,7 +170,7 @@ export default {
   'sale.hint.out': 'Se liberan asientos cuando una reserva caduca o se cancela. Puede dejar esta página abierta: aparecerán al instante.',
   'sale.hint.nothing': 'Ahora mismo no hay asientos a la venta aquí. Quizá los haya más adelante. Puede dejar esta página abierta: aparecerán al instante.',
   'sale.hint.over': 'Aquí ya no se venden entradas para este evento. Aún puede comprar los asientos que tenga reservados.',
-  'sale.hint.refunds': 'Si ha pagado entradas, se le devolverá el importe automáticamente.',
+  'sale.hint.refunds': 'Los pagos en línea se reembolsan automáticamente. Si pagó en taquilla o de otra forma, pida el reembolso al vendedor.',
   'sale.hint.cancelled': 'Si tiene entradas, póngase en contacto con la taquilla.',
   'sale.hint.guest': 'Aquí puede ver los asientos. Para elegirlos, inicie sesión con el vendedor de las entradas.',
   'sale.hint.ended': 'Para elegir asientos, vuelva a iniciar sesión.',
@@ -344,6 +344,7 @@ export default {
   'cancel.done': 'Ha anulado {what}.',
   'cancel.refunding': 'El reembolso de {amount} está en camino.',
   'cancel.refunded': 'Le hemos devuelto {amount}.',
+  'cancel.owed': 'El vendedor aún tiene que devolverle {amount}.',
   'cancel.final': 'La anulación no se puede deshacer.',
 
   'tickets.loading': 'Cargando sus entradas…',

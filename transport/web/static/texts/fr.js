@@ -170,7 +170,7 @@ export default {
   'sale.hint.out': 'Des places se libèrent quand une réservation expire ou est annulée. Laissez cette page ouverte\u00a0: elles s’afficheront aussitôt.',
   'sale.hint.nothing': 'Aucune place n’est en vente ici pour le moment. Il y en aura peut-être plus tard. Laissez cette page ouverte\u00a0: elles s’afficheront aussitôt.',
   'sale.hint.over': 'Les billets de cet événement ne sont plus vendus ici. Vous pouvez encore acheter vos places réservées.',
-  'sale.hint.refunds': 'Si vous avez payé des billets, ils vous seront remboursés automatiquement.',
+  'sale.hint.refunds': 'Les paiements en ligne sont remboursés automatiquement. Si vous avez payé au guichet ou autrement, demandez votre remboursement au vendeur.',
   'sale.hint.cancelled': 'Si vous avez des billets, veuillez contacter la billetterie.',
   'sale.hint.guest': 'Vous pouvez consulter les places ici. Pour en choisir, connectez-vous auprès de la billetterie.',
   'sale.hint.ended': 'Pour choisir des places, veuillez vous reconnecter.',
@@ -344,6 +344,7 @@ export default {
   'cancel.done': 'Vous avez annulé {what}.',
   'cancel.refunding': 'Le remboursement de {amount} est en cours.',
   'cancel.refunded': 'Nous vous avons remboursé {amount}.',
+  'cancel.owed': 'Le vendeur doit encore vous rembourser {amount}.',
   'cancel.final': 'Une annulation est définitive.',
 
   'tickets.loading': 'Chargement de vos billets…',

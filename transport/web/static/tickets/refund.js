@@ -19,7 +19,10 @@ export function refundOf(kind, { amount, refunded, ledger, tickets: all }, ticke
 
 /** Says that an amount is refunded, or will be; '' for none. @param {import('../texts/words.js').Words} words @param {Booking} booking @param {Money} [amount] */
 export function refundWords(words, { ledger }, amount) {
+  if (!(amount?.amount > 0)) return '';
   const refunds = ledger?.entries.filter((entry) => entry.type === 'refund') ?? [];
-  const done = refunds.length > 0 && refunds.every(({ state }) => state !== 'pending' && state !== 'owed');
-  return amount?.amount > 0 ? words.text(done ? 'cancel.refunded' : 'cancel.refunding', { amount: words.money(amount) }) : '';
+  const done = refunds.length > 0 && refunds.every(({ state }) => state !== 'pending');
+  const owed = Math.min(ledger?.owed ?? 0, amount.amount);
+  const say = (key, part) => part > 0 && words.text(key, { amount: words.money({ ...amount, amount: part }) });
+  return words.sentences(say(done ? 'cancel.refunded' : 'cancel.refunding', amount.amount - owed), say('cancel.owed', owed));
 }

@@ -3,10 +3,11 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { may } from '../session/caller';
+import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
 import { eventName, eventStart, formatDateTime, formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
-import { Button, Card, CheckField, Confirm, Facts, Loaded, Meter, Notice, toast } from '../ui';
+import { Button, Card, CheckField, Confirm, Facts, LinkButton, Loaded, Meter, Notice, toast } from '../ui';
 import { placesOf } from './counts';
 
 /** Cancels an event, or refunds the bookings of one that was cancelled without that. */
@@ -18,7 +19,7 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
   const preview = useLoad((signal) => call('POST', '/v1/events/{event_id}/cancel', { path, body: { reason: 'preview', dry_run: true }, signal }), [path], { every: 10_000 });
   return (
     <Confirm
-      title={first ? t('Cancel the event?') : t('Refund all bookings?')} confirm={first ? t('Cancel event') : t('Refund all bookings')} disabled={!preview.value} onClose={onClose}
+      title={first ? t('Cancel the event?') : t('Refund all orders?')} confirm={first ? t('Cancel event') : t('Refund all orders')} disabled={!preview.value} onClose={onClose}
       onConfirm={async ({ reason, ...attempt }) => {
         onChange(await call('POST', '/v1/events/{event_id}/cancel', { ...attempt, path, body: { reason, refund } }));
         toast(first ? t('The event is cancelled.') : t('The refunds have begun.'));
@@ -26,10 +27,10 @@ export function CancelDialog({ event, onChange, onClose }: EventTabProps & { onC
     >
       {first && <p>{t('This permanently ends the sale of {name} on {when}. Buyers can read your reason.', { name: eventName(event), when: eventStart(event) })}</p>}
       <Loaded load={preview}>
-        {({ cancellation }) => cancellation!.bookings === 0 ? <Notice>{t('There are no bookings to refund.')}</Notice> : (
+        {({ cancellation }) => cancellation!.bookings === 0 ? <Notice>{t('There are no orders to refund.')}</Notice> : (
           <>
-            {first && <CheckField label={t('Cancel and refund all bookings')} value={refund} onChange={setRefund} />}
-            {refund ? <Consequences {...cancellation!} /> : <Notice tone="warn">{plural('{n} booking stays as it is. You can refund it later.', '{n} bookings stay as they are. You can refund them later.', cancellation!.bookings)}</Notice>}
+            {first && <CheckField label={t('Cancel and refund all orders')} value={refund} onChange={setRefund} />}
+            {refund ? <Consequences {...cancellation!} /> : <Notice tone="warn">{plural('{n} order stays as it is. You can refund it later.', '{n} orders stay as they are. You can refund them later.', cancellation!.bookings)}</Notice>}
           </>
         )}
       </Loaded>
@@ -46,7 +47,7 @@ function Consequences({ bookings, tickets, multi_event_bookings: multi, refunds 
           const money = (amount: number) => formatMoney({ amount, currency });
           return (
             <div key={currency}>
-              <strong>{plural('Refunds {n} booking, {amount}', 'Refunds {n} bookings, {amount}', sums.bookings, { amount: money(sums.amount) })}</strong>
+              <strong>{plural('Refunds {n} order, {amount}', 'Refunds {n} orders, {amount}', sums.bookings, { amount: money(sums.amount) })}</strong>
               <ul class="events-list">
                 {sums.by_provider > 0 && <li>{t('{amount} is refunded by the payment provider.', { amount: money(sums.by_provider) })}</li>}
                 {sums.by_staff > 0 && <li>{t('{amount} must be paid out by you: it was paid at the counter or in another system.', { amount: money(sums.by_staff) })}</li>}
@@ -54,7 +55,7 @@ function Consequences({ bookings, tickets, multi_event_bookings: multi, refunds 
             </div>
           );
         })}
-        <p>{plural('Cancels {n} booking with {tickets}.', 'Cancels {n} bookings with {tickets}.', bookings, { tickets: plural('{n} ticket', '{n} tickets', tickets) })}</p>
+        <p>{plural('Cancels {n} order with {tickets}.', 'Cancels {n} orders with {tickets}.', bookings, { tickets: plural('{n} ticket', '{n} tickets', tickets) })}</p>
         {multi > 0 && <p>{plural('{n} of them also loses its tickets for other events. The sum includes those.', '{n} of them also lose their tickets for other events. The sum includes those.', multi)}</p>}
       </div>
     </Notice>
@@ -62,6 +63,7 @@ function Consequences({ bookings, tickets, multi_event_bookings: multi, refunds 
 }
 
 const PROGRESS_EVERY = 1500;
+const PAYOUTS_EVERY = 15_000;
 
 /** Says why an event was cancelled, and how far its refunds are. */
 export function Cancelled(tab: EventTabProps) {
@@ -70,8 +72,9 @@ export function Cancelled(tab: EventTabProps) {
   const [asking, setAsking] = useState(false);
   const { sold } = placesOf(event);
   const running = Boolean(refunds && (sold > 0 || refunds.done + refunds.failed < refunds.total));
+  const total = (refunds?.total ?? 0) + (refunds?.owed ?? 0);
   useEffect(() => {
-    const timer = running ? setTimeout(() => onChange(), PROGRESS_EVERY) : undefined;
+    const timer = running || refunds?.owed ? setTimeout(() => onChange(), running ? PROGRESS_EVERY : PAYOUTS_EVERY) : undefined;
     return () => clearTimeout(timer);
   }, [running, event]); // eslint-disable-line react-hooks/exhaustive-deps -- onChange is a new function each time
   return (
@@ -80,18 +83,30 @@ export function Cancelled(tab: EventTabProps) {
         items={[
           [t('When'), event.cancelled_at && formatDateTime(event.cancelled_at, event.timezone)],
           [t('Reason'), event.cancel_reason],
-          [t('Refunds'), refunds && refunds.total > 0 && t('{done} of {total} done', refunds)],
+          [t('Refunds'), refunds && total > 0 && t('{done} of {total} done', { done: refunds.done, total })],
         ]}
       />
-      {refunds && refunds.total > 0 && <Meter label={t('Refunds')} value={refunds.done} max={refunds.total} />}
-      {refunds && <small class="muted">{t('What was paid at the counter or in another system is not sent back by Usher. Each order shows what you owe.')}</small>}
+      {refunds && total > 0 && <Meter label={t('Refunds')} value={refunds.done} max={total} />}
+      <Debt event={event} />
       {refunds && refunds.failed > 0 && (
         <Notice tone="bad">{plural('The payment provider rejects {n} refund. Usher keeps trying; an admin finds the cause in Operations.', 'The payment provider rejects {n} refunds. Usher keeps trying; an admin finds the cause in Operations.', refunds.failed)}</Notice>
       )}
       {!refunds && sold > 0 && (
-        <Notice tone="warn" action={may('make') && <Button onClick={() => setAsking(true)}>{t('Refund all bookings…')}</Button>}>{plural('{n} ticket has not been refunded.', '{n} tickets have not been refunded.', sold)}</Notice>
+        <Notice tone="warn" action={may('make') && <Button onClick={() => setAsking(true)}>{t('Refund all orders…')}</Button>}>{plural('{n} ticket has not been refunded.', '{n} tickets have not been refunded.', sold)}</Notice>
       )}
       {asking && <CancelDialog {...tab} onClose={() => setAsking(false)} />}
     </Card>
+  );
+}
+
+/** What staff have yet to pay out for an event, also from before its cancellation. */
+function Debt({ event: { event_id, refunds } }: Pick<EventTabProps, 'event'>) {
+  const { value: report } = useLoad((signal) => call('GET', '/v1/events/{event_id}/report', { path: { event_id }, signal }), [event_id, refunds?.owed]);
+  const owed = (report ? [report, ...report.other_currencies ?? []] : []).map(({ total }) => total.owed).filter(({ amount }) => amount > 0);
+  if (owed.length === 0) return null;
+  return (
+    <Notice tone="warn" action={<div class="nowrap"><LinkButton href={`${eventPath(event_id, 'orders')}?status=owed`}>{t('Show orders')}</LinkButton></div>}>
+      <strong>{t('{amount} still to pay out.', { amount: owed.map((sum) => formatMoney(sum)).join(' + ') })}</strong> {t('Usher cannot send back what was paid at the counter or in another system.')}
+    </Notice>
   );
 }

@@ -12,8 +12,9 @@ type Item = Api['HistoryItem'];
 
 function titleOf({ type, door }: Item): string {
   const titles: Record<Item['type'], string> = {
-    booked: t('Booked'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),
+    booked: t('Sold'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),
     tickets_cancelled: t('Tickets cancelled'), cancelled: t('Order cancelled'), returned: t('Surcharge returned'), paid_out: t('Paid out'),
+    kept_refunded: t('Refund of kept money'), tender_corrected: t('Payment method corrected'),
     listed: t('Listed for resale'), withdrawn: t('Withdrawn from resale'), resold: t('Resold'), checked_in: door ? t('Checked in at {door}', { door }) : t('Checked in'),
     checked_out: door ? t('Left at {door}', { door }) : t('Left'), scanned_twice: door ? t('Admitted a second time at {door}', { door }) : t('Admitted a second time'),
     disputed: t('Payment disputed'), dispute_won: t('Dispute won'), dispute_lost: t('Dispute lost'), event_cancelled: t('Event cancelled'),
@@ -21,13 +22,14 @@ function titleOf({ type, door }: Item): string {
   return titles[type] ?? type;
 }
 
-function moneyOf({ type, paid, refunded, kept, disputed, method }: Item): string {
+function moneyOf({ type, paid, refunded, owed, kept, disputed, method }: Item): string {
   const sums = [
     paid && t('{amount} paid', { amount: formatMoney(paid) }),
     refunded && (type === 'paid_out' ? formatMoney(refunded) : t('{amount} refunded', { amount: formatMoney(refunded) })),
+    owed && t('{amount} to pay out', { amount: formatMoney(owed) }),
     kept && t('{amount} kept', { amount: formatMoney(kept) }),
     disputed && formatMoney(disputed),
-    (paid || type === 'paid_out') && methodName(method),
+    (paid || type === 'paid_out' || type === 'tender_corrected') && methodName(method),
   ];
   return sums.filter(Boolean).join(' · ');
 }

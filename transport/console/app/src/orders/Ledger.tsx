@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import type { Api } from '../api/types';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
@@ -7,15 +8,16 @@ import { methodName, money } from './words';
 
 type Entry = Api['LedgerEntry'];
 
-function entryName({ type, reason }: Entry): string {
+export function entryName({ type, reason }: Entry): string {
   if (type === 'payment') return reason === 'move' ? t('Surcharge') : t('Sale');
+  if (reason === 'waived') return t('Refund of kept money');
   if (type === 'refund') return reason === 'move' ? t('Refund of a difference') : reason === 'resale' ? t('Refund after resale') : t('Refund');
   return { kept: t('Kept'), chargeback: t('Chargeback'), chargeback_reversal: t('Chargeback reversed') }[type];
 }
 
 function EntryState({ entry }: { entry: Entry }) {
   if (entry.state === 'succeeded') return entry.paid_out_at ? <Badge tone="good">{t('Paid out')}</Badge> : null;
-  return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{t('Not made')}</Badge> }[entry.state];
+  return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{entry.type === 'kept' ? t('Gone back') : t('Not made')}</Badge> }[entry.state];
 }
 
 /** The amounts that count add up to the ledger's net. The others are in brackets. */
@@ -24,13 +26,13 @@ function amountOf(entry: Entry, currency: string) {
   return `${entry.type === 'refund' || entry.type === 'chargeback' ? '−' : ''}${money(entry.amount, currency)}`;
 }
 
-export function Ledger({ order }: { order: Order }) {
+export function Ledger({ order, actions }: { order: Order; actions?: ComponentChildren }) {
   const { ledger } = order.booking;
   if (!ledger) return null;
   const about = (entry: Entry) => [entry.at && formatDateTime(entry.at, order.event.timezone), eventIn(order, entry.event_id)].filter(Boolean).join(' · ');
   const methodOf = (entry: Entry) => methodName(entry.paid_out_with ?? entry.method);
   return (
-    <Card title={t('Ledger')}>
+    <Card title={t('Ledger')} actions={actions}>
       <Table
         label={t('Ledger entries')} rows={ledger.entries} rowKey={(_, i) => i}
         columns={[

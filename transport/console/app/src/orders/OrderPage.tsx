@@ -12,6 +12,7 @@ import { eventName, eventStart } from '../text/format';
 import { t } from '../text/t';
 import { Button, Card, Loaded, Notice, Page } from '../ui';
 import { Buyer, Disputes, Payment, Resale, Tickets } from './cards';
+import { counterPayments, KeptRefundDialog, TenderDialog } from './corrections';
 import { EditDialog } from './EditDialog';
 import { ExchangeDialog } from './ExchangeDialog';
 import { History } from './History';
@@ -70,7 +71,7 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
         <div class="stack orders-main">
           <Tickets order={order} />
           <Resale order={order} />
-          <Ledger order={order} />
+          <Ledger order={order} actions={may('run') && <Corrections order={order} opener={opener} />} />
           <History order={order} />
         </div>
       </div>
@@ -79,7 +80,21 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
   );
 }
 
-function Actions({ order, opener }: { order: Order; opener: (Dialog: Open['Dialog']) => object }) {
+interface ActionsProps {
+  order: Order;
+  opener: (Dialog: Open['Dialog']) => object;
+}
+
+function Corrections({ order: { booking }, opener }: ActionsProps) {
+  return (
+    <>
+      {counterPayments(booking).length > 0 && <Button {...opener(TenderDialog)}>{t('Correct payment')}</Button>}
+      {Boolean(booking.ledger?.kept) && booking.payment_status !== 'disputed' && <Button {...opener(KeptRefundDialog)}>{t('Return kept money')}</Button>}
+    </>
+  );
+}
+
+function Actions({ order, opener }: ActionsProps) {
   if (order.booking.status !== 'booked') return null;
   const single = order.parts.size === 1 && order.tickets.length > 0;
   const admits = reissuable(order).length > 0;
