@@ -78,7 +78,7 @@ func inBubble(t *testing.T, play func(*world) error) func(chance.Dice) (chance.T
 
 func reach() chance.Tally {
 	cases := chance.Once(
-		"restart", "restore", "recover", "a day passes", "offer", "offer changed", "sale ends while a party waits",
+		"restart", "restore", "recover", "a day passes", "offer", "offer changed", "sale ends while a party waits", "the second night cancels on a dispute",
 		"offline scan of a moved ticket", "ticket named by its type", "override", "category renamed while a party waits",
 	)
 	for what, with := range map[string][]string{
@@ -92,6 +92,10 @@ func reach() chance.Tally {
 		"reissue":           {"area", "inside", "two nights"},
 		"check-in":          {"area", "import", "two nights"},
 		"event ends":        {"two nights", "import", "resale"},
+		"event owes":        {"two nights", "import"},
+		"dispute":           {"two nights", "kept money"},
+		"refund kept":       {"two nights", "import"},
+		"correct tender":    {"two nights"},
 		"retry":             {"hold", "book", "cancel", "move", "give back", "take back", "reissue", "check-in", "import", "wait", "rejection"},
 		"no hold":           {"limit", "invitation", "ticket rule", "table", "voucher used up", "voucher too small", "voucher expired", "taken", "sale over"},
 		"change of hold":    {"area", "table", "channel", "type", "voucher", "fees", "waiting room", "listed place"},

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // night is an event.
@@ -19,6 +20,8 @@ type night struct {
 	series    string // the nights of a series are in one group
 	offsale   time.Time
 	cancelled bool
+
+	onDispute payment.DisputeStatus // cancel_on_dispute
 
 	tickets []*ticket // all that were ever held or imported
 	resale  []*ticket // those that are listed, in the order in which they are sold

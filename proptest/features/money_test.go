@@ -18,6 +18,8 @@ const (
 	sandbox  = "sandbox"
 	external = "external"
 	imported = "imported"
+	cash     = "cash"
+	card     = "card"
 )
 
 // charge is a payment for a booking.
@@ -78,7 +80,9 @@ func (o *order) keep(amount int64) {
 
 func (o *order) kept() (sum int64) {
 	for _, c := range o.payments {
-		sum += c.kept
+		if !c.isChargedBack() {
+			sum += c.kept
+		}
 	}
 	return sum
 }
@@ -102,7 +106,7 @@ func (o *order) total(methods ...string) (sum books) {
 	return sum
 }
 
-func (o *order) owed() int64 { return o.total(external, imported).refunded - o.paidOut }
+func (o *order) owed() int64 { return o.total(external, imported, cash, card).refunded - o.paidOut }
 
 func amountOf(tickets []*ticket) (sum int64) {
 	for _, t := range tickets {
@@ -122,6 +126,9 @@ type tender struct {
 func (w *world) tender(amount int64) tender {
 	switch {
 	case amount > 0 && chance.OneIn(w, 3):
+		if method := w.inTurn(external, cash, card); method != external {
+			return tender{method: method, options: fmt.Appendf(nil, `{"method":%q,"amount":{"amount":%d,"currency":"EUR"}}`, method, amount)}
+		}
 		return w.prepaid(amount)
 	case amount > 0 && chance.OneIn(w, 12):
 		return tender{method: sandbox, options: []byte(`{"method":"sandbox","outcome":"decline"}`), declined: true}

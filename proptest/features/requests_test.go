@@ -58,7 +58,7 @@ func send[R, T any](ctx context.Context, w *world, what string, method func(*eng
 		w.log("  rejected", err.Error())
 	}
 	if !w.expect(what, err, why) {
-		if move, ok := any(r).(engine.MoveRequest); ok && move.PaymentMethod == external && errors.Is(err, engine.ErrSeatsUnavailable) {
+		if move, ok := any(r).(engine.MoveRequest); ok && move.PaymentMethod != "" && move.PaymentMethod != sandbox && errors.Is(err, engine.ErrSeatsUnavailable) {
 			// The shop refunds its payment now, so the request must stay rejected when the seats become free.
 			w.requests = append(w.requests, &request{"rejection", w.clock.Now(), func() {
 				w.log("retry of "+what, r)

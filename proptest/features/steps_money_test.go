@@ -1,9 +1,13 @@
 package features
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/proptest/chance"
 )
 
@@ -80,8 +84,11 @@ func (w *world) dispute() {
 	status := chance.Pick(w, payment.DisputeWon, payment.DisputeLost)
 	if len(candidates) == 0 {
 		status, candidates = payment.DisputeOpen, where(w.orders, func(o *order) bool {
-			return o.isBooked() && o.payments[0].paid > 0 && *o.payments[0] == charge{method: sandbox, paid: o.payments[0].paid}
+			return o.bookingID != "" && o.payments[0].paid > 0 && *o.payments[0] == charge{method: sandbox, paid: o.payments[0].paid, kept: o.payments[0].kept}
 		})
+		if rare := where(candidates, func(o *order) bool { return len(o.terms) > 1 || o.kept() > 0 }); len(rare) > 0 {
+			candidates = rare
+		}
 	}
 	o, ok := pick(w, candidates)
 	if !ok {
@@ -89,5 +96,63 @@ func (w *world) dispute() {
 	}
 	r := ledger.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
 	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
+	w.saw("dispute", o)
 	o.payments[0].dispute = status
+	cancels := func(t *ticket) bool {
+		return t.night.onDispute == status || t.night.onDispute != "" && status == payment.DisputeLost
+	}
+	if o.isBooked() && slices.ContainsFunc(o.tickets, cancels) {
+		if !cancels(o.tickets[0]) {
+			w.seen["the second night cancels on a dispute"]++
+		}
+		o.cancel()
+	}
+}
+
+// refundKept refunds some or all of what cancellations have kept.
+func (w *world) refundKept() {
+	o, ok := pick(w, where(w.orders, func(o *order) bool { return o.kept() > 0 && o.payments[0].dispute != payment.DisputeOpen }))
+	if !ok {
+		return
+	}
+	r, left := ledger.KeptRefund{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, o.kept()
+	if chance.OneIn(w, 2) {
+		left = min(left, 300)
+		r.Amount = new(euros(left))
+	}
+	send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
+	w.saw("refund kept", o)
+	for _, c := range slices.Backward(o.payments) {
+		if part := min(left, c.kept); !c.isChargedBack() {
+			c.kept, c.refunded, left = c.kept-part, c.refunded+part, left-part
+		}
+	}
+}
+
+// correctTender changes a sale from cash to card, or back.
+func (w *world) correctTender() {
+	other := map[string]string{cash: card, card: cash}
+	o, ok := pick(w, where(w.orders, func(o *order) bool { return o.bookingID != "" && other[o.payments[0].method] != "" }))
+	if !ok {
+		return
+	}
+	o.payments[0].method = other[o.payments[0].method]
+	r := ledger.TenderCorrection{BookingID: o.bookingID, Method: o.payments[0].method, IdempotencyKey: w.unique("key")}
+	send(staff, w, "correct tender", (*engine.Engine).CorrectTender, r, nil)
+	w.saw("correct tender", o)
+}
+
+// changesNoFigure returns a step that also checks that the reports by ticket stay as they are.
+func changesNoFigure(take func(*world)) func(*world) {
+	return func(w *world) {
+		figures := func() (text string) {
+			for _, by := range byTicket {
+				text += fmt.Sprintln(must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})))
+			}
+			return text
+		}
+		before := figures()
+		take(w)
+		same(figures(), before, "the reports")
+	}
 }

@@ -24,6 +24,9 @@ var unpredictedSteps = []step{
 	unpredicted("pay out", 1, withBooking(func(w *world, b engine.Booking) error {
 		return failure(w.e.PayOut(staff, engine.PayoutRequest{BookingID: b.BookingID}))
 	})),
+	unpredicted("refund kept", 2, withBooking(func(w *world, b engine.Booking) error {
+		return failure(w.e.RefundKept(staff, ledger.KeptRefund{BookingID: b.BookingID}))
+	})),
 	unpredicted("erase", 1, withBooking(func(w *world, b engine.Booking) error {
 		return failure(w.e.Erase(staff, engine.EraseRequest{HolderID: b.HolderID}))
 	})),

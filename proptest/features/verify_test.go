@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // auditEvery is the number of steps between two audits, each of which reads over thirty reports.
@@ -38,6 +39,7 @@ func (w *world) verify() {
 	for _, n := range w.nights {
 		w.verifySeats(n)
 		w.verifyDoor(n)
+		w.verifyDebts(n)
 		w.verifyWaitlist(n)
 		for _, v := range must(w.e.Vouchers(staff, n.id)) {
 			i := slices.IndexFunc(vouchers, func(known *voucher) bool { return known.code == v.Code })
@@ -103,7 +105,9 @@ func verifyMoney(o *order, b *engine.Booking, source string) {
 	}
 	same(totals{books{l.Paid, l.Refunded, l.ChargedBack}, l.Net, l.Owed, l.Kept},
 		totals{want, want.paid - want.refunded - want.chargedBack, o.owed(), o.kept()}, "the ledger of", source, o.bookingID)
-	for _, method := range []string{sandbox, external, imported} {
+	same(cents(b.Owed), o.owed(), "what is owed for", source, o.bookingID)
+	need(o.total(cash, card).refunded <= o.paidOut || b.PaymentStatus != engine.PaymentRefunded, "%s %s is refunded before its payout", source, o.bookingID)
+	for _, method := range []string{sandbox, external, imported, cash, card} {
 		var got books
 		for _, entry := range l.Entries {
 			switch {
@@ -119,6 +123,27 @@ func verifyMoney(o *order, b *engine.Booking, source string) {
 			}
 		}
 		same(got, o.total(method), "the entries for", method, "in the ledger of", source, o.bookingID)
+	}
+}
+
+// verifyDebts checks a night's list of disputes and, if it is cancelled, that no refund counts as done while it is owed.
+func (w *world) verifyDebts(n *night) {
+	orders := where(w.orders, func(o *order) bool { _, has := o.terms[n]; return has && o.bookingID != "" })
+	disputed := where(orders, func(o *order) bool { return o.payments[0].dispute != "" })
+	same(len(must(w.e.Disputes(staff, ledger.DisputeQuery{EventID: n.id})).Items), len(disputed), "the disputes of", n.id)
+	if !n.cancelled {
+		return
+	}
+	ev := must(w.e.Event(staff, n.id))
+	owing := where(orders, func(o *order) bool {
+		b := w.feed.bookings[o.bookingID]
+		return o.owed() > 0 && !b.CancelledAt.Before(*ev.CancelledAt) && b.Ledger.OfEvent(n.id).Paid > 0
+	})
+	// An order that also waits for its provider is unfinished in Total.
+	waiting := where(owing, func(o *order) bool { return o.payments[0].dispute == payment.DisputeOpen })
+	need(len(owing)-len(waiting) <= ev.Refunds.Owed && ev.Refunds.Owed <= len(owing), "%s has the refunds %+v, and owes %d", n.id, *ev.Refunds, len(owing))
+	for _, o := range owing {
+		w.saw("event owes", o)
 	}
 }
 

@@ -90,10 +90,11 @@ func (w *world) open() {
 	}
 	for _, date := range []string{"2030-05-20", "2030-05-21"} {
 		n := &night{layout: firstLayout(), prices: randomPrices(w), limit: chance.Pick(w, 0, 3, 5), childRule: chance.OneIn(w, 2), series: series}
+		n.onDispute = chance.Pick(w, "", "", payment.DisputeOpen, payment.DisputeLost)
 		if series != "" || len(w.nights) == 0 {
 			n.room = shared
 		}
-		w.create(n, engine.EventSpec{EventDate: date, Series: series}, n.apply)
+		w.create(n, engine.EventSpec{EventDate: date, Series: series, CancelOnDispute: n.onDispute}, n.apply)
 	}
 	if shared != nil && shared.invited != nil {
 		for _, holder := range holders {

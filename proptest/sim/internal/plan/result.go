@@ -41,7 +41,7 @@ func RarePaths() []string {
 		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
 		"admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
-		"backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
+		"kept money refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {
 		paths = append(paths, string(k.kind))

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
@@ -99,9 +100,14 @@ func (b *buyer) cancel(r engine.CancelRequest) (s span) {
 
 func (b *buyer) cancelSeat() {
 	seat := b.parts[0].SeatIDs[0]
-	s := b.cancel(engine.CancelRequest{SeatIDs: []string{seat}, IdempotencyKey: b.holder + "-cancel-seat"})
+	r := engine.CancelRequest{SeatIDs: []string{seat}, KeepAll: kernel.OneIn(2), IdempotencyKey: b.holder + "-cancel-seat"}
+	b.giveUp(seat, b.cancel(r))
 	count("partial refund")
-	b.giveUp(seat, s)
+	if r.KeepAll { // checkMoney expects it back, exactly once
+		refund := ledger.KeptRefund{BookingID: b.booking.BookingID, IdempotencyKey: b.holder + "-refund-kept"}
+		b.booking, _ = mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.RefundKept(ctx, refund) })
+		count("kept money refunded")
+	}
 }
 
 func (b *buyer) giveUp(seat string, s span) {
