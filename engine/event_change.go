@@ -163,6 +163,8 @@ func (r *ChartChange) move() events.Move {
 // consensus errors. If the chart lacks seats that are held, booked or for resale, the error is a *SeatsUnavailableError
 // that lists them, and nothing has changed. It also lists the areas that would be smaller than what is held and booked
 // there, with how many places are left.
+//
+// Blocks, channels and seat prices stay with their seats. Event.Warnings names those that are lost because the chart lacks the seats.
 func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
 	request, err := r.fingerprint()
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, input.CheckOptionalSum("chart_sha256", r.ChartSHA256))

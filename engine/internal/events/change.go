@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -24,7 +25,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// PlanChange returns the command that applies change to an event's settings, and warnings about new prices, vouchers and dates.
+// PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
 // change also gets the vouchers with the named codes. The caller sets the command's key.
 func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error) (*boxoffice.ChangeEvent, []chart.Problem, error) {
 	edit, shown, err := vouchers.Begin(ctx, ref, named)
@@ -48,6 +49,10 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	if err != nil {
 		return nil, nil, err
 	}
+	taken, err := channelWarnings(ctx, ref, cmd.Channels)
+	if err != nil {
+		return nil, nil, err
+	}
 	if err := edit.Finish(ctx, next, cmd); err != nil {
 		return nil, nil, err
 	}
@@ -63,7 +68,7 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []st
 	if !maps.Equal(next.Prices, ref.Settings.Prices) {
 		warnings = append(warnings, next.PriceWarnings(ref.Chart.Shown().Chart())...)
 	}
-	return cmd, append(warnings, edit.Warnings(next)...), nil
+	return cmd, slices.Concat(warnings, taken, edit.Warnings(next)), nil
 }
 
 // changed returns the checked settings after a change, and writes the changes of channels to channels.
@@ -147,7 +152,7 @@ type Move struct {
 }
 
 // PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
-// chart, and warnings about prices. The caller sets the command's key.
+// chart, and warnings about prices and what is lost. The caller sets the command's key.
 func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
 	// Older nodes cannot read the plan either, and it is written before the command.
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "chart changes"); err != nil {
@@ -185,12 +190,16 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
 		return nil, nil, err
 	}
-	return cmd, next.PriceWarnings(x.Shown().Chart()), m.Charts.RetryIfDropped(ctx, ref.Group, func() error {
+	if err := m.Charts.RetryIfDropped(ctx, ref.Group, func() error {
 		if err := m.Charts.Copy(ctx, ref.Group, cmd.Chart); err != nil {
 			return err
 		}
 		return m.Charts.Send(ctx, ref.Group, plan)
-	})
+	}); err != nil {
+		return nil, nil, err
+	}
+	warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories) // last, since blocks may change while the chart is sent
+	return cmd, warnings, err
 }
 
 // chartMove is an event on another chart.

@@ -162,8 +162,11 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	if err != nil {
 		return p, res, err
 	}
+	if p.Warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories); err != nil {
+		return p, res, err
+	}
 	shown := move.index.Shown()
-	p.Seats, p.Warnings = shown.Len(), move.next.PriceWarnings(shown.Chart())
+	p.Seats = shown.Len()
 	for _, a := range shown.Areas() {
 		p.Standing += a.Capacity
 	}
