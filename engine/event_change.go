@@ -78,7 +78,7 @@ var ErrTooManyChanges = boxoffice.ErrTooManySettings
 type EventChange struct {
 	EventID   string
 	IfVersion uint32 // the Event.SettingsVersion that the change is for; 0: any
-	// Change gets the current settings and changes them. VenueID, ChartID, Timezone, Series, Strategy and WaitingRoom must
+	// Change gets the current settings and changes them. VenueID, ChartID, Series, Strategy and WaitingRoom must
 	// not change. Channels is never nil, and has an empty Channel for each one of the event: deleting an entry removes the
 	// channel. It may be called several times, if others change the event at the same moment. Its error is returned
 	// unchanged.
@@ -90,8 +90,8 @@ type EventChange struct {
 }
 
 // ChangeEvent changes an event's settings. Holds and bookings keep the prices they were created with. A new EventDate
-// or ShowTime postpones the event: its id stays, and a default end of sale moves with it. Event.Warnings says what else
-// that does to the sale. The change is atomic. Errors:
+// or ShowTime postpones the event: its id stays, and a default end of sale moves with it. So does a new Timezone, which keeps
+// the date and show time. Other times stay, such as the ends of blocks, and Event.Warnings names them. The change is atomic. Errors:
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
 // event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
 // errors, and consensus errors.

@@ -25,18 +25,23 @@ func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if next.OffsaleAt != nil {
 		return max(next.OffsaleAt.UnixMilli(), 1), nil
 	}
-	if was := &ref.Settings; was.OffsaleAt == nil && was.EventDate == next.EventDate && sameTime(was.OnsaleAt, next.OnsaleAt) {
+	if was := &ref.Settings; was.OffsaleAt == nil && was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt) {
 		return ref.Offsale, nil // events of earlier releases have no end, and an unrelated change gives them none
 	}
 	return next.DefaultOffsale(time.UnixMilli(ref.Created))
 }
 
-// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds
-// and its waiting room.
+// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds,
+// its blocks and its waiting room.
 func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings, offsale int64) ([]chart.Problem, error) {
 	was, now := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}, m.Replicas.Reader(ref.Group).Now()
 	all := settings.Schedule{Settings: next, Offsale: offsale}.Warnings(was, time.UnixMilli(now))
-	if next.When() != was.When() {
+	if next.MovedFrom(was.Settings) {
+		stay, err := leftBehind(ctx, ref, next)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, stay...)
 		n, err := countHolds(ctx, ref, next.Outlasts(now))
 		if err != nil {
 			return nil, err

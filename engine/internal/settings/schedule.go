@@ -18,6 +18,11 @@ func (s *Settings) Format(t time.Time) string { return localtime.Format(s.Local(
 // When returns the event's date, with its show time if it has one.
 func (s *Settings) When() string { return strings.TrimSpace(s.EventDate + " " + s.ShowTime) }
 
+// MovedFrom reports whether the event has another date or show time than with the settings was, or another start in a new time zone.
+func (s *Settings) MovedFrom(was *Settings) bool {
+	return s.When() != was.When() || !s.StartsAt.Equal(was.StartsAt)
+}
+
 // Title returns the event's name and its present date, which its id does not tell.
 func (s *Settings) Title() string { return strings.TrimPrefix(s.Name+", "+s.When(), ", ") }
 

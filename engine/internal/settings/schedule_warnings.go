@@ -30,13 +30,13 @@ func (s Schedule) Warnings(was Schedule, now time.Time) (all []chart.Problem) {
 			all = append(all, chart.Problem{Where: field, Problem: problem})
 		}
 	}
-	moved := was.Settings == nil || s.When() != was.When()
+	moved := was.Settings == nil || s.MovedFrom(was.Settings)
 	if moved {
 		warn("event_date", s.doubtDate(now))
 		warn("show_time", s.doubtShowTime())
 	}
 	if moved || s.Onsale() != was.Onsale() {
-		warn("onsale_at", s.doubtOnsale())
+		warn("onsale_at", s.doubtOnsale(was, now))
 	}
 	if moved || s.Offsale != was.Offsale {
 		warn("offsale_at", s.doubtOffsale(was, now))
@@ -64,8 +64,11 @@ func (s Schedule) doubtShowTime() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
-func (s Schedule) doubtOnsale() string {
+func (s Schedule) doubtOnsale(was Schedule, now time.Time) string {
 	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
+		if was.Settings != nil && s.Onsale() == was.Onsale() && s.Onsale() > now.UnixMilli() {
+			return "the sale still begins " + s.Relative(*s.OnsaleAt)
+		}
 		return ""
 	}
 	problem := fmt.Sprintf("the sale begins %s, which is too late for the event on %s", s.Format(*s.OnsaleAt), s.When())
@@ -78,8 +81,8 @@ func (s Schedule) doubtOnsale() string {
 func (s Schedule) doubtOffsale(was Schedule, now time.Time) string {
 	changed := was.Settings != nil
 	if s.OffsaleAt == nil {
-		if changed && was.saleOver(now) && !s.saleOver(now) && s.When() != was.When() {
-			return "the sale had ended, and opens again because its end moves with the date: set offsale_at to keep it closed"
+		if changed && was.saleOver(now) && !s.saleOver(now) && s.MovedFrom(was.Settings) {
+			return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
 		}
 		return ""
 	}
@@ -87,14 +90,19 @@ func (s Schedule) doubtOffsale(was Schedule, now time.Time) string {
 	if s.saleOver(now) {
 		verb = "ended"
 	}
-	ends := fmt.Sprintf("the sale %s %s, %s the event on %s", verb, s.Format(end), distance(end, s.StartsAt), s.When())
+	ends := "the sale " + verb + " " + s.Relative(end)
 	switch {
 	case changed && s.Offsale == was.Offsale:
-		return ends + ": an end that was set does not move with the date"
+		return ends + ": an end that was set does not move with the event"
 	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):
 		return ends
 	}
 	return ""
+}
+
+// Relative writes a time, and how long before or after the event's start it is.
+func (s *Settings) Relative(t time.Time) string {
+	return fmt.Sprintf("%s, %s the event on %s", s.Format(t), distance(t, s.StartsAt), s.When())
 }
 
 // distance says how long before or after start a time is, e.g. "31 days before the start of".

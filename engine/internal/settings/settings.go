@@ -140,7 +140,7 @@ func (s *Settings) CheckImmutable(next *Settings) error {
 		name string
 		same bool
 	}{
-		{"venue_id", s.VenueID == next.VenueID}, {"chart_id", s.ChartID == next.ChartID}, {"timezone", s.Timezone == next.Timezone},
+		{"venue_id", s.VenueID == next.VenueID}, {"chart_id", s.ChartID == next.ChartID},
 		{"series", s.Series == next.Series}, {"strategy", s.Strategy == next.Strategy}, {"waiting_room", SameRoom(s.WaitingRoom, next.WaitingRoom)},
 	} {
 		if !f.same {

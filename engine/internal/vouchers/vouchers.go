@@ -50,6 +50,7 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	if own.Amount != nil {
 		own.Amount = new(*own.Amount) // the settings are shared
 	}
+	own.ValidUntil = v.Settings.VoucherEnd(settings.VoucherLimits(&own).Until) // the time zone may have changed
 	return own, found
 }
 

@@ -226,11 +226,13 @@ paths:
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and a default one moves to the end of the new day. If the venue already has an event at the new date and time, the
           response is 409 `event_exists`. Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
+        - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves, as in a postponement.
+          Local times in the same request are in the new zone.
         - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.
         - **[Channels](#channel)** are updated by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
           `{"channels":{"fanclub":null}}` removes a channel. Seats removed from a channel go on general sale. If they are held or
           booked, they keep their price, and go on general sale if they are freed.
-        - `venue_id`, `chart_id`, `timezone`, `series`, `strategy` and `waiting_room` cannot be changed here. The
+        - `venue_id`, `chart_id`, `series`, `strategy` and `waiting_room` cannot be changed here. The
           [waiting room's settings](/docs/api/waiting-room#change-the-settings) have their own operation.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
@@ -777,6 +779,7 @@ components:
       description: 'The same settings [as for a new event](#create-an-event). `null` removes a setting.'
       properties:
         event_date: {type: string, format: date, description: The new date of a postponed event.}
+        timezone: {type: string, description: The corrected time zone.}
         show_time: {oneOf: [{type: string}, {type: 'null'}]}
         name: {oneOf: [{type: string}, {type: 'null'}]}
         unpublished: {oneOf: [{type: boolean}, {type: 'null'}]}

@@ -14,6 +14,7 @@ import (
 type eventChangeCmd struct {
 	Event     string `arg:"" placeholder:"ID" help:"The event. Settings without a flag are unchanged."`
 	EventDate string `placeholder:"YYYY-MM-DD" help:"Postpone it to this date. Its id stays."`
+	Timezone  string `env:"-" placeholder:"ZONE" help:"Correct its time zone, e.g. Europe/Berlin. Its date and show time stay."`
 	settingFlags
 	Publish   bool     `env:"-" xor:"published" help:"Show an unpublished event to everybody."`
 	Unpublish bool     `env:"-" xor:"published" help:"Hide the event from everybody without a key for it. Buyers keep their holds and bookings."`
@@ -30,7 +31,7 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	return client.Show(ctx, t, c, client.Patch(client.EventPath(c.Event), change), func(t *term.Term, e *engine.Event) {
 		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
-		if c.EventDate+c.ShowTime != "" {
+		if c.EventDate+c.ShowTime+c.Timezone != "" {
 			t.Printf("starts %s\n", term.Time(e.Local(e.StartsAt)))
 		}
 		printSettings(t, e, c.Price)
@@ -54,6 +55,7 @@ func (c *eventChangeCmd) change() (map[string]any, error) {
 	if c.Publish || c.Unpublish {
 		change["unpublished"] = c.Unpublish
 	}
+	addGiven(change, map[string]string{"timezone": c.Timezone})
 	addGiven(change, map[string]uint32{"if_version": c.IfVersion})
 	if err := c.addSettings(change, c.EventDate); err != nil {
 		return nil, err

@@ -1,0 +1,52 @@
+package transport
+
+import "testing"
+
+func TestNewStartNamesTheEndsThatStay(t *testing.T) {
+	for _, c := range []struct{ patch, distance, suggested string }{
+		{`{"event_date":"2099-05-03"}`, "7 days after", "2099-05-03 17:30 CEST"},
+		{`{"event_date":"2099-12-10"}`, "214 days before", "2099-12-10 17:30 CET"},
+		{`{"show_time":"15:00"}`, "3 hours after", "2099-05-10 13:00 CEST"},
+		{`{"timezone":"America/New_York"}`, "8 hours before", "2099-05-10 17:30 EDT"},
+	} {
+		t.Run(c.distance, func(t *testing.T) {
+			h := openStudio(t, `,"onsale_at":"2099-01-01 10:00","vouchers":{"LASTMINUTE":{"percent":10,"valid_until":"2099-05-10"},"ALWAYS":{"percent":5}}`)
+			const until = `,"until":"2099-05-10 17:30"}`
+			h.post(studioEvent+"/vouchers", `{"vouchers":[{"code":"LISTED","percent":10,"valid_until":"2099-05-10 17:30"}]}`).is(200)
+			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-1","old-2"],"reason":"House"`+until).is(200)
+			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-3"]}`).is(200)
+			h.post(studioEvent+"/seats", `{"action":"allot","areas":[{"area_id":"pit","quantity":4}],"channel":"press","channel_key":"press passes"`+until).is(200)
+			h.patch(studioEvent, `{"name":"Hamlet","timezone":"Europe/Paris"}`).is(200).warns("warnings")
+			when := "|" + c.distance + "|" + c.suggested
+			h.patch(studioEvent, c.patch).is(200).
+				warns("warnings", "onsale_at|2099-01-01", "blocks|House|2 seats"+when, "channels.press|4 standing places"+when, "vouchers|2 vouchers|"+c.distance)
+		})
+	}
+}
+
+func TestNewDateNamesUsedTickets(t *testing.T) {
+	h := newServer(t)
+	_, signed := h.tickets("ada", "s0", "s1")
+	h.post("/v1/checkins", `{"ticket":"`+signed[0]["ticket_id"].(string)+`"}`).is(201)
+	h.patch(testEvent, `{"show_time":"20:30"}`).is(200).warns("warnings")
+	h.patch(testEvent, `{"event_date":"2030-06-01"}`).is(200).warns("warnings", "checkins|1 ticket")
+}
+
+func TestTimeZoneIsCorrected(t *testing.T) {
+	h := openStudio(t, `,"series":"run","vouchers":{"EARLY":{"percent":10,"valid_until":"2099-05-01 12:00"}}`)
+	booking := h.pay(h.claim("studio:2099-05-10:19:30", "ada", `"seat_ids":["old-1"]`).is(201).str("hold_id")).is(201)
+	h.get(studioEvent).field("starts_at", "2099-05-10T17:30:00Z")
+	h.patch(studioEvent, `{"timezone":"Mars/Olympus"}`).invalid("timezone")
+	h.patch(studioEvent, `{"timezone":"Asia/Tokyo"}`).is(200).warns("warnings", "vouchers|19:00 JST")
+	h.get(studioEvent).fields(fields{"timezone": "Asia/Tokyo", "show_time": "19:30", "starts_at": "2099-05-10T10:30:00Z", "offsale_at": "2099-05-10T15:00:00Z"})
+	h.get("/v1/events?series=run").field("items.0.starts_at", "2099-05-10T10:30:00Z")
+	h.get(studioEvent + "/vouchers").has("2099-05-01T19:00:00+09:00")
+	h.post("/v1/checkins", `{"ticket":"`+booking.str("tickets.0.ticket_id")+`"}`).is(201)
+
+	h.patch(studioEvent, `{"timezone":"Europe/London","offsale_at":"2099-05-10 19:00","vouchers":{"EARLY":{"valid_until":"2099-05-01 12:00"}}}`).is(200).
+		field("offsale_at", "2099-05-10T18:00:00Z").warns("warnings")
+	h.patch(studioEvent, `{"timezone":"UTC","vouchers":null}`).is(200).field("offsale_at", "2099-05-10T18:00:00Z").warns("warnings", "offsale_at|90 minutes before")
+
+	h.patch(studioEvent, `{"event_date":"2030-03-31","show_time":"02:30"}`).is(200)
+	h.patch(studioEvent, `{"timezone":"Europe/Berlin"}`).invalid("show_time")
+}
