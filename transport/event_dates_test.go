@@ -50,3 +50,26 @@ func TestTimeZoneIsCorrected(t *testing.T) {
 	h.patch(studioEvent, `{"event_date":"2030-03-31","show_time":"02:30"}`).is(200)
 	h.patch(studioEvent, `{"timezone":"Europe/Berlin"}`).invalid("show_time")
 }
+
+func TestAnotherEventTakesAFreedDate(t *testing.T) {
+	h := openStudio(t, "")
+	const second, third = studioSpec + `,"id_suffix":2,"channels":{"fans":{"key":"open sesame","seat_ids":["old-1"]}}}`, studioSpec + `,"id_suffix":3}`
+	h.post("/v1/events", second).fails(409, "event_exists")
+	h.patch(studioEvent, `{"event_date":"2099-06-01"}`).is(200)
+	h.post("/v1/events", studioSpec+"}").fails(409, "event_exists").has("id_suffix 2")
+	for range 2 {
+		h.post("/v1/events", second, "Idempotency-Key: a").is(201).field("event_id", "studio:2099-05-10:19:30_2")
+	}
+	h.pay(h.claim("studio:2099-05-10:19:30_2", "ada", `"seat_ids":["old-1"],"channel_key":"open sesame"`).is(201).str("hold_id")).is(201)
+	h.post("/v1/events", third).fails(409, "event_exists")
+	h.patch(studioEvent, `{"event_date":"2099-05-10"}`).fails(409, "event_exists")
+	h.patch(studioEvent+"_2", `{"event_date":"2099-06-01"}`).fails(409, "event_exists")
+	h.patch(studioEvent+"_2", `{"id_suffix":3}`).invalid("id_suffix")
+	h.patch(studioEvent+"_2", `{"name":"Lear"}`).is(200)
+	h.post(studioEvent+"_2/cancel", `{"reason":"ill"}`).is(202)
+	h.post("/v1/events", second).fails(409, "event_exists").has("id_suffix 3")
+	h.post("/v1/events", third).is(201)
+
+	h.post("/v1/events", `{"venue_id":"a_b","chart_id":"studio","event_date":"2099-05-10","id_suffix":2}`).is(201)
+	h.get("/v1/events?venue_id=a_b&to=2099-05-10").field("items.0.event_id", "a_b:2099-05-10_2")
+}

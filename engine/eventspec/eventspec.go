@@ -19,6 +19,9 @@ type Spec struct {
 	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means UTC
 	ChartID   string `json:"chart_id"`
 	Name      string `json:"name,omitempty"`
+	// IDSuffix, 2…99, is appended to the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
+	// another event at its old date and time needs a suffix.
+	IDSuffix int `json:"id_suffix,omitempty"`
 	// Unpublished hides the event from all callers but those with a key for it: see access.Identity.IsStaffOf. For the others its id
 	// is unknown. They keep the holds, bookings and tickets that they already have.
 	Unpublished bool `json:"unpublished,omitempty"`

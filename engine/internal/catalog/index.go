@@ -228,6 +228,7 @@ func listingOf(o *boxoffice.Office, p *directory.Listed, was *Listing) *Listing 
 func (c *Catalog) setKey(l *Listing) error {
 	var at, showTime string
 	l.venue, at, _ = strings.Cut(l.ID, ":")
+	at, _, _ = strings.Cut(at, "_")
 	l.date, showTime, _ = strings.Cut(at, ":")
 	if l.version > 1 {
 		s, err := c.Summary(l)

@@ -211,6 +211,9 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 
 // awaitIsolation waits until all nodes enforce the settings. An older node would ignore some of them.
 func (m *Manager) awaitIsolation(ctx context.Context, set *settings.Settings) error {
+	if set.IDSuffix != 0 {
+		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "events with id_suffix")
+	}
 	if what := set.NeedsCheckout(); what != "" {
 		return m.Replicas.AwaitVersion(ctx, raftfsm.CheckoutVersion, what)
 	}

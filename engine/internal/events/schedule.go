@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -108,7 +109,7 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 		if err != nil {
 			return err
 		}
-		if other.Settings.EventID() != s.EventID() {
+		if other.Settings.Slot() != s.Slot() {
 			continue
 		}
 		cancelled, err := other.Cancellation()
@@ -116,19 +117,19 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 			return err
 		}
 		if cancelled.At == 0 {
-			return fmt.Errorf("%w: %s takes place at that date and time. Another event on that day needs a different show_time", shard.ErrEventExists, id)
+			return fmt.Errorf("%w: %s takes place at that date and time. Choose another date or show_time", shard.ErrEventExists, id)
 		}
 	}
 	return nil
 }
 
-// mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: the one that was
+// mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
 // created so, and the venue's events in memory whose settings were changed.
 func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
-	createdSo, byGroup := s.EventID(), make([][]*directory.Listed, c.Replicas.Groups())
+	createdSo, byGroup := s.Slot(), make([][]*directory.Listed, c.Replicas.Groups())
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		for _, id := range d.EventsAt(s.VenueID) {
-			if p := d.Listed(id); id == createdSo {
+			if p := d.Listed(id); strings.HasPrefix(id, createdSo) {
 				ids = append(ids, id)
 			} else {
 				byGroup[p.Group] = append(byGroup[p.Group], p)
@@ -156,9 +157,17 @@ func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error)
 
 // existsError returns the error for a new event whose id is taken.
 func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
-	if ref, err := c.Event(ctx, id); err == nil && ref.Settings.EventID() != id {
-		return fmt.Errorf("%w: %s was moved to %s and keeps its id. A new event on its old day needs a different show_time",
-			shard.ErrEventExists, id, ref.Settings.When())
+	if ref, err := c.Event(ctx, id); err == nil {
+		fate := ""
+		if ref.Settings.EventID() != id {
+			fate = "moved to " + ref.Settings.When()
+		} else if cancelled, _ := ref.Cancellation(); cancelled.At != 0 {
+			fate = "cancelled"
+		}
+		if fate != "" {
+			return fmt.Errorf("%w: %s was %s and keeps its id. To create another event at its old date and time, use id_suffix %d",
+				shard.ErrEventExists, id, fate, max(ref.Settings.IDSuffix, 1)+1)
+		}
 	}
 	return fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time", shard.ErrEventExists, id)
 }

@@ -54,6 +54,7 @@ func from(spec *eventspec.Spec, was *Settings) (*Settings, error) {
 	}
 	return s, cmp.Or(
 		input.InRange("hold_seconds", s.HoldSeconds, 1, 3600),
+		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99),
 		CheckMode("strategy", s.Strategy),
 		input.CheckPrintable("name", s.Name, MaxName),
 		input.CheckOptionalText("Idempotency-Key", s.IdempotencyKey),
@@ -116,8 +117,16 @@ func Initial(l *directory.Listed) (Settings, error) {
 	return Read(l.ID, p.Create.Meta)
 }
 
-// EventID returns venue_id:event_date[:show_time].
+// EventID returns the id of an event that is created with these settings.
 func (s *Settings) EventID() string {
+	if s.IDSuffix == 0 {
+		return s.Slot()
+	}
+	return fmt.Sprint(s.Slot(), "_", s.IDSuffix)
+}
+
+// Slot returns venue_id:event_date[:show_time]. Only one event can take place in it.
+func (s *Settings) Slot() string {
 	id := s.VenueID + ":" + s.EventDate
 	if s.ShowTime != "" {
 		id += ":" + s.ShowTime
@@ -140,7 +149,7 @@ func (s *Settings) CheckImmutable(next *Settings) error {
 		name string
 		same bool
 	}{
-		{"venue_id", s.VenueID == next.VenueID}, {"chart_id", s.ChartID == next.ChartID},
+		{"venue_id", s.VenueID == next.VenueID}, {"chart_id", s.ChartID == next.ChartID}, {"id_suffix", s.IDSuffix == next.IDSuffix},
 		{"series", s.Series == next.Series}, {"strategy", s.Strategy == next.Strategy}, {"waiting_room", SameRoom(s.WaitingRoom, next.WaitingRoom)},
 	} {
 		if !f.same {

@@ -232,7 +232,7 @@ paths:
         - **[Channels](#channel)** are updated by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
           `{"channels":{"fanclub":null}}` removes a channel. Seats removed from a channel go on general sale. If they are held or
           booked, they keep their price, and go on general sale if they are freed.
-        - `venue_id`, `chart_id`, `series`, `strategy` and `waiting_room` cannot be changed here. The
+        - `venue_id`, `chart_id`, `id_suffix`, `series`, `strategy` and `waiting_room` cannot be changed here. The
           [waiting room's settings](/docs/api/waiting-room#change-the-settings) have their own operation.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
@@ -711,6 +711,7 @@ components:
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
         timezone: {type: string, default: UTC, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
+        id_suffix: {type: integer, format: int64, minimum: 2, maximum: 99, description: 'Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix.'}
         chart_id: {type: string, description: The seat map.}
         name: {type: string, description: 'The display name, at most 200 bytes.'}
         unpublished: {type: boolean, default: false, description: 'Hides the event from everybody without a key for it.'}

@@ -23,6 +23,7 @@ func EventSpec(body *request.Fields) engine.EventSpec {
 		Timezone:    body.OptionalText("timezone"),
 		ChartID:     body.Text("chart_id"),
 		Name:        body.TextOrEmpty("name"),
+		IDSuffix:    int(body.OptionalInteger("id_suffix", 2, 99)),
 		Unpublished: body.Flag("unpublished", false),
 		Series:      body.OptionalText("series"),
 		HoldSeconds: int(body.OptionalInteger("hold_seconds", 1, maxHoldSeconds)),

@@ -19,6 +19,7 @@ type eventCreateCmd struct {
 	ChartID     string `required:"" placeholder:"ID" help:"Id of the seat map. See usher chart import."`
 	Series      string `placeholder:"ID" help:"Id that joins events to a series, e.g. the nights of a tour."`
 	Strategy    string `placeholder:"NAME" help:"Allocation pattern for claims that do not name one: direct, skip_locked, optimistic, lease, queue or auto (direct)."`
+	IDSuffix    int    `env:"-" placeholder:"N" help:"Append _N to the event's id, 2 to 99. Needed at the old date and time of a postponed or cancelled event."`
 	Unpublished bool   `env:"-" help:"Hide the event from everybody without a key for it, until usher event change --publish."`
 	settingFlags
 	WaitingRoom string `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room in front of the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`
@@ -53,6 +54,7 @@ func (c *eventCreateCmd) body() (map[string]any, error) {
 		return nil, err
 	}
 	addGiven(body, map[string]string{"venue_id": c.VenueID, "timezone": c.Timezone, "chart_id": c.ChartID, "series": c.Series, "strategy": c.Strategy})
+	addGiven(body, map[string]int{"id_suffix": c.IDSuffix})
 	addGiven(body, map[string]bool{"unpublished": c.Unpublished})
 	return body, cmp.Or(c.addSettings(body, c.EventDate), c.addRoom(body))
 }
