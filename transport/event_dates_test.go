@@ -12,7 +12,7 @@ func TestNewStartNamesTheEndsThatStay(t *testing.T) {
 		t.Run(c.distance, func(t *testing.T) {
 			h := openStudio(t, `,"onsale_at":"2099-01-01 10:00","vouchers":{"LASTMINUTE":{"percent":10,"valid_until":"2099-05-10"},"ALWAYS":{"percent":5}}`)
 			const until = `,"until":"2099-05-10 17:30"}`
-			h.post(studioEvent+"/vouchers", `{"vouchers":[{"code":"LISTED","percent":10,"valid_until":"2099-05-10 17:30"}]}`).is(200)
+			h.post(studioEvent+"/vouchers", `{"items":[{"code":"LISTED","percent":10,"valid_until":"2099-05-10 17:30"}]}`).is(200)
 			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-1","old-2"],"reason":"House"`+until).is(200)
 			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-3"]}`).is(200)
 			h.post(studioEvent+"/seats", `{"action":"allot","areas":[{"area_id":"pit","quantity":4}],"channel":"press","channel_key":"press passes"`+until).is(200)

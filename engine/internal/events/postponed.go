@@ -26,9 +26,9 @@ func leftBehind(ctx context.Context, ref *catalog.Event, next *settings.Settings
 	}
 	shift := next.StartsAt.UnixMilli() - ref.Settings.StartsAt.UnixMilli()
 	all := timed.warnings(func(b *block) string {
-		text := fmt.Sprintf("still releases %s %s", b.size(), next.Relative(time.UnixMilli(b.Until)))
+		text := fmt.Sprintf("still releases %s on %s", b.size(), next.Relative(time.UnixMilli(b.Until)))
 		if moved := b.Until + shift; moved > now && shift != 0 {
-			text += ": to move it with the event, set its end to " + next.Format(time.UnixMilli(moved))
+			text += ". To move it with the event, set its end to " + next.Format(time.UnixMilli(moved))
 		}
 		return text
 	})
