@@ -10,12 +10,13 @@ import (
 	"github.com/usherhq/usher/proptest/chance"
 )
 
-func (w *world) changeEvent(n *night, change func(*engine.EventSpec)) {
+func (w *world) changeEvent(n *night, change func(*engine.EventSpec)) engine.Event {
 	r := engine.EventChange{EventID: n.id, IdempotencyKey: w.unique("key"), Change: func(s *engine.EventSpec) error {
 		change(s)
 		return nil
 	}}
-	send(staff, w, "change of settings", (*engine.Engine).ChangeEvent, r, nil)
+	ev, _ := send(staff, w, "change of settings", (*engine.Engine).ChangeEvent, r, nil)
+	return ev
 }
 
 // changeSettings changes the prices or a rule. What has been held or booked stays as it is.
