@@ -7,6 +7,7 @@ import { ChartPicker } from '../charts/ChartPicker';
 import { shownMoveError } from '../designer/drafts/upgrade';
 import { Versions } from '../designer/drafts/versions';
 import { Changes } from '../designer/publish/Changes';
+import { lostIds, withLabels } from '../designer/publish/losses';
 import { NewPrices } from '../designer/publish/NewPrices';
 import { Obstacles } from '../designer/publish/Obstacles';
 import { labelOf, placesOf } from '../designer/publish/places';
@@ -21,6 +22,7 @@ import { currencyIn, editable } from './editable';
 import { usualCurrency } from './fields';
 import { entry, withEntry } from './patch';
 import type { ChosenChart } from './plan';
+import { warningText } from './Warnings';
 
 /** How many seats the dialog offers to rename. More than these call for another chart. */
 const RENAMED = 20;
@@ -45,18 +47,22 @@ export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps &
   const categories = useMemo(() => (both ? newCategories(both.from, both.to, tried) : []), [both, tried]);
   const needs = needsOf(event, categories, currencyIn(editable(event)) ?? usualCurrency());
 
+  const noteMissing = (ids: string[]) => setMissing((known) => [...new Set([...known, ...ids.slice(0, RENAMED)])]);
   const dryRun = useLoad<{ trial: Trial; move?: Api['ChartMovePreview'] } | null>(async (signal) => {
     if (!version) return null;
     try {
-      const { chart_move: move } = await call('POST', '/v1/events/{event_id}/chart', { path, body: { ...version, renamed: tried, dry_run: true }, signal });
-      return { move, trial: { conflicts: [], areas: [], relabeled: move?.relabeled ?? [] } };
+      const { chart_move: move, warnings = [] } = await call('POST', '/v1/events/{event_id}/chart', { path, body: { ...version, renamed: tried, dry_run: true }, signal });
+      noteMissing(warnings.flatMap(lostIds));
+      return { move, trial: { conflicts: [], areas: [], relabeled: move?.relabeled ?? [], warnings } };
     } catch (error) {
       const trial = trialOf(error);
       if (!trial) throw shownMoveError(error);
-      setMissing((known) => [...new Set([...known, ...trial.conflicts.slice(0, RENAMED).map((seat) => seat.seat_id)])]);
+      noteMissing(trial.conflicts.map((seat) => seat.seat_id));
       return { trial };
     }
   }, [version, tried, event.settings_version]);
+
+  const renamable = missing.filter((id) => both && placesOf(both.from).has(id) && (!placesOf(both.to).has(id) || !event.areas?.some((area) => area.area_id === id))); // not an area that only shrinks
 
   function choose(chart: ChosenChart | undefined) {
     setTarget(chart);
@@ -75,19 +81,21 @@ export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps &
     const if_version = event.settings_version;
     const body = { ...version!, renamed, renamed_categories: renamedCategories(event, categories), prices: pricesFor(needs, entered), if_version };
     const request = { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body };
-    onChange(await call('POST', '/v1/events/{event_id}/chart', request).catch((error: unknown) => (isChanged(error) ? reviewAgain() : Promise.reject(shownMoveError(error)))));
+    const moved = await call('POST', '/v1/events/{event_id}/chart', request).catch((error: unknown) => (isChanged(error) ? reviewAgain() : Promise.reject(shownMoveError(error))));
+    onChange(moved);
     toast(t('The event has its new chart.'));
+    for (const warning of withLabels(moved.warnings ?? [], both!.from)) toast(warningText(warning), 'warn');
   }
   return (
     <Confirm title={t('Move to another chart')} confirm={t('Move the event')} disabled={!dryRun.value?.move || tried !== renamed || !both} onClose={onClose} onConfirm={confirm}>
       <ChartPicker label={t('New chart')} name="chart_id" hint={t('Sold seats keep their tickets and prices. Choose the same chart for its latest version.')} required value={target} onChange={choose} />
       {target && <Loaded load={charts}>{(pair) => pair && <Changes {...pair} renamedIds={tried} />}</Loaded>}
-      {both && <Loaded load={dryRun}>{(result) => result && <>{result.move && <Totals {...result.move} />}<Obstacles event={event} trial={result.trial} {...both} renamedIds={tried} /></>}</Loaded>}
-      {both && missing.length > 0 && (
+      {both && <Loaded load={dryRun}>{(result) => result && <>{result.move && <Totals {...result.move} />}<Obstacles event={event} trial={result.trial} {...both} renamedIds={tried} renamedCategories={renamedCategories(event, categories)} /></>}</Loaded>}
+      {both && renamable.length > 0 && (
         <fieldset>
           <legend>{t('If these seats have other ids in the new chart, enter them')}</legend>
           <div class="fields">
-            {missing.map((id) => <TextField key={id} label={labelOf(placesOf(both.from), id)} placeholder={id} value={entry(renamed, id) ?? ''} onChange={(to) => setRenamed(withEntry(renamed, id, to.trim() || undefined))} />)}
+            {renamable.map((id) => <TextField key={id} label={labelOf(placesOf(both.from), id)} placeholder={id} value={entry(renamed, id) ?? ''} onChange={(to) => setRenamed(withEntry(renamed, id, to.trim() || undefined))} />)}
           </div>
         </fieldset>
       )}

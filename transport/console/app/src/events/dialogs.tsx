@@ -1,40 +1,82 @@
 import { useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
-import { call } from '../api/client';
+import type { Attempt } from '../api/action';
+import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import type { EventTabProps } from '../shell/screens';
 import { eventName, eventStart } from '../text/format';
 import { plural, t } from '../text/t';
-import { Button, Confirm, Dialog, toast } from '../ui';
+import { Button, CheckField, Confirm, Dialog, Form, toast } from '../ui';
 import { placesOf } from './counts';
 import { addDays } from './dates';
 import { SettingsForm } from './draft';
 import { editable } from './editable';
-import { DateFields, SaleEndsField } from './fields';
+import { DateFields, SaleEndsField, TimeZoneField } from './fields';
 import { Warnings } from './Warnings';
+
+const endsWithDay = (event: Api['Event']) => editable(event).offsale_at === `${addDays(event.event_date, 1)}T00:00`;
+
+function NewStart({ event, warnings, onClose }: { event: Api['Event']; warnings: Api['Warning'][]; onClose: () => void }) {
+  return (
+    <>
+      <p>{t('The event now begins on {when}.', { when: eventStart(event) })}</p>
+      <Warnings warnings={warnings} />
+      <div><Button kind="primary" autoFocus onClick={onClose}>{t('Done')}</Button></div>
+    </>
+  );
+}
 
 export function PostponeDialog({ onClose, ...tab }: EventTabProps & { onClose: () => void }) {
   const [warnings, setWarnings] = useState<Api['Warning'][]>();
   const { sold } = placesOf(tab.event);
-  const endsWithDay = editable(tab.event).offsale_at === `${addDays(tab.event.event_date, 1)}T00:00`;
   return (
     <Dialog title={t('Postpone the event')} onClose={onClose}>
-      {warnings ? (
-        <>
-          <p>{t('The event now begins on {when}.', { when: eventStart(tab.event) })}</p>
-          <Warnings warnings={warnings} />
-          <div><Button kind="primary" autoFocus onClick={onClose}>{t('Done')}</Button></div>
-        </>
-      ) : (
+      {warnings ? <NewStart event={tab.event} {...{ warnings, onClose }} /> : (
         <SettingsForm {...tab} submit={t('Postpone')} onSaved={(found) => (found.length > 0 ? setWarnings(found) : onClose())}>
           {(editing) => (
             <>
               {sold > 0 && <p>{plural('{n} ticket stays valid for the new date. Usher does not tell its buyer.', '{n} tickets stay valid for the new date. Usher does not tell their buyers.', sold)}</p>}
               <DateFields {...editing} />
-              {!endsWithDay && <SaleEndsField {...editing} />}
+              {!endsWithDay(tab.event) && <SaleEndsField {...editing} />}
             </>
           )}
         </SettingsForm>
+      )}
+    </Dialog>
+  );
+}
+
+/** Returns the local times of the sale that staff have set, and that are still to come. */
+function comingSaleTimes(event: Api['Event']) {
+  const coming = (name: 'onsale_at' | 'offsale_at') => (Date.parse(event[name] ?? '') > Date.now() ? editable(event)[name] : undefined);
+  return { onsale_at: coming('onsale_at'), offsale_at: endsWithDay(event) ? undefined : coming('offsale_at') };
+}
+
+export function TimeZoneDialog({ event, onChange, onClose }: EventTabProps & { onClose: () => void }) {
+  const [{ sale, if_version }] = useState({ sale: comingSaleTimes(event), if_version: event.settings_version }); // a retry repeats them
+  const [timezone, setTimezone] = useState(event.timezone);
+  const [withSale, setWithSale] = useState(true);
+  const [warnings, setWarnings] = useState<Api['Warning'][]>();
+  async function save(attempt: Attempt) {
+    const path = { event_id: event.event_id };
+    const changed = await call('PATCH', '/v1/events/{event_id}', { ...attempt, path, body: { timezone, ...(withSale && sale), if_version } }).catch(async (error: unknown) => {
+      if (!(error instanceof UsherError) || error.code !== 'settings_changed') throw error;
+      onChange(await call('GET', '/v1/events/{event_id}', { path, query: { consistency: 'leader' } }));
+      throw new Error(t('A colleague has just changed this event. Close this dialog, and try again.'));
+    });
+    onChange(changed);
+    toast(t('Saved.'));
+    if (changed.warnings?.length) setWarnings(changed.warnings);
+    else onClose();
+  }
+  return (
+    <Dialog title={t('Correct the time zone')} onClose={onClose}>
+      {warnings ? <NewStart {...{ event, warnings, onClose }} /> : (
+        <Form submit={t('Save time zone')} onSubmit={save} onCancel={onClose}>
+          <p>{t('The event still begins on {when}, but in the new time zone. Tickets stay valid.', { when: eventStart(event) })}</p>
+          <TimeZoneField value={timezone} onChange={setTimezone} />
+          {(sale.onsale_at ?? sale.offsale_at) && <CheckField label={t('Keep the local times at which the sale begins and ends')} value={withSale} onChange={setWithSale} />}
+        </Form>
       )}
     </Dialog>
   );

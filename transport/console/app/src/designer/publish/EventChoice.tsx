@@ -8,6 +8,7 @@ import { CheckField } from '../../ui/fields';
 import type { Version } from '../drafts/versions';
 import { Changes, type Show } from './Changes';
 import { Obstacles } from './Obstacles';
+import { renamedCategories } from './prices';
 import type { Candidate, Group, Review } from './review';
 import { idsInTheWay, type Trial } from './trial';
 
@@ -55,7 +56,7 @@ export function EventChoice(props: Props) {
   );
 }
 
-function VersionGroup({ group: { version, candidates }, review, choices, onChoose, ...remedies }: Props & { group: Group }) {
+function VersionGroup({ group: { version, categories, candidates }, review, choices, onChoose, ...remedies }: Props & { group: Group }) {
   const [unfolded, setUnfolded] = useState(false);
   const current = version.sha256 === review.current?.sha256;
   const blocked = candidates.filter(({ trial }) => idsInTheWay(trial).length > 0);
@@ -63,7 +64,7 @@ function VersionGroup({ group: { version, candidates }, review, choices, onChoos
   return (
     <div class="publish-group">
       <div class="publish-group-head">
-        <h4>{current ? t('On the current version') : t('On an earlier version ({hash})', { hash: version.sha256.slice(0, 8) })}</h4>
+        <h4>{current ? t('On the current version') : t('On an earlier version')}</h4>
         {blocked.length > 1 && (
           <Button onClick={() => remedies.onRestore(version.chart, blocked.flatMap(({ trial }) => idsInTheWay(trial)))}>{plural('Put back what {n} event needs', 'Put back what {n} events need', blocked.length)}</Button>
         )}
@@ -84,7 +85,7 @@ function VersionGroup({ group: { version, candidates }, review, choices, onChoos
                 {event.status !== 'open' && <Badge>{event.status === 'ended' ? t('Ended') : t('Cancelled')}</Badge>}
                 {trial.problem && <Badge tone="bad">{t('Cannot move')}</Badge>}
               </div>
-              <Obstacles {...{ event, trial }} from={version.chart} to={review.chart} actions={<RemedyButtons {...{ version, trial }} {...remedies} />} />
+              <Obstacles {...{ event, trial }} from={version.chart} to={review.chart} renamedCategories={renamedCategories(event, categories)} actions={<RemedyButtons {...{ version, trial }} {...remedies} />} />
             </li>
           );
         })}

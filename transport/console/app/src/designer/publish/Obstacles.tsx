@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact';
 import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
+import { Warnings } from '../../events/Warnings';
 import { plural, t } from '../../text/t';
 import { Notice } from '../../ui/display';
 import { explain } from '../../ui/Problem';
+import { lossesIn, withLabels } from './losses';
 import { labelOf, placesOf } from './places';
 import type { Trial } from './trial';
 import './publish.css';
@@ -17,6 +19,7 @@ interface Props {
   from: Api['Chart'];
   to: Api['Chart'];
   renamedIds?: Record<string, string>;
+  renamedCategories?: Record<string, string>;
   /** What can be done about seats and areas that are in the way. */
   actions?: ComponentChildren;
 }
@@ -30,8 +33,8 @@ function Some<T>({ items, text }: { items: readonly T[]; text: (item: T) => stri
   );
 }
 
-/** Says what keeps an event from moving to a chart, and which of its tickets would show an old label. */
-export function Obstacles({ event, trial: { conflicts, areas, relabeled, problem }, from, to, renamedIds = {}, actions }: Props) {
+/** Says what keeps an event from moving to a chart, what it would lose, and which of its tickets would show an old label. */
+export function Obstacles({ event, trial: { conflicts, areas, relabeled, problem, warnings = [] }, from, to, renamedIds = {}, renamedCategories, actions }: Props) {
   const [old, next] = [placesOf(from), placesOf(to)];
   const newId = (id: string) => (Object.hasOwn(renamedIds, id) ? renamedIds[id] : id);
   const seatText = ({ seat_id, status }: Trial['conflicts'][number]) => {
@@ -58,6 +61,7 @@ export function Obstacles({ event, trial: { conflicts, areas, relabeled, problem
           </div>
         </Notice>
       )}
+      <Warnings warnings={withLabels(lossesIn(warnings, renamedCategories), from)} />
       {relabeled.length > 0 && (
         <Notice tone="warn">
           <div class="publish-obstacles">

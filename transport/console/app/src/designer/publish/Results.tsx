@@ -1,10 +1,12 @@
 import { useEffect, useRef } from 'preact/hooks';
+import { Warnings } from '../../events/Warnings';
 import { plural, t } from '../../text/t';
 import { Button } from '../../ui/Button';
 import { Badge, Notice } from '../../ui/display';
 import { Problem } from '../../ui/Problem';
 import { shownMoveError } from '../drafts/upgrade';
 import { eventText, RemedyButtons, type Remedies } from './EventChoice';
+import { withLabels } from './losses';
 import { Obstacles } from './Obstacles';
 import type { Moves } from './publication';
 import type { Review } from './review';
@@ -43,7 +45,7 @@ export function Results({ published: { review, moves }, onReview, onClose, ...re
                   {eventText(event)}
                   {outcome.is === 'moved' ? <Badge tone="good">{t('Moved')}</Badge> : outcome.is !== 'waiting' ? <Badge tone="bad">{t('Not moved')}</Badge> : <Badge>{t('Waiting')}</Badge>}
                 </div>
-                {outcome.is === 'moved' && outcome.warnings.map(({ where, problem }, i) => <p key={i} class="muted">{where}: {problem}</p>)}
+                {outcome.is === 'moved' && <Warnings warnings={withLabels(outcome.warnings, from.chart)} />}
                 {outcome.is === 'changed' && <p>{t('A colleague has changed this event since it was checked.')}</p>}
                 {trial && <Obstacles {...{ event, trial }} from={from.chart} to={review.chart} actions={!running && <RemedyButtons version={from} trial={trial} {...remedies} />} />}
                 {outcome.is === 'failed' && !trial && <Problem error={shownMoveError(outcome.error)} />}

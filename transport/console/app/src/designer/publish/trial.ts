@@ -2,7 +2,7 @@ import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
 
 /** What the server says about moving an event. With a `problem`, the event cannot move. */
-export type Trial = Pick<Api['EventMovePreview'], 'conflicts' | 'areas' | 'relabeled' | 'problem'>;
+export type Trial = Pick<Api['EventMovePreview'], 'conflicts' | 'areas' | 'relabeled' | 'problem'> & { warnings?: Api['Warning'][] };
 
 /** Returns the trial that a rejected move amounts to, if seats or areas are in its way. */
 export function trialOf(error: unknown): Trial | undefined {
