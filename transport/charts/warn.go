@@ -10,9 +10,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// maxWarnings is how many warnings about a chart are listed. Further ones are only counted.
+// maxWarnings is how many warnings about a chart are listed, once they are grouped. Further ones are only counted.
 const maxWarnings = 100
 
 // A warner collects likely errors in a valid chart.
@@ -26,7 +27,7 @@ type warner struct {
 }
 
 func (w *warner) warn(p chart.Place, format string, args ...any) {
-	if len(w.list) >= maxWarnings {
+	if len(w.list) >= jsonread.MaxProblems {
 		w.more++
 		return
 	}
@@ -36,9 +37,6 @@ func (w *warner) warn(p chart.Place, format string, args ...any) {
 // allWarnings returns the importer's warnings, and those found by looking at the whole chart.
 func (d *draft) allWarnings() []chart.Problem {
 	w := warner{name: d.name, list: d.warnings}
-	if len(w.list) > maxWarnings {
-		w.list, w.more = w.list[:maxWarnings], len(w.list)-maxWarnings
-	}
 	w.categories(d.chart)
 	w.sections(d.chart)
 	w.floors(d.chart)
@@ -51,6 +49,9 @@ func (d *draft) allWarnings() []chart.Problem {
 	w.positions(d.chart)
 	if d.canvas == nil { // other formats have their own ways to a focal point
 		w.stage(d.chart)
+	}
+	if w.list = Group(w.list); len(w.list) > maxWarnings {
+		w.list, w.more = w.list[:maxWarnings], w.more+len(w.list)-maxWarnings
 	}
 	if w.more > 0 {
 		w.list = append(w.list, chart.Problem{Where: d.name(chart.Place{}), Problem: fmt.Sprintf("has more warnings, not listed: %d", w.more)})

@@ -32,7 +32,7 @@ func TestSeatFarOffItsRow(t *testing.T) {
 		[]string{"1|S|A|1", "2|S|A|2", "4|S|A|4", "5|S|A|5", "6|S|A|6", "3|S|A|3"}, "line 4: is far from the other seats of its row, at 300, 0")
 }
 
-func TestWarningsAreBounded(t *testing.T) {
+func TestWarningsAreGrouped(t *testing.T) {
 	var lines strings.Builder
 	for i := range 1_000 {
 		fmt.Fprintf(&lines, "%d,S,A,%d,c\n", i, i%10)
@@ -41,7 +41,8 @@ func TestWarningsAreBounded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(r.Warnings); n != maxWarnings+1 || r.Warnings[maxWarnings].String() != "line 1: has more warnings, not listed: 890" {
+	// 990 seats repeat one of ten. The third warning stands for all but the first two of these.
+	if n := len(r.Warnings); n != 3 || !strings.Contains(r.Warnings[0].Problem, "; 98 more like it (line 22; line 32;") || !strings.Contains(r.Warnings[2].Problem, "; 791 more") {
 		t.Errorf("%d warnings, the last %v", n, r.Warnings[n-1])
 	}
 }
