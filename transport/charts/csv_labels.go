@@ -127,6 +127,9 @@ func isMonth(start string) bool {
 	return false
 }
 
+// longerMonths has the names and abbreviations of four or five letters. "Main 1" and "Deck 2" only begin like a month.
+var longerMonths = sheet.WordSet("March, April, June, July, Sept, Febr, März, Juni, Juli, janv, févr, mars, avril, juin, juil, août, enero, marzo, abril, mayo, junio, julio")
+
 // isDate reports whether s is a date as spreadsheets write it: 1-Feb, 01. Feb, Feb-32, 2026-02-01, 1/2/2026,
 // 01.02.2026.
 func isDate(s string) bool {
@@ -144,7 +147,7 @@ func isDate(s string) bool {
 		case isDigits(p) && len(p) <= 2:
 		case isDigits(p) && len(p) == 4 && (p[:2] == "19" || p[:2] == "20"):
 			years++
-		case len(p) >= 3 && len(p) <= 5 && isMonth(sheet.Word(p)[:min(3, len(sheet.Word(p)))]):
+		case len(p) >= 3 && len(p) <= 5 && (isMonth(sheet.Word(p)) || longerMonths[sheet.Word(p)]):
 			letters++
 		default:
 			return false
