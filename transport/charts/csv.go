@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"mime"
 	"slices"
 	"strings"
 
@@ -24,20 +25,22 @@ const onlyCategory = "Standard"
 //
 // Seats are in the order of the lines. The lines of a section or row need not be together. Numbers that a spreadsheet
 // has sorted as text are put in order (csv_order.go). Categories are in the order of their first seats, and get their
-// colours from the palette.
-func readTable(ctx context.Context, data []byte, o sheet.Options) (*draft, error) {
-	t, err := sheet.Open(ctx, data, layout, o)
+// colours from the palette. It sets as even if the file has problems.
+func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
+	_, params, _ := mime.ParseMediaType(o.ContentType)
+	t, err := openSheet(ctx, data, sheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
 		return nil, err
 	}
 	in := &sheetReader{
-		table: t, chart: new(chart.Chart),
+		table: t, options: o, chart: new(chart.Chart),
 		made: map[string]int{}, numbersSeen: map[string]string{}, categories: map[string]string{}, folded: map[string]string{}, sections: map[string]int{},
 		floors: sheetFloors{names: map[string]string{}}, views: map[string]chart.View{},
 	}
 	if in.header() {
 		in.read()
 	}
+	*as = in.readAs()
 	t.Discard() // the draft keeps in, to name places
 	in.made = nil
 	if err := ctx.Err(); err != nil {
@@ -50,7 +53,7 @@ func readTable(ctx context.Context, data []byte, o sheet.Options) (*draft, error
 	in.settleFloors()
 	shareViews(in.chart)
 	in.present()
-	t.Report(in.filled, in.unplaced, in.unnamed, in.unordered, in.spelled, t.Totals, in.skipped, in.viewless, in.shown.ignored, in.floors.fromAbove)
+	t.Report(in.filled, in.partly, in.unexpanded, in.unplaced, in.unnamed, in.unordered, in.spelled, t.Totals, in.skipped, in.viewless, in.shown.ignored, in.floors.fromAbove)
 	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: t.Warnings, lines: true}
 	if in.at[colSeatID] < 0 {
 		d.ids = idsMade
@@ -60,16 +63,21 @@ func readTable(ctx context.Context, data []byte, o sheet.Options) (*draft, error
 
 // A sheetReader has the chart that has been read so far.
 type sheetReader struct {
-	table *sheet.Sheet
-	chart *chart.Chart
+	table    *sheet.Sheet
+	options  Options
+	choices  []Choice
+	disputed []string // the headers that questions are about, such as the second for one field
+	chart    *chart.Chart
 
 	// From the header:
-	at           [columns]int // the index of each column in a row; −1 if it does not exist
-	sectionAt    []int        // all columns that name the section
-	viewAt       int          // the column with the views; −1 if there is none
-	marksAt      []markColumn
-	underHeading bool // no column names the sections; headings do
-	rowInNumber  bool // no column names the rows; seat numbers include them, such as A12
+	at              [columns]int // the index of each column in a row; −1 if it does not exist
+	sectionAt       []int        // all columns that name the section
+	viewAt          int          // the column with the views; −1 if there is none
+	marksAt         []markColumn
+	underHeading    bool   // no column names the sections; headings do
+	sectionInNumber bool   // seat numbers include the section too, such as Stalls A12
+	ignored         string // the headers of unrecognized columns, for messages
+	rowInNumber     bool   // no column names the rows; seat numbers include them, such as A12
 
 	numbersSeen   map[string]string // the seats' numbers, each kept in memory only once
 	categories    map[string]string // the chart's names by the cells' texts; seats share their memory
@@ -95,15 +103,17 @@ type sheetReader struct {
 	shown         displayNames
 	views         map[string]chart.View // by their addresses
 
-	problems  []chart.Problem
-	stopped   bool           // at a limit
-	filled    sheet.Repeated // empty cells that took the value above
-	unplaced  sheet.Repeated // ranges of seats that have a position
-	unnamed   sheet.Repeated // rows without a name beside rows with names
-	unordered sheet.Repeated // rows whose seats have no numbers to order them by
-	spelled   sheet.Repeated // categories that differ in letter case
-	skipped   sheet.Repeated // headings and remarks
-	viewless  sheet.Repeated // views that were left out
+	problems   []chart.Problem
+	stopped    bool           // at a limit
+	filled     sheet.Repeated // empty cells that took the value above
+	partly     sheet.Repeated // sections without the first part of their name
+	unexpanded sheet.Repeated // single seats that look like several
+	unplaced   sheet.Repeated // ranges of seats that have a position
+	unnamed    sheet.Repeated // rows without a name beside rows with names
+	unordered  sheet.Repeated // rows whose seats have no numbers to order them by
+	spelled    sheet.Repeated // categories that differ in letter case
+	skipped    sheet.Repeated // headings and remarks
+	viewless   sheet.Repeated // views that were left out
 }
 
 type markColumn struct {
@@ -113,6 +123,7 @@ type markColumn struct {
 
 func (in *sheetReader) read() {
 	for row := range in.table.Below() {
+		row = in.rejoined(row)
 		switch {
 		case row.Flaw != "":
 			in.addProblem(row.Number, "%s", row.Flaw)
@@ -175,7 +186,14 @@ func (in *sheetReader) place(row table.Row) (section, name, number string) {
 		number = withoutLeadingWord(number, seatWords)
 	}
 	if in.rowInNumber {
-		name, number, _ = splitSeat(number)
+		seat, ok := in.split(number)
+		if !ok && number != "" {
+			in.noteCell(row.Number, in.at[colNumber], "number %s does not name one row and its seats, as A12 and A1-A12 do: correct it, or add a row column", sheet.Quote(number))
+		}
+		name, number = seat.row, cmp.Or(seat.number, number)
+		if seat.section != "" && len(in.sectionAt) == 0 {
+			section = seat.section
+		}
 	}
 	if len(in.lines) == 0 {
 		return section, name, number
@@ -205,6 +223,9 @@ func (in *sheetReader) sectionOf(row table.Row) string {
 	}
 	if section != "" {
 		in.partlyNamed = slices.ContainsFunc(in.sectionAt, func(at int) bool { return row.Cell(at) == "" })
+		if in.floors.at < 0 && in.cell(row, colSection) == "" {
+			in.partly.Add(row.Number, fmt.Sprintf("column %s is empty, so the section is only called %s (%s)", sheet.Quote(in.table.Columns[in.at[colSection]].Header), sheet.Quote(section), mergedCells))
+		}
 	}
 	return section
 }

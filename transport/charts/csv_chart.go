@@ -18,7 +18,7 @@ func (in *sheetReader) seat(line int, seat chart.Seat) {
 	row := &section.Rows[in.row]
 	if in.at[colSeatID] < 0 {
 		name := section.Name
-		if in.at[colSection] < 0 && !in.underHeading {
+		if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber {
 			name = ""
 		}
 		seat.SeatID = in.makeID(line, name, row.Name, seat.Number)
@@ -35,6 +35,8 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 		cause := "one of them has a wrong section, row or number"
 		if in.partlyNamed {
 			cause += ". If a part of the section's name is missing, write it into each line (" + mergedCells + ")"
+		} else if in.ignored != "" {
+			cause += ". If a column that was ignored (" + in.ignored + ") tells them apart, have it read as the section"
 		}
 		in.addProblem(line, "duplicates seat %s at %s: %s", sheet.Quote(id), in.table.Place(before), cause)
 		return fmt.Sprintf("%s-%d", id, line) // lets the rest of the table be checked

@@ -56,7 +56,7 @@ func (in *sheetReader) settleFloors() {
 	case f.dropped.Count > 0:
 		in.warn(f.dropped.Line, "%s", f.dropped.Text)
 	default:
-		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, name the column \"area\"", sheet.Quote(in.table.Header.Cells[f.at]))
+		in.warn(in.table.Header.Number, "column %s names the floors, and the seat map shows one floor at a time. To show all at once, have it read as a section", sheet.Quote(in.table.Columns[f.at].Header))
 		return
 	}
 	for i := range in.chart.Sections {

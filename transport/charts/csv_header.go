@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -23,6 +24,16 @@ func (in *sheetReader) header() bool {
 			}
 		}
 	}
+	if id := in.at[colSeatID]; id >= 0 && !t.Has(colNumber, colCount) && namesRow(t.Columns[id].First) {
+		in.at[colNumber] = id
+	}
+	var ignored []string
+	for _, c := range t.Columns {
+		if c.Extra && len(ignored) < maxExamples {
+			ignored = append(ignored, sheet.Quote(c.Header))
+		}
+	}
+	in.ignored = table.List(ignored)
 	in.findSections()
 	in.viewAt = in.findView()
 	in.shown = displayNames{at: map[column]int{colSectionShown: t.At(colSectionShown), colCategoryShown: t.At(colCategoryShown)}, names: map[displayKey]string{}}
@@ -35,6 +46,7 @@ func (in *sheetReader) header() bool {
 func (in *sheetReader) takeQuestions() {
 	for _, q := range in.table.Questions {
 		in.add(q.Where, "%s", q.Problem)
+		in.disputed = append(in.disputed, q.Key)
 	}
 	in.table.Questions = nil
 }
@@ -43,13 +55,10 @@ func (in *sheetReader) takeQuestions() {
 // another.
 func (in *sheetReader) findSections() {
 	t := in.table
-	sections, floors := t.All(colSection), t.All(colFloor)
-	if len(sections) > 0 && len(floors) > 0 && t.Columns[sections[0]].Weak {
-		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", sheet.Quote(t.Columns[sections[0]].Header))
-		sections = nil
-	}
-	in.sectionAt, in.floors.at = slices.Sorted(slices.Values(slices.Concat(sections, floors))), -1
-	if len(sections) > 0 {
+	in.sectionAt, in.floors.at = locationColumns(t), -1
+	if at := t.At(colSection); at >= 0 && !slices.Contains(in.sectionAt, at) {
+		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", sheet.Quote(t.Columns[at].Header))
+	} else if at >= 0 {
 		in.floors.at = t.At(colFloor)
 	}
 	for i, at := range in.sectionAt {
@@ -67,7 +76,7 @@ func (in *sheetReader) checkColumns() {
 	if n := len(in.sectionAt); n > 1 {
 		var names []string
 		for _, i := range in.sectionAt {
-			names = append(names, sheet.Quote(in.table.Header.Cells[i]))
+			names = append(names, sheet.Quote(in.table.Columns[i].Header))
 		}
 		in.warn(line, "columns %s all give a seat's location: they were combined into the section name", table.List(names))
 	}
@@ -77,20 +86,18 @@ func (in *sheetReader) checkColumns() {
 	if kind := in.at[colKind]; kind >= 0 && in.at[colCategory] < 0 {
 		in.at[colCategory] = kind
 	} else if kind >= 0 {
-		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", sheet.Quote(in.table.Header.Cells[kind]))
+		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", sheet.Quote(in.table.Columns[kind].Header))
 	}
-	if in.at[colRow] < 0 && in.at[colNumber] >= 0 {
-		in.rowInNumber = in.numbersHaveRows()
+	switch {
+	case in.at[colNumber] < 0 && in.at[colCount] >= 0:
+		in.noteCount(in.at[colCount])
+	case in.at[colNumber] < 0:
+		in.addProblem(line, "%s: say which column has the seats", missing(colNumber))
+	case in.at[colRow] < 0:
+		in.findRows()
 	}
-	for _, c := range []column{colRow, colNumber} {
-		switch {
-		case in.at[c] >= 0, c == colRow && in.rowInNumber:
-		case c == colNumber && in.at[colCount] >= 0:
-			in.noteCount(in.at[colCount])
-		default:
-			examples := strings.Split(columnWords[c], ", ")
-			in.addProblem(line, "column %q is missing; it may also be called %q or %q, or be named with --column", columnNames[c], examples[1], examples[2])
-		}
+	if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber {
+		in.warn(line, "there is no section column: all seats are in %q", onlySection)
 	}
 	if in.at[colCategory] < 0 {
 		in.warn(line, "there is no category column: all seats are in %q", onlyCategory)
@@ -100,17 +107,22 @@ func (in *sheetReader) checkColumns() {
 	}
 }
 
+func missing(c column) string {
+	examples := strings.Split(columnWords[c], ", ")
+	return fmt.Sprintf("column %q is missing (it may also be called %q or %q)", columnNames[c], examples[1], examples[2])
+}
+
 func (in *sheetReader) noHeader() {
 	const wanted = "seats must be listed below a line that names columns such as section, row, number and category"
 	if line := in.drawnHall(); line > 0 {
 		in.addProblem(line, "this looks like a drawing of the hall, with a cell for each seat. Usher needs a list: a header such as section, row, number, category, then one line per seat or range of seats (1-24)")
 		return
 	}
-	for row := range in.table.Rows() {
+	for row := range in.table.Below() {
 		if row.Flaw != "" {
 			in.addProblem(row.Number, "%s", row.Flaw)
 		} else {
-			in.addProblem(row.Number, "no header was found: %s. The first line with text is %s", wanted, table.List(sheet.QuoteAll(row.Cells)))
+			in.addProblem(row.Number, "no header was found: %s. The first line with text is %s. Add such a line, or say what the columns are", wanted, table.List(sheet.QuoteAll(row.Cells)))
 		}
 		return
 	}
@@ -118,11 +130,11 @@ func (in *sheetReader) noHeader() {
 }
 
 // drawnHall returns the first line of a hall that is drawn in the sheet, as several lines of many short cells such as x
-// and 12. It returns 0 if there is no such drawing.
+// and 12. A list has a few such cells too, but no equal marks side by side. It returns 0 if there is no such drawing.
 func (in *sheetReader) drawnHall() (first int) {
-	const lines, cells, letters = 3, 3, 3
-	drawn := 0
-	for row := range in.table.Rows() {
+	const lines, cells, wide, letters = 3, 3, 6, 3
+	drawn, isGrid := 0, false
+	for row := range in.table.Below() {
 		short, long := 0, 0
 		for _, cell := range row.Cells {
 			if n := utf8.RuneCountInString(cell); n > letters {
@@ -137,9 +149,15 @@ func (in *sheetReader) drawnHall() (first int) {
 		if first == 0 {
 			first = row.Number
 		}
-		if drawn++; drawn == lines {
+		isGrid = isGrid || short >= wide || hasEqualMarks(row)
+		if drawn++; drawn >= lines && isGrid {
 			return first
 		}
 	}
 	return 0
+}
+
+func hasEqualMarks(row table.Row) bool {
+	marks := slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" || isDigits(cell) })
+	return len(slices.Compact(marks)) < len(marks)
 }

@@ -11,6 +11,7 @@ import (
 // findHeadings detects whether a table without a section column names its sections in headings. A heading is a line
 // with a single cell and seats below it. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
+	in.current = onlySection
 	above, heading := "", table.Row{}
 	for row := range in.table.Rows() {
 		switch {
@@ -18,11 +19,13 @@ func (in *sheetReader) findHeadings() {
 			if above = ""; filledCells(row) == 1 {
 				above = sectionIn(row)
 			}
-		case row.Number == in.table.Header.Number:
+		case row.Number == in.table.Header.Number, slices.Equal(row.Cells, in.table.Header.Cells):
 		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, sheet.IsTotal):
 			heading = table.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
 		case heading.Number > 0:
-			in.underHeading, in.current = true, onlySection
+			if in.underHeading = in.choose("headings", in.options.Headings, true, sectionIn(heading)); !in.underHeading {
+				return
+			}
 			if above != "" {
 				in.current = above
 			}
@@ -31,14 +34,12 @@ func (in *sheetReader) findHeadings() {
 			return
 		}
 	}
-	in.current = onlySection
-	in.warn(in.table.Header.Number, "there is no section column: all seats are in %q", onlySection)
 }
 
 // isHeading reports whether a line has no seat and only one cell of text. Cells in columns that Usher does not read are
 // not counted.
 func (in *sheetReader) isHeading(row table.Row) bool {
-	if in.cell(row, colNumber) != "" || in.cell(row, colCategory) != "" {
+	if in.numberOf(row) != "" || in.cell(row, colCategory) != "" {
 		return false
 	}
 	n := 0

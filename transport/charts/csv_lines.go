@@ -3,6 +3,8 @@ package charts
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
@@ -69,9 +71,36 @@ func saysMore(cell string) bool {
 	return w != "" && !units[w]
 }
 
+// numberOf returns a line's seat number. If that is the first column, headings and remarks are in it too, and have no number.
+func (in *sheetReader) numberOf(row table.Row) string {
+	cell := in.cell(row, colNumber)
+	if len(cell) < 4 || in.at[colNumber] > 0 || filledCells(row) > 1 || isFalse(in.options.Split) {
+		return cell
+	}
+	word, _, _ := strings.Cut(cell, " ")
+	m, _ := layout.Meaning(word)
+	isPlace := (m.Field == colSection || m.Field == colFloor) && strings.Count(cell, " ") == 1 // Block 2
+	if isPlace || !strings.ContainsFunc(cell, unicode.IsDigit) || strings.Contains(cell, ": ") {
+		return ""
+	}
+	return cell
+}
+
+func isFalse(option *bool) bool { return option != nil && !*option }
+
+// rejoined restores a list of seats in a table with one column, where nothing says that its commas do not separate cells.
+func (in *sheetReader) rejoined(row table.Row) table.Row {
+	if len(in.table.Columns) == 1 && len(row.Cells) > 1 {
+		if list := strings.Join(row.Cells, ","); in.isRanges(list) {
+			row.Cells = []string{list}
+		}
+	}
+	return row
+}
+
 // isNoSeat reports whether a line has text but no seat: a heading, a remark or units.
 func (in *sheetReader) isNoSeat(row table.Row) bool {
-	id, number, category := in.cell(row, colSeatID), in.cell(row, colNumber), in.cell(row, colCategory)
+	id, number, category := in.cell(row, colSeatID), in.numberOf(row), in.cell(row, colCategory)
 	if category != "" {
 		in.underHeadings(row)
 		return false
@@ -100,7 +129,7 @@ func (in *sheetReader) isNoSeat(row table.Row) bool {
 // Otherwise they are a problem.
 func (in *sheetReader) underHeadings(row table.Row) {
 	for _, h := range in.headings {
-		if in.cell(row, colSection) != "" {
+		if in.cell(row, colSection) != "" || isFalse(in.options.Headings) {
 			in.skipped.Add(h.line, h.text+" is not a seat and was ignored"+h.hint)
 		} else {
 			in.addProblem(h.line, "%s is not a seat. If it is the section of the seats below, write it into a column \"section\" in each line", h.text)

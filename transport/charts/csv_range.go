@@ -3,6 +3,7 @@ package charts
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,7 +15,7 @@ import (
 const maxRange = 2000
 
 // rangeForm matches ranges such as 1-12, A1–A12, 1 bis 12 and 1-11 odd.
-var rangeForm = regexp.MustCompile(`(?i)^([^\d]*?)(\d{1,6})(?: ?(?:-|–|—|−|\.\.+|…) ?| (?:to|through|bis|à|au|al?|hasta) )([^\d]*?)(\d{1,6}) ?\(?([\p{L} ]*)\)?$`)
+var rangeForm = regexp.MustCompile(`(?i)^([^\d]*?)(\d{1,6})(?: ?(?:[-‐‑‒–—−－~～〜]|\.\.+|…) ?| (?:to|through|thru|bis|à|au|al?|hasta) )([^\d]*?)(\d{1,6}) ?\(?([\p{L} ]*)\)?$`)
 
 var (
 	odd  = sheet.WordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
@@ -74,13 +75,15 @@ func (r seatRange) direction() int {
 
 func (r seatRange) len() int { return (r.last-r.first)*r.direction()/r.step + 1 }
 
-func (r seatRange) names() []string {
-	names := make([]string, r.len())
-	for i := range names {
-		names[i] = fmt.Sprintf("%s%0*d", r.prefix, r.digits, r.first+i*r.step*r.direction())
-	}
-	return names
+func (r seatRange) name(i int) string {
+	return fmt.Sprintf("%s%0*d", r.prefix, r.digits, r.first+i*r.step*r.direction())
 }
+
+// These match cells that look like several seats or rows, but are not read so.
+var (
+	likeSeats   = regexp.MustCompile(`\d\pL? ?(?:[-–—,;]|to|bis) ?\pL?\d|^\d+[ |+]\d`)
+	letterRange = regexp.MustCompile(`^\p{Lu}{1,2}(?: ?[-–—] ?| to | bis )\p{Lu}{1,2}$`)
+)
 
 // numbers returns the seats that a row of the table stands for: by a range or list in its cell, or by a column with the
 // last seat's number. It returns nil if the row is a single seat.
@@ -99,9 +102,11 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 		cell += "-" + last
 	}
 	ranges := parseRanges(cell)
-	if ranges == nil || last == "" && in.rangesAreLabels() {
+	if ranges == nil || last == "" && !in.expandsRanges() {
 		if last != "" {
 			in.noteCell(row.Number, in.at[colNumber], "number %s is not a range of seats: write the first and the last, such as 1-24", sheet.Quote(cell))
+		} else if ranges == nil && in.at[colSeatID] < 0 && (likeSeats.MatchString(cell) || letterRange.MatchString(cell)) {
+			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was treated as one seat: if it is several, write them as in \"1-6, 9\", or a line for each", sheet.Quote(cell)))
 		}
 		return nil
 	}
@@ -117,16 +122,18 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 		return nil
 	}
 	if count > 0 && n != count {
-		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", sheet.Quote(cell), n, sheet.Quote(in.table.Header.Cells[in.at[colCount]]), count)
+		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", sheet.Quote(cell), n, sheet.Quote(in.table.Columns[in.at[colCount]].Header), count)
 	}
 	var all []string
 	for _, r := range ranges {
-		all = append(all, r.names()...)
+		for i := range r.len() {
+			all = append(all, r.name(i))
+		}
 	}
 	if in.cell(row, colX) != "" || in.cell(row, colY) != "" {
 		in.unplaced.Add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", sheet.Quote(cell), n))
 	}
-	if r, ok := parseRange(in.cell(row, colRow)); ok && r.len() > 1 {
+	if r, ok := parseRange(in.cell(row, colRow)); ok && r.len() > 1 || letterRange.MatchString(in.cell(row, colRow)) {
 		in.unnamed.Add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", sheet.Quote(in.cell(row, colRow))))
 	}
 	return all
@@ -157,8 +164,36 @@ func (r *seatRange) skipTo(count int) {
 
 // parseRanges reads a range, or a list of numbers and ranges: 1,3,5 or 1-6; 9-12. It returns nil for a single seat.
 func parseRanges(cell string) []seatRange {
-	var ranges []seatRange
-	parts := strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(",;&", r) })
+	if isDigits(cell) || len(cell) > maxLabel {
+		return nil
+	}
+	cell = and.Replace(cell)
+	at := func(separators string) []seatRange {
+		return parseList(strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(separators, r) }))
+	}
+	if ranges := at(",;&"); ranges != nil {
+		return ranges
+	}
+	// 1/2 and 1+2 may name one seat, so these separate only beside a range, or in a longer list.
+	for _, separators := range []string{",;&/+|", ",;&/+| "} {
+		ranges := at(separators)
+		mixed := slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != ranges[0].prefix })
+		if !mixed && (len(ranges) > 3 || slices.ContainsFunc(ranges, func(r seatRange) bool { return r.len() > 1 })) {
+			return ranges
+		}
+	}
+	return nil
+}
+
+var and = strings.NewReplacer(", and ", ",", " and ", ",", " und ", ",", " et ", ",", " y ", ",")
+
+// isNumbers reports whether a cell is a number, a range or a list, without letters before the numbers.
+func isNumbers(cell string) bool {
+	ranges := parseRanges(cell)
+	return isDigits(cell) || ranges != nil && !slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != "" })
+}
+
+func parseList(parts []string) (ranges []seatRange) {
 	for _, part := range parts {
 		part = strings.TrimSpace(part)
 		r, ok := parseRange(part)
@@ -176,47 +211,6 @@ func parseRanges(cell string) []seatRange {
 		ranges = append(ranges, r)
 	}
 	return ranges
-}
-
-// rangesAreLabels reports whether numbers such as 5-2 name single seats, by row and seat. This is the case if, read as
-// ranges, at least half of them would overlap within their rows.
-func (in *sheetReader) rangesAreLabels() bool {
-	if in.guesses.labels != nil {
-		return *in.guesses.labels
-	}
-	type place struct{ section, row string }
-	taken := map[place][]seatRange{}
-	overlaps, all, first := 0, 0, table.Row{}
-	for row := range in.table.Rows() {
-		r, ok := parseRange(in.cell(row, colNumber))
-		if !ok || row.Number <= in.table.Header.Number {
-			continue
-		}
-		if all++; all == 1 {
-			first = table.Row{Number: row.Number, Cells: append([]string(nil), row.Cells...)}
-		}
-		at := place{strings.Clone(in.cell(row, colSection)), strings.Clone(in.cell(row, colRow))}
-		if overlapsAny(taken[at], r) {
-			overlaps++
-		}
-		if len(taken[at]) < 10 {
-			taken[at] = append(taken[at], r)
-		}
-	}
-	labels := 2*overlaps >= all && overlaps > 0
-	if in.guesses.labels = &labels; labels {
-		in.warn(first.Number, "numbers such as %s were treated as single seats, because as ranges they would overlap", sheet.Quote(in.cell(first, colNumber)))
-	}
-	return labels
-}
-
-func overlapsAny(others []seatRange, r seatRange) bool {
-	for _, o := range others {
-		if o.prefix == r.prefix && min(o.first, o.last) <= max(r.first, r.last) && min(r.first, r.last) <= max(o.first, o.last) && (o.step == 1 || r.step == 1 || (o.first-r.first)%2 == 0) {
-			return true
-		}
-	}
-	return false
 }
 
 // idsOf returns the ids of a range's seats, from the row's cell with ids.
@@ -254,34 +248,6 @@ func prefixOfRange(id, first, last string) (string, bool) {
 	return prefix, between == "-" || between == "–" || between == ".." || between == "bis" || between == "to"
 }
 
-// seatWithRow matches a seat with its row in front, A12 or A-12, and a range of such seats, A1-A12.
-var seatWithRow = regexp.MustCompile(`^(\p{L}{1,2})[ -]?(\d{1,4})(?: ?[-–] ?(?:(\p{L}{1,2})[ -]?)?(\d{1,4}))?$`)
-
-func splitSeat(cell string) (row, number string, ok bool) {
-	m := seatWithRow.FindStringSubmatch(cell)
-	switch {
-	case m == nil || m[3] != "" && m[3] != m[1]:
-		return "", cell, false
-	case m[4] != "":
-		return m[1], m[2] + "-" + m[4], true
-	}
-	return m[1], m[2], true
-}
-
-// numbersHaveRows reports whether all seat numbers include their row.
-func (in *sheetReader) numbersHaveRows() bool {
-	seen := 0
-	for row := range in.table.Rows() {
-		if cell := in.cell(row, colNumber); row.Number > in.table.Header.Number && cell != "" {
-			if _, _, ok := splitSeat(cell); !ok {
-				return false
-			}
-			seen++
-		}
-	}
-	return seen > 0
-}
-
 // checkNumbers notes a problem if the table has only one number for each row, in a column such as "Seats" or beside a
 // count. Such a number says how many seats there are, not which.
 func (in *sheetReader) checkNumbers() {
@@ -304,5 +270,5 @@ func (in *sheetReader) checkNumbers() {
 }
 
 func (in *sheetReader) noteCount(at int) {
-	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", sheet.Quote(in.table.Header.Cells[at]))
+	in.addProblem(in.table.Header.Number, "column %s seems to give the number of seats per row: write the seat numbers instead, such as 1-24", sheet.Quote(in.table.Columns[at].Header))
 }

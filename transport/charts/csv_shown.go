@@ -41,7 +41,8 @@ var tableWords = sheet.WordSet("table, Tisch, mesa")
 
 // present gives the chart its display names, and its rows their kind.
 func (in *sheetReader) present() {
-	tables := in.table.Header.Number > 0 && tableWords[sheet.Word(in.table.Header.Cell(in.at[colRow]))]
+	header := sheet.Word(in.table.Header.Cell(in.at[colRow]))
+	tables := tableWords[header] || tableWords[compounds[header].noun]
 	for i := range in.chart.Categories {
 		c := &in.chart.Categories[i]
 		c.DisplayName = in.shown.names[displayKey{colCategoryShown, c.Name}]

@@ -16,7 +16,7 @@ import (
 type guesses struct {
 	decimals map[column]bool // numbers in this column of labels have decimals other than zero
 	comma    commaMeaning    // in the coordinates
-	labels   *bool           // numbers such as 1-2 are labels, not ranges
+	ranges   *bool           // numbers such as 1-2 are ranges, not labels
 }
 
 // mark reads the columns that say whether a seat is accessible, a companion's or of restricted view, and whether its row is

@@ -6,12 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"mime"
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
@@ -26,7 +24,7 @@ var ErrUnknownFormat = errors.New("unknown chart format")
 const forms = "Usher reads spreadsheets, pretix's seating plans, seats.io's charts and its own JSON"
 
 // reader returns the function that reads a format.
-func reader(ctx context.Context, format string, o Options) func([]byte) (*draft, error) {
+func reader(ctx context.Context, format string, o Options, as *ReadAs) func([]byte) (*draft, error) {
 	switch format {
 	case "usher":
 		return readUsher
@@ -35,10 +33,7 @@ func reader(ctx context.Context, format string, o Options) func([]byte) (*draft,
 	case "seatsio":
 		return readSeatsio
 	}
-	_, params, _ := mime.ParseMediaType(o.ContentType)
-	return func(data []byte) (*draft, error) {
-		return readTable(ctx, data, sheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
-	}
+	return func(data []byte) (*draft, error) { return readTable(ctx, data, o, as) }
 }
 
 // detect returns the format of the bytes. It ignores the content type, because a wrong file name produces a wrong one.

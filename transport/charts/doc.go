@@ -14,5 +14,6 @@
 // duplicate id is rejected, with both locations. Drawings are kept (package drawn). Those that cannot be, and other
 // fields that users would miss, are dropped with a warning.
 //
-// Package sheet finds the columns and lines of a spreadsheet. Package sample holds the chart of a real stadium.
+// Package sheet finds the columns and lines of a spreadsheet, and csv_open.go guesses what it leaves open. [Inspect]
+// returns the guesses. Package sample holds the chart of a real stadium.
 package charts

@@ -18,7 +18,7 @@ func TestBadPretix(t *testing.T) {
 		want []string
 	}{
 		"cut":        {`{"zones":[`, []string{"line 1, column 10: unexpected end"}},
-		"no fields":  {`{}`, []string{"categories: is missing", "zones: is missing"}},
+		"no fields":  {`{}`, []string{"zones: is missing"}},
 		"no seats":   {`{"categories":[],"zones":[{"rows":[]}]}`, []string{"chart: has no seat"}},
 		"wrong type": {`{"categories":[],"zones":[{"name":"Z","rows":{}}]}`, []string{"zones[0].rows: must be a list, not an object"}},
 		"seat": {`{"categories":[{"name":"c"}],"zones":[{"name":"Z","rows":[{"row_number":"1","seats":[
@@ -103,7 +103,7 @@ func TestBadSeatsio(t *testing.T) {
 		data string
 		want []string
 	}{
-		"empty": {`{"subChart":{}}`, []string{"categories: is missing"}},
+		"empty": {`{"subChart":{}}`, []string{"chart: has no seat"}},
 		"rows": {`{` + sioCategories + `,"subChart":{"rows":[{"label":"A","seats":[
 			{"label":"1","categoryKey":3,"x":1,"y":1},{"label":"1","categoryKey":1,"x":9},{"label":"ß","x":3,"y":1},{"x":3,"y":1,"categoryKey":1,"accessible":1}]}]}}`, []string{
 			"subChart.rows[0].seats[3].accessible: must be true or false, not a number",
@@ -111,7 +111,6 @@ func TestBadSeatsio(t *testing.T) {
 			`subChart.rows[0].seats[0].categoryKey: "3" is not a category`,
 			`subChart.rows[0].seats[1].label: "A-1" is already the id at subChart.rows[0].seats[0].label`,
 			"subChart.rows[0].seats[1].y: y is missing",
-			`subChart.rows[0].seats[2].categoryKey: "" is not a category`,
 		}},
 		"whole": {`{` + sioCategories + `,"subChart":{"tables":[{"label":"T","bookAsAWhole":true,"seats":[{"label":"1","categoryKey":1,"x":1,"y":1}]}],
 			"generalAdmissionAreas":[{"label":"GA","capacity":0,"categoryKey":1,"bookAsAWhole":true}]}}`, []string{

@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -42,10 +43,26 @@ type Options struct {
 	// Columns says what the columns of a spreadsheet are, by header: a name such as "section" or "row", or "ignore".
 	// docs/reference/chart-files.md lists the names.
 	Columns map[string]string
+
+	// These say how to read a spreadsheet's cells. Each is guessed if it is nil.
+	Ranges   *bool // 1-12 and 1,3,5 are several seats, not the name of one
+	Split    *bool // without a row column, A12 is seat 12 in row A
+	Headings *bool // without a section column, lines of text between the seats name the sections
 }
 
 // ReadWith is like ReadContext, with more options.
 func ReadWith(ctx context.Context, data []byte, o Options) (*Reading, error) {
+	r, _, err := Inspect(ctx, data, o)
+	return r, err
+}
+
+// Inspect is like ReadWith, and also says how a spreadsheet was interpreted, even if it is rejected. For other files that is zero.
+func Inspect(ctx context.Context, data []byte, o Options) (r *Reading, as ReadAs, err error) {
+	r, err = readChart(ctx, data, o, &as)
+	return r, as, err
+}
+
+func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Reading, error) {
 	format := o.Format
 	if format != "" && !slices.Contains(Formats, format) {
 		return nil, fmt.Errorf("%w %q: it is one of %s", ErrUnknownFormat, format, strings.Join(Formats, ", "))
@@ -55,12 +72,15 @@ func ReadWith(ctx context.Context, data []byte, o Options) (*Reading, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !isTable(format) && (o.Sheet != "" || len(o.Columns) > 0) {
-		return nil, oneProblem("is JSON, but --sheet and --column are for spreadsheets")
+	if !isTable(format) && (o.Sheet != "" || len(o.Columns) > 0 || cmp.Or(o.Ranges, o.Split, o.Headings) != nil) {
+		return nil, oneProblem("is JSON, but the options for sheets, columns and cells are for spreadsheets")
 	}
-	d, err := reader(ctx, format, o)(data)
+	d, err := reader(ctx, format, o, as)(data)
 	if err != nil {
 		return nil, err
+	}
+	if format == "pretix" || format == "seatsio" {
+		d.fillCategories()
 	}
 	read := &Reading{Chart: d.chart, Format: format}
 	for _, step := range []func() error{ // a step that does not take ctx needs about a second for the largest chart

@@ -46,7 +46,7 @@ type (
 var (
 	pretixPlanFields = []jsonread.Field[pretixPlan]{
 		jsonread.May("name", func(r *jsonread.Reader, p *pretixPlan) { p.name = readText(r) }),
-		jsonread.Need("categories", func(r *jsonread.Reader, p *pretixPlan) { p.categories = jsonread.List(r, readPretixCategory) }),
+		jsonread.May("categories", func(r *jsonread.Reader, p *pretixPlan) { p.categories = jsonread.List(r, readPretixCategory) }),
 		jsonread.Need("zones", func(r *jsonread.Reader, p *pretixPlan) { p.zones = jsonread.List(r, readPretixZone) }),
 	}
 	pretixCategoryFields = []jsonread.Field[chart.Category]{
@@ -70,7 +70,7 @@ var (
 	pretixSeatFields = []jsonread.Field[pretixSeat]{
 		jsonread.Need("seat_guid", func(r *jsonread.Reader, s *pretixSeat) { s.guid = readText(r) }),
 		jsonread.Need("seat_number", func(r *jsonread.Reader, s *pretixSeat) { s.number = readText(r) }),
-		jsonread.Need("category", func(r *jsonread.Reader, s *pretixSeat) { s.category = readText(r) }),
+		jsonread.May("category", func(r *jsonread.Reader, s *pretixSeat) { s.category = readText(r) }),
 		jsonread.May("start_direction", func(r *jsonread.Reader, s *pretixSeat) { s.start = r.Text() }),
 		jsonread.May("position", func(r *jsonread.Reader, s *pretixSeat) { s.position = readPosition(r) }),
 	}

@@ -93,7 +93,7 @@ func sioPicture[T any](pictured func(*T) *bool) jsonread.Field[T] {
 var (
 	sioChartFields = []jsonread.Field[sioChart]{
 		jsonread.May("name", func(r *jsonread.Reader, c *sioChart) { c.name = readText(r) }),
-		jsonread.Need("categories", func(r *jsonread.Reader, c *sioChart) { c.categories = readInner(r, readSioCategory) }),
+		jsonread.May("categories", func(r *jsonread.Reader, c *sioChart) { c.categories = readInner(r, readSioCategory) }),
 		jsonread.May("zones", func(r *jsonread.Reader, c *sioChart) { c.zones = readInner(r, readSioZone) }),
 		jsonread.May("subChart", func(r *jsonread.Reader, c *sioChart) {
 			var floor sioSub

@@ -93,6 +93,16 @@ func (t *Table) Rows() iter.Seq[Row] {
 // Discard frees the rows, which for a workbook can take hundreds of megabytes. The header and the places stay valid.
 func (t *Table) Discard() { t.rows = func(func(Row) bool) {} }
 
+// Prepend adds a row above the first, to serve as the header of a table that has none. Its number is −1, and its place the first row.
+func (t *Table) Prepend(cells []string) {
+	rows := t.rows
+	t.rows = func(yield func(Row) bool) {
+		if yield(Row{Number: -1, Cells: cells}) {
+			rows(yield)
+		}
+	}
+}
+
 func (r Row) blank() bool {
 	for _, cell := range r.Cells {
 		if cell != "" {
@@ -104,6 +114,7 @@ func (r Row) blank() bool {
 
 // Place returns where a row is, for messages: "line 17", "sheet Plan, row 17".
 func (t *Table) Place(row int) string {
+	row = max(row, 1)
 	if t.Sheet == "" {
 		return "line " + strconv.Itoa(row)
 	}

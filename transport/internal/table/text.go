@@ -65,7 +65,7 @@ func excelSeparator(text []byte) (separator rune, rest []byte, said bool) {
 	return rune(first[4]), rest, true
 }
 
-// guessSeparator chooses the separator with which a row names most columns. If no row names any, it chooses the most
+// guessSeparator chooses the separator with which a row names most columns, and of several the one that splits it most. If no row names any, it chooses the most
 // frequent separator, so that problems quote the cells as they were meant.
 func (t *Table) guessSeparator(text []byte, o Options) {
 	most, best := -1, 0
@@ -73,7 +73,7 @@ func (t *Table) guessSeparator(text []byte, o Options) {
 	for _, separator := range ",;\t|" {
 		try := &Table{ctx: t.ctx, rows: separated(text, separator, 0)}
 		named, count := try.findHeader(o.Header), bytes.Count(head, []byte(string(separator)))
-		if named > best || best == 0 && count > most {
+		if named > best || named == best && len(try.Header.Cells) > len(t.Header.Cells) || best == 0 && count > most {
 			t.rows, t.Header = try.rows, try.Header
 			best, most = named, count
 		}

@@ -1,0 +1,231 @@
+package charts
+
+import (
+	"hash/maphash"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/transport/internal/sheet"
+)
+
+// A compound is the meaning of a header as databases have them: a noun, perhaps with "seat" before it and "name" or "no" after it.
+type compound struct {
+	field column
+	noun  string
+	rank  int  // of several for one noun, the lowest is the one that people read
+	vague bool // it names a location in some files only
+}
+
+// The ranks of compounds.
+const (
+	aName = iota
+	aNumber
+	aKey
+)
+
+// compounds has them by their headers, as sheet.Word returns these.
+var compounds = func() map[string]compound {
+	all := map[string]compound{}
+	add := func(field column, vague bool, nouns string) {
+		for noun := range sheet.WordSet(nouns) {
+			for rank, endings := range []string{aName: ",name,label,letter,char,title", aNumber: "no,nr,num,nbr,number,nummer,code", aKey: "id,key,index,idx"} {
+				for ending := range strings.SplitSeq(endings, ",") {
+					for _, start := range []string{"", "seat", "seating"} {
+						all[start+noun+ending] = compound{field, noun, rank, vague}
+					}
+				}
+			}
+		}
+	}
+	add(colSection, false, "section, sec, sect, subsection, block, stand, sector, area, tribune, Sektor, Bereich")
+	add(colSection, true, "zone, tier, hall, room, screen, auditorium, side, wing, ring, deck, bay, box, location, Saal, Raum, Seite, Loge, côté, lado")
+	add(colFloor, false, "floor, level")
+	add(colRow, false, "row, rows, table, Reihe, Tisch")
+	add(colNumber, false, "seat, chair, place, col, column, seat range, seat list, seat in row, number in row, position in row")
+	add(colLast, false, "last seat, end seat, seat end")
+	add(colNumber, false, "first seat, start seat, seat start")
+	add(colCategory, false, "category, cat, class, price category, price level, price zone")
+	return all
+}()
+
+// A columnGuess finds meanings for the columns that a sheet's layout has left unused.
+type columnGuess struct {
+	*sheet.Sheet
+	mapping map[string]string // as Options.Columns
+	// complete is set if the layout's own words name the row and the seat. Then no column is displaced, and a location is added only
+	// for a reason, because it changes the ids of seats that may be on sale.
+	complete bool
+}
+
+// guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
+func guessColumns(t *sheet.Sheet) map[string]string {
+	g := columnGuess{Sheet: t, mapping: map[string]string{}}
+	g.complete = g.inOwnWords(colNumber) && (g.inOwnWords(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
+	g.pairs()
+	g.marks()
+	number := g.best(colNumber)
+	row := g.best(colRow)
+	if row >= 0 && number >= 0 && !g.inOwnWords(colRow) {
+		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == aKey) {
+			g.set(row, sheet.Ignore) // the seats name their rows
+		}
+	}
+	g.best(colLast)
+	if !g.complete || !t.Has(colKind) {
+		g.best(colCategory)
+	}
+	if number >= 0 {
+		g.locations(row, number)
+	}
+	return g.mapping
+}
+
+func (g *columnGuess) compound(at int) compound {
+	return compounds[sheet.Word(shortened(g.Columns[at].Header))]
+}
+
+func (g *columnGuess) set(at int, field string) {
+	if c := &g.Columns[at]; !c.Mapped() {
+		g.mapping[c.Header] = field
+	}
+}
+
+func (g *columnGuess) inOwnWords(field column) bool {
+	if !g.Has(field) {
+		return false
+	}
+	c := &g.Columns[g.At(field)]
+	_, known := layout.Meaning(c.Header)
+	return known || c.Mapped()
+}
+
+// candidates returns the columns that could have one of the fields, the best first.
+func (g *columnGuess) candidates(fields ...column) []int {
+	var all []int
+	for at, c := range g.Columns {
+		isOpen := c.First != "" && !c.Mapped() && (c.Field < 0 || c.Weak)
+		if isOpen && (slices.Contains(fields, c.Field) || c.Field < 0 && slices.Contains(fields, g.compound(at).field)) {
+			all = append(all, at)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b int) int { return g.compound(a).rank - g.compound(b).rank })
+	return all
+}
+
+// best maps and returns the column of a field that can have only one, −1 if there is none.
+func (g *columnGuess) best(field column) int {
+	has := g.At(field)
+	if has >= 0 && (g.complete || !g.Columns[has].Weak) {
+		return has
+	}
+	for _, at := range g.candidates(field) {
+		if g.compound(at).field == field {
+			if at != has {
+				g.set(at, columnNames[field])
+			}
+			return at
+		}
+	}
+	return has
+}
+
+// usualPairs has headers that give one field twice, with the one to read first.
+var usualPairs = [][2]map[string]bool{
+	{sheet.WordSet("seat id, seat code, seat key, seat guid"), sheet.WordSet("id")},
+	{sheet.WordSet("row label, row name"), sheet.WordSet("row number, row no")},
+	{sheet.WordSet("seat number, seat no, seat num, seat nr"), sheet.WordSet("seat label, seat name")},
+}
+
+// pairs answers the sheet's questions about usualPairs.
+func (g *columnGuess) pairs() {
+	find := func(words map[string]bool) int {
+		return slices.IndexFunc(g.Columns, func(c sheet.Column) bool {
+			return c.Field >= 0 && c.First != "" && !c.Mapped() && words[sheet.Word(c.Header)]
+		})
+	}
+	for _, pair := range usualPairs {
+		a, b := find(pair[0]), find(pair[1])
+		if a >= 0 && b >= 0 && slices.ContainsFunc(g.Questions, func(q sheet.Question) bool { return q.Key == g.Columns[max(a, b)].Header }) {
+			g.set(b, sheet.Ignore)
+		}
+	}
+}
+
+// marks maps columns such as is_accessible.
+func (g *columnGuess) marks() {
+	for at, c := range g.Columns {
+		rest, found := strings.CutPrefix(sheet.Word(shortened(c.Header)), "is")
+		if m, _ := layout.Meaning(rest); found && m.Field >= colAccessible && m.Field < colKind && (sheet.Yes[sheet.Word(c.First)] || sheet.No[sheet.Word(c.First)]) {
+			g.set(at, columnNames[m.Field])
+		}
+	}
+}
+
+// maxLocations bounds the columns that locations examines, since each takes a walk through the sheet.
+const maxLocations = 6
+
+// locations maps further columns to the section: those that clearly name one, and those without which many seats would occur twice.
+// A few duplicates are more likely typing errors, and must be reported.
+func (g *columnGuess) locations(row, number int) {
+	used, nouns := locationColumns(g.Sheet), map[string]bool{}
+	for _, at := range used {
+		nouns[g.compound(at).noun] = true
+	}
+	before := len(used)
+	spare := slices.DeleteFunc(g.candidates(colSection, colFloor), func(at int) bool { return slices.Contains(used, at) })
+	var doubtful []int
+	for _, at := range spare[:min(len(spare), maxLocations)] {
+		c := g.compound(at)
+		isClear := c.noun != "" && !c.vague && !nouns[c.noun] && (c.rank < aKey || len(used) == 0)
+		if isClear && (!g.complete || before == 0 && different(g.Sheet, -1, at) > 1) {
+			used, nouns[c.noun] = append(used, at), true
+		} else {
+			doubtful = append(doubtful, at)
+		}
+	}
+	seats := func(more ...int) int { return different(g.Sheet, number, slices.Concat(used, more, []int{row})...) }
+	for _, at := range doubtful {
+		if with := seats(at); 20*(with-seats()) >= max(with, 1) {
+			used = append(used, at)
+		}
+	}
+	if len(used) == before {
+		return
+	}
+	for _, at := range used {
+		if g.Columns[at].Field == colFloor || g.compound(at).field == colFloor {
+			g.set(at, layout.Fields[colFloor].Name)
+		} else {
+			g.set(at, columnNames[colSection])
+		}
+	}
+}
+
+// locationColumns returns the columns that name the section, in the order of the file. Floors displace a column such as "zone".
+func locationColumns(t *sheet.Sheet) []int {
+	sections, floors := t.All(colSection), t.All(colFloor)
+	if len(sections) > 0 && len(floors) > 0 && t.Columns[sections[0]].Weak {
+		sections = nil
+	}
+	return slices.Sorted(slices.Values(slices.Concat(sections, floors)))
+}
+
+// different counts the lines that differ in the first seat of the column number, which may be −1, or in one of the other columns.
+func different(t *sheet.Sheet, number int, others ...int) int {
+	var h maphash.Hash
+	seen, above := map[uint64]bool{}, make([]string, len(others))
+	for row := range t.Below() {
+		seat := row.Cell(number)
+		if seat == "" && number >= 0 {
+			continue
+		}
+		if ranges := parseRanges(seat); ranges != nil {
+			seat = ranges[0].name(0)
+		}
+		h.Reset()
+		h.WriteString(seat)
+		hashCells(&h, row, others, above)
+		seen[h.Sum64()] = true
+	}
+	return len(seen)
+}

@@ -1,0 +1,84 @@
+package charts
+
+import (
+	"cmp"
+	"hash/maphash"
+	"slices"
+
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
+)
+
+// expandsRanges reports whether numbers such as 5-2 stand for several seats. They may also name one, by its row and seat.
+func (in *sheetReader) expandsRanges() bool {
+	if in.guesses.ranges == nil {
+		labels, line, example := in.rangesAreLabels()
+		in.guesses.ranges = new(in.choose("ranges", in.options.Ranges, !labels, example))
+		if labels && in.options.Ranges == nil {
+			in.warn(line, "numbers such as %s were treated as single seats, because as ranges they would overlap", sheet.Quote(example))
+		}
+	}
+	return *in.guesses.ranges
+}
+
+// rangesAreLabels guesses that, and returns the first such cell. At least half of the ranges must overlap within their rows. Real ranges
+// do so too if a column of locations was not recognized, so there must be another sign: a cell such as 1-1 or 5-2, cells that count up
+// by one, or an id or a position for each.
+func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
+	var (
+		h                       maphash.Hash
+		all, overlaps, counting int
+		heading                 string
+		before                  seatRange
+	)
+	sign := in.at[colSeatID] >= 0 || in.at[colX] >= 0
+	taken, placeAt := map[uint64][]seatRange{}, append(slices.Clone(in.sectionAt), in.at[colRow])
+	above := make([]string, len(placeAt))
+	for row := range in.table.Below() {
+		if in.underHeading && in.isHeading(row) {
+			heading = shortened(sectionIn(row))
+			continue
+		}
+		h.Reset()
+		h.WriteString(heading)
+		hashCells(&h, row, placeAt, above)
+		cell := in.cell(in.rejoined(row), colNumber)
+		if example == "" && in.isRanges(cell) {
+			line, example = row.Number, cell
+		}
+		r, ok := parseRange(cell)
+		if !ok {
+			continue
+		}
+		place := h.Sum64()
+		if all++; slices.ContainsFunc(taken[place], r.overlaps) && !slices.Contains(taken[place], r) {
+			overlaps++
+			if r.first == before.first && r.last == before.last+1 {
+				counting++
+			}
+		}
+		sign, before = sign || r.last <= max(r.first, 2), r
+		if len(taken[place]) < 10 {
+			taken[place] = append(taken[place], r)
+		}
+	}
+	return overlaps > 0 && 2*overlaps >= all && (sign || 2*counting > all), line, example
+}
+
+func (in *sheetReader) isRanges(cell string) bool {
+	seat, _ := splitSeat(cell)
+	return parseRanges(cell) != nil || in.rowInNumber && parseRanges(seat.number) != nil
+}
+
+func (r seatRange) overlaps(o seatRange) bool {
+	return o.prefix == r.prefix && min(o.first, o.last) <= max(r.first, r.last) && min(r.first, r.last) <= max(o.first, o.last) && (o.step == 1 || r.step == 1 || (o.first-r.first)%2 == 0)
+}
+
+// hashCells adds some cells of a row to h. An empty cell counts as the one above it, which above remembers for each of the columns.
+func hashCells(h *maphash.Hash, row table.Row, columns []int, above []string) {
+	for i, at := range columns {
+		above[i] = cmp.Or(row.Cell(at), above[i])
+		h.WriteByte(0)
+		h.WriteString(above[i][:min(len(above[i]), maxLabel)])
+	}
+}

@@ -1,0 +1,101 @@
+package charts
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+
+	"github.com/usherhq/usher/transport/internal/sheet"
+)
+
+// A seatLabel is a cell that names more than the seat's number.
+type seatLabel struct {
+	section, row string // the section may be empty
+	number       string // may be a range or a list
+}
+
+// seatForms match such cells. Their groups are the fields of a seatLabel.
+var seatForms = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)^(?:(.+?)[ ,/_-]+)??(?:row|reihe|rang|fila|r) ?(\d{1,3}|\pL{1,2})[ ,/_-]*(?:seats?|platz|sitz|place|asiento|s|c) ?(\d.*)$`), // Row 3, Seat 12; R3S12
+	regexp.MustCompile(`^()(\pL{1,2}|\p{Lu}{3})[ ./_:-]?(\d.*)$`),                                                                                       // A12
+	regexp.MustCompile(`^()(\d{1,3})[ -]?(\p{Lu})$`),                                                                                                    // 12A
+	regexp.MustCompile(`^()(\d{1,3})[/_:](\d{1,4})$`),                                                                                                   // 3/12
+	regexp.MustCompile(`^(\pL[\pL ]{2,}|\d+)[ /_-](\p{Lu}{1,2})[ /_-]?(\d{1,4})$`),                                                                      // Stalls A12
+}
+
+var oneNumber = regexp.MustCompile(`^(\d{1,4}\pL?|\p{Lu})$`)
+
+func splitSeat(cell string) (seatLabel, bool) {
+	if len(cell) > maxLabel {
+		return seatLabel{}, false
+	}
+	for _, form := range seatForms {
+		m := form.FindStringSubmatch(cell)
+		if m == nil {
+			continue
+		}
+		seat := seatLabel{m[1], m[2], m[3]}
+		if oneNumber.MatchString(seat.number) {
+			return seat, true
+		}
+		if !isDigits(seat.row) { // A1-A12 repeats the row
+			seat.number = rowAgain.ReplaceAllStringFunc(seat.number, func(found string) string {
+				if last := len(found) - 1; strings.TrimRight(found[:last], " -") == seat.row {
+					return found[last:]
+				}
+				return found
+			})
+		}
+		if isNumbers(seat.number) {
+			return seat, true
+		}
+	}
+	return seatLabel{}, false
+}
+
+var rowAgain = regexp.MustCompile(`\pL+[ -]?\d`)
+
+func namesRow(cell string) bool {
+	_, ok := splitSeat(cell)
+	return ok
+}
+
+// split is splitSeat, and also reads 3-12 as a row and a seat if that is not a range.
+func (in *sheetReader) split(cell string) (seatLabel, bool) {
+	if row, number, _ := strings.Cut(cell, "-"); isDigits(row) && isDigits(number) && !in.expandsRanges() {
+		return seatLabel{row: row, number: number}, true
+	}
+	return splitSeat(withoutLeadingWord(cell, seatWords))
+}
+
+// findRows decides for a table without a row column whether its seats name their rows, or have none. Only seats with plain numbers
+// that do not repeat are taken to have none: otherwise a column has probably not been recognized.
+func (in *sheetReader) findRows() {
+	all, withRow, example, other := 0, 0, "", ""
+	for row := range in.table.Below() {
+		cell := in.numberOf(row)
+		if cell == "" || cell == in.table.Header.Cell(in.at[colNumber]) || sheet.IsTotal(cell) {
+			continue
+		}
+		all++
+		if seat, ok := in.split(cell); ok {
+			in.sectionInNumber = in.sectionInNumber || seat.section != ""
+			withRow, example = withRow+1, cmp.Or(example, cell)
+		} else if _, whole := withoutZeroDecimals(cell); !whole && !isNumbers(withoutLeadingWord(cell, seatWords)) {
+			other = cmp.Or(other, cell)
+		}
+	}
+	if example != "" || other != "" {
+		in.rowInNumber = in.choose("split", in.options.Split, other != "" || 2*withRow >= all, cmp.Or(example, other))
+	}
+	in.sectionInNumber = in.sectionInNumber && in.rowInNumber
+	switch line := in.table.Header.Number; {
+	case in.rowInNumber && withRow == 0:
+		in.addProblem(line, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), sheet.Quote(other))
+	case in.rowInNumber:
+	case in.options.Split == nil && !in.underHeading && different(in.table, in.at[colNumber], in.sectionAt...) < all:
+		in.addProblem(line, "%s, and seat numbers repeat: say which column has the rows", missing(colRow))
+	default:
+		in.warn(line, "there is no row column: each section is one row without a name")
+	}
+}
