@@ -3,6 +3,7 @@ package transport
 import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/charts"
 )
 
 // ChartReport is the response to PUT /v1/charts/{chart_id}: a summary of the imported chart, whether it was stored or
@@ -14,4 +15,5 @@ type ChartReport struct {
 	Warnings []chart.Problem `json:"warnings"` // never null
 	Contents chart.Contents  `json:"contents"`
 	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
+	ReadAs   charts.ReadAs   `json:"read_as,omitzero"`  // of a spreadsheet
 }

@@ -21,7 +21,7 @@ func TestChartLifecycle(t *testing.T) {
 	h := newServer(t, noEvent, withFaults) // a wrapper has no FindChart, so the server reads the chart to find it
 	const path, csv = "/v1/charts/hall", "seat_id,section,row,number,category\nA1,A,1,1,gold\nA2,A,1,2,gold\n"
 	sum := h.put(path, csv, "Content-Type: text/csv; charset=utf-8").is(201).
-		members("areas", "categories", "chart_id", "contents", "format", "rows", "seats", "sections", "sha256", "warnings").str("sha256")
+		members("areas", "categories", "chart_id", "contents", "format", "read_as", "rows", "seats", "sections", "sha256", "warnings").str("sha256")
 	h.put(path, csv, "Content-Type: text/csv").is(200)
 	h.put(path, csv, "Content-Type: image/png").fails(415, "unsupported_media_type")
 	h.put(path, csv, noType).is(200)
@@ -56,13 +56,26 @@ func TestDryRunOfAChart(t *testing.T) {
 	h.put(path+"?dry_run=perhaps", csv, noType).invalid("dry_run")
 }
 
+func TestChartGuessesCanBeChanged(t *testing.T) {
+	h := newServer(t, noEvent)
+	const path, csv = "/v1/charts/new?dry_run=true", "Seat\nLeft\nA1-A10\nRight\nA1-A10\n"
+	h.put(path, csv, noType).is(200).field("seats", 20).field("sections", 2).
+		has(`{"header":"Seat","field":"number","samples":["Left","A1-A10","Right"]}`, `{"option":"ranges","value":true,"example":"A1-A10"}`)
+	h.put(path+"&ranges=false", csv, noType).is(200).field("seats", 2)
+	h.put(path+"&split=false", "Seat\nA1\nB1\n", noType).is(200).field("rows", 1)
+	h.put(path+"&headings=false", csv, noType).fails(422, "bad_chart").count("problems", 3).field("problems_total", 10).
+		has("7 more like it", `{"option":"headings","value":false,"example":"Left"}`)
+	h.put(path+"&ranges=some", csv, noType).invalid("ranges")
+	h.put(path, readFile("charts/testdata/hall.xlsx"), noType).is(200).has(`"read_as":{"sheet":"`, `"sheets":["`)
+}
+
 // A deployment script that sends the same file as before the upgrade changes nothing.
 func TestReimportKeepsAChartWithoutDrawings(t *testing.T) {
 	const released = "bc1a354ab5230d376bb49918fa6f453e1cad2c5d88306271755fc7771ef2bd8c" // the file's sum in releases without drawings
 	const path = "/v1/charts/hall"
 	h, file := newServer(t, noEvent), readFile("charts/testdata/seatsio-sampleChart.json")
 	h.put(path+"?drawings=false", file).is(201).field("sha256", released).count("warnings", 0)
-	h.put(path, file).is(200).field("sha256", released).count("warnings", 1).has("--drawings")
+	h.put(path, file).is(200).field("sha256", released).count("warnings", 1).has("ask for its drawings")
 	drawn := h.put(path+"?drawings=true", file).is(201).field("contents.drawings", 3).count("warnings", 0).str("sha256")
 	h.put(path, file).is(200).field("sha256", drawn).count("warnings", 0)
 	h.put("/v1/charts/new", file).is(201).field("sha256", drawn)
@@ -132,10 +145,10 @@ func TestReportIsBounded(t *testing.T) {
 	newServer(t, noEvent).put("/v1/charts/wide?dry_run=true", csv.String(), noType).is(200).count("contents.sections", maxListed).field("sections", maxListed+1)
 }
 
-// The response to a chart full of errors lists 10,000 of them, but counts all.
-func TestProblemsAreBounded(t *testing.T) {
+// The response to a chart full of errors groups them, but counts all.
+func TestProblemsAreGrouped(t *testing.T) {
 	csv := "seat_id,section,row,number,category\n" + strings.Repeat("1,A,1,1,gold\n", 10_002)
-	newServer(t, noEvent).put("/v1/charts/bad", csv, noType).fails(422, "bad_chart").count("problems", 10_000).field("problems_total", 10_001)
+	newServer(t, noEvent).put("/v1/charts/bad", csv, noType).fails(422, "bad_chart").count("problems", 1).field("problems_total", 10_001)
 }
 
 // Spreadsheets are accepted under the content types that browsers and mail clients send. Text is read in the charset

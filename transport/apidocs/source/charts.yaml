@@ -43,7 +43,7 @@ paths:
 
         An existing chart with this id is replaced, but events keep their current chart until you
         [move them](#move-an-event-to-another-chart). An invalid chart is not stored, and returns 422
-        [`bad_chart`](/docs/api/errors#bad_chart) with all its problems.
+        [`bad_chart`](/docs/api/errors#bad_chart) with its problems. Repeated ones are grouped.
       parameters:
       - name: chart_id
         in: path
@@ -66,6 +66,9 @@ paths:
         schema: {type: string, enum: ['true', 'false']}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
+      - {name: ranges, in: query, description: 'Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is [detected](/docs/reference/chart-files#what-usher-detects).', schema: {type: boolean}}
+      - {name: split, in: query, description: 'Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected.', schema: {type: boolean}}
+      - {name: headings, in: query, description: 'Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {name: with_chart, in: query, description: 'Adds the imported chart to the response, so that a page can draw the result of a dry run.', schema: {type: boolean, default: false}}
       - name: if_sha256
@@ -627,6 +630,32 @@ components:
         dry_run: {type: boolean, description: 'True if nothing was stored, absent otherwise.'}
         chart: {$ref: '#/components/schemas/Chart', description: 'With `with_chart`: the chart in Usher''s format, with its layout.'}
         moves: {type: array, items: {$ref: '#/components/schemas/EventMovePreview'}, description: 'One for each `event_id`, in their order.'}
+        read_as: {$ref: '#/components/schemas/ChartReadAs'}
+    ChartReadAs:
+      type: object
+      description: 'How a spreadsheet was [interpreted](/docs/reference/chart-files#what-usher-detects). Absent for other files.'
+      properties:
+        sheet: {type: string, description: 'For a workbook: the sheet that was read.'}
+        sheets: {type: array, items: {type: string}, description: All sheets of the workbook.}
+        columns:
+          type: array
+          items:
+            type: object
+            required: [header, field]
+            properties:
+              header: {type: string}
+              field: {type: string, description: 'One of the [fields](/docs/reference/chart-files#spreadsheets), or `ignore`. The parameter `column` changes it, and is required if this is empty.'}
+              samples: {type: array, items: {type: string}, description: Up to three different values from its first lines.}
+        choices:
+          type: array
+          description: How cells with two possible meanings were read, if the file has any.
+          items:
+            type: object
+            required: [option, value, example]
+            properties:
+              option: {type: string, description: 'The parameter that changes it: `ranges`, `split` or `headings`.'}
+              value: {type: boolean, description: 'The value that was given, or else detected.'}
+              example: {type: string, description: One such cell.}
     ChartContents:
       type: object
       description: Its lists are in chart order, with at most 5,000 entries each.

@@ -60,8 +60,9 @@ type chartReport struct {
 	Warnings []chart.Problem `json:"warnings"` // never null
 	Contents chart.Contents  `json:"contents"`
 	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
-	Chart    json.RawMessage `json:"chart,omitempty"`   // if the caller has asked for it
-	Moves    []eventMove     `json:"moves,omitempty"`   // likewise
+	ReadAs   charts.ReadAs   `json:"read_as,omitzero"`
+	Chart    json.RawMessage `json:"chart,omitempty"` // if the caller has asked for it
+	Moves    []eventMove     `json:"moves,omitempty"` // likewise
 
 	created bool
 }
@@ -91,15 +92,14 @@ type chartUpload struct {
 	drawings  *bool // whether to keep what chart.Plain removes; nil: see storeChart
 	ifSHA256  string
 	eventIDs  []string // whose moves a dry run previews
+	readAs    charts.ReadAs
 	*charts.Reading
 }
 
 func readChartUpload(c *Request) chartUpload {
-	format := c.Query().Text("format")
+	how := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
 	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
-	if c.Query().Has("drawings") {
-		r.drawings = new(c.Query().Flag("drawings"))
-	}
+	r.drawings = flagIfGiven(c, "drawings")
 	r.ifSHA256, r.eventIDs = c.Query().Text("if_sha256"), c.Query().Texts("event_id")
 	switch {
 	case len(r.eventIDs) > 0 && !r.dryRun:
@@ -118,10 +118,18 @@ func readChartUpload(c *Request) chartUpload {
 	}
 	if data, o, ok := uploads.File(c); ok {
 		var err error
-		r.Reading, err = parseChart(c.Context(), data, charts.Options{Format: format, ContentType: kind, Sheet: o.Sheet, Columns: o.Columns})
-		c.Reject(err)
+		how.ContentType, how.Sheet, how.Columns = kind, o.Sheet, o.Columns
+		r.Reading, r.readAs, err = charts.Inspect(c.Context(), data, how)
+		c.Reject(chartError(err, data, kind, r.readAs))
 	}
 	return r
+}
+
+func flagIfGiven(c *Request, name string) *bool {
+	if !c.Query().Has(name) {
+		return nil
+	}
+	return new(c.Query().Flag(name))
 }
 
 func readChartDeletion(c *Request) engine.ChartDeletion {
@@ -152,7 +160,7 @@ func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err 
 		return nil, err
 	}
 	report := reportOn(info, r.Reading)
-	report.DryRun, report.created = r.dryRun, created
+	report.DryRun, report.ReadAs, report.created = r.dryRun, r.readAs, created
 	if r.withChart {
 		report.Chart = r.Chart.Encode()
 	}
@@ -237,7 +245,7 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 		why = "was stored without its drawings and display names, because some nodes are not upgraded. Once they are,"
 	}
 	r.Chart = plain
-	r.Warnings = slices.Insert(r.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it with --drawings, or ?drawings=true"})
+	r.Warnings = slices.Insert(r.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it again and ask for its drawings"})
 	return put(plain)
 }
 
@@ -268,16 +276,26 @@ func chartReply(report *chartReport) Response {
 	return res
 }
 
-// parseChart parses a body.
-func parseChart(ctx context.Context, data []byte, o charts.Options) (*charts.Reading, error) {
-	read, err := charts.ReadWith(ctx, data, o)
-	if bad := (*chart.BadChart)(nil); errors.Is(err, charts.ErrUnknownFormat) && !errors.As(err, &bad) {
-		return nil, problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
+// chartError returns the response to an error of charts.Inspect, nil for nil.
+func chartError(err error, data []byte, contentType string, as charts.ReadAs) error {
+	bad, isBad := errors.AsType[*chart.BadChart](err)
+	switch {
+	case errors.Is(err, charts.ErrUnknownFormat) && !isBad:
+		return problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
+	case err != nil && contentType == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n"):
+		return problem.BadField("body", "is a single line: curl -d strips line breaks from a file, so use curl -T")
+	case !isBad:
+		return err
 	}
-	if err != nil && o.ContentType == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n") {
-		return nil, problem.BadField("body", "is a single line: curl -d strips line breaks from a file, so use curl -T")
+	groups := charts.Group(bad.Problems)
+	p := problem.Of(&chart.BadChart{Problems: groups})
+	if p.Detail = bad.Error(); len(groups) < len(bad.Problems) {
+		p.Extra["problems_total"] = len(bad.Problems)
 	}
-	return read, err
+	if len(as.Columns)+len(as.Sheets) > 0 {
+		p.Extra["read_as"] = as
+	}
+	return p
 }
 
 // wantChart reads a request for a chart's canonical bytes or, with ?format=compact, for a form that is quicker to send.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"strconv"
@@ -15,6 +16,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/charts"
 )
 
 // chartImportCmd sends a seat map with PUT /v1/charts/{chart_id}.
@@ -25,6 +27,9 @@ type chartImportCmd struct {
 	Format   string      `enum:",usher,csv,tsv,xlsx,ods,pretix,seatsio" default:"" placeholder:"FORMAT" help:"usher, csv, tsv, xlsx, ods, pretix or seatsio. Default: detected from the file's content."`
 	Drawings *bool       `env:"-" help:"Keep the file's drawings and display names even if the id has the same chart without them. --drawings=false leaves them out."`
 	IfSHA256 string      `name:"if-sha256" env:"-" placeholder:"SHA256" help:"Store nothing unless this is the chart's current version. With none, the id must have no chart."`
+	Ranges   *bool       `env:"-" help:"Read 1-12 and 1,3,5 as several seats. With --ranges=false, each names one seat. Default: detected."`
+	Split    *bool       `env:"-" help:"Without a row column, read A12 as seat 12 in row A. With --split=false, the seats have no rows. Default: detected."`
+	Headings *bool       `env:"-" help:"Without a section column, read lines of text between the seats as sections. --headings=false ignores them."`
 	values.SheetFlags
 	term.JSONFlag
 	client.ServerChange
@@ -62,9 +67,7 @@ func (c *chartImportCmd) Run(ctx context.Context, t *term.Term) error {
 	}
 	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
-	if c.Drawings != nil {
-		query["drawings"] = strconv.FormatBool(*c.Drawings)
-	}
+	maps.Copy(query, c.switches())
 	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
 	var bad *client.Problem
 	if errors.As(err, &bad) && len(bad.Problems) > 0 {
@@ -76,16 +79,35 @@ func (c *chartImportCmd) Run(ctx context.Context, t *term.Term) error {
 	return c.report(t, status, raw)
 }
 
-// refused prints every problem with its place, and returns the command's error.
+// switches returns the values of the optional booleans that were given. Flags and query parameters have the same names.
+func (c *chartImportCmd) switches() map[string]string {
+	given := map[string]string{}
+	for name, value := range map[string]*bool{"drawings": c.Drawings, "ranges": c.Ranges, "split": c.Split, "headings": c.Headings} {
+		if value != nil {
+			given[name] = strconv.FormatBool(*value)
+		}
+	}
+	return given
+}
+
+// refused prints how the file was read and every problem with its place, and returns the command's error.
 func (c *chartImportCmd) refused(t *term.Term, raw json.RawMessage, bad *client.Problem) error {
+	var more struct {
+		Total  int           `json:"problems_total"`
+		ReadAs charts.ReadAs `json:"read_as"`
+	}
+	if err := json.Unmarshal(raw, &more); err != nil {
+		return fmt.Errorf("the server's response: %w", err)
+	}
 	if c.JSON {
 		if err := t.RawJSON(raw); err != nil {
 			return err
 		}
 	} else {
+		printReadAs(t, more.ReadAs)
 		c.printProblems(t, bad.Problems)
 	}
-	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), term.Counted(len(bad.Problems), "problem"), bad.Status, bad.Code)
+	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), term.Counted(max(more.Total, len(bad.Problems)), "problem"), bad.Status, bad.Code)
 }
 
 // dryServer starts a server without data in this process. It serves dry runs only, and treats them as any other server

@@ -3,7 +3,9 @@ package events
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -31,7 +33,11 @@ func (c *chartImportCmd) report(t *term.Term, status int, raw json.RawMessage) e
 	if a.Format != "" { // older servers do not describe the chart
 		c.printContents(t, &a)
 	}
+	printReadAs(t, a.ReadAs)
 	c.printProblems(t, a.Warnings)
+	if len(a.Warnings) > 0 && strings.Contains(a.Warnings[0].Problem, "ask for its drawings") {
+		t.Printf("To ask for them, add --drawings.\n")
+	}
 	if len(a.Warnings) > 0 {
 		t.Printf("\n")
 	}
@@ -136,6 +142,16 @@ func (c *chartImportCmd) importCommand() string {
 	command := "usher chart import " + term.ShellQuoted(string(c.File)) + " --chart-id " + c.ChartID
 	if c.Format != "" {
 		command += " --format " + c.Format
+	}
+	if c.Sheet != "" {
+		command += " --sheet " + term.ShellQuoted(c.Sheet)
+	}
+	for _, column := range c.Column {
+		command += " --column " + term.ShellQuoted(column)
+	}
+	switches := c.switches()
+	for _, name := range slices.Sorted(maps.Keys(switches)) {
+		command += " --" + name + "=" + switches[name]
 	}
 	return command + c.Arg()
 }
