@@ -41,3 +41,23 @@ test('an organiser fixes a file, and sees and deletes only their own charts', as
   await shop.press('Create event');
   await shop.page.waitForURL('**/events/club:2030-05-01');
 });
+
+test('an upload shows what was detected, and stores what the person makes of it', async (t) => {
+  const server = await Server.start(t);
+  const admin = await Person.arrive(t, server, { role: 'admin' });
+  await admin.open('/charts');
+  await admin.follow('Upload a chart');
+  const seats = Array.from({ length: 40 }, (_, i) => ({ seat_guid: `s${i}`, seat_number: `${i}`, category: 'Gone' }));
+  await admin.upload('File', 'plan.json', JSON.stringify({ categories: [], zones: [{ rows: [{ seats }] }] }));
+  await admin.sees(/Zone #1, Row #1, Seat #1, category: .*39 more like it/);
+  await admin.inspect('charts-grouped');
+
+  await admin.upload('File', 'ground.csv', 'Stand,Sector,Row,Seat,Category\nwest,1,1,1-10,A\nwest,2,1,1-10,A\n');
+  await admin.sees('Read as a spreadsheet in CSV.');
+  await admin.sees(/Stand: Section · Sector: Section/);
+  await admin.inspect('charts-detected');
+  await admin.fill({ 'Read cells like “1-10” as': 'The name of one seat' });
+  await admin.press('Store chart');
+  await admin.sees('Upload a new version');
+  assert.equal((await server.call('GET', '/v1/charts')).items[0].seats, 2);
+});

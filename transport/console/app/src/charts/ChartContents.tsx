@@ -4,6 +4,7 @@ import { ChartView } from '../map/StaffMap';
 import { formatNumber } from '../text/format';
 import { t } from '../text/t';
 import { Card, Stat, Table } from '../ui';
+import { inWords } from './places';
 
 /** What a file holds, to be checked against the venue. */
 export function ChartContents({ report: { chart, contents, warnings } }: { report: Api['ChartReport'] }) {
@@ -16,7 +17,7 @@ export function ChartContents({ report: { chart, contents, warnings } }: { repor
         <Stat label={t('Rows')} value={formatNumber(contents.rows)} />
         <Stat label={t('Wheelchair places')} value={formatNumber(contents.accessible)} />
       </dl>
-      <Warnings warnings={warnings} places />
+      <Warnings warnings={warnings.map(inWords)} places />
       <ChartView chart={chart} height="24rem" />
       <div class="columns">
         <Card title={t('Categories')}>

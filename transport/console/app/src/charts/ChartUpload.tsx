@@ -11,19 +11,24 @@ import { chartPath, designPath } from '../shell/paths';
 import { plural, t } from '../text/t';
 import { Button, Card, CheckField, FileField, Form, Loaded, Notice, Page, toast } from '../ui';
 import { ChartContents } from './ChartContents';
-import { ColumnsField, NO_READING, type Reading } from './ColumnsField';
 import { findEntry } from './lists';
+import { inWords } from './places';
+import { NO_READING, ReadingField, type Reading } from './ReadingField';
 import { idFor, isChartId, ShortNameField } from './ShortName';
 
 const EXAMPLE = 'Section,Row,Seat,Category,Capacity\r\nStalls,A,1-14,Front,\r\nStalls,B,1-16,Front,\r\nStalls,C,1-18,Rear,\r\nBalcony,A,1-12,Rear,\r\nPit,,,Standing,50\r\n';
 
-async function put(chartId: string, file: File, { sheet, columns }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
-  const column = pairsOf(new Map([...columns].filter(([, field]) => field)));
+async function put(chartId: string, file: File, { sheet, columns, choices }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
   const body = new Uint8Array(await file.arrayBuffer());
-  return call('PUT', '/v1/charts/{chart_id}', { ...options, path: { chart_id: chartId }, query: { ...query, sheet, column }, body, headers: { 'Content-Type': 'application/octet-stream' }, timeout: 120_000 });
+  return call('PUT', '/v1/charts/{chart_id}', { ...options, path: { chart_id: chartId }, query: { ...query, ...choices, sheet, column: pairsOf(columns) }, body, headers: { 'Content-Type': 'application/octet-stream' }, timeout: 120_000 });
 }
 
-type Trial = { report?: Api['ChartReport'] } & Pick<Api['Problem'], 'problems' | 'problems_total'>;
+type Trial = { report?: Api['ChartReport'] } & Pick<Api['Problem'], 'problems' | 'read_as'>;
+
+const formats = (): Record<Api['ChartReport']['format'], string> => ({
+  csv: t('Read as a spreadsheet in CSV.'), tsv: t('Read as a spreadsheet in CSV.'), xlsx: t('Read as an Excel workbook.'), ods: t('Read as an OpenDocument workbook.'),
+  pretix: t('Read as a seating plan from pretix.'), seatsio: t('Read as a chart from seats.io.'), usher: t('Read as a chart from Usher.'),
+});
 
 /** A file is tried first, and stored only once the person has seen what Usher makes of it. `?chart=` names a chart to replace. */
 export function ChartUpload() {
@@ -34,18 +39,18 @@ export function ChartUpload() {
   const [designing, setDesigning] = useState(false);
   const { file, round } = chosen;
   const chartId = typedId ?? (file ? idFor(file.name.replace(/\.\w+$/, '')) : '');
-  const [settledId, tried] = [useSettled(chartId), useSettled(reading, 400)];
+  const settledId = useSettled(chartId);
   const existing = useLoad(async (signal) => (isChartId(settledId) ? findEntry(settledId, signal) : null), [settledId]);
   const trial = useLoad(async (signal): Promise<Trial> => {
     if (!file) return {};
-    return put('trial', file, tried, { dry_run: true, with_chart: true }, { signal }).then((report) => ({ report }), (error: unknown) => {
+    return put('trial', file, reading, { dry_run: true, with_chart: true }, { signal }).then((report) => ({ report }), (error: unknown) => {
       if (error instanceof UsherError && error.code === 'bad_chart') return error as Trial;
       throw error;
     });
-  }, [round, tried.sheet, [...tried.columns]]);
+  }, [round, reading.sheet, [...reading.columns], reading.choices]);
   const { report, problems } = trial.value ?? {};
   const { chart: replaced, draft } = existing.value ?? {};
-  const checked = report && tried === reading && settledId === chartId && !existing.loading;
+  const checked = report && settledId === chartId && !existing.loading;
 
   function choose(next: File | undefined) {
     setChosen({ file: next, round: round + 1 });
@@ -61,7 +66,7 @@ export function ChartUpload() {
       <Form submit={replaced ? t('Replace chart') : t('Store chart')} disabled={!checked} onSubmit={store}>
         <Card title={t('Your file')} actions={<Button kind="quiet" icon={Download} onClick={() => saveAs(new Response(EXAMPLE), 'example-chart.csv')}>{t('Download an example')}</Button>}>
           <div class="fields">
-            <FileField label={t('File')} hint={t('A spreadsheet with a line for each row or seat, or a plan from seats.io, pretix or Usher.')} accept=".csv,.tsv,.txt,.xlsx,.ods,.json" onChange={choose} />
+            <FileField label={t('File')} hint={report ? formats()[report.format] : t('A spreadsheet with a line for each row or seat, or a plan from seats.io, pretix or Usher.')} accept=".csv,.tsv,.txt,.xlsx,.ods,.json" onChange={choose} />
             <ShortNameField value={chartId} onChange={setTypedId} />
           </div>
           {replaced && (
@@ -70,12 +75,12 @@ export function ChartUpload() {
             </Notice>
           )}
           {draft?.edited && <Notice tone="warn">{t('That name has unpublished changes in the designer. They stay in its draft.')}</Notice>}
-          {file && !/\.json$/i.test(file.name) && <ColumnsField key={round} file={file} value={reading} onChange={setReading} complaints={problems ?? report?.warnings} />}
+          {file && <ReadingField key={round} readAs={(report ?? trial.value)?.read_as} rejected={Boolean(problems)} value={reading} onChange={setReading} />}
         </Card>
         {file && (
           <Loaded load={trial}>
             {() => report ? <ChartContents report={report} /> : problems && (
-              <Card title={t('This file cannot be used yet')}><Warnings warnings={problems} total={trial.value?.problems_total} places tone="bad" /></Card>
+              <Card title={t('This file cannot be used yet')}><Warnings warnings={problems.map(inWords)} places tone="bad" /></Card>
             )}
           </Loaded>
         )}
