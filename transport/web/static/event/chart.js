@@ -95,7 +95,7 @@ export function readChart(json) {
       }
     }
   }
-  const unit = (chart.unit = placed ? unitOf(chart) : 1);
+  const unit = (chart.unit = placed ? unitOf(chart, json) : 1);
   rescale(chart, unit);
   if (!placed) placeInBlocks(chart);
   measure(chart, json, seen, placed, unit);

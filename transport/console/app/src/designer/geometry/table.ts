@@ -1,9 +1,7 @@
 // Where the chairs of a table stand.
-import { SEAT_PITCH } from '../../../../../web/static/event/units.js';
+import { REACH, SEAT_PITCH } from '../../../../../web/static/event/units.js';
 import type { Point } from '../model/design';
 
-/** From a table's edge to the middle of a chair. */
-const REACH = 0.6 * SEAT_PITCH;
 /** The depth of a rectangular table, and the least diameter of a round one. */
 const DEPTH = 1.8 * SEAT_PITCH;
 

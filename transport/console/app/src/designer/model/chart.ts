@@ -33,8 +33,8 @@ function scaledDrawing<T extends Omit<Drawing, 'key' | 'floor'>>(drawing: T, sca
 }
 
 /** Returns the factor by which the buyers' map multiplies a chart's coordinates. */
-export function mapUnit({ sections = [] }: Api['Chart']): number {
-  const rows = sections.flatMap((section) => section.rows);
+export function mapUnit(chart: Api['Chart']): number {
+  const rows = (chart.sections ?? []).flatMap((section) => section.rows);
   const n = rows.reduce((sum, { seats }) => sum + seats.length, 0);
   const [x, y, row] = [new Float32Array(n), new Float32Array(n), new Int32Array(n)];
   let i = 0;
@@ -45,7 +45,7 @@ export function mapUnit({ sections = [] }: Api['Chart']): number {
       row[i++] = r;
     }
   });
-  return unitOf({ n, x, y, row });
+  return unitOf({ n, x, y, row }, chart);
 }
 
 /** Opens a chart whose seats and areas have coordinates, as all do that the server returns. */
