@@ -43,7 +43,11 @@ test('the mouse draws a stage, rows, seats, boxes and tables', async (t) => {
   await person.openTab('Label');
   await inUse('Select');
 
-  await use('Rows', { 'Number of rows': 3, 'Seats in a row': 24, 'Curve (°)': 40, 'Aisles after seats': '6, 18', 'More seats per row': 2, Section: MARKUP });
+  await use('Rows', { 'Number of rows': 3, 'Seats in a row': 24, 'Curve (°)': 40, 'Aisles after seats': '6, 18', 'More seats per row': 5, Section: MARKUP });
+  await person.sees('From -10 to 10');
+  await designer.hover([0, 70]);
+  await person.sees('3 rows × 24 to 34 seats');
+  await person.fill({ 'More seats per row': 2 });
   await designer.hover([0, 80]);
   await person.sees('3 rows × 24 to 28 seats');
   await designer.click([0, 80]);

@@ -24,7 +24,8 @@ function useSettings() {
 
 function Length({ label, name }: { label: string; name: 'spacing' | 'rowSpacing' | 'aisleWidth' }) {
   const { value, onChange } = useSettings()(name);
-  return <LiveNumber label={label} min={0.4} max={10} decimals={2} step={0.05} value={value / METRE} onChange={(metres) => onChange(metres * METRE)} />;
+  const range = { min: 0.4, max: 10 };
+  return <LiveNumber label={label} hint={name === 'aisleWidth' && t('From {min} to {max}', range)} {...range} decimals={2} step={0.05} value={value / METRE} onChange={(metres) => onChange(metres * METRE)} />;
 }
 
 function Section({ placeholder }: { placeholder: string }) {
@@ -83,7 +84,8 @@ function Stretching() {
 /** The plan counts the seats at each end, and the field those of the whole row. */
 function Widening() {
   const { value, onChange } = useSettings()('widen');
-  return <LiveNumber label={t('More seats per row')} min={-4} max={4} value={2 * value} onChange={(more) => onChange(more / 2)} />;
+  const range = { min: -10, max: 10 };
+  return <LiveNumber label={t('More seats per row')} hint={t('From {min} to {max}', range)} {...range} value={2 * value} onChange={(more) => onChange(more / 2)} />;
 }
 
 function Joining() {
