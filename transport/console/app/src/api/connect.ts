@@ -42,15 +42,22 @@ interface Connection {
   token?: Token;
 }
 
+/** Returns the `detail` as the server has sent it. A screen that knows better words throws a copy of the error with its own `detail`. */
+export const serverText = (error: UsherError & { serverText?: string }) => error.serverText ?? error.detail;
+
+function keepText(error: unknown): never {
+  throw error instanceof UsherError ? Object.assign(error, { serverText: error.detail }) : error;
+}
+
 export function connect(connection: Connection): Client {
   return {
     call(method, pattern, ...[options]) {
       const { http, target, sent } = prepare(connection, pattern, (options ?? {}) as Untyped);
-      return http.json(method, target, sent);
+      return http.json(method, target, sent).catch(keepText);
     },
     send(method, pattern, ...[options]) {
       const { http, target, sent } = prepare(connection, pattern, (options ?? {}) as Untyped);
-      return http.send(method, target, sent);
+      return http.send(method, target, sent).catch(keepText);
     },
   };
 }

@@ -1,11 +1,12 @@
 // Numbers, money and times, as the browser's locale writes them.
 import { decimalsOf } from '../../../../web/static/event/money.js';
 import type { Api } from '../api/types';
+import { t } from './t';
 
 export const formatNumber = (n: number, decimals = 0) => n.toLocaleString(undefined, { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
 
-/** Formats a share from 0 to 1. */
-export const formatPercent = (share: number) => share.toLocaleString(undefined, { style: 'percent' });
+/** Formats a share from 0 to 1, to the nearest percent. Only the whole is 100%, so that a house with seats left never reads as full. */
+export const formatPercent = (share: number) => (share < 1 ? Math.min(share, 0.99) : share).toLocaleString(undefined, { style: 'percent' });
 
 /** Formats money with its currency's code, which is clearer than a symbol where several currencies meet: 171,200.00 EUR. */
 export function formatMoney({ amount, currency }: Api['Money']): string {
@@ -56,10 +57,17 @@ export function localTimeOf(moment: Moment, timeZone?: string): string {
   return new Date(moment).toLocaleString('sv-SE', { timeZone }).slice(0, 16).replace(' ', 'T');
 }
 
-export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || event.event_id;
+export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || t('Event at {venue}', { venue: event.event_id.split(':')[0] });
 
 /** Returns when an event begins, in its own time zone. */
 export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'starts_at' | 'timezone'>): string {
   if (!event.show_time) return formatDay(event.event_date);
   return formatMoment(event.starts_at, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone });
+}
+
+/** Returns the date and time with which an event was created, for when it cannot be read. It may have been postponed since. */
+export function startInId(eventId: string): string {
+  const [, day, time] = /:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?$/.exec(eventId) ?? [];
+  const starts_at = `${day}T${time ?? '00:00'}Z`;
+  return !day || Number.isNaN(Date.parse(starts_at)) ? '' : eventStart({ event_date: day, show_time: time, starts_at, timezone: 'UTC' });
 }

@@ -1,6 +1,6 @@
 import { useAction, type Attempt } from '../api/action';
+import { errorDetails, explain } from '../text/errors';
 import { Button, type ButtonProps } from './Button';
-import { explain } from './Problem';
 import { toast } from './Toasts';
 
 /** A button that calls the server, and reports a failure in a toast. */
@@ -8,7 +8,7 @@ export function ActionButton({ action, ...rest }: Omit<ButtonProps, 'onClick' | 
   const { run, busy } = useAction();
   const reported = (attempt: Attempt) =>
     action(attempt).catch((error: unknown) => {
-      toast(explain(error), 'bad');
+      toast(explain(error), 'bad', errorDetails(error));
       throw error;
     });
   return <Button {...rest} busy={busy} onClick={() => run(reported)} />;

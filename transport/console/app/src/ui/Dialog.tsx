@@ -7,6 +7,7 @@ import { Button } from './Button';
 import { TextField } from './fields';
 import { Form } from './Form';
 import { useId } from './id';
+import { EditsContext, mayDiscard } from './unsaved';
 import './dialog.css';
 
 interface Props {
@@ -25,11 +26,24 @@ export function Dialog({ title, onClose, wide, children }: Props) {
     element.showModal();
     return () => element.close();
   }, []);
+
+  const close = () => mayDiscard(dialog.current) && onClose();
+  function escaped(event: Event) {
+    if (event.target !== dialog.current || !event.cancelable) return; // a file field has this event too
+    event.preventDefault();
+    close();
+  }
+  /** Browsers do not let a page prevent a second Escape. */
+  function closed(element: HTMLDialogElement) {
+    if (!element.isConnected) return;
+    if (mayDiscard(element)) onClose();
+    else element.showModal();
+  }
   return (
-    <dialog ref={dialog} class={wide ? 'dialog wide' : 'dialog'} aria-labelledby={id} onClose={(e) => e.currentTarget.isConnected && onClose()}>
+    <dialog ref={dialog} class={wide ? 'dialog wide' : 'dialog'} aria-labelledby={id} onCancel={escaped} onClose={(e) => closed(e.currentTarget)}>
       <h2 id={id}>{title}</h2>
-      {children}
-      <div class="dialog-close"><Button kind="quiet" icon={X} aria-label={t('Close')} onClick={onClose} /></div>
+      <EditsContext.Provider value={null}>{children}</EditsContext.Provider>
+      <div class="dialog-close"><Button kind="quiet" icon={X} aria-label={t('Close')} onClick={close} /></div>
     </dialog>
   );
 }

@@ -5,6 +5,7 @@ import { UsherError } from '../api/connect';
 import { t } from '../text/t';
 import { Button } from './Button';
 import { InputError, Problem } from './Problem';
+import { EditsContext, mayDiscard, useEdits } from './unsaved';
 
 /** The name of the field that the form's error is about. */
 export const FaultyField = createContext('');
@@ -16,14 +17,17 @@ interface Props {
   submit: string;
   danger?: boolean;
   disabled?: boolean;
+  /** Whether there are changes to save, for a form that knows more than its fields and says so itself. */
+  unsaved?: boolean;
   onCancel?: () => void;
   children?: ComponentChildren;
 }
 
-/** A form that writes. The browser checks its fields first. */
-export function Form({ onSubmit, submit, danger, disabled, onCancel, children }: Props) {
+/** A form that writes. The browser checks its fields first. Leaving it with unsaved fields needs a confirmation. */
+export function Form({ onSubmit, submit, danger, disabled, unsaved, onCancel, children }: Props) {
   const { run, busy, error } = useAction();
   const form = useRef<HTMLFormElement>(null);
+  const edits = useEdits(unsaved, form);
   const field = (error instanceof UsherError || error instanceof InputError ? error.field : '') ?? '';
   const [label, setLabel] = useState<string>();
   useEffect(() => {
@@ -35,15 +39,16 @@ export function Form({ onSubmit, submit, danger, disabled, onCancel, children }:
   function submitted(event: Event) {
     event.preventDefault();
     event.stopPropagation(); // a dialog's form can be inside another
-    void run(onSubmit);
+    void run((attempt) => edits.save(() => onSubmit(attempt)));
   }
   return (
     <form ref={form} class="form" onSubmit={submitted}>
-      <FaultyField.Provider value={field}>{children}</FaultyField.Provider>
+      <FaultyField.Provider value={field}><EditsContext.Provider value={edits}>{children}</EditsContext.Provider></FaultyField.Provider>
       {Boolean(error) && <Problem error={error} fieldLabel={label} />}
       <div class="row form-actions">
         <Button type="submit" kind={danger ? 'danger' : 'primary'} busy={busy} disabled={disabled}>{submit}</Button>
-        {onCancel && <Button onClick={onCancel}>{t('Cancel')}</Button>}
+        {onCancel && <Button onClick={() => mayDiscard(form.current) && onCancel()}>{t('Cancel')}</Button>}
+        {unsaved === undefined && <small class="form-unsaved">{t('Not saved yet')}</small>}
       </div>
     </form>
   );

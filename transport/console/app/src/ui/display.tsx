@@ -1,6 +1,8 @@
 // Small pieces that only show something.
 import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { t } from '../text/t';
 import { useId } from './id';
 import './display.css';
 
@@ -60,6 +62,20 @@ export function Facts({ items }: { items: [label: string, value: ComponentChildr
         </div>
       ))}
     </dl>
+  );
+}
+
+export type Detail = [label: string, value: string | number | false | undefined];
+
+/** Ids, paths and codes, which staff need only to pass on to a developer. They are behind a toggle. */
+export function Details({ items }: { items: Detail[] }) {
+  const [open, setOpen] = useState(false);
+  if (!items.some(([, value]) => value)) return null;
+  return (
+    <details class="details" onToggle={(e) => setOpen(e.currentTarget.open)}>
+      <summary>{t('Details')}</summary>
+      {open && <Facts items={items.map(([label, value]) => [label, value && <code>{value}</code>])} />}
+    </details>
   );
 }
 

@@ -5,6 +5,7 @@ import { amountText, parseAmount } from '../text/format';
 import { t } from '../text/t';
 import { FaultyField } from './Form';
 import { useId } from './id';
+import { useEdited } from './unsaved';
 import './fields.css';
 
 interface Labelled {
@@ -32,12 +33,12 @@ interface ControlProps {
 }
 
 /** A label and a hint around any control. */
-export function Field({ label, hideLabel, name, hint, children }: Labelled & { children: (props: ControlProps) => ComponentChildren }) {
+export function Field({ label, hideLabel, name, hint, unsaved, children }: Labelled & { unsaved?: boolean; children: (props: ControlProps) => ComponentChildren }) {
   const id = useId();
   const faulty = useContext(FaultyField);
   const invalid = name && (faulty === name || faulty.startsWith(`${name}.`) || faulty.startsWith(`${name}[`));
   return (
-    <div class="field">
+    <div class="field" data-unsaved={unsaved || undefined}>
       <label for={id} class={hideLabel ? 'visually-hidden' : undefined}>{label}</label>
       {children({ id, name, 'aria-invalid': invalid ? true : undefined, 'aria-describedby': hint ? `${id}-hint` : undefined })}
       {hint && <small id={`${id}-hint`}>{hint}</small>}
@@ -50,11 +51,12 @@ type TextType = 'text' | 'email' | 'url' | 'password' | 'search' | 'date' | 'tim
 /** With `rows`, it is a text area. */
 export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, inputRef, ...input }: Controlled<string> & InputProps & { type?: TextType; rows?: number }) {
   const { required, disabled, readOnly, placeholder, maxLength, autoFocus } = input;
+  const [unsaved, change] = useEdited(value, onChange, type !== 'search' && type !== 'password');
   return (
-    <Field {...{ label, hideLabel, name, hint }}>
+    <Field {...{ label, hideLabel, name, hint, unsaved }}>
       {(control) => rows
-        ? <textarea {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => onChange(e.currentTarget.value)} />
-        : <input autocomplete="off" {...control} {...input} ref={inputRef} type={type as 'text'} value={value} onInput={(e) => onChange(e.currentTarget.value)} />}
+        ? <textarea {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => change(e.currentTarget.value)} />
+        : <input autocomplete="off" {...control} {...input} ref={inputRef} type={type as 'text'} value={value} onInput={(e) => change(e.currentTarget.value)} />}
     </Field>
   );
 }
@@ -66,13 +68,14 @@ export function SearchField(props: Controlled<string> & InputProps) {
 /** A field for a number. Its value is undefined while it is empty. */
 export function NumberField({ label, hideLabel, name, hint, value, onChange, inputRef, ...input }: Controlled<number | undefined> & InputProps) {
   const [typed, setTyped] = useState('');
+  const [unsaved, change] = useEdited(value, onChange);
   const read = (text: string) => (text === '' ? undefined : Number(text));
   function edited(text: string) {
     setTyped(text);
-    onChange(read(text));
+    change(read(text));
   }
   return (
-    <Field {...{ label, hideLabel, name, hint }}>
+    <Field {...{ label, hideLabel, name, hint, unsaved }}>
       {(control) => <input min={0} {...control} {...input} ref={inputRef} type="number" value={read(typed) === value ? typed : (value ?? '')} onInput={(e) => edited(e.currentTarget.value)} />}
     </Field>
   );
@@ -84,14 +87,15 @@ export function AmountField({ label, hideLabel, name, hint, value, onChange, cur
   // An unreadable text stays after a change of currency. If it vanished, the amount would be missing without a sign.
   const shown = parseAmount(typed.text, value === undefined ? typed.currency : currency) === value ? typed.text : value === undefined ? '' : amountText(value, currency);
   const problem = value === undefined && shown.trim() !== '' ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '';
+  const [unsaved, change] = useEdited(value ?? shown.trim(), onChange);
   const box = useRef<HTMLSpanElement>(null);
   useLayoutEffect(() => box.current?.querySelector('input')?.setCustomValidity(problem), [problem]); // the value can also change from outside
   function edited(field: HTMLInputElement) {
     setTyped({ text: field.value, currency });
-    onChange(parseAmount(field.value, currency));
+    change(parseAmount(field.value, currency));
   }
   return (
-    <Field {...{ label, hideLabel, name, hint }}>
+    <Field {...{ label, hideLabel, name, hint, unsaved }}>
       {(control) => (
         <span class="with-unit" ref={box}>
           <input autocomplete="off" inputMode="decimal" {...control} {...input} ref={inputRef} value={shown} onInput={(e) => edited(e.currentTarget)} />
@@ -103,10 +107,11 @@ export function AmountField({ label, hideLabel, name, hint, value, onChange, cur
 }
 
 export function SelectField<T extends string>({ label, hideLabel, name, hint, value, onChange, options, ...rest }: Controlled<T> & { options: [value: T, label: string][]; required?: boolean; disabled?: boolean }) {
+  const [unsaved, change] = useEdited(value, onChange);
   return (
-    <Field {...{ label, hideLabel, name, hint }}>
+    <Field {...{ label, hideLabel, name, hint, unsaved }}>
       {(control) => (
-        <select {...control} {...rest} value={value} onChange={(e) => onChange(e.currentTarget.value as T)}>
+        <select {...control} {...rest} value={value} onChange={(e) => change(e.currentTarget.value as T)}>
           {options.map(([option, text]) => <option key={option} value={option}>{text}</option>)}
         </select>
       )}
@@ -115,11 +120,12 @@ export function SelectField<T extends string>({ label, hideLabel, name, hint, va
 }
 
 export function CheckField({ label, name, hint, value, onChange, disabled }: Controlled<boolean> & { disabled?: boolean }) {
+  const [unsaved, change] = useEdited(value, onChange);
   const id = useId();
   return (
-    <div class="field">
+    <div class="field" data-unsaved={unsaved || undefined}>
       <label class="check">
-        <input type="checkbox" name={name} checked={value} disabled={disabled} aria-describedby={hint ? id : undefined} onChange={(e) => onChange(e.currentTarget.checked)} />
+        <input type="checkbox" name={name} checked={value} disabled={disabled} aria-describedby={hint ? id : undefined} onChange={(e) => change(e.currentTarget.checked)} />
         {label}
       </label>
       {hint && <small id={id}>{hint}</small>}
@@ -128,5 +134,10 @@ export function CheckField({ label, name, hint, value, onChange, disabled }: Con
 }
 
 export function FileField({ accept, required, onChange, ...labelled }: Labelled & { accept?: string; required?: boolean; onChange: (file: File | undefined) => void }) {
-  return <Field {...labelled}>{(control) => <input {...control} type="file" accept={accept} required={required} onChange={(e) => onChange(e.currentTarget.files?.[0])} />}</Field>;
+  const [file, setFile] = useState<File>();
+  const [unsaved, change] = useEdited(file, (chosen: File | undefined) => {
+    setFile(chosen);
+    onChange(chosen);
+  });
+  return <Field {...labelled} unsaved={unsaved}>{(control) => <input {...control} type="file" accept={accept} required={required} onChange={(e) => change(e.currentTarget.files?.[0])} />}</Field>;
 }

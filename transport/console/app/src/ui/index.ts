@@ -2,7 +2,7 @@
 export { ActionButton } from './ActionButton';
 export { Button } from './Button';
 export { Confirm, Dialog } from './Dialog';
-export { Badge, Card, Empty, Facts, Meter, Notice, Stat } from './display';
+export { Badge, Card, Details, Empty, Facts, Meter, Notice, Stat } from './display';
 export { AmountField, CheckField, Field, FileField, NumberField, SearchField, SelectField, TextField } from './fields';
 export { Form } from './Form';
 export { useId } from './id';
@@ -13,3 +13,4 @@ export { Plot } from './Plot';
 export { explain, InputError, Problem } from './Problem';
 export { PagedTable, Table, type Column } from './Table';
 export { toast, Toasts } from './Toasts';
+export { askToDiscard, EditsContext, isPageUnsaved, mayDiscard, useEdited, useEdits } from './unsaved';

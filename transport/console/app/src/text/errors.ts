@@ -1,0 +1,92 @@
+// What staff read of an error. The server's own text, with its ids and field names, is for the details.
+import { serverText, UsherError } from '../api/connect';
+import type { Api } from '../api/types';
+import { formatMoney } from './format';
+import { asSentence, fieldName, inStaffWords } from './server';
+import { plural, t } from './t';
+
+const money = (amount?: Api['Money']) => (amount ? formatMoney(amount) : '');
+
+/** Returns the sentence for an error's code. Codes with many causes, such as `bad_request`, have none. */
+function sentenceFor(error: UsherError): string | undefined {
+  const { limit = 0, quantity = 0, min_per_claim: fewest = 0, max_per_claim: most = 0, ticket_type: type = '', needs, per_needed } = error;
+  switch (error.code) {
+    case 'unauthenticated': return t('You are no longer signed in. Sign in again.');
+    case 'forbidden': return t('You do not have permission for this. Ask an admin.');
+    case 'origin_not_allowed': return t('The server does not accept requests from this address. Ask an admin.');
+    case 'rate_limited': case 'overloaded': case 'idempotency_full': case 'idempotency_share_used': return t('The server is busy. Wait a moment, and try again.');
+    case 'starting': return error.detail.includes('not upgraded') ? t('This has to wait until all nodes are upgraded.') : t('The server is starting. Wait a moment, and try again.');
+    case 'no_quorum': case 'closing': case 'version_not_reached': return t('The server is not available at the moment. Try again shortly.');
+    case 'halted': case 'damaged': return t('A part of the server has stopped working. Tell an admin.');
+    case 'internal': return t('The server has failed.');
+    case 'not_found': case 'method_not_allowed': return t('This server does not offer that. Reload the page, or ask an admin.');
+    case 'too_large': return t('This is too large for the server. Split it into smaller parts.');
+    case 'body_timeout': return t('The connection is too slow. Try again.');
+    case 'idempotency_mismatch': return t('An earlier attempt with other values has gone through. Check its result before you try again.');
+    case 'precondition_failed': case 'settings_changed': case 'version_conflict': case 'chart_replaced': case 'draft_changed': return t('Somebody else has just changed this, so nothing was saved. Check it, and try again.');
+    case 'quota_exceeded': return t('This would exceed a quota of the venue. Delete events or charts that you no longer need, or ask an admin to raise it.');
+
+    case 'unknown_event': return t('This event does not exist, or it is not at one of your venues.');
+    case 'event_exists': return t('The venue already has an event at this date and time. Choose another time.');
+    case 'event_deleted': return t('This event has been deleted.');
+    case 'event_in_use': return t('This event has orders, recent payments or baskets with other events, so it cannot be deleted. Cancel it instead.');
+    case 'event_cancelled': return t('This event is cancelled.');
+    case 'not_on_sale': return error.sale_over ? t('The sale of this event has ended.') : t('The sale of this event has not begun.');
+    case 'too_many_changes': return t('The prices of this event have been changed too often, and must now stay as they are.');
+    case 'unknown_chart': return t('This chart does not exist.');
+    case 'unknown_draft': return t('This chart has no draft.');
+    case 'chart_in_use': return t('An event uses this chart. Move the event to another chart, or delete it first.');
+    case 'unknown_seat': case 'unknown_area': case 'unknown_section': return t('The event’s chart does not have some of these places.');
+
+    case 'seats_unavailable': return t('Some of these places are not available.');
+    case 'no_seating_plan': return t('This chart cannot be searched for the best seats. Name the seats instead.');
+    case 'limit_exceeded': return plural('A buyer can have at most {n} ticket for this event.', 'A buyer can have at most {n} tickets for this event.', limit);
+    case 'claim_size': return quantity < fewest ? t('An order needs at least {n} tickets.', { n: fewest }) : plural('An order can have at most {n} ticket.', 'An order can have at most {n} tickets.', most);
+    case 'sold_whole': return t('This table or box is only sold as a whole. Add its other seats.');
+    case 'orphan_seats': return t('This would leave a single empty seat, which the event does not allow. Add it, or move along the row.');
+    case 'tickets_missing': return [
+      needs ? t('{type} is only sold together with {others}.', { type, others: needs.join(' / ') }) : t('{type} is only sold together with another ticket.', { type }),
+      per_needed && t('Each such ticket allows up to {n}.', { n: per_needed }),
+    ].filter(Boolean).join(' ');
+    case 'channel_key_refused': return t('The event has no such channel.');
+    case 'admission_required': return t('This event sells through its waiting room.');
+    case 'unknown_voucher': return t('This event has no such voucher.');
+    case 'voucher_used_up': return t('This voucher is used up.');
+    case 'voucher_expired': return t('This voucher has expired.');
+    case 'voucher_too_small': return plural('This voucher covers only {n} ticket. Sell the others separately.', 'This voucher covers only {n} tickets. Sell the others separately.', limit);
+    case 'unknown_hold': case 'hold_expired': case 'stale_fencing_token': return t('The seats are no longer held. Choose them again.');
+    case 'not_extendable': return t('The seats cannot be held any longer.');
+    case 'already_booked': return t('This sale is already complete.');
+    case 'prices_changed': return t('The prices have changed. The total is now {amount}.', { amount: money(error.amount) });
+
+    case 'unknown_booking': return t('This order does not exist, or it is not at one of your venues.');
+    case 'booking_changed': return t('Somebody else has changed this order in the meantime, so nothing was done.');
+    case 'ticket_ended': return t('The ticket was cancelled, returned or replaced by a newer one.');
+    case 'payment_required': return t('The new tickets cost {amount} more. Check the amount, and try again.', { amount: money(error.amount) });
+    case 'amount_mismatch': return t('The amount due is {amount}, so nothing was charged. Check it, and try again.', { amount: money(error.due) });
+    case 'payment_in_progress': return t('Another payment for these seats is in progress. Wait a moment, and try again.');
+    case 'refund_too_high': return t('This is more than is left to refund.');
+    case 'money_wanted': return t('This payment may still become an order, or it is disputed. Wait for the outcome.');
+    case 'till_closed': return t('Somebody else has closed this till meanwhile.');
+    case 'identity_provider_failed': return t('The identity provider cannot be used at the moment. Try again later, or ask an admin for a sign-in link.');
+    default: return /^http_|^bad_answer$/.test(error.code) ? t('The server is not available at the moment. Try again shortly.') : undefined;
+  }
+}
+
+/** Returns what went wrong, and for a write whose response was lost, what to do. `fieldLabel` is that of the field that the error is about. */
+export function explain(error: unknown, fieldLabel?: string): string {
+  if (!(error instanceof UsherError)) return error instanceof Error ? error.message : String(error);
+  if (error.outcome === 'unknown') return t('The server did not confirm this. Try again: it will not be done twice.');
+  if (error.status === 0) return t('The server cannot be reached. Check the connection, and try again.');
+  const { detail, field, title } = error;
+  if (detail !== serverText(error)) return detail;
+  const about = field && detail.startsWith(`${field}: `) ? field : '';
+  const text = inStaffWords(about ? detail.slice(about.length + 2) : detail || title) || t('The server has rejected this.');
+  return sentenceFor(error) ?? asSentence(about ? `${fieldLabel ?? fieldName(about)}: ${text}` : text);
+}
+
+/** Returns what a developer or an operator needs to know of an error. */
+export function errorDetails(error: unknown): [label: string, value: string | undefined][] {
+  if (!(error instanceof UsherError)) return error instanceof Error && error.cause ? errorDetails(error.cause) : [];
+  return [[t('Error code'), error.status ? `${error.code} (${error.status})` : error.code], [t('Field'), error.field], [t('Message'), serverText(error)], [t('Request'), error.requestId]];
+}
