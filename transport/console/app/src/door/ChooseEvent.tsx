@@ -6,9 +6,10 @@ import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { caller } from '../session/caller';
 import { doorPath } from '../shell/paths';
-import { eventName, eventStart, localTimeOf } from '../text/format';
+import { eventName, eventStart } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Card, Empty, Loaded, Notice, Page, SearchField, TextField } from '../ui';
+import { dayOf, HOUR } from './day';
 import { isPending } from './model';
 import { mayScanFor, scans } from './queue';
 import { readKits, removeList, setting } from './storage';
@@ -16,7 +17,6 @@ import { readKits, removeList, setting } from './storage';
 type Event = Api['Event'];
 
 const MOST = 30;
-const HOUR = 3_600_000;
 
 /** Returns the caller's next events, from yesterday on. A search also finds earlier ones, such as a festival that has begun. */
 async function nextEvents(q: string, signal: AbortSignal): Promise<Event[]> {
@@ -28,13 +28,6 @@ async function nextEvents(q: string, signal: AbortSignal): Promise<Event[]> {
   ]);
   const byId = new Map(lists.flat().filter(({ status }) => status !== 'cancelled').map((event) => [event.event_id, event]));
   return [...byId.values()].sort((a, b) => Date.parse(a.starts_at) - Date.parse(b.starts_at));
-}
-
-/** An event that began last night is still today's at its door. */
-function dayOf(event: Event): 'today' | 'later' | 'earlier' {
-  const [today, sinceStart] = [localTimeOf(Date.now(), event.timezone).slice(0, 10), Date.now() - Date.parse(event.starts_at)];
-  if (event.event_date === today || (sinceStart > 0 && sinceStart < 10 * HOUR)) return 'today';
-  return event.event_date > today ? 'later' : 'earlier';
 }
 
 function Events({ title, events, onRemove }: { title: string; events: Event[]; onRemove?: (event: Event) => Promise<void> }) {

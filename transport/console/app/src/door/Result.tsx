@@ -4,7 +4,7 @@ import { t } from '../text/t';
 import { Button, useId } from '../ui';
 import type { Verdict } from './model';
 import type { Kit } from './storage';
-import { placeText, typeText, verdictWords } from './words';
+import { dayWarning, placeText, typeText, verdictWords } from './words';
 
 /** How long a green result stays, milliseconds. If it stayed longer, it could pass for that of the next guest. */
 const SHOWN = 4000;
@@ -24,6 +24,7 @@ export function Result({ verdict, kit, onUndo, onClose }: Props) {
   const { guest, scan, offline } = verdict;
   const { signal, word, detail } = verdictWords(verdict, kit);
   const Icon = { go: scan?.exit ? LogOut : CircleCheck, wait: TriangleAlert, stop: CircleX }[signal];
+  const warning = (scan ? !scan.exit : verdict.refusal?.why === 'foreign') && dayWarning(kit);
   const type = guest && typeText(guest.place, kit);
 
   useLayoutEffect(() => {
@@ -50,6 +51,7 @@ export function Result({ verdict, kit, onUndo, onClose }: Props) {
         {detail && <p>{detail}</p>}
         {offline && <small><WifiOff size={16} aria-hidden /> {t('Checked on this phone only')}</small>}
       </div>
+      {warning && <strong class="door-result-warning" role="alert">{warning}</strong>}
       <div class="door-result-actions">
         {scan && <Button icon={Undo2} onClick={() => onUndo(scan.key)}>{t('Undo')}</Button>}
         <Button autofocus onClick={onClose}>{t('Next')}</Button>

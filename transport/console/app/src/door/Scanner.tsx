@@ -17,7 +17,7 @@ import { Station } from './station';
 import { Counts, Status } from './Status';
 import { setting } from './storage';
 import { Viewfinder } from './Viewfinder';
-import { verdictWords } from './words';
+import { dayWarning, verdictWords } from './words';
 
 export function Scanner({ eventId }: { eventId: string }) {
   const load = useLoad((signal) => Station.open(eventId, signal), [eventId]);
@@ -72,11 +72,12 @@ function OpenScanner({ station }: { station: Station }) {
       </div>
       <div class="door-column">
         {kit.cancelled && <Notice tone="bad">{t('This event is cancelled. No ticket admits to it.')}</Notice>}
+        {!kit.cancelled && dayWarning(kit) && <Notice tone="warn">{dayWarning(kit)} <Link href="/door">{t('Choose another event')}</Link></Notice>}
         <div class="door-way" role="group" aria-label={t('Direction')}>
           <Button icon={LogIn} aria-pressed={!exit} onClick={() => setExit(false)}>{t('Entry')}</Button>
           <Button icon={LogOut} aria-pressed={exit} onClick={() => setExit(true)}>{t('Exit')}</Button>
         </div>
-        <SearchField label={t('Name, seat or booking code')} value={query} onChange={setQuery} />
+        <SearchField label={t('Name, seat or order code')} value={query} onChange={setQuery} />
         <Viewfinder paused={searching} onCode={scan} />
         {searching && <Search station={station} query={query.trim()} exit={exit} onChoose={scan} />}
       </div>

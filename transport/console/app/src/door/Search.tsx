@@ -31,7 +31,7 @@ export function Search({ station, query, exit, onChoose }: { station: Station; q
   if (found.length === 0) {
     return (
       <Empty icon={UserSearch} title={t('Nobody found')}>
-        {complete ? t('Try the buyer’s name, the booking code or the seat.') : t('This phone does not have the whole list yet. Type a whole name.')}
+        {complete ? t('Try the buyer’s name, the order code or the seat.') : t('This phone does not have the whole list yet. Type a whole name.')}
       </Empty>
     );
   }

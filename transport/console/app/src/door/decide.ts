@@ -1,5 +1,7 @@
 // Decides a scan: the server does if it responds at once, and otherwise the phone.
 import { newKey } from '../../../../web/static/client/backoff.js';
+import { call } from '../api/client';
+import { eventName, eventStart, startInId } from '../text/format';
 import { t } from '../text/t';
 import { isPending, placeOf, type Guest, type Refusal, type Scan, type Verdict } from './model';
 import { accepted, addScan, connected, postScan, refusalIn, scans, whoSends } from './queue';
@@ -17,7 +19,7 @@ export interface Gate {
 
 /** Returns what the phone makes of a ticket by itself. */
 function judge(station: Station, reading: Reading, exit: boolean): Verdict {
-  if (reading.why) return { refusal: { why: reading.why } };
+  if (reading.why) return { refusal: reading };
   const { soldAfter, cancelled, lost } = station.kit.value;
   const listed = station.list.find(reading.guest.id);
   const guest = typeof listed === 'object' ? listed : reading.guest;
@@ -41,14 +43,14 @@ const hasEntered = ({ id }: Guest) => scans.value.some((scan) => scan.ticketId =
 export async function decide(station: Station, text: string, { door, exit }: Gate): Promise<Verdict> {
   const local = judge(station, await readTicket(text, station.eventId, station.kit.value.keys), exit);
   const { guest } = local;
-  if (!guest) return local; // the server would say the same
+  if (!guest) return withEvent(local); // the server would say the same
   const at = Math.max(station.now(), (station.lastPassage(guest)?.at ?? 0) + 1); // whatever the clock says, it follows the last one
   const scan: Scan = { key: newKey(), eventId: station.eventId, ticketId: guest.id, place: guest.place, text, door, exit, at, first: !exit && !local.reentry };
 
   if (connected.value && !scans.value.some((other) => other.ticketId === guest.id && isPending(other))) {
     scan.triedAs = whoSends();
     const verdict = await askServer(scan, guest, local.refusal ? WAIT_TO_REFUSE : WAIT);
-    if (verdict) return verdict;
+    if (verdict) return withEvent(verdict);
     connected.value = false;
     station.refreshSoon();
   }
@@ -60,6 +62,14 @@ export async function decide(station: Station, text: string, { door, exit }: Gat
     () => ({ ...local, scan, offline: true }),
     () => ({ guest, refusal: { why: 'error', detail: t('The phone is offline and cannot store the scan. Free some space, or leave private browsing.') } }),
   );
+}
+
+/** Names the event of a ticket that is for another one. Its id has a date too, but not the new one of a postponed event. */
+async function withEvent(verdict: Verdict): Promise<Verdict> {
+  const { refusal } = verdict;
+  if (refusal?.why !== 'foreign' || !refusal.eventId || !startInId(refusal.eventId) || !connected.value) return verdict;
+  const event = await call('GET', '/v1/events/{event_id}', { path: { event_id: refusal.eventId }, attempts: 1, timeout: WAIT_TO_REFUSE }).catch(() => undefined);
+  return { ...verdict, refusal: { ...refusal, event: event && `${eventName(event)}, ${eventStart(event)}` } };
 }
 
 /** Returns undefined if the server has not decided in time. */

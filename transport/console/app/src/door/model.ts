@@ -39,7 +39,9 @@ export interface Party {
 export type Refusal =
   | { why: 'duplicate'; other: Passage }
   /** `unlisted`: it is genuine and older than the phone's list, but not in it. `lost`: in a restore. `unchecked`: the phone lacks the list or the keys. */
-  | { why: 'ended' | 'unlisted' | 'lost' | 'foreign' | 'invalid' | 'cancelled' | 'unchecked' }
+  | { why: 'ended' | 'unlisted' | 'lost' | 'invalid' | 'cancelled' | 'unchecked' }
+  /** `event` is the name and present date of the ticket's event, if the server has told them. */
+  | { why: 'foreign'; eventId?: string; event?: string }
   | { why: 'error'; detail: string };
 
 /** A scan with which this phone has let somebody in or out. */

@@ -74,7 +74,8 @@ export function refusalIn(error: unknown): Refusal | undefined {
   const { checked_in_at = '', door = '', lost } = problemOf(error);
   if (lost) return { why: 'lost' };
   if (error.code === 'already_checked_in') return { why: 'duplicate', other: { at: Date.parse(checked_in_at), door, exit: false } };
-  const why = ({ ticket_ended: 'ended', ticket_foreign: 'foreign', ticket_invalid: 'invalid', event_cancelled: 'cancelled' } as const)[error.code as string];
+  if (error.code === 'ticket_foreign') return { why: 'foreign', eventId: /: (\S+) \(/.exec(error.detail)?.[1] };
+  const why = ({ ticket_ended: 'ended', ticket_invalid: 'invalid', event_cancelled: 'cancelled' } as const)[error.code as string];
   if (why) return { why };
   return error.code === 'bad_request' || error.code === 'idempotency_mismatch' ? { why: 'error', detail: explain(error) } : undefined; // else a proxy's
 }

@@ -5,7 +5,8 @@ import type { Guest } from './model';
 export type Reading =
   /** `verified` is false for a typed id, and where the browser has no Ed25519. The id is a secret too, so the list can vouch for it. */
   | { guest: Guest; verified: boolean; why?: undefined }
-  | { why: 'invalid' | 'foreign'; guest?: undefined };
+  | { why: 'invalid'; guest?: undefined }
+  | { why: 'foreign'; eventId: string; guest?: undefined };
 
 const bytesOf = (base64url: string) => Uint8Array.from(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')), (character) => character.charCodeAt(0));
 const jsonOf = (part: string) => JSON.parse(new TextDecoder().decode(bytesOf(part)));
@@ -22,7 +23,7 @@ export async function readTicket(text: string, eventId: string, keys: Api['Ticke
     return { why: 'invalid' };
   }
   if (parts.length !== 3 || header?.alg !== 'EdDSA' || typeof claims?.jti !== 'string' || !isTicketId(claims.jti)) return { why: 'invalid' };
-  if (claims.aud !== eventId) return { why: 'foreign' };
+  if (claims.aud !== eventId) return { why: 'foreign', eventId: typeof claims.aud === 'string' ? claims.aud : '' };
   const key = keys.find(({ kid }) => kid === header.kid);
   const verified = key && (await verify(key, signature, `${parts[0]}.${parts[1]}`));
   if (keys.length > 0 && (!key || verified === false)) return { why: 'invalid' };

@@ -1,6 +1,7 @@
 // How places and results are put into words.
-import { formatTime } from '../text/format';
+import { eventStart, formatTime, startInId } from '../text/format';
 import { t } from '../text/t';
+import { dayOf } from './day';
 import type { Passage, Place, Refusal, Verdict } from './model';
 import type { Kit } from './storage';
 
@@ -19,6 +20,17 @@ export function passageText({ at, door, exit }: Passage, kit: Kit): string {
   const values = { time: formatTime(at, kit.event.timezone), door };
   if (exit) return door ? t('Left at {time}, {door}', values) : t('Left at {time}', values);
   return door ? t('Came in at {time}, {door}', values) : t('Came in at {time}', values);
+}
+
+/** Warns of a door that is set to another day's event; '' for today's. */
+export function dayWarning({ event, skew = 0 }: Kit): string {
+  return dayOf(event, Date.now() + skew) === 'today' ? '' : t('This door is set to {when}, which is not today.', { when: eventStart(event) });
+}
+
+function foreignText({ event, eventId = '' }: { event?: string; eventId?: string }): string {
+  if (event) return t('The ticket is for {event}.', { event });
+  const when = startInId(eventId);
+  return when ? t('The ticket is for another event, first scheduled for {when}.', { when }) : t('The ticket is for another event or date.');
 }
 
 export interface Words {
@@ -41,7 +53,7 @@ export function refusalWords(refusal: Refusal, kit: Kit): Words {
     case 'lost':
       return { signal: 'stop', word: t('Sale lost'), detail: t('The ticket is genuine, but it was lost when a backup was restored. Send the guest to the box office.') };
     case 'foreign':
-      return { signal: 'stop', word: t('Wrong event'), detail: t('The ticket is for another event or date.') };
+      return { signal: 'stop', word: t('Wrong event'), detail: foreignText(refusal) };
     case 'cancelled':
       return { signal: 'stop', word: t('Event cancelled'), detail: t('No ticket admits to it.') };
     case 'invalid':
