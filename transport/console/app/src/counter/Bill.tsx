@@ -3,7 +3,7 @@ import type { Api } from '../api/types';
 import type { NamedChart } from '../map/seats';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
-import { placeName, typeName } from './names';
+import { ownTypeName, placeName } from './names';
 
 type Priced = Pick<Api['Quote'], 'seat_ids' | 'areas' | 'amount' | 'price'>;
 type Place = { seat_id?: string; area_id?: string; ticket_type?: string; price?: Api['Money'] };
@@ -22,7 +22,7 @@ export function Bill({ event, chart, priced }: { event: Api['Event']; chart: Nam
       <tbody>
         {places.map((place, i) => (
           <tr key={i}>
-            <th scope="row">{placeName(chart, place)} {place.ticket_type && <span class="muted">{typeName(event, place.ticket_type)}</span>}</th>
+            <th scope="row">{placeName(chart, place)} <span class="muted">{ownTypeName(event, place.ticket_type)}</span></th>
             <td>{place.price && formatMoney(place.price)}</td>
           </tr>
         ))}

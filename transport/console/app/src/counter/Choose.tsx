@@ -7,7 +7,7 @@ import type { House } from '../map/house';
 import type { NamedChart } from '../map/seats';
 import { StaffMap } from '../map/StaffMap';
 import { t } from '../text/t';
-import { Button, Card, CheckField, Notice, TextField } from '../ui';
+import { Button, Card, CheckField, Notice, TextField, useEdits } from '../ui';
 import { countOf, EMPTY, isEmpty, withCount, withSeats, type Basket } from './basket';
 import { Bill } from './Bill';
 import { blocksOf, quote } from './holding';
@@ -33,6 +33,7 @@ export function Choose({ event, chart, house, sale }: Props) {
   const [confirmed, setConfirmed] = useState<string[]>([]);
   const [submitted, setSubmitted] = useState<Basket>();
   const holding = useAction();
+  useEdits(!isEmpty(basket));
   void house.revision.value; // renders again when seats change
   const blocks = blocksOf(house, basket);
   const offSale = blocks.flatMap(({ seat_ids }) => seat_ids);
@@ -102,7 +103,7 @@ export function Choose({ event, chart, house, sale }: Props) {
               <Key name="V" />
             </div>
           )}
-          {Boolean(error) && <Refusal {...{ error, chart }} />}
+          {Boolean(error) && <Refusal {...{ error, event, chart }} />}
           <div class="row">
             <Button type="submit" kind="primary" busy={holding.busy} aria-keyshortcuts="Enter">{t('Hold seats')}<Key name="Enter" /></Button>
             <Button aria-keyshortcuts="Escape" onClick={clear}>{t('Clear')}<Key name="Esc" /></Button>

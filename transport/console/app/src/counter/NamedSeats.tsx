@@ -7,7 +7,7 @@ import type { NamedChart } from '../map/seats';
 import { t } from '../text/t';
 import { Badge, Button, Notice, SelectField, TextField } from '../ui';
 import { withSeats, type Basket } from './basket';
-import { typeName } from './names';
+import { channelName, typeName } from './names';
 import { focusField, Key } from './shortcuts';
 import { readSeats } from './typed';
 
@@ -17,7 +17,7 @@ function State({ house, seat }: { house: House; seat: number }) {
     case 'held': return <Badge tone="bad">{t('Held')}</Badge>;
     case 'sold': return <Badge tone="bad">{t('Sold')}</Badge>;
     case 'blocked': return <Badge tone="warn">{block?.reason ? t('Blocked: {reason}', { reason: block.reason }) : t('Blocked')}</Badge>;
-    case 'channel': return <Badge tone="warn">{t('Channel: {name}', { name: block?.channel ?? '' })}</Badge>;
+    case 'channel': return <Badge tone="warn">{t('Channel: {name}', { name: channelName(block?.channel ?? '') })}</Badge>;
     default: return null;
   }
 }

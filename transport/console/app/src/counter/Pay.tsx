@@ -4,7 +4,7 @@ import type { Api } from '../api/types';
 import type { NamedChart } from '../map/seats';
 import { formatMoney } from '../text/format';
 import { t } from '../text/t';
-import { AmountField, Badge, Button, Card, Notice, Problem, TextField } from '../ui';
+import { AmountField, askToDiscard, Badge, Button, Card, Notice, Problem, TextField, useEdits } from '../ui';
 import { Bill } from './Bill';
 import { Customer, NO_DETAILS, orderDetails } from './Customer';
 import { hasCode } from './holding';
@@ -44,6 +44,7 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
   const [complaint, setComplaint] = useState<string>();
   const { run, busy, error } = useAction();
   const extension = useAction();
+  useEdits(true); // leaving releases the seats
   const left = useSecondsLeft(endsAt);
   const expired = left === 0 || hasCode(error, 'hold_expired');
   const chosen = tenders.includes(tender) ? tender : undefined;
@@ -76,7 +77,8 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
     setFree(true);
     focusField('free');
   }
-  const back = () => run(() => sale.back());
+  const hasTyped = [details.name, details.email, reference, ...Object.values(details.names)].some((text) => text.trim());
+  const back = () => (!hasTyped || askToDiscard()) && run(() => sale.back());
   const extend = () => extension.run(() => sale.extend(hold, event.hold_seconds));
   const keys = { C: () => setTender('cash'), K: () => setTender('card'), E: exact, F: confirmFree, D: () => focusField('buyer_name'), T: extend, Escape: back };
   const clock = `${Math.floor(left / 60)}:${String(left % 60).padStart(2, '0')}`;

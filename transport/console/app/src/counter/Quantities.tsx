@@ -77,7 +77,7 @@ export function Quantities({ event, house, basket, onChange }: { event: Api['Eve
         <tbody>
           {lines.map((line) => (
             <tr key={`${line.of} ${line.id}`}>
-              <th scope="row">{line.label}<small class="muted">{line.free === null ? '…' : line.free === 0 ? t('Sold out') : t('{n} free', { n: formatNumber(line.free) })}</small></th>
+              <th scope="row">{line.label}<small class="muted">{line.free === null ? '…' : line.free === 0 ? t('Sold out') : t('{n} available', { n: formatNumber(line.free) })}</small></th>
               {types.map((type) => <td key={type}>{field(line, type)}</td>)}
             </tr>
           ))}

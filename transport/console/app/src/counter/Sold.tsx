@@ -5,7 +5,7 @@ import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Card, Stat } from '../ui';
-import { placeName, typeName } from './names';
+import { ownTypeName, placeName } from './names';
 import { tenderName } from './payment';
 import { PrintButton } from './print';
 import type { Sale } from './sale';
@@ -41,13 +41,13 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
             <div class="counter-paper"><PaperField /></div>
           </div>
         </Card>
-        <Card title={t('Booking {code}', { code: booking.code ?? '' })}>
+        <Card title={t('Order {code}', { code: booking.code ?? '' })}>
           {booking.buyer_name && <p>{booking.buyer_name}</p>}
           <table class="counter-bill" aria-label={t('Tickets')}>
             <tbody>
               {tickets.map((ticket) => (
                 <tr key={ticket.ticket_id}>
-                  <th scope="row">{placeName(chart, ticket)} {ticket.ticket_type && <span class="muted">{typeName(event, ticket.ticket_type)}</span>}</th>
+                  <th scope="row">{placeName(chart, ticket)} <span class="muted">{ownTypeName(event, ticket.ticket_type)}</span></th>
                   <td>{ticket.price && formatMoney(ticket.price)}</td>
                 </tr>
               ))}

@@ -26,7 +26,7 @@ export function paymentOf(tender: Tender, amount?: Api['Money'], reference = '')
 }
 
 export function NoTenders() {
-  return <Notice tone="warn">{t('This server takes neither cash nor cards at a counter. Ask its operator to add cash and card to --payments.')}</Notice>;
+  return <Notice tone="warn">{t('This server takes neither cash nor cards at a counter. Ask its operator to turn these payment methods on.')}</Notice>;
 }
 
 interface Props {

@@ -45,7 +45,7 @@ function Ticket({ ticket, event, chart, code, number, count }: Printable & { num
         <p class="print-place">{placeName(chart, ticket)}</p>
         {ticket.name && <p>{ticket.name}</p>}
         <p>{details.filter(Boolean).join(' · ')}</p>
-        <p>{t('Booking {code}', { code: ticket.booking_code ?? '' })} · {t('Ticket {number} of {count}', { number, count })}</p>
+        <p>{t('Order {code}', { code: ticket.booking_code ?? '' })} · {t('Ticket {number} of {count}', { number, count })}</p>
       </div>
       <svg role="img" aria-label={t('QR code')} viewBox={`0 0 ${code.side} ${code.side}`} shape-rendering="crispEdges"><path d={code.path} /></svg>
     </article>
@@ -55,7 +55,7 @@ function Ticket({ ticket, event, chart, code, number, count }: Printable & { num
 /** Prints a booking's valid tickets on the desk's paper. It prints all of them or, if a code cannot be loaded, none. */
 export async function printTickets(bookingId: string): Promise<void> {
   const all = await loadTickets(bookingId);
-  if (all.length === 0) throw new Error(t('This booking has no valid tickets.'));
+  if (all.length === 0) throw new Error(t('This order has no valid tickets.'));
   printOnly(all.map((one, i) => <Ticket key={one.ticket.ticket_id} {...one} number={i + 1} count={all.length} />));
 }
 

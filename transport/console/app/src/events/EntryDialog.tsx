@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import type { EventTabProps } from '../shell/screens';
 import { t } from '../text/t';
-import { Button, Confirm, Dialog, Form, toast } from '../ui';
+import { Button, Confirm, Dialog, Form, isPageUnsaved, toast } from '../ui';
 import { saveChange } from './draft';
 import { editable, type Editable } from './editable';
 
@@ -25,7 +25,8 @@ export function EntryDialog({ title, submit, onClose, changed, removal, children
   const [removing, setRemoving] = useState(false);
   async function save(after: Editable, attempt: Attempt) {
     await saveChange(tab, before, after, attempt);
-    toast(t('Saved.'));
+    if (isPageUnsaved()) toast(t('This is saved, but your changes to the prices are not. Choose “Save prices” to keep them.'), 'warn');
+    else toast(t('Saved.'));
     onClose();
   }
   if (removal && removing) {

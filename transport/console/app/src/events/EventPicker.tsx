@@ -9,7 +9,7 @@ export { useVenues } from './lists';
 interface Props extends PickerProps<Api['Event']> {
   /** Offers only the events of this venue. */
   venueId?: string;
-  /** Leaves out the events before today. */
+  /** Leaves out what can no longer be sold: past and cancelled events, and those whose sale has ended. */
   upcoming?: boolean;
 }
 
@@ -19,7 +19,7 @@ const PAST = 15;
 /** Chooses one of the caller's events. The next ones come first, and then the latest past ones. */
 export function EventPicker({ venueId, upcoming, ...picker }: Props) {
   async function search(q: string, signal: AbortSignal) {
-    const query = { q, venue_id: venueId };
+    const query = { q, venue_id: venueId, status: upcoming ? ('open' as const) : undefined };
     const pages = await Promise.all([listEvents('upcoming', { ...query, limit: UPCOMING }, signal), upcoming ? undefined : listEvents('past', { ...query, limit: PAST }, signal)]);
     return pages.flatMap((page) => page?.items ?? []);
   }

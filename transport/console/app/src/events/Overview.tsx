@@ -7,7 +7,8 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { may } from '../session/caller';
-import { eventPath } from '../shell/paths';
+import { ChartName } from '../shell/names';
+import { eventPath, owedOrdersPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
 import { eventStart, formatDateTime, formatMoney, formatNumber, formatPercent } from '../text/format';
 import { plural, t } from '../text/t';
@@ -53,11 +54,21 @@ function Figures({ event }: { event: Api['Event'] }) {
     <>
       <dl class="stats">
         <Stat label={t('Sold')} value={formatNumber(places.sold)} note={t('{share} of {total}', { share: formatPercent(soldShare(places)), total: places.total })} />
-        <Stat label={t('Free')} value={formatNumber(places.free)} note={places.held > 0 && t('{n} more in baskets', { n: places.held })} />
+        <Stat label={t('Available')} value={formatNumber(places.free)} note={places.held > 0 && t('{n} more in baskets', { n: places.held })} />
         <Stat label={t('Blocked')} value={formatNumber(places.blocked)} note={t('or kept for channels')} />
-        <Stat label={t('Paid')} value={money ? formatMoney(money.paid) : '…'} note={money && t('{amount} refunded', { amount: formatMoney(money.refunded) })} />
+        <Stat label={t('Paid')} value={money ? formatMoney(money.paid) : '…'} note={money && <Refunds event={event} total={money} />} />
       </dl>
       {Boolean(report.error) && <Problem error={report.error} onRetry={report.reload} />}
+    </>
+  );
+}
+
+/** A report's `refunded` includes what is still to be paid out. */
+function Refunds({ event, total: { refunded, owed } }: { event: Api['Event']; total: Api['ReportTotal'] }) {
+  return (
+    <>
+      <div>{t('{amount} refunded', { amount: formatMoney({ ...refunded, amount: refunded.amount - owed.amount }) })}</div>
+      {owed.amount > 0 && <Link href={owedOrdersPath(event.event_id)}>{t('{amount} still to pay out', { amount: formatMoney(owed) })}</Link>}
     </>
   );
 }
@@ -77,7 +88,7 @@ function Sale({ event }: { event: Api['Event'] }) {
           [t('Prices'), prices.length === 0 ? t('Free') : [...new Set([prices[0], prices.at(-1)])].join(' – ')],
           [t('Limit'), limit && plural('{n} ticket per buyer', '{n} tickets per buyer', limit)],
           [t('Waiting room'), event.waiting_room ? <Link href={eventPath(event.event_id, 'onsale')}>{t('Watch the on-sale')}</Link> : t('None')],
-          [t('Chart'), event.chart_id],
+          [t('Chart'), <ChartName key="chart" id={event.chart_id} />],
         ]}
       />
       {!event.unpublished && (
@@ -103,7 +114,7 @@ function Manage(tab: EventTabProps) {
         {open && <><Button icon={CalendarClock} onClick={() => setDialog('postpone')}>{t('Postpone')}</Button><small>{t('Tickets stay valid.')}</small></>}
         {open && !event.unpublished && <><ActionButton icon={EyeOff} action={(attempt) => publish(tab, false, attempt)}>{t('Unpublish')}</ActionButton><small>{t('Buyers keep their tickets, but cannot buy more.')}</small></>}
         {open && <><Button icon={XCircle} onClick={() => setDialog('cancel')}>{t('Cancel event…')}</Button><small>{t('Shows the refunds before you decide.')}</small></>}
-        {placesOf(event).sold === 0 && !event.refunds?.total && <><Button icon={Trash2} onClick={() => setDialog('delete')}>{t('Delete event…')}</Button><small>{t('Only if it has never had a booking.')}</small></>}
+        {placesOf(event).sold === 0 && !event.refunds?.total && <><Button icon={Trash2} onClick={() => setDialog('delete')}>{t('Delete event…')}</Button><small>{t('Only if it has never had an order.')}</small></>}
       </div>
       {dialog === 'postpone' && <PostponeDialog {...tab} onClose={onClose} />}
       {dialog === 'cancel' && <CancelDialog {...tab} onClose={onClose} />}

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useLoad, useSettled } from '../api/load';
 import { t } from '../text/t';
-import { explain, Field, useId } from '../ui';
+import { explain, Field, useEdited, useId } from '../ui';
 import './picker.css';
 
 export interface PickerProps<T> {
@@ -34,6 +34,7 @@ export function Picker<T>({ label, hideLabel, name, hint, placeholder, required,
   const [open, setOpen] = useState(false);
   const [typed, setTyped] = useState<string>();
   const [active, setActive] = useState(0);
+  const [unsaved, change] = useEdited(value && text(value), onChange);
   const wanted = (typed ?? '').trim();
   const query = useSettled(wanted);
   const found = useLoad(async (signal) => (open ? search(query, signal) : []), [open, query, inputs]);
@@ -47,14 +48,14 @@ export function Picker<T>({ label, hideLabel, name, hint, placeholder, required,
     setActive(0);
   }
   function choose(item: T) {
-    onChange(item);
+    change(item);
     close();
   }
   function edited(now: string) {
     setTyped(now);
     setOpen(true);
     setActive(0);
-    if (now === '' && !required) onChange(undefined);
+    if (now === '' && !required) change(undefined);
   }
   function pressed(e: KeyboardEvent) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[e.key];
@@ -67,7 +68,7 @@ export function Picker<T>({ label, hideLabel, name, hint, placeholder, required,
   }
   const status = found.error ? explain(found.error) : found.value && query === wanted ? t('Nothing found.') : t('Searching…');
   return (
-    <Field {...{ label, hideLabel, name, hint }}>
+    <Field {...{ label, hideLabel, name, hint, unsaved }}>
       {(control) => (
         <div class="picker">
           <input

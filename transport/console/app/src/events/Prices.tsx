@@ -2,13 +2,14 @@ import { useRef, useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { channelName, typeName } from '../counter/names';
 import { useChart, type Chart } from '../map/seats';
 import type { EventTabProps } from '../shell/screens';
 import { amountText } from '../text/format';
 import { plural, t } from '../text/t';
-import { Card, Loaded, Notice, SelectField, Table } from '../ui';
+import { Card, EditsContext, Loaded, Notice, SelectField, Table } from '../ui';
 import { SettingsForm } from './draft';
-import { currencyIn, editable, inCurrency, typeLabel, type Editing } from './editable';
+import { currencyIn, editable, inCurrency, type Editing } from './editable';
 import { Fees } from './Fees';
 import { CurrencyField, MoneyField, usualCurrency } from './fields';
 import { entry, isEmpty, withEntry } from './patch';
@@ -70,7 +71,7 @@ function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
     const inherited = priceIn(value, type, name) ?? priceIn(list, '', name) ?? priceIn(value, '', name); // as the server falls back
     return (
       <MoneyField
-        label={`${label || name}, ${type ? typeLabel(value, type) : t('Standard')}`} hideLabel currency={currency} placeholder={inherited ? amountText(inherited.amount, currency) : t('Free')}
+        label={`${label || name}, ${typeName(value, type)}`} hideLabel currency={currency} placeholder={inherited ? amountText(inherited.amount, currency) : t('Free')}
         name={`${channel && `channel_prices.${channel}.`}${type ? `ticket_types.${type}` : 'prices'}.${name}`} value={priceIn(list, type, name)} onChange={(price) => setPrice(type, name, price)}
       />
     );
@@ -90,7 +91,9 @@ function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
   return (
     <>
       <div class="toolbar">
-        {channels.length > 0 && <SelectField label={t('Prices for')} value={channel} onChange={changeChannel} options={[['', t('Everybody')], ...channels.map((name): [string, string] => [name, t('Seats of the channel {name}', { name })])]} />}
+        <EditsContext.Provider value={null}>
+          {channels.length > 0 && <SelectField label={t('Prices for')} value={channel} onChange={changeChannel} options={[['', t('Everybody')], ...channels.map((name): [string, string] => [name, t('Seats of the channel {name}', { name: channelName(name) })])]} />}
+        </EditsContext.Provider>
         <CurrencyField value={currency} onChange={changeCurrency} />
       </div>
       <div class="events-matrix" key={channel} ref={matrix}>
@@ -100,7 +103,7 @@ function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
           rowKey={(category) => category.name}
           columns={[
             { title: t('Category'), cell: ({ name, label }) => label || name },
-            ...['', ...Object.keys(value.ticket_types)].map((type) => ({ title: type ? typeLabel(value, type) : t('Standard'), cell: (category: Chart['categories'][number]) => cell(type, category) })),
+            ...['', ...Object.keys(value.ticket_types)].map((type) => ({ title: typeName(value, type), cell: (category: Chart['categories'][number]) => cell(type, category) })),
           ]}
         />
       </div>

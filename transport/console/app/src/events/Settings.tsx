@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { ChartName } from '../shell/names';
 import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
 import { formatNumber } from '../text/format';
@@ -63,7 +64,7 @@ function Sale({ value, set }: Editing) {
       />
       <SelectField<'' | 'open' | 'lost'>
         label={t('After a chargeback')} name="cancel_on_dispute" value={value.cancel_on_dispute ?? ''} onChange={(when) => set({ cancel_on_dispute: when || undefined })}
-        options={[['', t('Tickets stay valid')], ['open', t('Cancel the booking at once')], ['lost', t('Cancel it if the dispute is lost')]]}
+        options={[['', t('Tickets stay valid')], ['open', t('Cancel the order at once')], ['lost', t('Cancel it if the dispute is lost')]]}
       />
       <CheckField label={t('Keep the basket after a declined card')} value={Boolean(value.keep_after_decline)} onChange={(on) => set({ keep_after_decline: on || undefined })} />
     </Card>
@@ -119,7 +120,7 @@ function ChartCard(tab: EventTabProps) {
   const standing = placesOf(event).total - event.seats.total;
   return (
     <Card title={t('Chart')}>
-      <Facts items={[[t('Chart'), event.chart_id], [t('Seats'), formatNumber(event.seats.total)], [t('Standing places'), standing > 0 && formatNumber(standing)]]} />
+      <Facts items={[[t('Chart'), <ChartName key="chart" id={event.chart_id} />], [t('Seats'), formatNumber(event.seats.total)], [t('Standing places'), standing > 0 && formatNumber(standing)]]} />
       <div><Button onClick={() => setMoving(true)}>{t('Move to another chart…')}</Button></div>
       {moving && <MoveDialog {...tab} onClose={() => setMoving(false)} />}
     </Card>

@@ -1,9 +1,10 @@
 import { Pencil, Plus } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import { channelName, ownTypeName, typeName } from '../counter/names';
 import type { EventTabProps } from '../shell/screens';
 import { t } from '../text/t';
 import { Button, Card, CheckField, InputError, NumberField, Table, TextField } from '../ui';
-import { editable, typeLabel, withoutType, type Editable } from './editable';
+import { editable, withoutType, type Editable } from './editable';
 import { EntryDialog } from './EntryDialog';
 import { entry, withEntry } from './patch';
 
@@ -12,20 +13,22 @@ type Props = EventTabProps & { channels: string[] };
 export function TicketTypes(props: Props) {
   const settings = editable(props.event);
   const [edited, setEdited] = useState<string>();
+  const [adding, setAdding] = useState(false);
   return (
-    <Card title={t('Ticket types')} actions={<Button icon={Plus} onClick={() => setEdited('')}>{t('Add a ticket type')}</Button>}>
+    <Card title={t('Ticket types')} actions={<Button icon={Plus} onClick={() => setAdding(true)}>{t('Add a ticket type')}</Button>}>
       <Table
         label={t('List of ticket types')}
-        rows={Object.keys(settings.ticket_types)}
+        rows={['', ...Object.keys(settings.ticket_types)]}
         rowKey={(type) => type}
-        empty={<p class="muted">{t('Everybody pays the standard price. Add a type for children, students or guests.')}</p>}
         columns={[
-          { title: t('Type'), cell: (type) => typeLabel(settings, type) },
+          { title: t('Type'), cell: (type) => typeName(settings, type) },
           { title: t('Sold'), cell: (type) => conditions(settings, type) },
-          { title: t('Edit'), end: true, cell: (type) => <Button kind="quiet" icon={Pencil} aria-label={t('Edit {name}', { name: typeLabel(settings, type) })} onClick={() => setEdited(type)} /> },
+          { title: t('Edit'), end: true, cell: (type) => <Button kind="quiet" icon={Pencil} aria-label={t('Edit {name}', { name: typeName(settings, type) })} onClick={() => setEdited(type)} /> },
         ]}
       />
-      {edited !== undefined && <TypeDialog {...props} type={edited} onClose={() => setEdited(undefined)} />}
+      {adding && <TypeDialog {...props} type="" onClose={() => setAdding(false)} />}
+      {edited === '' && <BaseTypeDialog {...props} onClose={() => setEdited(undefined)} />}
+      {edited && <TypeDialog {...props} type={edited} onClose={() => setEdited(undefined)} />}
     </Card>
   );
 }
@@ -33,14 +36,30 @@ export function TicketTypes(props: Props) {
 function conditions(settings: Editable, type: string): string {
   const [reserved, rule] = [entry(settings.reserved_types, type), entry(settings.ticket_rules, type)];
   const who = !reserved ? t('To everybody') : reserved.channels?.length ? t('By staff, and to {channels}', { channels: reserved.channels.join(', ') }) : t('By staff only');
-  const needs = rule?.needs?.length ? t('with {types}', { types: rule.needs.map((other) => typeLabel(settings, other)).join(' / ') }) : rule && t('with another ticket');
+  const needs = rule?.needs?.length ? t('with {types}', { types: rule.needs.map((other) => typeName(settings, other)).join(' / ') }) : rule && t('with another ticket');
   return [who, needs, rule?.per_needed && t('up to {n} each', { n: rule.per_needed })].filter(Boolean).join(', ');
+}
+
+/** Tickets without a type have the base type, of which only the name can change. */
+function BaseTypeDialog(dialog: EventTabProps & { onClose: () => void }) {
+  const [name, setName] = useState(ownTypeName(dialog.event));
+
+  function changed(before: Editable): Editable {
+    const label = name.trim();
+    if (Object.keys(before.ticket_types).some((other) => typeName(before, other) === (label || t('Standard')))) throw new InputError('type', t('There is a ticket type with this name.'));
+    return { ...before, ticket_type_info: withEntry(before.ticket_type_info, '', label ? { display_name: label } : undefined) };
+  }
+  return (
+    <EntryDialog {...dialog} title={typeName(dialog.event)} submit={t('Save ticket type')} changed={changed}>
+      <TextField label={t('Name')} name="type" hint={t('What buyers, tickets and reports call the regular ticket, such as Adult.')} placeholder={t('Standard')} maxLength={128} value={name} onChange={setName} />
+    </EntryDialog>
+  );
 }
 
 /** `type` is empty for a new one. Tickets refer to a type by its first name, so a later one becomes its display name. */
 function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClose: () => void }) {
   const settings = editable(dialog.event);
-  const [name, setName] = useState(typeLabel(settings, type));
+  const [name, setName] = useState(type && typeName(settings, type));
   const [reserved, setReserved] = useState(entry(settings.reserved_types, type));
   const [rule, setRule] = useState(entry(settings.ticket_rules, type));
   const others = Object.keys(settings.ticket_types).filter((other) => other !== type);
@@ -48,7 +67,7 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
   function changed(before: Editable): Editable {
     const label = name.trim();
     const key = type || label;
-    if (others.some((other) => other === key || typeLabel(before, other) === label)) throw new InputError('type', t('There is a ticket type with this name.'));
+    if (['', ...others].some((other) => other === key || typeName(before, other) === label)) throw new InputError('type', t('There is a ticket type with this name.'));
     return {
       ...before,
       ticket_types: withEntry(before.ticket_types, key, entry(before.ticket_types, key) ?? {}),
@@ -59,14 +78,14 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
   }
   const removal = { label: t('Remove ticket type'), consequences: t('Its prices are removed, and so are rules that need only this type. Tickets that are sold stay valid.'), changed: (before: Editable) => withoutType(before, type) };
   return (
-    <EntryDialog {...dialog} title={type ? typeLabel(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} removal={type ? removal : undefined}>
-      <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the standard prices until you enter its own.')} required pattern=".*\S.*" maxLength={type ? 128 : 64} value={name} onChange={setName} />
+    <EntryDialog {...dialog} title={type ? typeName(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} removal={type ? removal : undefined}>
+      <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required pattern=".*\S.*" maxLength={type ? 128 : 64} value={name} onChange={setName} />
       <CheckField label={t('Only staff can sell it')} value={Boolean(reserved)} onChange={(on) => setReserved(on ? {} : undefined)} />
-      {reserved && <Several legend={t('Buyers of these channels can have it too')} options={channels} value={reserved.channels} onChange={(list) => setReserved({ channels: list })} />}
+      {reserved && <Several legend={t('Buyers of these channels can have it too')} options={channels} label={channelName} value={reserved.channels} onChange={(list) => setReserved({ channels: list })} />}
       <CheckField label={t('Only together with another ticket')} hint={t('Such as a child with an adult.')} value={Boolean(rule)} onChange={(on) => setRule(on ? {} : undefined)} />
       {rule && (
         <>
-          <Several legend={t('If it must be of a certain type, choose which')} options={others} label={(other) => typeLabel(settings, other)} value={rule.needs} onChange={(needs) => setRule({ ...rule, needs })} />
+          <Several legend={t('If it must be of a certain type, choose which')} options={others} label={(other) => typeName(settings, other)} value={rule.needs} onChange={(needs) => setRule({ ...rule, needs })} />
           <NumberField label={t('Most for each such ticket')} min={1} max={1000} placeholder={t('No limit')} value={rule.per_needed} onChange={(per_needed) => setRule({ ...rule, per_needed })} />
         </>
       )}

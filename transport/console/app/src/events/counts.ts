@@ -7,5 +7,4 @@ export function placesOf({ seats, areas = [] }: Api['Event']) {
   return { total, sold, held, free, blocked: total - sold - held - free };
 }
 
-/** Rounded down, so that only a full house has 100 %. */
-export const soldShare = ({ sold, total }: { sold: number; total: number }) => (total > 0 ? Math.floor((100 * sold) / total) / 100 : 0);
+export const soldShare = ({ sold, total }: { sold: number; total: number }) => (total > 0 ? sold / total : 0);

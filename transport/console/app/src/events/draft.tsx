@@ -48,6 +48,7 @@ export function SettingsForm({ submit, onSaved, children, ...tab }: Props) {
   const { before, after } = edit ?? { before: now, after: now };
   const mine = diff(before, after);
   const value = apply(now, mine);
+  const unsaved = !isEmpty(diff(now, value));
   const clashes = clash(mine, diff(before, now));
 
   function set(change: Partial<Editable>) {
@@ -66,10 +67,10 @@ export function SettingsForm({ submit, onSaved, children, ...tab }: Props) {
     onSaved?.(found);
   }
   return (
-    <Form key={round} submit={submit} onSubmit={save}>
+    <Form key={round} submit={submit} unsaved={unsaved} onSubmit={save}>
       {children({ value, set })}
       <Warnings warnings={warnings} />
-      {(onSaved ? clashes : !isEmpty(diff(now, value))) && (
+      {(onSaved ? clashes : unsaved) && (
         <Notice tone={clashes ? 'warn' : 'neutral'} action={<Button onClick={discard}>{t('Discard my changes')}</Button>}>
           {clashes ? t('Discard your changes to see your colleague’s.') : t('Your changes are not saved yet.')}
         </Notice>

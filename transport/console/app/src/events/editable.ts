@@ -37,8 +37,6 @@ export function inCurrency<T>(value: T, currency: string): T {
   return (isMoney(value) ? { ...inner, currency, amount: Math.round(value.amount * 10 ** (decimalsOf(currency) - decimalsOf(value.currency))) } : inner) as T;
 }
 
-export const typeLabel = (settings: Editable, type: string) => entry(settings.ticket_type_info, type)?.display_name || type;
-
 /** Removes a ticket type from every setting that names it. A rule that needs only this type goes too. */
 export function withoutType(settings: Editable, type: string): Editable {
   const drop = <T>(map: Record<string, T> | undefined) => withEntry(map, type, undefined);

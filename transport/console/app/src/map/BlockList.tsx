@@ -2,6 +2,7 @@ import { LockOpen } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
 import type { Load } from '../api/load';
 import type { Api } from '../api/types';
+import { channelName } from '../counter/names';
 import { may } from '../session/caller';
 import { formatDateTime, formatNumber } from '../text/format';
 import { plural, t } from '../text/t';
@@ -50,7 +51,7 @@ export function BlockList({ house, load, timeZone, onSelect, onRelease }: Props)
       title: t('Kept as'),
       cell: ({ block: { channel, reason } }) => (
         <>
-          <span class="map-kind"><KindMark kind={channel ? 'channel' : 'blocked'} />{channel ? t('Channel {name}', { name: channel }) : t('Blocked')}</span>
+          <span class="map-kind"><KindMark kind={channel ? 'channel' : 'blocked'} />{channel ? t('Channel {name}', { name: channelName(channel) }) : t('Blocked')}</span>
           {reason && <span class="map-reason">{reason}</span>}
         </>
       ),

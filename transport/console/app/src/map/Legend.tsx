@@ -6,7 +6,7 @@ import type { House, Kind } from './house';
 export const KINDS: Kind[] = ['free', 'held', 'sold', 'blocked', 'channel'];
 
 export function kindLabel(kind: Kind): string {
-  return { free: t('Free'), held: t('Held'), sold: t('Sold'), blocked: t('Blocked'), channel: t('In a channel') }[kind];
+  return { free: t('Available'), held: t('Held'), sold: t('Sold'), blocked: t('Blocked'), channel: t('In a channel') }[kind];
 }
 
 /** The symbol that seats of a kind have on the map. */

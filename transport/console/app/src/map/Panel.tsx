@@ -60,7 +60,7 @@ export function Areas({ house, places, onChange }: { house: House; places: Place
           const free = house.seats.free[k] ?? capacity;
           return (
             <li key={id} data-area={k}>
-              <div><strong>{label}</strong><small class="muted">{t('{free} of {all} free', { free, all: capacity })}</small></div>
+              <div><strong>{label}</strong><small class="muted">{t('{free} of {all} available', { free, all: capacity })}</small></div>
               {may('run') && (
                 <NumberField label={t('Places to select in {area}', { area: label })} hideLabel placeholder="0" max={free} value={places[id]}
                   onChange={(n) => onChange({ ...places, [id]: n === undefined ? n : Math.max(0, Math.min(Math.floor(n), free)) })} />

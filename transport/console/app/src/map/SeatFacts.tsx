@@ -1,6 +1,7 @@
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { channelName, ownTypeName } from '../counter/names';
 import { orderPath } from '../shell/paths';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
@@ -19,7 +20,7 @@ export function SeatFacts({ event, house, seat }: { event: Api['Event']; house: 
       <Facts items={[
         [t('State'), kindLabel(kind)],
         [t('Category'), chart.categories[chart.category[seat]].label],
-        [t('Channel'), block?.channel],
+        [t('Channel'), block?.channel && channelName(block.channel)],
         [t('Reason'), block?.reason],
         [t('Ends'), block?.until && formatDateTime(block.until, event.timezone)],
       ]} />
@@ -28,7 +29,8 @@ export function SeatFacts({ event, house, seat }: { event: Api['Event']; house: 
   );
 }
 
-function Order({ event: { event_id, timezone }, seatId }: { event: Api['Event']; seatId: string }) {
+function Order({ event, seatId }: { event: Api['Event']; seatId: string }) {
+  const { event_id, timezone } = event;
   const load = useLoad((signal) => call('GET', '/v1/bookings', { query: { event_id, seat_id: seatId }, signal }), [event_id, seatId]);
   return (
     <Loaded load={load}>
@@ -42,7 +44,7 @@ function Order({ event: { event_id, timezone }, seatId }: { event: Api['Event'];
               [t('Buyer'), booking.buyer_name],
               [t('E-mail'), booking.email],
               [t('On the ticket'), ticket?.name],
-              [t('Ticket type'), ticket?.ticket_type],
+              [t('Ticket type'), ticket && ownTypeName(event, ticket.ticket_type)],
               [t('Tickets'), booking.tickets?.length],
               [t('Total'), booking.amount && formatMoney(booking.amount)],
               [t('Bought'), formatDateTime(booking.booked_at, timezone)],

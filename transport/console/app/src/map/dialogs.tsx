@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import type { Attempt } from '../api/action';
 import type { Api } from '../api/types';
+import { channelName } from '../counter/names';
 import { localTimeOf } from '../text/format';
 import { plural, t } from '../text/t';
 import { Dialog, Form, InputError, Notice, NumberField, SelectField, TextField, toast } from '../ui';
@@ -59,7 +60,7 @@ export function BlockDialog({ event, house, seats, places, allot, onClose, onDon
             {kept > 0 && <p>{plural('{n} seat leaves its present block or channel.', '{n} seats leave their present blocks or channels.', kept)}</p>}
           </Notice>
         )}
-        {allot && channels.length > 0 && <SelectField label={t('Channel')} value={chosen} onChange={setChosen} options={[...channels.map((one): [string, string] => [one, one]), [NEW, t('New channel')]]} />}
+        {allot && channels.length > 0 && <SelectField label={t('Channel')} value={chosen} onChange={setChosen} options={[...channels.map((one): [string, string] => [one, channelName(one)]), [NEW, t('New channel')]]} />}
         {allot && chosen === NEW && (
           <div class="fields">
             <TextField label={t('Channel name')} name="channel" hint={t('Letters, digits, dots and dashes, such as fan-club.')} required pattern="[A-Za-z0-9._\-]+" maxLength={64} value={name} onChange={setName} />

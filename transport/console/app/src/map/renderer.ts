@@ -30,7 +30,7 @@ export function saleOf({ chart, seats, heat }: House): Sale {
   const words = {
     dir: document.dir || 'ltr',
     text: (key: string, values: { what: string }) => texts[key]?.(values) ?? '',
-    left: (n: number) => (n > 0 ? t('{n} free', { n }) : t('None free')),
+    left: (n: number) => (n > 0 ? t('{n} available', { n }) : t('None available')),
   };
   return { chart, seats, heat, range, words, counts: true, cancelled: false } as unknown as Sale;
 }

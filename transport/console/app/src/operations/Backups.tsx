@@ -1,7 +1,7 @@
 import { Download } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { BASE } from '../api/base';
-import { call, saveAs, send } from '../api/client';
+import { call, saveAs, send, UsherError } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { formatDateTime, formatNumber, formatToSecond, localTimeOf } from '../text/format';
@@ -16,7 +16,10 @@ export function Backups() {
   const [asking, setAsking] = useState(false);
 
   async function download({ reason }: { reason: string }) {
-    const response = await send('GET', '/v1/admin/backup', { reason, timeout: BEGIN_TIMEOUT, attempts: 1 });
+    const response = await send('GET', '/v1/admin/backup', { reason, timeout: BEGIN_TIMEOUT, attempts: 1 }).catch((error: unknown) => {
+      if (!(error instanceof UsherError && error.code === 'forbidden')) throw error;
+      throw new Error(t('Downloading a backup needs an admin who is signed in, on a server that does not trust callers without a key.'), { cause: error });
+    });
     await saveAs(response, `usher-${localTimeOf(Date.now()).replace(':', '')}.backup`);
     toast(t('The backup is complete.'));
   }

@@ -2,8 +2,9 @@ import { CircleCheck, CircleHelp, RefreshCw, TriangleAlert } from 'lucide-preact
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { inStaffWords } from '../text/server';
 import { plural, t } from '../text/t';
-import { Button, Card, Loaded, Notice } from '../ui';
+import { Button, Card, Details, Loaded, Notice } from '../ui';
 
 const ICONS = { open: TriangleAlert, unknown: CircleHelp, done: CircleCheck };
 
@@ -31,6 +32,9 @@ export function Checks() {
   );
 }
 
+/** Some findings are about a flag, which then goes by its words. */
+const findingText = ({ text }: Api['Finding']) => inStaffWords(text.replace(/--([a-z][a-z-]*)/g, (_, flag: string) => `“${flag.replaceAll('-', ' ')}”`));
+
 function Findings({ title, findings }: { title: string; findings: Api['Finding'][] }) {
   if (findings.length === 0) return null;
   return (
@@ -42,8 +46,8 @@ function Findings({ title, findings }: { title: string; findings: Api['Finding']
             <li key={i} data-state={finding.state} data-required={Boolean(finding.required)}>
               <Icon size={18} aria-hidden />
               <div>
-                <p>{finding.text}</p>
-                {finding.do && <p class="muted">{finding.do}</p>}
+                <p>{findingText(finding)}</p>
+                <Details items={[[t('Finding'), findingText(finding) !== finding.text && finding.text], [t('What to do'), finding.do]]} />
               </div>
             </li>
           );

@@ -2,10 +2,11 @@ import { MailCheck } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { usePages, type Page } from '../api/load';
+import { EventName } from '../shell/names';
 import { eventPath, orderPath } from '../shell/paths';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
-import { ActionButton, Badge, Button, Card, Confirm, Empty, PagedTable, toast } from '../ui';
+import { ActionButton, Badge, Button, Card, Confirm, Details, Empty, PagedTable, toast } from '../ui';
 
 interface Letter {
   message_id: string;
@@ -59,9 +60,9 @@ export function DeadLetters({ title, list, retry, drop }: Props) {
         rowKey={(letter) => `${letter.hook} ${letter.message_id}`}
         empty={<Empty icon={MailCheck} title={t('No dead letters')} />}
         columns={[
-          { title: t('Message'), cell: (letter) => <Link href={letter.booking_id ? orderPath(letter.booking_id) : eventPath(letter.event_id)}>{letter.type}</Link> },
-          { title: t('Event'), minor: true, cell: (letter) => letter.event_id },
-          { title: t('Response'), minor: true, cell: (letter) => <>{letter.status ?? t('None')} <span class="muted">{letter.host}</span></> },
+          { title: t('Message'), cell: (letter) => <Link href={letter.booking_id ? orderPath(letter.booking_id) : eventPath(letter.event_id)}>{letter.booking_id ? t('About an order') : t('About an event')}</Link> },
+          { title: t('Event'), minor: true, cell: (letter) => <EventName id={letter.event_id} /> },
+          { title: t('Response'), minor: true, cell: (letter) => <>{letter.status ? t('Rejected') : t('None')} <span class="muted">{letter.host}</span><Details items={[[t('Type'), letter.type], [t('Status'), letter.status], [t('Message'), letter.message_id]]} /></> },
           { title: t('Failed'), minor: true, cell: (letter) => formatDateTime(letter.failed_at) },
           {
             title: t('Actions'),

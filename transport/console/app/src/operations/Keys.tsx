@@ -7,7 +7,7 @@ import { caller } from '../session/caller';
 import { roles } from '../session/roles';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Button, CheckField, Confirm, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
+import { Badge, Button, CheckField, Confirm, Details, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
 import { Secrets } from './Secrets';
 
 type Key = Api['Key'];
@@ -45,10 +45,9 @@ export function Keys() {
             rowKey={(key) => key.key_id}
             empty={<Empty icon={KeyRound} title={t('No keys')} />}
             columns={[
-              { title: t('Name'), cell: (key) => <>{key.name} <KeyStatus status={key.status} /></> },
+              { title: t('Name'), cell: (key) => <>{key.name} <KeyStatus status={key.status} /><Details items={[[t('Key id'), key.key_id]]} /></> },
               { title: t('Role'), cell: (key) => keyRoles()[key.role].name },
               { title: t('Venues'), minor: true, cell: (key) => key.venues.join(', ') || t('All') },
-              { title: t('Key id'), minor: true, cell: (key) => <code>{key.key_id}</code> },
               { title: t('Last used on this node'), minor: true, cell: (key) => key.last_used_at && formatDateTime(key.last_used_at) },
               { title: t('Expires'), minor: true, cell: (key) => (key.expires_at ? formatDateTime(key.expires_at) : t('Never')) },
               { title: t('Actions'), end: true, cell: (key) => key.status === 'active' && <Button onClick={() => setRevoking(key)}>{t('Revoke')}</Button> },
@@ -91,7 +90,7 @@ function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key
         {first && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself.')}</Notice>}
         <TextField label={t('Name')} name="name" hint={t('The person or program that uses it. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
         <SelectField<Role> label={t('Role')} name="role" hint={keyRoles()[role].hint} options={options} value={role} onChange={setRole} />
-        {hasVenues && <TextField label={t('Venues')} name="venues" hint={t('Their ids, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
+        {hasVenues && <TextField label={t('Venues')} name="venues" hint={t('Their short names, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
         <TextField label={t('Last valid day')} name="expires_at" type="date" hint={t('In UTC. Leave it empty for a key that does not expire.')} value={lastDay} onChange={setLastDay} />
       </Form>
     </Dialog>

@@ -4,11 +4,13 @@ import { Link } from 'wouter-preact';
 import { call } from '../api/client';
 import { usePages } from '../api/load';
 import type { Api } from '../api/types';
+import { methodName, reasonText } from '../orders/words';
 import { caller } from '../session/caller';
+import { EventName } from '../shell/names';
 import { eventPath, orderPath } from '../shell/paths';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Button, Card, Confirm, Empty, Notice, PagedTable, SelectField, Table, toast } from '../ui';
+import { Badge, Button, Card, Confirm, Details, Empty, Notice, PagedTable, SelectField, Table, toast } from '../ui';
 
 export function Payments() {
   return (
@@ -23,7 +25,7 @@ function Subject({ of }: { of: { event_id: string; booking_id?: string } }) {
   return of.booking_id ? <Link href={orderPath(of.booking_id)}>{t('Order')}</Link> : <Link href={eventPath(of.event_id)}>{t('Hold')}</Link>;
 }
 
-const eventColumn = () => ({ title: t('Event'), minor: true, cell: (of: { event_id: string }) => of.event_id });
+const eventColumn = () => ({ title: t('Event'), minor: true, cell: (of: { event_id: string }) => <EventName id={of.event_id} /> });
 
 function OpenPayments() {
   const [first, setFirst] = useState<Api['OpenPaymentPage']>();
@@ -48,8 +50,8 @@ function OpenPayments() {
           columns={[
             { title: t('Payment'), cell: (payment) => <Subject of={payment} /> },
             eventColumn(),
-            { title: t('Waits for'), cell: (payment) => <>{steps[payment.wants]} {payment.on_its_way && <Badge tone="info">{t('On its way')}</Badge>} <span class="muted">{payment.problem}</span></> },
-            { title: t('Provider'), minor: true, cell: (payment) => <>{payment.method} <code>{payment.payment_id}</code></> },
+            { title: t('Waits for'), cell: (payment) => <>{steps[payment.wants]} {payment.on_its_way && <Badge tone="info">{t('On its way')}</Badge>} {payment.problem && <Badge tone="bad">{t('Failed')}</Badge>}<Details items={[[t('Message'), payment.problem], [t('Reference'), payment.payment_id]]} /></> },
+            { title: t('Provider'), minor: true, cell: (payment) => methodName(payment.method) },
             { title: t('Since'), minor: true, cell: (payment) => formatDateTime(payment.since) },
             { title: t('Amount'), end: true, cell: (payment) => money(payment.to_return ?? payment.amount) },
             { title: t('Actions'), end: true, cell: (payment) => ['refund', 'void'].includes(payment.wants) && <Button onClick={() => setResolving(payment)}>{t('Resolve')}</Button> },
@@ -66,7 +68,7 @@ function OpenPayments() {
             columns={[
               { title: t('Payment'), cell: (refund) => <Subject of={refund} /> },
               eventColumn(),
-              { title: t('Reason'), cell: (refund) => refund.reason },
+              { title: t('Reason'), cell: (refund) => reasonText(refund.reason) },
               { title: t('Failed'), minor: true, cell: (refund) => formatDateTime(refund.failed_at) },
               { title: t('Amount'), end: true, cell: (refund) => money(refund.amount) },
             ]}
@@ -107,7 +109,7 @@ function Disputes() {
         columns={[
           { title: t('Payment'), cell: (dispute) => <Subject of={dispute} /> },
           eventColumn(),
-          { title: t('Case'), minor: true, cell: (dispute) => <>{dispute.dispute_id} <span class="muted">{dispute.reason}</span></> },
+          { title: t('Case'), minor: true, cell: (dispute) => <>{reasonText(dispute.reason)}<Details items={[[t('Reference'), dispute.dispute_id]]} /></> },
           { title: t('Opened'), minor: true, cell: (dispute) => formatDateTime(dispute.opened_at) },
           { title: t('Amount'), end: true, cell: (dispute) => formatMoney(dispute.amount) },
         ]}

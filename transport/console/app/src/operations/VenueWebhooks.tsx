@@ -45,7 +45,7 @@ export function VenueWebhooks({ venueId }: { venueId: string }) {
               label={t('Webhooks')}
               rows={items}
               rowKey={(webhook) => webhook.webhook_id}
-              empty={<Empty icon={WebhookIcon} title={t('This venue has no webhooks')}>{t('A webhook tells a shop about each booking and refund.')}</Empty>}
+              empty={<Empty icon={WebhookIcon} title={t('This venue has no webhooks')}>{t('A webhook tells a shop about each order and refund.')}</Empty>}
               columns={[
                 { title: t('URL'), cell: (webhook) => <code>{webhook.url}</code> },
                 { title: t('Delivery'), minor: true, cell: ({ pending_since }) => (pending_since ? <Badge tone="warn">{t('Behind since {time}', { time: formatDateTime(pending_since) })}</Badge> : <Badge tone="good">{t('Up to date')}</Badge>) },
@@ -95,7 +95,7 @@ function Edit({ venueId, webhook, onSaved, onClose }: Editing & { venueId: strin
       <Form submit={t('Save webhook')} onSubmit={(attempt) => save(attempt).then(onSaved)}>
         <TextField label={t('URL')} name="url" type="url" required value={body.url} onChange={(url) => setBody({ ...body, url })} />
         <CheckField label={t('Also send notifications about events')} value={body.news} onChange={(news) => setBody({ ...body, news })} />
-        <CheckField label={t('Also send imported bookings')} value={body.imported} onChange={(imported) => setBody({ ...body, imported })} />
+        <CheckField label={t('Also send imported orders')} value={body.imported} onChange={(imported) => setBody({ ...body, imported })} />
       </Form>
     </Dialog>
   );

@@ -3,10 +3,11 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { call, saveAs, send } from '../api/client';
-import { useLoad, usePages, useSettled } from '../api/load';
+import { usePages, useSettled } from '../api/load';
 import type { Api, Query } from '../api/types';
+import { useEvent } from '../shell/names';
 import { orderPath } from '../shell/paths';
-import { eventName, eventStart, formatDateTime, formatMoney } from '../text/format';
+import { eventName, eventStart, formatDateTime, formatMoney, startInId } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
 import { buyerOf, eventIdsOf, OrderStatus, shortPlaces } from './words';
@@ -18,13 +19,19 @@ interface Search {
   filter: keyof typeof FILTERS;
 }
 
+/** A link can choose the filter: `?show=owed`. */
+function linkedFilter(): Search['filter'] {
+  const show = new URLSearchParams(location.search).get('show') ?? '';
+  return Object.hasOwn(FILTERS, show) ? (show as Search['filter']) : 'all';
+}
+
 const PAGE = 50;
 const EXPORT_TIMEOUT = 600_000;
 
 /** The search box and its results, for one event or for all. The children are more buttons. */
 export function OrderList({ event, children }: { event?: Api['Event']; children?: ComponentChildren }) {
   // The search is kept with the history entry, for Back. In the address, buyers' names would get into the browser's history.
-  const [search, setSearch] = useState<Search>(history.state?.orderSearch ?? { text: '', filter: 'all' });
+  const [search, setSearch] = useState<Search>(history.state?.orderSearch ?? { text: '', filter: linkedFilter() });
   const [entered, setEntered] = useState(false);
   const [, navigate] = useLocation();
   const text = search.text.trim();
@@ -57,7 +64,7 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
   }
   const download = (format: 'csv' | 'xlsx') => async () => {
     const query = { ...filters, format, bom: format === 'csv' || undefined };
-    await saveAs(await send('GET', '/v1/bookings', { query, timeout: EXPORT_TIMEOUT }), `bookings.${format}`);
+    await saveAs(await send('GET', '/v1/bookings', { query, timeout: EXPORT_TIMEOUT }), `orders.${format}`);
   };
   const empty = q || search.filter !== 'all'
     ? <Empty icon={SearchX} title={t('No orders match')}><p>{event ? t('Try a part of the name, or a seat such as A 3.') : t('Try a part of the name. To find a seat, open its event.')}</p></Empty>
@@ -85,46 +92,36 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
 }
 
 function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
+  const places = (b: Api['Booking']) => shortPlaces(b.tickets?.filter((ticket) => !event || ticket.event_id === event.event_id) ?? []);
   return [
     { title: t('Order'), cell: (b) => <><Link className="orders-code" href={orderPath(b.booking_id)}>{b.code}</Link><small class="orders-line">{b.order_reference}</small></> },
-    { title: t('Buyer'), cell: (b) => <BuyerOf booking={b} /> },
+    { title: t('Buyer'), cell: (b) => <BuyerOf booking={b}>{!event && <EventOf booking={b} />}<small class="orders-line">{places(b)}</small></BuyerOf> },
     ...(event ? [] : [{ title: t('Event'), minor: true, cell: (b: Api['Booking']) => <EventOf booking={b} /> }]),
-    { title: t('Tickets'), minor: true, cell: (b) => <>{shortPlaces(b.tickets?.filter((ticket) => !event || ticket.event_id === event.event_id) ?? [])}{!event && <small class="orders-line nowrap">{formatDateTime(b.booked_at)}</small>}</> },
-    ...(event ? [{ title: t('Booked'), minor: true, cell: (b: Api['Booking']) => formatDateTime(b.booked_at, event.timezone) }] : []),
+    { title: t('Tickets'), minor: true, cell: (b) => <>{places(b)}{!event && <small class="orders-line nowrap">{formatDateTime(b.booked_at)}</small>}</> },
+    ...(event ? [{ title: t('Ordered'), minor: true, cell: (b: Api['Booking']) => formatDateTime(b.booked_at, event.timezone) }] : []),
     { title: t('Status'), minor: true, cell: (b) => <OrderStatus booking={b} /> },
     { title: t('Total'), end: true, minor: true, cell: (b) => b.amount && formatMoney(b.amount) },
   ];
 }
 
-function BuyerOf({ booking }: { booking: Api['Booking'] }) {
+/** The children are for a phone, which has no room for their columns. */
+function BuyerOf({ booking, children }: { booking: Api['Booking']; children: ComponentChildren }) {
   return (
     <span class="orders-text orders-buyer">
       {buyerOf(booking) || (!booking.email && <span class="muted">{t('No name')}</span>)}
       <small class="orders-line">{booking.email}</small>
-      <span class="orders-phone"><OrderStatus booking={booking} /></span>
+      <span class="orders-phone">{children}<OrderStatus booking={booking} /></span>
     </span>
   );
 }
 
-/** Many rows are of one event, and each key that is typed brings new rows. */
-const recentEvents = new Map<string, Promise<Api['Event']>>();
-const EVENT_AGE = 60_000;
-
-function recentEvent(event_id: string): Promise<Api['Event']> {
-  if (!recentEvents.has(event_id)) {
-    recentEvents.set(event_id, call('GET', '/v1/events/{event_id}', { path: { event_id } }));
-    setTimeout(() => recentEvents.delete(event_id), EVENT_AGE);
-  }
-  return recentEvents.get(event_id)!;
-}
-
 function EventOf({ booking }: { booking: Api['Booking'] }) {
-  const { value: event, error } = useLoad(() => recentEvent(booking.event_id), [booking.event_id]);
+  const { value: event, error } = useEvent(booking.event_id);
   const more = eventIdsOf(booking).length - 1;
   return (
     <span class="orders-text orders-event">
-      {event ? eventName(event) : Boolean(error) && booking.event_id}
-      <small class="orders-line">{more > 0 ? plural('and {n} more event', 'and {n} more events', more) : event && eventStart(event)}</small>
+      {event ? eventName(event) : Boolean(error) && startInId(booking.event_id)}
+      <small class="orders-line">{event && eventStart(event)} {more > 0 && plural('and {n} more event', 'and {n} more events', more)}</small>
     </span>
   );
 }

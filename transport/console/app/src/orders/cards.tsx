@@ -3,9 +3,9 @@ import type { Api } from '../api/types';
 import { placeName, typeName } from '../counter/names';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Card, Facts, Table } from '../ui';
+import { Badge, Card, Details, Facts, Table } from '../ui';
 import { eventIn, placeIn, type Order } from './order';
-import { methodName, money } from './words';
+import { methodName, money, reasonText, refundsIn } from './words';
 
 export function Tickets({ order }: { order: Order }) {
   const partOf = (ticket: Api['Ticket']) => order.parts.get(ticket.event_id) ?? order;
@@ -36,7 +36,7 @@ export function Buyer({ order: { booking, event } }: { order: Order }) {
       {!buyer_name && !email && <p class="muted">{t('No name or e-mail address is stored.')}</p>}
       <Facts
         items={[
-          [t('Name'), buyer_name], [t('E-mail'), email], [t('Order number'), order_reference], [t('Customer'), ![email, order_reference].includes(booking.holder_id) && booking.holder_id],
+          [t('Name'), buyer_name], [t('E-mail'), email], [t('Order number'), order_reference],
           [t('Terms accepted'), terms_accepted_at && formatDateTime(terms_accepted_at, event.timezone)],
         ]}
       />
@@ -57,13 +57,15 @@ export function Payment({ order: { booking, event } }: { order: Order }) {
     <Card title={t('Payment')}>
       <Facts
         items={[
-          [t('Booked'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), booking.seller], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
+          [t('Ordered'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), booking.seller], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
           [t('Status'), ledger?.owed ? t('To pay out') : booking.payment_status && states[booking.payment_status]],
-          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(ledger?.refunded)],
+          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(refundsIn(booking, 'succeeded'))],
+          [t('Being refunded'), unlessZero(refundsIn(booking, 'pending'))], [t('Still to pay out'), unlessZero(ledger?.owed)],
           [t('Charged back'), unlessZero(ledger?.charged_back)], [t('Kept'), unlessZero(ledger?.kept)], [t('Refunded if resold'), unlessZero(ledger?.for_resale)],
-          [t('Reference'), reference && <code>{reference}</code>], [t('Booking id'), <code key="id">{booking.booking_id}</code>],
+          [t('Receipt number'), booking.payment_method === 'card' && reference],
         ]}
       />
+      <Details items={[[t('Order id'), booking.booking_id], [t('Customer id'), booking.holder_id], [t('Payment id'), reference]]} />
     </Card>
   );
 }
@@ -77,7 +79,7 @@ export function Disputes({ order: { booking, event } }: { order: Order }) {
       {booking.disputes.map((d) => (
         <Facts
           key={`${d.payment_id} ${d.dispute_id}`}
-          items={[[t('Status'), states[d.status]], [t('Amount'), formatMoney(d.amount)], [t('Reason'), d.reason], [t('Opened'), time(d.opened_at)], [t('Respond by'), d.status === 'open' && time(d.respond_by)], [t('Closed'), time(d.closed_at)]]}
+          items={[[t('Status'), states[d.status]], [t('Amount'), formatMoney(d.amount)], [t('Reason'), reasonText(d.reason)], [t('Opened'), time(d.opened_at)], [t('Respond by'), d.status === 'open' && time(d.respond_by)], [t('Closed'), time(d.closed_at)]]}
         />
       ))}
     </Card>

@@ -22,17 +22,25 @@ export const isByHand = (method: string) => ['cash', 'card', 'external', 'import
 /** Returns the methods of the payments that a refund can go back to. */
 export const methodsOf = ({ ledger }: Api['Booking']) => [...new Set(ledger?.entries.filter((e) => e.type === 'payment' && e.state !== 'cancelled').map((e) => e.method))];
 
+/** A provider's reason is a code such as product_not_received, and one that staff have recorded is text. */
+export const reasonText = (reason = '') => (/^[a-z_]+$/.test(reason) ? reason.replaceAll('_', ' ') : reason);
+
+/** Adds up the refunds in one state. What is still owed at the counter has not been refunded. */
+export const refundsIn = ({ ledger }: Api['Booking'], state: Api['LedgerEntry']['state']) => ledger?.entries.reduce((sum, e) => sum + (e.type === 'refund' && e.state === state ? e.amount : 0), 0);
+
 const MOST_ROWS = 2;
 
-/** Returns "Stalls A 3, 4 · 2 standing", short enough for a list. */
+const seatsText = (numbers: string[]) => plural('seat {numbers}', 'seats {numbers}', numbers.length, { numbers: numbers.sort((a, b) => a.localeCompare(b, undefined, { numeric: true })).join(', ') });
+
+/** Returns "Stalls, row A, seats 3, 4 · 2 standing", short enough for a list. */
 export function shortPlaces(tickets: Api['Ticket'][]): string {
   const rows = new Map<string, string[]>();
   const seated = tickets.filter((ticket) => ticket.seat_id);
   for (const { section, row, number, seat_id } of seated) {
-    const name = [section, row].filter(Boolean).join(' ');
+    const name = [section, row && t('row {name}', { name: row })].filter(Boolean).join(', ');
     rows.set(name, [...new Set([...(rows.get(name) ?? []), number || seat_id!])]);
   }
-  const seats = rows.size > MOST_ROWS || seated.length > 6 ? [plural('{n} seat', '{n} seats', seated.length)] : [...rows].map(([row, numbers]) => `${row} ${numbers.join(', ')}`);
+  const seats = rows.size > MOST_ROWS || seated.length > 6 ? [plural('{n} seat', '{n} seats', seated.length)] : [...rows].map(([row, numbers]) => [row, seatsText(numbers)].filter(Boolean).join(', '));
   const standing = tickets.length - seated.length;
   return [...seats, ...(standing > 0 ? [t('{n} standing', { n: standing })] : [])].join(' · ');
 }
@@ -43,7 +51,7 @@ export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
   const partly = ledger?.entries.some((e) => e.reason === 'cancellation' || e.reason === 'resale');
   return (
     <span class="row orders-badges">
-      {status === 'cancelled' ? <Badge>{t('Cancelled')}</Badge> : <Badge tone="good">{partly ? t('Partly cancelled') : ledger?.paid ? t('Paid') : t('Booked')}</Badge>}
+      {status === 'cancelled' ? <Badge>{t('Cancelled')}</Badge> : <Badge tone="good">{partly ? t('Partly cancelled') : ledger?.paid ? t('Paid') : t('Confirmed')}</Badge>}
       {payment === 'disputed' && <Badge tone="bad">{t('Disputed')}</Badge>}
       {payment === 'charged_back' && <Badge tone="bad">{t('Charged back')}</Badge>}
       {payment === 'uncollected' && <Badge tone="bad">{t('Payment failed')}</Badge>}

@@ -1,6 +1,6 @@
 import { LogIn, LogOut } from 'lucide-preact';
 import { t } from '../text/t';
-import { ActionButton, Button, LinkButton, Notice } from '../ui';
+import { ActionButton, Button, LinkButton, mayDiscard, Notice } from '../ui';
 import { caller } from './caller';
 import { roleName } from './roles';
 import { options, prompt, signOut } from './state';
@@ -8,7 +8,7 @@ import { options, prompt, signOut } from './state';
 /** Who is signed in, at the end of the navigation. */
 export function Account() {
   const who = caller.value;
-  const leave = () => signOut().catch(() => Promise.reject(new Error(t('You are still signed in, because the server did not respond. Try again.'))));
+  const leave = async () => mayDiscard() && signOut().catch(() => Promise.reject(new Error(t('You are still signed in, because the server did not respond. Try again.'))));
   return (
     <>
       {who?.role && (
@@ -18,7 +18,7 @@ export function Account() {
         </div>
       )}
       {who?.session_id && <ActionButton kind="quiet" icon={LogOut} action={leave}>{t('Sign out')}</ActionButton>}
-      {who?.trusted && options.value?.sessions && <Button kind="quiet" icon={LogIn} onClick={() => (prompt.value = {})}>{t('Sign in')}</Button>}
+      {who?.trusted && options.value?.sessions && <Button kind="quiet" icon={LogIn} onClick={() => mayDiscard() && (prompt.value = {})}>{t('Sign in')}</Button>}
     </>
   );
 }

@@ -28,7 +28,7 @@ export function NewLink({ onCreated, onClose }: { onCreated: (link: Api['SignInL
       <Form submit={t('Create link')} onSubmit={create}>
         <TextField label={t('Name')} name="name" hint={t('The person, or a device such as “North gate”. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
         <SelectField<Role> label={t('Role')} name="role" hint={roles()[role].hint} options={Object.entries(roles()).map(([id, one]) => [id as Role, one.name])} value={role} onChange={setRole} />
-        {role !== 'admin' && <TextField label={t('Venues')} name="venues" hint={t('Their ids, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
+        {role !== 'admin' && <TextField label={t('Venues')} name="venues" hint={t('Their short names, separated by commas. Leave it empty for all venues.')} value={venues} onChange={setVenues} />}
         <div class="fields">
           <SelectField label={t('Link works for')} options={[['600', plural('{n} minute', '{n} minutes', 10)], hours(1), hours(24)]} value={validity} onChange={setValidity} />
           <SelectField label={t('Stays signed in for')} options={[['', t('The usual time')], hours(4), days(1), days(7), days(30)]} value={length} onChange={setLength} />

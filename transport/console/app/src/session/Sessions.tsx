@@ -5,7 +5,7 @@ import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Button, Confirm, Empty, Loaded, Notice, SearchField, Table, toast } from '../ui';
+import { Badge, Button, Confirm, Details, Empty, Loaded, Notice, SearchField, Table, toast } from '../ui';
 import { caller } from './caller';
 import { NewLink, ShownLink } from './Link';
 import { roleName } from './roles';
@@ -49,8 +49,7 @@ function SessionList() {
             rowKey={(session) => session.session_id}
             empty={<Empty icon={UsersRound} title={wanted ? t('No session matches') : t('Nobody is signed in')} />}
             columns={[
-              { title: t('Name'), cell: (session) => <Name session={session} /> },
-              { title: t('Session id'), minor: true, cell: (session) => <code>{session.session_id}</code> },
+              { title: t('Name'), cell: (session) => <><Name session={session} /><Details items={[[t('Session id'), session.session_id]]} /></> },
               { title: t('Role'), cell: (session) => roleName(session.role) },
               { title: t('Venues'), minor: true, cell: (session) => session.venues.join(', ') || t('All') },
               { title: t('Signed in with'), minor: true, cell: (session) => methods[session.method] },

@@ -30,6 +30,7 @@ export function Entrance({ title, children }: { title: string; children: Compone
 function why(error: unknown): string {
   if (!(error instanceof UsherError)) return explain(error);
   if (error.status === 0) return t('The server cannot be reached. Check the connection, and try again.');
+  if (error.status > 403) return explain(new UsherError({ ...error, outcome: null }));
   const text = error.detail.replace(/^the caller (could not be authenticated|does not have permission for this): /, '');
   return `${text.replace(/^[a-z](?=[a-z]* (?!is in no group))/, (letter) => letter.toUpperCase())}.`;
 }
