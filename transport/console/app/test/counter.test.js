@@ -176,9 +176,9 @@ test('house seats are sold only deliberately, and taken seats are named', async 
   await type('s', 'c5', 'Enter');
   await sell(server, { event_id, seat_ids: ['C-5'] });
   await type('Enter');
-  await person.sees(/Not available: Stalls, row C, seat 5\. Free nearby: Stalls/);
+  await person.sees(/Not available: Stalls, row C, seat 5\. Available nearby: Stalls/);
   await type('Escape', '13');
-  await person.sees('There are not that many free seats side by side.');
+  await person.sees('There are not that many available seats side by side.');
   await type('a');
   await person.sees('520.00 EUR');
 });

@@ -70,7 +70,7 @@ test('work outlasts a server that is killed, and a tab that is closed meanwhile'
   await deleteSeats(designer, 'A-2');
   await person.sees('Your changes are kept in this browser.');
   await deleteSeats(designer, 'A-3'); // just before leaving, so only the leaving stores it
-  const [warning] = await Promise.all([person.page.waitForEvent('dialog').then(async (dialog) => (await dialog.accept(), dialog.type())), person.page.goto('about:blank')]);
+  const [warning] = await Promise.all([person.page.waitForEvent('dialog').then((dialog) => dialog.type()), person.page.goto('about:blank')]);
   assert.equal(warning, 'beforeunload');
   await server.run();
   await Designer.open(person, 'playhouse');

@@ -165,7 +165,7 @@ test('before the list has arrived, the server finds names and decides scans', as
   await staff.page.route(/door-list\?limit/, () => {});
   await staff.open(`/door/${event_id}`);
   await staff.sees('downloading the list');
-  await staff.fill({ 'Name, seat or booking code': 'lovelace' });
+  await staff.fill({ 'Name, seat or order code': 'lovelace' });
   await staff.sees('bought by Ada Lovelace');
   await staff.inspect('door-search');
   await staff.page.getByRole('listitem').filter({ hasText: 'Kim Ito' }).getByRole('button', { name: 'Check in' }).click();

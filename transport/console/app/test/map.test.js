@@ -87,7 +87,7 @@ test('staff select seats, block them until a time, assign others to a channel, a
   const blocked = { seat_ids: ['A-1', 'A-2', 'A-4', 'B-1', 'B-2', 'B-3'], areas: [{ area_id: 'pit', quantity: 10, taken: 0 }], reason: MARKUP, until: '2030-04-30T18:00:00+02:00' };
   assert.deepEqual(await blocks(), [blocked]);
   assert.ok((await server.call('GET', '/v1/audit')).items.some((entry) => entry.name === 'box-office' && entry.reason === MARKUP), 'the audit log names who did it');
-  await staff.sees('30 of 40 free');
+  await staff.sees('30 of 40 available');
 
   await staff.press('Row');
   await click(staff, 'F-7');
@@ -161,14 +161,14 @@ test('on a phone, the map follows its event to another chart', async (t) => {
   await change({ action: 'allot', seat_ids: ['A-1', 'A-2'], areas: [{ area_id: 'pit', quantity: 5 }], channel: 'fan-club', channel_key: 'open sesame', reason: 'presale', until: '2030-04-01T10:00' });
   const staff = await Person.arrive(t, server, { role: 'box-office', device: PHONE });
   await staff.open(tab);
-  await staff.sees('Free 94');
+  await staff.sees('Available 94');
   const { x, y } = await placeOf(staff, 'H-6');
   await staff.page.touchscreen.tap(x, y);
   await selects(staff, '1 seat');
   await staff.inspect('map-phone');
   await server.call('PUT', '/v1/charts/stalls', { ...PLAYHOUSE, sections: PLAYHOUSE.sections.slice(0, 1) });
   await server.call('POST', `${path}/chart`, { chart_id: 'stalls' });
-  await staff.sees('Free 58');
+  await staff.sees('Available 58');
   await staff.sees('Nothing is selected.');
 });
 
@@ -180,7 +180,7 @@ test('all of a stadium is selected and blocked', async (t) => {
   await staff.open('/events');
   await staff.follow('Cup final');
   await staff.follow('Map');
-  await staff.sees('Free 39,616');
+  await staff.sees('Available 39,616');
   await staff.press('Category');
   await click(staff, 'west-1-1-1');
   await staff.page.locator('.map-amount').waitFor();

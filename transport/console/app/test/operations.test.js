@@ -54,7 +54,7 @@ test('an admin creates and revokes a key, and finds both in the audit log', asyn
   await admin.press('New key');
   await admin.fill({ Name: MARKUP, Role: 'Shop', Venues: 'playhouse, no/venue', 'Last valid day': '2040-01-31' });
   await admin.press('Create key');
-  await admin.sees(/^Venues: .* is not a valid venue_id/);
+  await admin.sees(/^Venues: .* is not a valid venue: use 1 to 64 letters/);
   await admin.inspect('operations-key-new');
   await admin.fill({ Venues: 'playhouse; arena' });
   await admin.press('Create key');
@@ -75,14 +75,15 @@ test('an admin creates and revokes a key, and finds both in the audit log', asyn
   assert.equal((await asKey()).status, 401);
 
   await admin.inspectLoadingAndFailed('operations-audit', '/operations/audit', /v1\/audit/);
-  await admin.page.getByRole('row').filter({ hasText: 'DELETE /v1/keys/' }).filter({ hasText: 'Ann' }).filter({ hasText: FORMULA }).waitFor();
+  await admin.page.getByRole('row').filter({ hasText: `Revoked a key ${MARKUP}` }).filter({ hasText: 'Ann' }).filter({ hasText: FORMULA }).waitFor();
   await admin.inspect('operations-audit');
   const [creation] = (await server.call('GET', '/v1/audit?about=/v1/keys')).items.filter((entry) => entry.session_id && entry.made);
-  await admin.fill({ 'Search by action, event id or session id': 'nothing has this' });
+  await admin.fill({ 'Order code, or text from the details': 'nothing has this' });
   await admin.sees('No entries');
-  await admin.fill({ 'Search by action, event id or session id': creation.session_id });
-  await admin.page.getByRole('row').filter({ hasText: creation.session_id }).filter({ hasText: `Created ${creation.made}` }).waitFor();
-  await admin.fill({ 'Search by action, event id or session id': 'nothing has this' });
+  await admin.fill({ 'Order code, or text from the details': creation.session_id });
+  await admin.page.getByRole('row').filter({ hasText: `Created a key ${MARKUP}` }).getByText('Details').click();
+  await admin.sees(creation.made);
+  await admin.fill({ 'Order code, or text from the details': 'nothing has this' });
   await admin.sees('No entries');
   await admin.inspect('operations-audit-empty');
 });

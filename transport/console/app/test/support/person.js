@@ -22,6 +22,10 @@ export const loseResponse = (route) => route.fetch().then(() => route.abort());
 export class Person extends Visitor {
   /** @type {import('./index.js').Server} */
   server;
+  /** The kinds of the questions that the browser has asked, such as before unsaved changes are lost. @type {string[]} */
+  questions = [];
+  /** How the person responds to them. */
+  agrees = true;
 
   /** @param {import('node:test').TestContext} t @param {import('./index.js').Server} server @param {Arrival} [arrival] */
   static async arrive(t, server, { role = 'admin', name = role, venues, device = DESKTOP, browser } = {}) {
@@ -43,6 +47,10 @@ export class Person extends Visitor {
   }
 
   async prepare() {
+    this.page.on('dialog', (dialog) => {
+      this.questions.push(dialog.type());
+      (this.agrees ? dialog.accept() : dialog.dismiss()).catch(() => {}); // the page may have closed
+    });
     // The browser reports every response with an error status, and a test checks what the screen makes of it.
     this.expected.push(/Failed to load resource: (the server responded with a status of 4|net::ERR_ABORTED)/);
     if (!FRESH_BUILD) return;

@@ -19,7 +19,7 @@ function ticketOf(claims, header = { alg: 'EdDSA', kid: 'k' }) {
 test('only a ticket that the event’s key has signed is verified', async () => {
   const good = ticketOf({ jti: ID, aud: 'e', seat: 'A-1' });
   assert.deepEqual(await readTicket(good, 'e', keys), { guest: { id: ID, place: { seat: 'A-1', area: undefined, type: undefined } }, verified: true });
-  assert.deepEqual(await readTicket(good, 'other', keys), { why: 'foreign' });
+  assert.equal((await readTicket(good, 'other', keys)).why, 'foreign');
   assert.deepEqual(await readTicket(ID.toUpperCase(), 'e', keys), { guest: { id: ID, place: {} }, verified: false });
   const [header, , signature] = good.split('.');
   const changed = [header, ticketOf({ jti: ID, aud: 'e', seat: 'A-2' }).split('.')[1], signature].join('.');
