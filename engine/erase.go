@@ -19,10 +19,14 @@ import (
 // ErrUnknownErasure means that there is no erasure with this id in the caller's scope.
 var ErrUnknownErasure = erasures.ErrUnknown
 
+// AttendeeKey, followed by a number, is a key of metadata for the attendees of an imported order. Its value has the form
+// "Ann Lee <ann@example.org>", with the name as on her tickets. An erasure of that address then spares the other tickets' names.
+const AttendeeKey = erasures.AttendeeKey
+
 // EraseRequest says whose personal data to erase. Exactly one of HolderID, Email and EventID is set.
 type EraseRequest struct {
 	HolderID string // everything of this holder. Letter case counts, unless it is an e-mail address
-	Email    string // the bookings with this address, and everything of a holder whose id it is. Letter case does not count
+	Email    string // the bookings with this address, imported attendees with it, and everything of a holder whose id it is. Letter case does not count
 	EventID  string // everybody's data in this event
 
 	IdempotencyKey string

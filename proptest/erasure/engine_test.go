@@ -30,6 +30,8 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 			event := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.OffsaleAt = new(clock.Now().Add(time.Hour)) })
 			items := []engine.ImportItem{imported(event, "A-1", "yolanda@example.org"), imported(event, "A-2", "keepme@example.org"), imported(event, "A-3", "wilhelmina@example.org")}
 			items[2].HolderID = "customer-7"
+			items = append(items, imported(event, "A-4", "host@example.org"))
+			items[3].Names, items[3].Metadata = map[string]string{"A-4": "yolanda"}, map[string]any{"Attendee Email": "yolanda@example.org"}
 			sold := must(e.ImportBookings(ctx, engine.ImportRequest{Items: items}))
 			for i := range 2 {
 				pass(48 * time.Hour)
@@ -45,7 +47,7 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 
 			erasure := must(e.Erase(ctx, engine.EraseRequest{Email: "yolanda@example.org"}))
 			pass(13 * time.Hour)
-			if got := must(e.Erasure(ctx, erasure.ErasureID)); got.Status != engine.ErasureDone || got.Erased.Bookings != 1 {
+			if got := must(e.Erasure(ctx, erasure.ErasureID)); got.Status != engine.ErasureDone || got.Erased.Bookings != 2 {
 				t.Errorf("%+v", got)
 			}
 			wantGone(t, cfg.Dir, "yolanda")

@@ -27,7 +27,7 @@ func tagOf(o *boxoffice.Office, r directory.ErasedRecord) uint64 {
 	}
 	secret, salt := e.Secret(), [16]byte{}
 	for _, era := range e.Eras() {
-		if n := uint64(r.Number); kind == group.EraseHold && n >= era.Hold || kind == group.EraseBooking && n >= era.Booking {
+		if n := uint64(r.Number); kind == group.EraseHold && n >= era.Hold || kind != group.EraseHold && n >= era.Booking {
 			salt = era.Salt
 		}
 	}
@@ -89,4 +89,16 @@ func (f *findings) note(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// noteAttendee records that the person is an attendee in a booking.
+func (f *findings) noteAttendee(ctx context.Context, booking uint32) error {
+	if !f.takesNotes() {
+		return nil
+	}
+	r := f.at.record(ofAttendee, booking)
+	if err := f.viewOffice(f.at.group, func(o *boxoffice.Office) { r.Tag = tagOf(o, r) }); err != nil {
+		return err
+	}
+	return f.commit(ctx, 0, &directory.NoteErased{ID: f.ID, Records: []directory.ErasedRecord{r}})
 }

@@ -43,6 +43,7 @@ type findings struct {
 	parties, holds, bookings []group.EraseItem
 	shown                    uint32   // how many of the bookings callers see as such
 	bundles                  []uint32 // whose other parts must be erased too
+	mentions                 []mention
 
 	// The holds and bookings that belong to something of the person, whatever their own holder and time.
 	linkedHolds, linkedBookings map[uint32]bool
@@ -59,7 +60,7 @@ func (f *findings) inTime(created int64) bool { return created <= f.Until[f.at.g
 func (r *run) eraseEvent(ctx context.Context, at place) error {
 	for range 2 {
 		f := r.newFindings(at)
-		if err := f.search(ctx); err != nil || len(f.parties)+len(f.holds)+len(f.bookings) == 0 {
+		if err := f.search(ctx); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
 			return err
 		}
 		if err := f.commitAll(ctx); err != nil {
@@ -97,7 +98,7 @@ func (f *findings) commitAll(ctx context.Context) error {
 		return err
 	}
 	f.progress.Found.Bookings += f.shown
-	return nil
+	return f.eraseMentions(ctx)
 }
 
 // ownsBooking reports whether booking n is the person's, and older than the erasure.
@@ -117,7 +118,11 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 }
 
 func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
-	if f.linkedBookings[n] || !f.ownsBooking(o, n) {
+	if f.linkedBookings[n] {
+		return
+	}
+	if !f.ownsBooking(o, n) {
+		f.visitMentions(o, n)
 		return
 	}
 	b := o.Seats().Event(f.at.event).Booking(n)

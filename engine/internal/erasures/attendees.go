@@ -1,0 +1,135 @@
+package erasures
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
+)
+
+// An import keeps the addresses of attendees in the metadata of somebody else's order. That order stays its buyer's, so it loses only
+// what may be about the attendee. The commands only remove, so that two erasures cannot bring back each other's data.
+
+// AttendeeKey is described at engine.AttendeeKey.
+const AttendeeKey = "imported attendee "
+
+// ofAttendee is the kind of a noted booking in which the person was an attendee. The number is in logs and never changes.
+const ofAttendee group.EraseKind = 128
+
+// The keys of imported metadata are the headers of a file. Some say whom a field is about.
+var (
+	aboutBuyer = regexp.MustCompile(`(?i)^(buyer|purchaser|billing|invoice|käufer|rechnung)|acheteur|comprador`)
+	aboutStaff = regexp.MustCompile(`(?i)(sold|created|updated|scanned|checked.in).?by|seller|agent|organi[sz]er|promoter|staff|cashier|verkäufer|veranstalter`)
+	attendee   = regexp.MustCompile(`(?:^|, )(.*?) ?<([^<>]+@[^<>]+)>`)
+)
+
+func listsAttendees(d boxoffice.OrderField) bool { return strings.HasPrefix(d.Key, AttendeeKey) }
+
+// mayBeCopied reports whether a field shows that its metadata may be from an import. The console's exchange copies it to a new order.
+func mayBeCopied(d boxoffice.OrderField) bool { return listsAttendees(d) || d.Key == "exchanged_from" }
+
+// namesIn returns the names in a field that lists attendees.
+func namesIn(d boxoffice.OrderField) (names []string) {
+	if listsAttendees(d) {
+		for _, entry := range attendee.FindAllStringSubmatch(d.Value, -1) {
+			names = append(names, entry[1])
+		}
+	}
+	return names
+}
+
+// isIn is isMentioned for texts of an order. It also finds addresses with characters such as &.
+func (s *subject) isIn(text string) bool {
+	return strings.Contains(text, "@") && (s.isMentioned([]byte(text)) ||
+		slices.ContainsFunc(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" <>,;|", r) }), func(word string) bool { return s.is([]byte(word)) }))
+}
+
+// A mention is a change that removes the person from somebody else's order.
+type mention struct {
+	boxoffice.ChangeOrder
+	attends bool // otherwise the person has only sold or organized it
+}
+
+// visitMentions searches an imported order, or a copy of one, that is not the person's.
+func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
+	if f.Kind != directory.OfEmail {
+		return
+	}
+	order := o.Order(f.at.event, n)
+	if !order.Imported && !slices.ContainsFunc(order.Free, mayBeCopied) ||
+		!f.inTime(o.Seats().Event(f.at.event).Booking(n).BookedAt) || !o.Seats().BookingIsShown(f.at.event, n) {
+		return
+	}
+	m := mention{ChangeOrder: boxoffice.ChangeOrder{Event: f.at.event, Booking: n}}
+	m.attends = slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return f.isIn(t.Name) })
+	for _, d := range order.Free {
+		if f.isIn(d.Value) {
+			m.attends = m.attends || !aboutStaff.MatchString(d.Key)
+			m.Change.Order.Free = append(m.Change.Order.Free, boxoffice.OrderField{Key: d.Key})
+		}
+	}
+	switch {
+	case m.attends:
+		m.Change = f.withoutAttendee(&order.Order)
+	case !f.canNote() && !f.erased[record{f.at, true, n}] && f.isNoted(o, ofAttendee, n):
+		// In this restored state the person has another address, and can be any of the attendees.
+		m.attends, m.Change = true, boxoffice.OrderChange{NoNames: true, NoFree: true}
+	case len(m.Change.Order.Free) == 0:
+		return
+	}
+	f.mentions = append(f.mentions, m)
+}
+
+// withoutAttendee removes the person's names, and all metadata that is not known to be about somebody else. If the names are not
+// known, or no longer on the tickets, it removes all but those of the other listed attendees.
+func (s *subject) withoutAttendee(order *boxoffice.Order) (c boxoffice.OrderChange) {
+	var own, gone, others []string
+	isBuyer := false // under a second address
+	for _, d := range order.Free {
+		if s.isIn(d.Value) {
+			own, isBuyer = append(own, namesIn(d)...), isBuyer || aboutBuyer.MatchString(d.Key)
+		}
+	}
+	isOwn := func(name string) bool {
+		return name != "" && slices.ContainsFunc(own, func(o string) bool { return strings.EqualFold(o, name) })
+	}
+	for _, d := range order.Free {
+		names := namesIn(d)
+		if !s.isIn(d.Value) && !isOwn(d.Value) && !slices.ContainsFunc(names, isOwn) && (listsAttendees(d) || !isBuyer && aboutBuyer.MatchString(d.Key)) {
+			others = append(others, names...)
+		} else { // nothing would lead to these names afterwards
+			gone, c.Order.Free = append(gone, names...), append(c.Order.Free, boxoffice.OrderField{Key: d.Key})
+		}
+	}
+	unsure := len(own) == 0 || slices.ContainsFunc(own, func(name string) bool {
+		return !slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return t.Name == name })
+	})
+	for _, t := range order.Names {
+		if isOwn(t.Name) || slices.Contains(gone, t.Name) || s.isIn(t.Name) || unsure && !slices.Contains(others, t.Name) {
+			c.Order.Names = append(c.Order.Names, boxoffice.SeatName{Part: t.Part, Seat: t.Seat})
+		}
+	}
+	return c
+}
+
+func (f *findings) eraseMentions(ctx context.Context) error {
+	for i := range f.mentions {
+		m := &f.mentions[i]
+		if m.attends {
+			if err := f.noteAttendee(ctx, m.Booking); err != nil {
+				return err
+			}
+		}
+		if err := f.commit(ctx, f.at.group, &m.ChangeOrder); err != nil {
+			return err
+		}
+		if f.progress.Found.Bookings++; m.attends {
+			f.erased[record{f.at, true, m.Booking}] = true // reasons in the audit log may name the person
+		}
+	}
+	return nil
+}
