@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -81,6 +82,7 @@ type ImportResult struct {
 	Status    ImportStatus
 	BookingID string // empty if Status is ImportValid or ImportFailed
 	Err       error  // nil unless Status is ImportFailed
+	Warning   string // set if a new booking's currency is not its event's
 }
 
 // ImportBookings imports bookings from another system, and returns one result for each, in order. Each succeeds or
@@ -125,8 +127,20 @@ func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportR
 		if err != nil {
 			return nil, err
 		}
+		m.checkCurrencies(b)
 	}
 	return m.results, nil
+}
+
+// checkCurrencies warns of the new bookings of a batch that are not in the event's currency.
+func (m *importer) checkCurrencies(b *importBatch) {
+	own := b.ref.Prices.Currency
+	for i := range b.items {
+		r, currency := &m.results[b.indexes[i]], string(b.items[i].Sale.Currency[:])
+		if (r.Status == ImportDone || r.Status == ImportValid) && own != "" && payment.IsCurrency(currency) && currency != own {
+			r.Warning = fmt.Sprintf("the order is in %s, but the event's currency is %s: the amount is not converted", currency, own)
+		}
+	}
 }
 
 type importer struct {

@@ -52,16 +52,19 @@ const (
 var fields = [columns]sheet.Field{
 	colOrder: {Name: "order_reference", Twice: sheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
-		"Buchungsnummer, Bestellcode, commande, numéro de commande, n° de commande, réservation, pedido, número de pedido, n° de pedido, reserva"},
+		"Buchungsnummer, Bestellcode, commande, numéro de commande, n° de commande, réservation, pedido, número de pedido, n° de pedido, reserva, " +
+		"order num, order nr, booking num, booking code, reservation id, reservation code"},
 	colEvent: {Name: "event_id", Twice: sheet.Join, Words: "event, event name, event title, event slug, show, show name, performance, performance id, performance name, Veranstaltung, " +
 		"Veranstaltungstitel, Veranstaltungskürzel, Vorstellung, Termin, événement, spectacle, séance, evento, función"},
 	colEventDate: {Name: "event_date", Twice: sheet.Prefer, Words: "event start date, event start, date attending, performance date, show date, start date, Veranstaltungsdatum, " +
 		"Vorstellungsdatum, Veranstaltungsbeginn, Beginn, Startdatum, date de l'événement, date du spectacle, fecha del evento"},
 	colEventTime: {Name: "event_time", Twice: sheet.Prefer, Words: "event start time, show time, performance time, start time"},
 	colSeat:      {Name: "seat_id", Twice: sheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
-	colSection:   {Name: "section", Twice: sheet.Agree, Words: "section name, seat section, seat zone, seating location 1, block, Bereich, Sitzbereich, secteur, bloc, sección, bloque"},
-	colRow:       {Name: "row", Twice: sheet.Agree, Words: "row name, row no, row number, seat row, seating location 2, Reihe, Sitzreihe, rang, rangée, fila", Weak: "table, table no, table number, Tisch, mesa"},
-	colNumber: {Name: "number", Twice: sheet.Agree, EvenEmpty: true, Weak: "number, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
+	colSection: {Name: "section", Twice: sheet.Agree, Weak: "sector, seat sector, seat block, section label, section code, block name",
+		Words: "section name, seat section, seat zone, seating location 1, block, Bereich, Sitzbereich, secteur, bloc, sección, bloque"},
+	colRow: {Name: "row", Twice: sheet.Agree, Words: "row name, row no, row number, seat row, seating location 2, Reihe, Sitzreihe, rang, rangée, fila",
+		Weak: "row label, row letter, row num, row nr, row code, seat row name, seat row label, seat row no, seat row number, table, table no, table number, Tisch, mesa"},
+	colNumber: {Name: "number", Twice: sheet.Agree, EvenEmpty: true, Weak: "number, seat num, seat nr, seat col, seat column, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
 		Words: "seat, seat no, seat number, seating location 3, Sitz, Platz, Platz-Nr, Sitzplatz, Platznummer, Sitznummer, Sitzplatznummer, siège, place, numéro de place, asiento, butaca"},
 	colArea:     {Name: "area_id", Twice: sheet.Agree, EvenEmpty: true, Words: "area, standing area, Stehplatzbereich, zone, zona"},
 	colQuantity: {Name: "quantity", Twice: sheet.Add, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
@@ -81,10 +84,10 @@ var fields = [columns]sheet.Field{
 			"Bestelldatum, Kaufdatum, Buchungsdatum, date de commande, date d'achat, fecha de compra"},
 	colBookedTime: {Name: "booked_time", Twice: sheet.Prefer, Words: "order time, purchase time, Bestelluhrzeit, Bestellzeit"},
 	colZone:       {Name: "timezone", Twice: sheet.Agree, Words: "event timezone, Zeitzone"},
-	colUnitPrice:  {Name: "unit_price", Twice: sheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario"},
-	colPrice:      {Name: "price", Twice: sheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
-	colLineTotal:  {Name: "line_total", Twice: sheet.Agree},
-	colTotal: {Name: "total", Twice: sheet.Agree, Fits: sheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
+	colUnitPrice:  {Name: "unit_price", Money: true, Twice: sheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario"},
+	colPrice:      {Name: "price", Money: true, Twice: sheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
+	colLineTotal:  {Name: "line_total", Money: true, Twice: sheet.Agree},
+	colTotal: {Name: "total", Money: true, Twice: sheet.Agree, Fits: sheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
 		"Bestellsumme, Summe, Gesamtbetrag, Gesamtpreis, Gesamtsumme, montant total, importe total"},
 	// A file does not say whether its prices include these, so they count only if they are mapped.
 	colFee:           {Name: "add_to_price", Twice: sheet.Join},
@@ -94,7 +97,7 @@ var fields = [columns]sheet.Field{
 	colOrderRefunded: {Name: "order_paid_back", Twice: sheet.Join},
 	colBuyerName:     {Name: "exported_buyer_name"},
 	colOrderFee:      {Name: "exported_booking_fee"},
-	colCurrency:      {Name: "currency", Twice: sheet.Agree, Words: "Währung, devise, moneda, divisa"},
+	colCurrency:      {Name: "currency", Twice: sheet.Agree, Weak: "currency code, currency iso", Words: "Währung, devise, moneda, divisa"},
 	colPayment: {Name: "payment_id", Twice: sheet.Prefer,
 		Words: "payment, payment reference, payment ref, transaction, transaction id, Zahlungsreferenz, Transaktion, Transaktions-ID, paiement, pago"},
 	colStatus: {Name: "status", Twice: sheet.Join, Words: "order status, booking status, ticket status, attendee status, payment status, Bestellstatus, Ticketstatus, Zahlungsstatus, statut"},

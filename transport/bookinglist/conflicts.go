@@ -123,8 +123,8 @@ func (r *reader) checkTicketNumber(row table.Row, performance string) {
 		}
 		key := cellKey{at, strings.Join([]string{r.Text(row, colOrder), performance, r.Text(row, colProduct), row.Cell(at)}, "\n")}
 		if line, name := r.conflicts.numbers[key], r.Columns[at].Header; line != 0 {
-			r.Ask(row.Number, "column", name, "column %s has %s, as in %s. Keep one line for each valid ticket, or use %s if these are different tickets",
-				sheet.Quote(name), sheet.Quote(row.Cell(at)), r.Place(line), sheet.Flag("column", name, sheet.Metadata))
+			r.Ask(row.Number, "column", name, "column %s has %s, as in %s. Keep one line for each valid ticket, or choose %s if these are different tickets",
+				sheet.Quote(name), sheet.Quote(row.Cell(at)), r.Place(line), sheet.Choice(sheet.Metadata))
 		}
 		r.conflicts.numbers[key] = row.Number
 	}

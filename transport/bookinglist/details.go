@@ -22,11 +22,6 @@ const (
 	maxType   = 64  // bytes
 )
 
-// clip returns a copy of the first n bytes of a text, or fewer, so that it ends with a whole character.
-func clip(text string, n int) string {
-	return strings.Clone(strings.TrimSpace(strings.ToValidUTF8(text[:min(len(text), n)], "")))
-}
-
 // personal returns a name or an address. Eventbrite writes "Info Requested" for those that a buyer has not entered.
 func (r *reader) personal(row table.Row, field int) string {
 	for _, at := range r.All(field) {
@@ -92,7 +87,7 @@ func (r *reader) findKept() {
 	used := map[string]int{}
 	for at, c := range r.Columns {
 		isTitle := c.Field == colEvent && !eventIDForm.MatchString(c.First)
-		if key := clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
+		if key := sheet.Clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
 			if used[key]++; used[key] > 1 {
 				key = fmt.Sprint(key, " ", used[key])
 			}
@@ -135,6 +130,6 @@ func (r *reader) addMetadata(b *draft, key, text string) {
 		if b.Metadata == nil {
 			b.Metadata = make(map[string]any)
 		}
-		b.Metadata[key] = clip(text, maxValue)
+		b.Metadata[key] = sheet.Clip(text, maxValue)
 	}
 }

@@ -43,6 +43,7 @@ func EventsOf(ctx context.Context, e Engine) func(eventID string) (engine.Event,
 type event struct {
 	id         string
 	date, time string // as in engine.Event; may be empty
+	currency   string // empty if it has no prices
 	zone       *time.Location
 	places     *placeIndex
 }
@@ -139,7 +140,7 @@ func (r *reader) eventNamed(name string, p *performance) string {
 	if i := slices.IndexFunc(p.cells, eventIDForm.MatchString); i >= 0 {
 		if id := p.cells[i]; r.o.EventID != "" && id != r.o.EventID {
 			p.elsewhere = true
-			r.Warn(p.row, "this line and those like it are for %s, not for %s. To import them there, use %s", id, r.o.EventID, sheet.Flag("performance", id, r.o.EventID))
+			r.Warn(p.row, "this line and those like it are for %s, not for %s. To import them there, map their performance to that event, or ignore the column that names it", id, r.o.EventID)
 		}
 		return p.cells[i]
 	}
@@ -203,10 +204,10 @@ func (r *reader) compareTime(text string, e *event) verdict {
 
 func (r *reader) askWhichEvent(name, why string) {
 	if row := r.performances[name].row; name == "" {
-		r.Ask(row, "event", "", "names no event, and --event is not set")
+		r.Ask(row, "event", "", "names no event, and no event was chosen")
 	} else {
-		r.Ask(row, "performance", name, "%s %s. Name its event with %s, or leave its lines out with %s",
-			sheet.Quote(name), why, sheet.Flag("performance", name, cmp.Or(r.o.EventID, "EVENT_ID")), sheet.Flag("performance", name, Skip))
+		r.Ask(row, "performance", name, "%s %s. Choose %s, or %s if its lines are not wanted",
+			sheet.Quote(name), why, sheet.AnyEvent, sheet.Choice(Skip))
 	}
 }
 
@@ -234,7 +235,7 @@ func (r *reader) event(id string) (*event, error) {
 		if r.charts[c] == nil {
 			r.charts[c] = indexChart(c)
 		}
-		e.date, e.time, e.places = info.EventDate, info.ShowTime, r.charts[c]
+		e.date, e.time, e.places, e.currency = info.EventDate, info.ShowTime, r.charts[c], info.Currency()
 	case r.o.Seats != nil && r.Has(colNumber) && e.date != "":
 		seats, err := r.o.Seats(id)
 		if err != nil {
@@ -258,7 +259,7 @@ func (r *reader) zoneOf(row table.Row, e *event) *time.Location {
 	case r.zones[name] == nil:
 		zone, err := time.LoadLocation(name)
 		if err != nil || name == "Local" {
-			r.Ask(row.Number, "timezone", name, "%s is not a time zone such as Europe/Berlin: name the zone of the file's times with --timezone", sheet.Quote(name))
+			r.Ask(row.Number, "timezone", name, "%s is not a time zone such as Europe/Berlin: choose the zone of the file's times", sheet.Quote(name))
 			zone = time.UTC
 		}
 		r.zones[strings.Clone(name)] = zone

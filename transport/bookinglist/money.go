@@ -2,11 +2,11 @@ package bookinglist
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/bits"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/sheet"
@@ -39,12 +39,14 @@ type charge struct {
 func (r *reader) readCharge(row table.Row, c *charge) error {
 	var sums [columns]int64
 	var has [columns]bool
+	known := r.currenciesOf(row)
 	for _, field := range moneyFields {
 		for _, at := range r.All(field) {
 			if row.Cell(at) == "" || field >= colFee && sheet.IsBlank(row.Cell(at)) {
 				continue
 			}
-			m, err := r.amounts.Read(row, at, cmp.Or(r.Text(row, colCurrency), r.currencies[at], c.currency))
+			known.Header, known.Chosen = r.currencies[at], cmp.Or(r.currency, c.currency)
+			m, err := r.amounts.Read(row, at, known)
 			if err != nil {
 				return err
 			}
@@ -80,25 +82,9 @@ func (r *reader) ownFee(row table.Row, c *charge) (err error) {
 		c.fee = int64(n)
 		return nil
 	}
-	m, err := r.amounts.Read(row, at, c.currency)
+	m, err := r.amounts.Read(row, at, sheet.Currencies{Line: c.currency})
 	c.fee = m.Amount
 	return err
-}
-
-// findCurrencies finds the currency of each column with amounts. One header may name it for all.
-func (r *reader) findCurrencies() {
-	given := r.o.Currency
-	for range 2 {
-		for _, field := range moneyFields {
-			for _, at := range r.All(field) {
-				r.currencies[at] = r.Currency(at, given)
-				given = cmp.Or(given, r.currencies[at])
-			}
-		}
-		if len(r.Questions) > 0 {
-			return
-		}
-	}
 }
 
 // checkPaid asks about a column "Paid" that has only 1 and 0, which may be yes and no.
@@ -113,8 +99,8 @@ func (r *reader) checkPaid() {
 		}
 	}
 	header := r.Columns[at].Header
-	r.Ask(r.Header.Number, "column", header, "column %s has only 1 and 0. Use %s if it says whether an order is paid, or %s if these are amounts",
-		sheet.Quote(header), sheet.Flag("column", header, "status"), sheet.Flag("column", header, "total"))
+	r.Ask(r.Header.Number, "column", header, "column %s has only 1 and 0. Choose %s if it says whether an order is paid, or %s if these are amounts",
+		sheet.Quote(header), sheet.Choice("status"), sheet.Choice("total"))
 }
 
 // evidence counts what speaks for each of two readings of a column.
@@ -156,7 +142,7 @@ func (r *reader) settlePrices() {
 			}
 			if c.price != none {
 				if c.price += c.change; c.price < 0 && c.booking != nil {
-					r.reject(c.booking, c.row, "the discount is more than the price")
+					r.reject(c.booking, c.row, errors.New("the discount is more than the price"))
 				}
 			}
 		}
@@ -201,8 +187,8 @@ func (r *reader) pricesAreForEach() bool {
 	case e.isClear():
 		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", sheet.Quote(header), ofLine)
 	case !ok:
-		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Use %s for each, or %s for all",
-			sheet.Quote(header), c.count, sheet.Flag("column", header, "unit_price"), sheet.Flag("column", header, "price"))
+		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Choose %s for each, or %s for all",
+			sheet.Quote(header), c.count, sheet.Choice("unit_price"), sheet.Choice("price"))
 	}
 	return each
 }
@@ -239,8 +225,8 @@ func (r *reader) totalsAreForLines() bool {
 	header := r.Columns[r.At(colTotal)].Header
 	lines, ok := r.decide(colTotal, e, doubt, "the total of the whole order, repeated on each of its lines")
 	if !ok {
-		r.Ask(doubt, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Use %s for the line's, or %s for the order's",
-			sheet.Quote(header), sheet.Flag("column", header, "line_total"), sheet.Flag("column", header, "total"))
+		r.Ask(doubt, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
+			sheet.Quote(header), sheet.Choice("line_total"), sheet.Choice("total"))
 	}
 	return lines
 }
@@ -266,8 +252,8 @@ func (r *reader) checkRefunds(totalsAreForLines bool) {
 		}
 	}
 	if header := r.Columns[r.At(colRefunded)].Header; doubt != 0 {
-		r.Ask(doubt, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Use %s for the line's, or %s for the order's",
-			sheet.Quote(header), sheet.Flag("column", header, "line_paid_back"), sheet.Flag("column", header, "order_paid_back"))
+		r.Ask(doubt, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
+			sheet.Quote(header), sheet.Choice("line_paid_back"), sheet.Choice("order_paid_back"))
 	}
 }
 
@@ -312,7 +298,7 @@ func (r *reader) settle() {
 				continue
 			}
 			if row, err := r.settleBooking(o, b); err != nil {
-				r.reject(b, row, err.Error())
+				r.reject(b, row, err)
 			}
 		}
 	}
@@ -325,7 +311,7 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 		c := &o.charges[i]
 		if c.total != none && c.total != total {
 			header := r.totalHeader
-			return c.row, fmt.Errorf("order %s has two totals in column %s: if they are those of the lines, use %s", b.OrderReference, sheet.Quote(header), sheet.Flag("column", header, "line_total"))
+			return c.row, sheet.NeedsMapping(header, "order %s has two totals in column %s: if they are those of the lines, choose %s", b.OrderReference, sheet.Quote(header), sheet.Choice("line_total"))
 		}
 		if c.booking != b && total == none {
 			continue
@@ -334,7 +320,7 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 			return c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, currency, c.currency)
 		}
 		if c.orderBack != 0 && orderBack != 0 && c.orderBack != orderBack {
-			return c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, map their column to line_paid_back", b.OrderReference)
+			return c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, choose “line_paid_back” for their column", b.OrderReference)
 		}
 		orderBack = max(orderBack, c.orderBack)
 		if shared, back = shared || c.booking != b, min(back+c.back, maxAmount+1); total == none {
@@ -351,7 +337,7 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	case currency == "":
 		return 0, nil
 	case total == none && orderBack > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
-		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and map their column to line_paid_back", b.OrderReference)
+		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
 	case total == none:
 		if amount += fee - orderBack; unpriced != 0 {
 			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
@@ -359,8 +345,8 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	case !shared || back > 0 && total-back == amount:
 		amount = total - back
 	case amount == none || total != amount && total != sum(o.charges, nil):
-		return b.row, fmt.Errorf("the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, use %s",
-			b.OrderReference, sheet.Flag("column", r.totalHeader, sheet.Metadata))
+		return b.row, sheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
+			b.OrderReference, sheet.Choice(sheet.Metadata))
 	}
 	if amount < 0 || amount > maxAmount {
 		return b.row, fmt.Errorf("the amount of order %s is negative, or more than %d in minor units", b.OrderReference, int64(maxAmount))
@@ -413,20 +399,31 @@ func (r *reader) takeTotalsFromOtherSheet() {
 	s := r.Others[i]
 	at := s.At(colTotal)
 	r.totalHeader = s.Columns[at].Header
-	var amounts sheet.Amounts
-	for row := range s.Lines() {
-		amounts.Learn(row, at)
+	amounts, header := sheet.Amounts{Decimal: r.o.Decimal}, s.Currency(at)
+	orderOf := func(row table.Row) (*order, sheet.Currencies) {
+		o := r.byReference[s.Text(row, colOrder)]
+		if o == nil || len(o.bookings) == 0 {
+			return nil, sheet.Currencies{Chosen: r.currency}
+		}
+		return o, sheet.Currencies{Line: s.Text(row, colCurrency), Header: header, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
 	}
 	for row := range s.Lines() {
-		if o := r.byReference[s.Text(row, colOrder)]; o != nil && len(o.bookings) > 0 && row.Cell(at) != "" {
+		_, known := orderOf(row)
+		amounts.Learn(row, at, known)
+	}
+	for row := range s.Lines() {
+		if o, known := orderOf(row); o != nil && row.Cell(at) != "" {
 			c := &o.charges[0]
-			m, err := amounts.Read(row, at, cmp.Or(s.Text(row, colCurrency), c.currency, r.o.Currency))
+			m, err := amounts.Read(row, at, known)
 			if c.currency = cmp.Or(c.currency, m.Currency); err != nil || c.total != none || c.currency != m.Currency {
-				r.Ask(r.Header.Number, "column", r.totalHeader, "%s of order %s cannot be used, or is given twice. To go by the prices, use %s",
-					s.Cell(row.Number, at), s.Text(row, colOrder), "--sheet '"+strings.ReplaceAll(r.Sheet.Sheet, "'", `'\''`)+"'")
+				r.Ask(r.Header.Number, "sheet", r.Sheet.Sheet, "%s of order %s cannot be used, or is given twice. To go by the prices, choose the sheet %s",
+					s.Cell(row.Number, at), s.Text(row, colOrder), sheet.Quote(r.Sheet.Sheet))
 			}
 			c.total = m.Amount
 		}
 	}
+	s.Warnings = nil
+	s.Report(amounts.Notes()...)
+	r.Warnings = append(r.Warnings, s.Warnings...)
 	r.Warn(r.Header.Number, "the orders' totals are from column %s of sheet %s", sheet.Quote(r.totalHeader), sheet.Quote(s.Sheet))
 }

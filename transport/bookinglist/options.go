@@ -13,8 +13,11 @@ import (
 // Options provides defaults for what a file omits, and says what it leaves unclear. The keys of its mappings are compared
 // without regard to case and spaces.
 type Options struct {
-	EventID  string // for lines without an event
-	Currency string // for amounts without a currency
+	EventID string // for lines without an event
+	// Currency is for bare numbers, and for signs that several currencies share. If it is empty, the event's currency applies.
+	Currency string
+	// Decimal is "point" or "comma": the decimal mark of amounts. If it is empty, the file and the currency decide.
+	Decimal string
 	// Zone is for times without a zone. If it is nil, they are in the zone that the file names, or else in the event's. Without
 	// Event, that is UTC.
 	Zone *time.Location
@@ -66,7 +69,8 @@ type (
 	// UnclearError is the error for a file that cannot be imported as it is. Its field Questions lists the reasons.
 	UnclearError = unclear.Error
 	// A Question has the place and the problem (Where, Problem). If a mapping answers it, Option is "column", "status", "product"
-	// or "performance", and Key is the key that it needs. Option may also be "event", "area", "sheet" or "timezone".
+	// or "performance", and Key is the key that it needs. Option may also be "event", "area", "sheet" or "timezone", and in
+	// List.Grouped "currency", "decimal" or "dates".
 	Question = unclear.Question
 )
 
@@ -80,6 +84,8 @@ type Booking struct {
 type List struct {
 	Bookings []Booking
 	Problems []chart.Problem // lines that could not be read; their bookings are omitted
+	Grouped  []Question      // Problems with similar ones merged, and with the options that settle them
+	Guessed  unclear.Guessed // what was assumed where Options says nothing
 	Warnings []chart.Problem // what was left out, and how ambiguities were resolved
 	Columns  []Column        // in the order of the file
 	Samples  [][]string      // the first few different values of each column

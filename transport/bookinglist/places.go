@@ -81,8 +81,8 @@ func (r *reader) seatsOf(row table.Row, x *placeIndex) (ids []string, _ error) {
 		return []string{id}, err
 	case err == nil && id != ids[0]:
 		header := r.Columns[r.At(colSeat)].Header
-		r.Ask(row.Number, "column", header, "column %s names seat %s, but row and number name %s. To go by row and number, use %s",
-			sheet.Quote(header), ids[0], id, sheet.Flag("column", header, sheet.Metadata))
+		r.Ask(row.Number, "column", header, "column %s names seat %s, but row and number name %s. To go by row and number, choose %s",
+			sheet.Quote(header), ids[0], id, sheet.Choice(sheet.Metadata))
 		return nil, errAsked
 	}
 	return ids, nil
@@ -119,10 +119,10 @@ func (r *reader) areaOf(row table.Row, x *placeIndex) (string, error) {
 	case r.seated[product] || name == "" && len(x.areas) == 0:
 		return "", errors.New("it has no seat")
 	case name == "":
-		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, name their area with --area: %s", x.areaList())
+		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, choose their area: %s", x.areaList())
 	default:
-		r.Ask(row.Number, "product", name, "%s has no seat, and is not one of the standing areas (%s). Use %s if it is standing room, %s if it is not a ticket, or %s to leave it out",
-			sheet.Quote(name), x.areaList(), sheet.Flag("product", name, "AREA"), sheet.Flag("product", name, Extra), sheet.Flag("product", name, Skip))
+		r.Ask(row.Number, "product", name, "%s has no seat, and is not one of the standing areas (%s). Choose %s if it is standing room, %s if it is not a ticket, or %s to leave it out",
+			sheet.Quote(name), x.areaList(), sheet.AnyArea, sheet.Choice(Extra), sheet.Choice(Skip))
 	}
 	return "", errAsked
 }
@@ -213,5 +213,5 @@ func (r *reader) ticketType(row table.Row) string {
 	if at := r.At(colProduct); at < 0 || r.Columns[at].Weak {
 		return ""
 	}
-	return clip(r.Text(row, colProduct), maxType)
+	return sheet.Clip(r.Text(row, colProduct), maxType)
 }

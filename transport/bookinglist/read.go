@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/table"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported. If the
@@ -31,36 +32,35 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 		return nil, sheet.Explain(err)
 	}
 	if s.Header.Number == 0 {
-		s.Ask(1, "column", "", "no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price. If the order has another name, use %s",
-			sheet.Flag("column", "HEADER", "order_reference"))
+		s.Ask(1, "column", "", "no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price. If the order has another name, choose %s for its column",
+			sheet.Choice("order_reference"))
 		return describe(s.Likely(o.Columns)), s.Err()
 	}
 	r := &reader{
 		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: sheet.Keyed(o.Statuses), products: sheet.Keyed(o.Products), eventIDs: sheet.Keyed(o.Performances),
 		verdicts: map[cellKey]verdict{}, performances: map[string]*performance{}, events: map[string]*event{}, charts: map[*chart.Chart]*placeIndex{}, zones: map[string]*time.Location{},
 		seated: map[string]bool{}, areas: map[areaKey]string{}, currencies: map[int]string{}, byReference: map[string]*order{}, seats: map[[2]string]int{},
-		conflicts: newConflicts(s),
+		conflicts: newConflicts(s), amounts: sheet.Amounts{Decimal: o.Decimal},
 	}
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
 	list := describe(s)
+	list.Guessed = sheet.Guesses(&r.amounts, r.dates)
 	if err := s.Err(); err != nil {
 		return list, err
 	}
-	list.Bookings, list.Problems = r.result()
+	list.Bookings = r.result()
+	list.Problems, list.Grouped = r.listProblems()
 	list.Warnings = s.Warnings
 	return list, nil
 }
 
 // describe returns a list that only says how a sheet is read.
 func describe(s *sheet.Sheet) *List {
-	list := &List{Sheet: s.Sheet, Sheets: s.Sheets, Columns: make([]Column, len(s.Columns)), Samples: s.Samples()}
-	for at, c := range s.Columns {
-		list.Columns[at] = Column{Header: clip(c.Header, maxValue), Field: s.Use(at), Example: clip(c.First, maxKey)}
-		for i, cell := range list.Samples[at] {
-			list.Samples[at][i] = clip(cell, maxKey)
-		}
+	list := &List{Sheet: s.Sheet, Sheets: s.Sheets, Columns: make([]Column, len(s.Columns)), Samples: make([][]string, len(s.Columns))}
+	for at, c := range s.Readings() {
+		list.Columns[at], list.Samples[at] = Column{c.Header, c.Field, c.Example}, c.Samples
 	}
 	return list
 }
@@ -72,7 +72,8 @@ type reader struct {
 
 	// From the header:
 	kept        []keptColumn
-	currencies  map[int]string // of amounts that name none, by column
+	currencies  map[int]string // the sign or code in the header of each column with amounts
+	currency    string         // the user's, or else the first of these
 	totalHeader string
 	datesInUTC  bool
 
@@ -99,9 +100,9 @@ type reader struct {
 	tickets     int
 	problems    []lineProblem
 
-	ended, skipped, extras, cut, reduced, free sheet.Repeated
-	differ                                     []string // metadata keys whose values differ within an order
-	firstDiffer                                int
+	ended, skipped, extras, cut, reduced, free, foreign, unlisted sheet.Repeated
+	differ                                                        []string // metadata keys whose values differ within an order
+	firstDiffer                                                   int
 }
 
 // An order has all lines with one order number.
@@ -117,13 +118,15 @@ type draft struct {
 	row               int // its first
 	rejected, hasJSON bool
 	extra             string // its first product that only the name makes an extra
+	attendees         []attendee
+	varying           []string // the keys of unknown columns in which its lines have different addresses
 	// quantity is what a line with seats has in its quantity column, if that is not their number. It must be that of the booking.
 	quantity, quantityRow int
 }
 
 type lineProblem struct {
-	row  int
-	text string
+	row int
+	err error
 }
 
 // read leaves the bookings, the problems and the questions in r. It asks as many questions at once as it can.
@@ -134,12 +137,13 @@ func (r *reader) read() error {
 	if err := r.survey(); err != nil {
 		return err
 	}
+	r.learnAmounts()
 	for row := range r.Lines() {
 		if r.line(row); r.o.MaxTickets > 0 && r.tickets > r.o.MaxTickets {
 			return r.tooLong()
 		}
 		if len(r.problems) > maxProblems {
-			r.Ask(r.problems[0].row, "", "", "more than %d lines cannot be read, starting with this one: %s", maxProblems, r.problems[0].text)
+			r.Ask(r.problems[0].row, "", "", "more than %d lines cannot be read, starting with this one: %s", maxProblems, r.problems[0].err)
 			return nil
 		}
 	}
@@ -148,8 +152,8 @@ func (r *reader) read() error {
 	}
 	for _, b := range r.drafts {
 		if len(b.Tickets) == 0 && b.extra != "" && !b.rejected {
-			r.Ask(b.row, "product", b.extra, "order %s would get no ticket for %s. Use %s if it is standing room, or %s if it is not a ticket",
-				sheet.Quote(b.OrderReference), sheet.Quote(b.extra), sheet.Flag("product", b.extra, "AREA"), sheet.Flag("product", b.extra, Extra))
+			r.Ask(b.row, "product", b.extra, "order %s would get no ticket for %s. Choose %s if it is standing room, or %s if it is not a ticket",
+				sheet.Quote(b.OrderReference), sheet.Quote(b.extra), sheet.AnyArea, sheet.Choice(Extra))
 		}
 	}
 	r.settle()
@@ -168,7 +172,7 @@ func (r *reader) checkHeader() bool {
 	line := r.Header.Number
 	for _, status := range slices.Sorted(maps.Keys(r.o.Statuses)) {
 		if said := r.o.Statuses[status]; said != Import && said != Skip {
-			r.Ask(line, "status", status, "%s: a status can be %s or %s", sheet.Flag("status", status, said), Import, Skip)
+			r.Ask(line, "status", status, "the status %s can be %s or %s, not %s", sheet.Quote(status), sheet.Choice(Import), sheet.Choice(Skip), sheet.Quote(said))
 		}
 	}
 	for _, other := range r.Others {
@@ -183,9 +187,9 @@ func (r *reader) checkHeader() bool {
 	switch {
 	case !r.Has(placeFields...) && r.o.AreaID == "":
 		r.Ask(line, "column", "", "no seat column was found: use seat_id, or row and seat; for standing areas, use area_id and quantity. "+
-			"If the file lists orders, export their tickets or positions instead. If a column has another name, use %s", sheet.Flag("column", "HEADER", "seat_id"))
+			"If the file lists orders, export their tickets or positions instead. If a column has another name, choose %s for it", sheet.Choice("seat_id"))
 	case !r.Has(colEvent, colEventDate) && r.o.EventID == "":
-		r.Ask(line, "event", "", "there is no event column, and --event is not set")
+		r.Ask(line, "event", "", "there is no event column, and no event was chosen")
 	default:
 		return true
 	}
@@ -205,11 +209,6 @@ func (r *reader) survey() error {
 		}
 		r.dates.Learn(r.Text(row, colBookedAt))
 		r.dates.Learn(r.Text(row, colEventDate))
-		for _, field := range moneyFields {
-			for _, at := range r.All(field) {
-				r.amounts.Learn(row, at)
-			}
-		}
 		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
 			r.seated[strings.Clone(product)] = true
 		}
@@ -238,13 +237,13 @@ func (r *reader) line(row table.Row) {
 	case row.Flaw != "":
 		r.rejectUnknown(row, reference, row.Flaw)
 	case isHeading(row):
-		r.Ask(row.Number, "", "", "%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", sheet.Quote(sheet.Only(row)))
+		r.Refuse(row.Number, fmt.Errorf("%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", sheet.Quote(sheet.Only(row))))
 	case sheet.TotalOf(reference) != "" && r.Text(row, colSeat)+r.Text(row, colNumber) == "":
-		r.Ask(row.Number, "", "", "%s may be a total. Delete the line if it is, or else give the order another number", sheet.Quote(reference))
+		r.Refuse(row.Number, fmt.Errorf("%s may be a total. Delete the line if it is, or else give the order another number", sheet.Quote(reference)))
 	case reference == "" && r.endedBy(row) < 0:
 		r.rejectUnknown(row, "", "it has no order number")
 	case sheet.IsShortened(reference):
-		r.reject(nil, row.Number, fmt.Sprintf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", reference))
+		r.reject(nil, row.Number, fmt.Errorf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", reference))
 	default:
 		o, c := r.order(reference), charge{row: row.Number, count: 1, price: none, total: none}
 		err := r.addLine(row, o, &c)
@@ -252,7 +251,7 @@ func (r *reader) line(row table.Row) {
 			err = unread
 		}
 		if err != nil && c.booking != nil && !errors.Is(err, errAsked) {
-			r.reject(c.booking, row.Number, err.Error())
+			r.reject(c.booking, row.Number, err)
 		}
 		o.charges, r.last = append(o.charges, c), c.booking
 	}
@@ -303,7 +302,11 @@ func (r *reader) addLine(row table.Row, o *order, c *charge) error {
 	}
 	c.tickets = len(b.Tickets) - c.first
 	r.tickets += c.tickets
-	return cmp.Or(err, r.addBuyer(row, b), r.addDate(row, b, p.event), r.addKept(row, b))
+	err = cmp.Or(err, r.addBuyer(row, b), r.addDate(row, b, p.event), r.addKept(row, b))
+	if c.tickets > 0 {
+		r.noteAttendee(row, b)
+	}
+	return err
 }
 
 func (r *reader) order(reference string) *order {
@@ -327,11 +330,11 @@ func (r *reader) draft(o *order, row table.Row, eventID string) *draft {
 }
 
 // reject notes a line's problem, and omits its booking, if it has one. Importing half a booking would block importing the rest later.
-func (r *reader) reject(b *draft, row int, text string) {
+func (r *reader) reject(b *draft, row int, err error) {
 	if b != nil {
 		b.rejected = true
 	}
-	r.problems = append(r.problems, lineProblem{row, text})
+	r.problems = append(r.problems, lineProblem{row, err})
 }
 
 // rejectUnknown is reject for a line whose booking is uncertain. Without an order number, it may continue the order above, as
@@ -347,11 +350,11 @@ func (r *reader) rejectUnknown(row table.Row, reference, text string) {
 		r.last.rejected = true
 		text += fmt.Sprintf("; it may belong to order %s above, which is left out too", r.last.OrderReference)
 	}
-	r.reject(nil, row.Number, text)
+	r.reject(nil, row.Number, errors.New(text))
 }
 
 // result returns the bookings that have no problem, and adds the last warnings.
-func (r *reader) result() (bookings []Booking, problems []chart.Problem) {
+func (r *reader) result() (bookings []Booking) {
 	var empty sheet.Repeated
 	for _, b := range r.drafts {
 		switch {
@@ -359,8 +362,10 @@ func (r *reader) result() (bookings []Booking, problems []chart.Problem) {
 		case len(b.Tickets) == 0:
 			empty.Add(b.row, "order "+b.OrderReference+" has no ticket and was left out")
 		case b.quantity != 0 && b.quantity != len(b.Tickets):
-			r.reject(b, b.quantityRow, fmt.Sprintf("its quantity is %d, but order %s names another number of seats: give each seat a line", b.quantity, b.OrderReference))
+			r.reject(b, b.quantityRow, fmt.Errorf("its quantity is %d, but order %s names another number of seats: give each seat a line", b.quantity, b.OrderReference))
 		default:
+			r.checkCurrency(b)
+			r.listAttendees(b)
 			b.Tickets = slices.Clip(b.Tickets)
 			if !slices.ContainsFunc(b.Tickets, func(t engine.ImportTicket) bool { return t.TicketType+t.Name != "" || t.Amount != nil }) {
 				b.Tickets = nil
@@ -368,17 +373,25 @@ func (r *reader) result() (bookings []Booking, problems []chart.Problem) {
 			bookings = append(bookings, b.Booking)
 		}
 	}
-	slices.SortStableFunc(r.problems, func(a, b lineProblem) int { return a.row - b.row })
-	for _, p := range r.problems {
-		problems = append(problems, chart.Problem{Where: r.Place(p.row), Problem: p.text})
-	}
 	if r.ended.Count > 0 {
 		r.Warn(r.ended.Line, "lines with a status such as cancelled were skipped: %d, starting with this one", r.ended.Count)
 	}
 	if r.differ != nil {
-		r.Warn(r.firstDiffer, "the lines of an order differ in %s: its booking gets the first value", table.List(sheet.QuoteAll(r.differ)))
+		r.Warn(r.firstDiffer, "the lines of an order differ in %s: the first value is kept", table.List(sheet.QuoteAll(r.differ)))
 	}
-	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut)
+	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unlisted)
+	r.Report(r.amounts.Notes()...)
 	r.Finish()
-	return bookings, problems
+	return bookings
+}
+
+func (r *reader) listProblems() (all []chart.Problem, grouped []Question) {
+	slices.SortStableFunc(r.problems, func(a, b lineProblem) int { return a.row - b.row })
+	var groups unclear.Groups
+	for _, p := range r.problems {
+		q := r.About(p.row, p.err)
+		groups.Add(q)
+		all = append(all, chart.Problem{Where: q.Where, Problem: q.Problem})
+	}
+	return all, groups.List()
 }

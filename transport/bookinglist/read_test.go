@@ -40,7 +40,7 @@ func TestReadsTheSameInAllForms(t *testing.T) {
 		"German, with a BOM and semicolons": "\ufeffBestell-Nr.;REIHE;Platz;Vorname;Nachname;E-Mail;Kaufdatum;Betrag;Zahlungsreferenz;Source\r\n" +
 			"1001;A;1;Ann;Lee;ann@example.org;30.11.2029 18:05;1.200,00 €;pay 7;web\r\n1001;A;2;Zoë;Lee;;;34,50 €;;\r\n1002;B;3;Bob;;;01.12.2029;42,- €;;\r\n",
 		"American, with tabs and totals": "Order Number\tSeat_ID\tAttendee Name\tEmail\tOrder Date\tOrder Total\tTransaction ID\tSource\n" +
-			"1001\tA-1\tAnn Lee\tann@example.org\t11/30/2029 6:05 pm\tEUR 1,234.50\tpay 7\tweb\n1001\tA-2\tZoë Lee\tzoe@example.org\t11/30/2029 6:05 pm\tEUR 1,234.50\tpay 7\tweb\n1002\tB-3\tBob\t\t12/1/29\tEUR 42.00\t\t\n",
+			"1001\tA-1\tAnn Lee\tann@example.org\t11/30/2029 6:05 pm\tEUR 1,234.50\tpay 7\tweb\n1001\tA-2\tZoë Lee\tAnn@example.org\t11/30/2029 6:05 pm\tEUR 1,234.50\tpay 7\tweb\n1002\tB-3\tBob\t\t12/1/29\tEUR 42.00\t\t\n",
 	} {
 		l := read(t, text, Options{EventID: "hall:2030-01-05"})
 		var got []engine.ImportItem
@@ -67,7 +67,7 @@ func TestProblemsNameLineAndCause(t *testing.T) {
 	if len(want) > 0 || len(l.Bookings) != 1 || l.Bookings[0].OrderReference != "5" {
 		t.Errorf("not reported: %v; bookings %+v", want, l.Bookings)
 	}
-	for text, cause := range map[string]string{"a,b\n1,2\n": "header", "order,name\n1,Ann\n": "seat_id", "order,seat_id\n1,A-1\n": "--event", "": ""} {
+	for text, cause := range map[string]string{"a,b\n1,2\n": "header", "order,name\n1,Ann\n": "seat_id", "order,seat_id\n1,A-1\n": "no event", "": ""} {
 		if _, err := Read([]byte(text), Options{}); err == nil || !strings.Contains(err.Error(), cause) {
 			t.Errorf("%q: %v", text, err)
 		}
@@ -101,7 +101,7 @@ func TestNothingIsMisread(t *testing.T) {
 		{"cancelled orders", "order,seat_id,Status\n1,s1,Storniert\n2,s1,paid\n", "2 [s1] [] <nil> map[] map[Status:paid]"},
 		{"shortened numbers", "order,seat_id\n1.00123E+11,s1\n1.00123E+11,s2\n", "format the column as text"},
 		{"the price of each", "order,area,qty,unit price (€),name\n1,pit,3,10,Ann\n", "1 [] [{pit 3}] 30.00 EUR map[] map[name:Ann]"},
-		{"three decimals", "order,seat_id,price (EUR)\n1,s1,33.333\n1,s2,0.5\n", "33.83 EUR"},
+		{"three decimals", "order,seat_id,price (EUR)\n1,s1,33.333\n1,s2,0.5\n", "rounded"},
 		{"thousands", "order;seat_id;price (EUR)\n1;s1;1.200\n1;s2;0,5\n", "1200.50 EUR"},
 		{"first name and name", "Bestellung;Platz-ID;Vorname;Name\n1;s1;Ann;Lee\n1;s2;Bo;Bo Lee\n", "map[s1:Ann Lee s2:Bo Lee]"},
 		{"the event's title", "order,event,seat\n1,Hamlet,s1\n", "1 [s1] [] <nil> map[] map[event:Hamlet]"},

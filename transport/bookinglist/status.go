@@ -68,11 +68,11 @@ func (r *reader) endedBy(row table.Row) int {
 	case doubt < 0:
 	case r.Columns[doubt].Field == colVoid && sheet.IsAmount(status):
 		header := r.Columns[doubt].Header
-		r.Ask(row.Number, "column", header, "column %s has the number %s. Use %s if that much was refunded and the tickets are valid, or %s if they are not",
-			sheet.Quote(header), sheet.Quote(status), sheet.Flag("column", header, "paid_back"), sheet.Flag("column", header, "void"))
+		r.Ask(row.Number, "column", header, "column %s has the number %s. Choose %s if that much was refunded and the tickets are valid, or %s if they are not",
+			sheet.Quote(header), sheet.Quote(status), sheet.Choice("paid_back"), sheet.Choice("void"))
 	default:
-		r.Ask(row.Number, "status", status, "column %s has %s, which is not known. Use %s if such tickets are valid, or %s if they are not",
-			sheet.Quote(r.Columns[doubt].Header), sheet.Quote(status), sheet.Flag("status", status, Import), sheet.Flag("status", status, Skip))
+		r.Ask(row.Number, "status", status, "column %s has %s, which is not known. Choose %s if such tickets are valid, or %s if they are not",
+			sheet.Quote(r.Columns[doubt].Header), sheet.Quote(status), sheet.Choice(Import), sheet.Choice(Skip))
 	}
 	return -1
 }

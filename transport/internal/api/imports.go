@@ -14,10 +14,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/bodies"
+	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
+	"github.com/usherhq/usher/transport/internal/sheet"
 	"github.com/usherhq/usher/transport/internal/uploads"
 )
 
@@ -82,6 +84,7 @@ type importedItem struct {
 	Status         engine.ImportStatus `json:"status"`
 	BookingID      string              `json:"booking_id,omitempty"`
 	Error          *importError        `json:"error,omitempty"`
+	Warning        string              `json:"warning,omitempty"`
 }
 
 // importError says why an item was not imported.
@@ -110,7 +113,7 @@ func (do importer) importAll(ctx context.Context, r engine.ImportRequest) ([]imp
 	}
 	list := make([]importedItem, len(results))
 	for i, it := range results {
-		list[i] = importedItem{OrderReference: r.Items[i].OrderReference, Status: it.Status, BookingID: it.BookingID}
+		list[i] = importedItem{OrderReference: r.Items[i].OrderReference, Status: it.Status, BookingID: it.BookingID, Warning: it.Warning}
 		if it.Err != nil {
 			p := problem.Of(it.Err)
 			list[i].Error = &importError{p.Code, p.Detail}
@@ -132,7 +135,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	q := c.Query()
 	r := bookingFile{dryRun: q.Flag("dry_run")}
 	o := bookinglist.Options{
-		EventID: q.Text("event_id"), Currency: q.Text("currency"), Dates: uploads.DateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
+		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: uploads.DecimalMark(c), Dates: uploads.DateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
 		Statuses: uploads.Mapping(c, "status"), Products: uploads.Mapping(c, "product"), Performances: uploads.Mapping(c, "performance"),
 	}
 	if name := q.Text("timezone"); name != "" {
@@ -162,13 +165,8 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	}
 	var err error
 	r.List, err = bookinglist.ReadContext(c.Context(), data, o)
-	if p := uploads.Unclear(err); p != nil {
-		if err = p; r.List != nil {
-			p.Extra["columns"] = columnsOf(r.List)
-			if r.Sheet != "" {
-				p.Extra["sheet"], p.Extra["sheets"] = r.Sheet, r.Sheets
-			}
-		}
+	if p := uploads.Unclear(err, readingOf(r.List)); p != nil {
+		err = p
 	} else if errors.Is(err, bookinglist.ErrTooLong) {
 		err = &problem.Problem{Kind: problem.TooLarge, Detail: err.Error() + "; usher bookings import has no such limit"}
 	}
@@ -187,25 +185,24 @@ func fileInScope(c *Request, r bookingFile) error {
 
 // importedFile says how a file was read, and what became of its bookings.
 type importedFile struct {
-	Sheet    string          `json:"sheet,omitempty"`
-	Sheets   []string        `json:"sheets,omitempty"`
-	Columns  []fileColumn    `json:"columns"`
+	Sheet  string   `json:"sheet,omitempty"`
+	Sheets []string `json:"sheets,omitempty"`
+	codelist.Reading
 	Warnings []chart.Problem `json:"warnings"`
 	Problems []chart.Problem `json:"problems"`
+	Unread   int             `json:"problems_total,omitempty"`
 	Items    []importedLine  `json:"items"`
 }
 
-type fileColumn struct {
-	bookinglist.Column
-	Samples []string `json:"samples,omitempty"`
-}
-
-func columnsOf(list *bookinglist.List) []fileColumn {
-	columns := make([]fileColumn, len(list.Columns))
-	for i, c := range list.Columns {
-		columns[i] = fileColumn{c, list.Samples[i]}
+func readingOf(list *bookinglist.List) codelist.Reading {
+	if list == nil {
+		return codelist.Reading{}
 	}
-	return columns
+	columns := make([]sheet.Reading, len(list.Columns))
+	for i, c := range list.Columns {
+		columns[i] = sheet.Reading{Header: c.Header, Field: c.Field, Example: c.Example, Samples: list.Samples[i]}
+	}
+	return codelist.Reading{Columns: columns, Guessed: list.Guessed, Sheet: list.Sheet, Sheets: list.Sheets}
 }
 
 // importedLine is the result for a booking in a file, with enough of the booking for a preview.
@@ -219,7 +216,10 @@ type importedLine struct {
 }
 
 func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
-	out := &importedFile{r.Sheet, r.Sheets, columnsOf(r.List), answer.NeverNull(r.Warnings), answer.NeverNull(r.Problems), make([]importedLine, 0, len(r.Bookings))}
+	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), answer.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedLine, 0, len(r.Bookings))}
+	for _, q := range r.Grouped {
+		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
+	}
 	for some := range slices.Chunk(r.Bookings, engine.MaxImport) {
 		call := engine.ImportRequest{DryRun: r.dryRun, Items: make([]engine.ImportItem, len(some))}
 		for i := range some {
@@ -233,6 +233,7 @@ func (do importer) importFile(ctx context.Context, r bookingFile) (*importedFile
 		}
 		for i, it := range results {
 			b := &some[i]
+			it.Warning = "" // the file's warnings have it, once
 			out.Items = append(out.Items, importedLine{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, it})
 		}
 	}

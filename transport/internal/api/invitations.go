@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/invitations"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -65,13 +66,14 @@ func readInvitations(c *Request) uploads.CodeList[engine.Invitation] {
 // invited is the response to a list of invitations.
 type invited struct {
 	engine.Invited
+	codelist.Reading
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
 // invite adds invitations, with the list's codes or with generated ones.
 func (v invites) invite(ctx context.Context, r uploads.CodeList[engine.Invitation]) (invited, error) {
 	got, err := v.add(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
-	return invited{got, r.Warnings}, r.Explain(err)
+	return invited{got, r.Reading, r.Warnings}, r.Explain(err)
 }
 
 func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {

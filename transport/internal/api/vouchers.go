@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/scope"
 	"github.com/usherhq/usher/transport/internal/uploads"
@@ -30,7 +31,7 @@ func (a *API) voucherRoutes() []Route {
 	return []Route{
 		// A voucher's code is worth money, so it takes more than the permission to read.
 		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, v.list, parts.AsIs).Costly().If(v.page != nil),
-		dispatch.Define("POST", path, access.Make, scope.Event, readNewVouchers, v.addAll, parts.OK).Long().If(v.add != nil),
+		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, v.addAll, parts.OK).Long().If(v.add != nil),
 		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, v.withdrawAll, parts.OK).Long().If(v.remove != nil),
 		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, v.withdraw, parts.NoContent).If(v.remove != nil),
 	}
@@ -78,22 +79,61 @@ func (v voucherCalls) list(ctx context.Context, r listRequest[engine.VoucherQuer
 
 type voucherList = uploads.CodeList[engine.CodedVoucher]
 
-func readNewVouchers(c *Request) voucherList {
+type newVouchers struct {
+	voucherList
+	dryRun bool
+}
+
+func (a *API) readNewVouchers(c *Request) newVouchers {
 	q := c.Query()
-	return uploads.ReadCodeList(c, vouchers.Kind(vouchers.Defaults{
-		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"),
+	dryRun := q.Flag("dry_run")
+	if dryRun {
+		c.SkipAudit() // a person who maps columns sends many
+	}
+	currency := func() string {
+		var event engine.Event
+		err := scope.CheckEvents(c.Caller.Identity, c.Path("event_id"))
+		if err == nil {
+			event, err = a.Engine.Event(c.Context(), c.Path("event_id"))
+		}
+		c.Reject(err)
+		return event.Currency()
+	}
+	return newVouchers{uploads.ReadCodeList(c, vouchers.Kind(vouchers.Defaults{
+		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"), Decimal: uploads.DecimalMark(c),
 		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Dates: uploads.DateOrder(c),
-	}))
+	}, currency)), dryRun}
 }
 
-func readOldVouchers(c *Request) voucherList {
-	return uploads.ReadCodeList(c, vouchers.Kind(vouchers.Defaults{}))
+func readOldVouchers(c *Request) voucherList { return uploads.ReadCodeList(c, vouchers.Codes()) }
+
+// addedVouchers is the response to a list of new vouchers.
+type addedVouchers struct {
+	engine.AddedVouchers
+	codelist.Reading
+	Read            int                   `json:"read,omitempty"`
+	WithoutDiscount int                   `json:"without_discount,omitempty"`
+	Preview         []engine.CodedVoucher `json:"preview,omitempty"`
 }
 
-func (v voucherCalls) addAll(ctx context.Context, r voucherList) (engine.AddedVouchers, error) {
+// maxPreview is how many vouchers a dry run shows.
+const maxPreview = 5
+
+func (v voucherCalls) addAll(ctx context.Context, r newVouchers) (addedVouchers, error) {
+	if r.dryRun {
+		_, err := v.Engine.Event(ctx, r.EventID)
+		none := engine.AddedVouchers{Made: []engine.CodedVoucher{}, Warnings: answer.NeverNull(r.Warnings)}
+		without := 0
+		for i := range r.Items {
+			if r.Items[i].Amount == nil && r.Items[i].Percent == 0 {
+				without++
+			}
+		}
+		return addedVouchers{none, r.Reading, len(r.Items), without, r.Items[:min(len(r.Items), maxPreview)]}, err
+	}
 	got, err := v.add(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	got.Warnings = append(got.Warnings, r.Warnings...)
-	return got, r.Explain(err)
+	return addedVouchers{AddedVouchers: got, Reading: r.Reading}, r.Explain(err)
 }
 
 // withdrawn is the response to a list of vouchers to withdraw.

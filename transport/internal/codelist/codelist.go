@@ -42,12 +42,28 @@ type Kind[T any] struct {
 	Max     int
 	TooMany error // for a list with more than Max items
 	JSON    func(text []byte) ([]T, error)
-	// Lines returns the function that reads the lines of a sheet.
-	Lines func(*sheet.Sheet) func(code string, row table.Row) (T, error)
+	// Lines returns the function that reads the lines of a sheet. finish, unless it is nil, is called after the last.
+	Lines func(*sheet.Sheet) (read Line[T], finish func() sheet.Guessed)
+}
+
+// A Line function reads one line.
+type Line[T any] func(code string, row table.Row) (T, error)
+
+// Reading says how a spreadsheet was read. It is zero for JSON.
+type Reading struct {
+	Columns []sheet.Reading `json:"columns,omitempty"`
+	Guessed sheet.Guessed   `json:"guessed,omitzero"`
+	Sheet   string          `json:"-"`
+	Sheets  []string        `json:"-"`
+}
+
+func readingOf(s *sheet.Sheet) Reading {
+	return Reading{Columns: s.Readings(), Sheet: s.Sheet, Sheets: s.Sheets}
 }
 
 // List is a list that was read.
 type List[T any] struct {
+	Reading
 	Items    []T
 	Warnings []chart.Problem
 	place    func(i int) string // where item i is, for messages; nil: its index says that
@@ -72,14 +88,15 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o sheet.Options) (l
 		return l, sheet.Explain(err)
 	}
 	if !s.Has(Code) {
-		s.Ask(max(1, s.Header.Number), "column", "", `the list has no column "code". A line above the codes must name the columns. If that column has another name, use %s`,
-			sheet.Flag("column", "HEADER", "code"))
+		s.Ask(max(1, s.Header.Number), "column", "", `the list has no column "code". A line above the codes must name the columns. If that column has another name, choose %s for it`,
+			sheet.Choice("code"))
+		l.Reading = readingOf(s.Likely(o.Columns))
 		return l, s.Err()
 	}
 	for _, other := range s.Others {
 		s.AskWhichSheet(other)
 	}
-	read := k.Lines(s)
+	read, finish := k.Lines(s)
 	var lines []int
 	for row := range s.Lines() {
 		if len(lines) == k.Max {
@@ -87,7 +104,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o sheet.Options) (l
 		}
 		item, err := readLine(s, row, read)
 		if err != nil {
-			s.Ask(row.Number, "", "", "%v", err)
+			s.Refuse(row.Number, err)
 		}
 		l.Items, lines = append(l.Items, item), append(lines, row.Number)
 	}
@@ -97,13 +114,16 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o sheet.Options) (l
 	if err := ctx.Err(); err != nil {
 		return List[T]{}, err
 	}
+	if l.Reading = readingOf(s); finish != nil {
+		l.Guessed = finish()
+	}
 	s.Finish()
 	s.Discard()
 	l.Warnings, l.place = s.Warnings, func(i int) string { return s.Place(lines[i]) }
 	return l, s.Err()
 }
 
-func readLine[T any](s *sheet.Sheet, row table.Row, read func(string, table.Row) (T, error)) (item T, _ error) {
+func readLine[T any](s *sheet.Sheet, row table.Row, read Line[T]) (item T, _ error) {
 	switch code := s.Text(row, Code); {
 	case row.Flaw != "":
 		return item, errors.New(row.Flaw)

@@ -50,7 +50,8 @@ var header = []string{"code", "seats", "holder_id", "holder_seats"}
 var layout = &sheet.Layout{
 	Fields: []sheet.Field{
 		codelist.Code: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},
-		colSeats:      {Name: "seats", Words: "places, tickets, quantity, qty, max seats, max tickets, number of seats, number of tickets, Plätze, Anzahl, Karten, quantité, asientos, entradas, cantidad"},
+		colSeats: {Name: "seats", Weak: "seat count, seat limit, num seats, ticket count, ticket limit, num tickets",
+			Words: "places, tickets, quantity, qty, max seats, max tickets, number of seats, number of tickets, Plätze, Anzahl, Karten, quantité, asientos, entradas, cantidad"},
 	},
 	IsHeader: codelist.HasCode,
 	Keys:     []int{codelist.Code},
@@ -67,11 +68,11 @@ var layout = &sheet.Layout{
 	Ragged: true,
 }
 
-func lines(s *sheet.Sheet) func(string, table.Row) (engine.Invitation, error) {
+func lines(s *sheet.Sheet) (codelist.Line[engine.Invitation], func() sheet.Guessed) {
 	return func(code string, row table.Row) (engine.Invitation, error) {
 		seats, err := codelist.Count("seats", s.Text(row, colSeats), engine.MaxInvitationSeats)
 		return engine.Invitation{Code: code, Seats: seats}, err
-	}
+	}, nil
 }
 
 // NewWriter returns a writer of CSV that has written the header.

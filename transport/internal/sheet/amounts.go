@@ -2,182 +2,157 @@ package sheet
 
 import (
 	"fmt"
-	"math"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport/internal/table"
 )
 
-// signs lists the currencies that each symbol can stand for. The first is the default, unless it is empty.
-var signs = map[string][]string{
-	"€": {"EUR"}, "£": {"GBP", "EGP"}, "¥": {"JPY", "CNY"}, "₹": {"INR"}, "₴": {"UAH"}, "ZŁ": {"PLN"}, "KČ": {"CZK"}, "FR": {"CHF"}, "KR": {"", "SEK", "NOK", "DKK", "ISK"},
-	"$": {"", "USD", "CAD", "AUD", "NZD", "SGD", "HKD", "MXN", "ARS", "CLP", "COP", "TWD"}, "US$": {"USD"}, "R$": {"BRL"},
-}
-
-var (
-	// amountForm matches a currency, a number with its separators, and a currency. "42,-" has no cents.
-	amountForm = regexp.MustCompile(`^([\pL\p{Sc}]*)\.? ?([0-9](?:[0-9.,' ]*[0-9])?)(?:[.,][-–—]+)? ?([\pL\p{Sc}]*)\.?$`)
-	// wholeForm matches the integer part with thousands separators, including Indian grouping.
-	wholeForm = regexp.MustCompile(`^(?:[0-9]+|[0-9]{1,3}(?:[.,' ][0-9]{2,3})*[.,' ][0-9]{3})$`)
+// How the countries of currencies write amounts. That settles numbers such as 1.200 if the file does not.
+const (
+	// inThousands have decimals in ISO 4217, but prices do not use them.
+	inThousands = "AFN ALL AMD ARS CDF COP CRC HUF IDR IRR KHR KZT LAK LBP MGA MMK MNT MWK NGN PKR RSD SOS SYP TZS UZS YER"
+	withComma   = "AOA AZN BAM BOB BRL BYN CVE CZK DKK DZD GEL KGS MAD MDL MKD MZN NOK PLN RON RUB SEK SRD STN TJS TMT TRY UAH UYU VED VES"
 )
+
+var markNames = map[byte]string{'.': "point", ',': "comma"}
 
 // Amounts reads the amounts of a file.
 type Amounts struct {
-	mark  byte // the decimal separator of those that Learn has seen; 0 if all are ambiguous
-	mixed bool // they have both
+	Decimal string // the decimal mark as the user has chosen it: "point", "comma" or empty
+
+	styles           map[string]style // by currency, since a file of several events may have several
+	currencies       []string         // those that were assumed
+	marks            []string         // those that were detected
+	guessed, rounded Repeated
+}
+
+// style is how a file writes the amounts of one currency.
+type style struct {
+	mark   byte // the decimal mark; 0 if all amounts are ambiguous
+	mixed  bool // they have both
+	padded bool // one is like 7500.000, as from a database
 }
 
 // Learn looks at a cell for how the file writes amounts. A workbook's numbers say nothing about its texts.
-func (a *Amounts) Learn(row table.Row, at int) {
-	if cell := row.Cell(at); strings.ContainsAny(cell, ".,") && !a.mixed && !row.Type(at).Number {
-		number, _, _ := splitAmount(cell)
-		switch mark := decimalMark(number); {
-		case a.mark == 0:
-			a.mark = mark
-		case mark != 0 && mark != a.mark:
-			a.mark, a.mixed = 0, true
-		}
+func (a *Amounts) Learn(row table.Row, at int, c Currencies) {
+	if !strings.ContainsAny(row.Cell(at), ".,") || row.Type(at).Number {
+		return
 	}
+	w, _ := splitAmount(row.Cell(at))
+	mark := decimalMark(w.number)
+	code, _, err := c.resolve(w)
+	if mark == 0 || w.exact || err != nil {
+		return
+	}
+	if a.styles == nil {
+		a.styles = map[string]style{}
+	}
+	s := a.styles[code]
+	a.styles[code] = style{mark, s.mixed || s.mark == otherMark(mark), s.padded || strings.HasSuffix(w.number, string(rune(mark))+"000")}
 }
 
-// Read reads the amount in a cell. currency is that of the line or file, and may be empty.
-func (a *Amounts) Read(row table.Row, at int, currency string) (payment.Money, error) {
-	if t := row.Type(at); t.Number {
-		return readAmount(strings.TrimSpace(row.Cell(at)+" "+t.Unit), currency, '.')
-	}
-	return readAmount(row.Cell(at), currency, a.mark)
-}
-
-// ParseAmount reads an amount that has no other amounts beside it.
-func ParseAmount(text, currency string) (payment.Money, error) { return readAmount(text, currency, 0) }
-
-// IsAmount reports whether a cell has the form of an amount, which may be negative.
-func IsAmount(cell string) bool {
-	_, unit, ok := splitAmount(strings.Trim(strings.Replace(cell, "-", "", 1), "()"))
-	return ok && (unit == "" || signs[unit] != nil || payment.IsCurrency(unit))
-}
-
-// Currency returns the currency of a column's amounts: the one in its header, as in "Price (€)", or else the given one. It
-// asks about any other unit.
-func (s *Sheet) Currency(at int, given string) string {
-	c := &s.Columns[at]
-	unit := strings.ToUpper(c.Unit())
-	if unit == "" {
-		return given
-	}
-	code, err := currencyOf(c.Header, unit, given)
-	switch {
-	case err == nil:
-		return code
-	case signs[unit] != nil && given != "":
-		s.Ask(s.Header.Number, "", "", "column %s is not in %s", Quote(c.Header), given)
-	case signs[unit] == nil && !c.Mapped():
-		s.Ask(s.Header.Number, "column", c.Header, "column %s: %v. If its amounts are in whole units, such as 42.50, confirm it with %s",
-			Quote(c.Header), err, Flag("column", c.Header, s.Use(at)))
-	}
-	return given
-}
-
-// Count reads a whole number from 1 to most, which a spreadsheet may have given decimals.
-func Count(cell string, most int) (n int, ok bool) {
-	if i := strings.IndexAny(cell, ".,"); i > 0 && len(cell)-i <= 3 && strings.Trim(cell[i+1:], "0") == "" {
-		cell = cell[:i]
-	}
-	n, err := strconv.Atoi(norm.NFKC.String(cell))
-	return n, err == nil && 1 <= n && n <= most
-}
-
-// splitAmount returns the number of an amount such as "1.234,50 €", and its symbol or code, which may be empty.
-func splitAmount(text string) (number, unit string, ok bool) {
-	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
-		text = strconv.FormatFloat(n, 'f', 4, 64)
-	}
-	parts := amountForm.FindStringSubmatch(strings.ReplaceAll(norm.NFKC.String(text), "’", "'"))
-	if parts == nil {
-		return "", "", false
-	}
-	if unit = parts[3]; unit == "" { // in "$42 USD", the code is more specific
-		unit = parts[1]
-	}
-	return parts[2], strings.ToUpper(unit), true
-}
-
-// decimalMark returns a number's decimal separator, inferring it from the thousands separator if necessary. It returns
-// 0 if the number is ambiguous, like "42" and "1.234".
-func decimalMark(number string) byte {
-	last := strings.LastIndexAny(number, ".,")
-	if last < 0 {
-		return 0
-	}
-	switch whole := number[:last]; {
-	case strings.IndexByte(whole, number[last]) >= 0:
-		return '.' + ',' - number[last]
-	case len(number)-last != 4 || len(whole) > 3 || whole[0] == '0':
-		return number[last]
+// markFor returns the decimal mark of a number such as 1.200 that has this separator, 0 if the user must choose it.
+func (s style) markFor(separator byte, currency string) byte {
+	switch decimals := payment.Decimals(currency); {
+	case !s.padded && (decimals == 0 || strings.Contains(inThousands, currency)):
+		return otherMark(separator)
+	case s.mark != 0 && !s.mixed:
+		return s.mark
+	case decimals == 3 && (separator == '.' || currency == "TND"):
+		return separator
+	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && strings.Contains(withComma, currency) == (separator == '.'):
+		return otherMark(separator)
 	}
 	return 0
 }
 
-// readAmount parses an amount such as "1.234,50 €", "EUR 42" or "1'234.5" into minor units. currency is that of the
-// line or file, and may be empty. mark is the decimalMark of the file's other amounts, used for ambiguous ones.
-func readAmount(text, currency string, mark byte) (m payment.Money, err error) {
-	notAmount := fmt.Errorf("%s is not an amount, such as 42.50", Quote(text))
-	number, unit, ok := splitAmount(text)
+// Read reads the amount in a cell.
+func (a *Amounts) Read(row table.Row, at int, c Currencies) (payment.Money, error) {
+	t := row.Type(at)
+	return a.read(row.Number, strings.TrimSpace(row.Cell(at)+" "+t.Unit), t.Number, c)
+}
+
+// ParseAmount reads an amount that has no other amounts beside it. It never rounds.
+func ParseAmount(text string, c Currencies) (payment.Money, error) {
+	var a Amounts
+	m, err := a.read(0, text, false, c)
+	if a.rounded.Count > 0 {
+		return payment.Money{}, tooPrecise(text, m.Currency)
+	}
+	return m, err
+}
+
+func notAmount(text string) error {
+	return fmt.Errorf("%s is not an amount, such as 42.50", Quote(text))
+}
+
+func tooPrecise(text, currency string) error {
+	return fmt.Errorf("the amount %s would have to be rounded, since %s has %d decimals", Quote(text), currency, payment.Decimals(currency))
+}
+
+// read parses an amount such as "1.234,50 €". It rounds only what a formula may have computed: a workbook's number, or a text with
+// more than three decimals. Other excess decimals suggest another currency, or a thousands separator.
+func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (payment.Money, error) {
+	w, ok := splitAmount(text)
 	if !ok {
-		return m, notAmount
+		return payment.Money{}, notAmount(text)
 	}
-	if m.Currency, err = currencyOf(text, unit, currency); err != nil {
-		return m, err
+	w.exact = w.exact || isNumber
+	code, open, err := c.resolve(w)
+	if err != nil {
+		return payment.Money{}, err
 	}
-	decimals := payment.Decimals(m.Currency)
-	if own := decimalMark(number); own != 0 {
-		mark = own
-	} else if mark == 0 && decimals == 3 && strings.Contains(number, ".") {
-		mark = '.'
-	} else if mark == 0 && decimals > 0 && strings.ContainsAny(number, ".,") {
-		return m, fmt.Errorf("the amount %q is ambiguous: write it without a thousands separator, or with a different number of decimals", text)
+	if open && !slices.Contains(a.currencies, code) {
+		a.currencies = append(a.currencies, code)
 	}
-	whole, rest, _ := strings.Cut(number, string(rune(mark)))
-	digits := strings.Map(func(r rune) rune {
-		if r < '0' {
-			return -1
-		}
-		return r
-	}, whole)
-	n, err := strconv.ParseFloat(digits+"."+rest, 64)
-	if err != nil || !wholeForm.MatchString(whole) || n > 1e12 {
-		return m, notAmount
+	mark, guessed, err := a.markOf(w, code)
+	if err != nil {
+		return payment.Money{}, err
 	}
-	m.Amount = int64(math.Round(n * math.Pow10(decimals)))
+	n, excess, ok := minorUnits(w.number, mark, payment.Decimals(code))
+	m := payment.Money{Amount: n, Currency: code}
+	switch {
+	case !ok:
+		return payment.Money{}, notAmount(text)
+	case excess > 0 && !isNumber && payment.Decimals(code)+excess <= 3:
+		return payment.Money{}, tooPrecise(text, code)
+	case excess > 0:
+		a.rounded.Add(line, fmt.Sprintf("the amount %s was rounded to %v", Quote(text), m))
+	case guessed || open && code != c.Event:
+		a.guessed.Add(line, fmt.Sprintf("the amount %s was read as %v", Quote(text), m))
+	}
 	return m, nil
 }
 
-// currencyOf returns the currency of an amount from its own symbol or code, and from that of its line or file.
-func currencyOf(amount, unit, given string) (string, error) {
-	given = strings.TrimSuffix(strings.ToUpper(norm.NFKC.String(given)), ".")
-	if meant := signs[given]; meant != nil {
-		given = meant[0]
+// markOf returns the decimal mark of an amount, and whether it could also be the other one.
+func (a *Amounts) markOf(w written, currency string) (mark byte, guessed bool, _ error) {
+	at := strings.IndexAny(w.number, ".,")
+	switch mark = decimalMark(w.number); {
+	case w.exact || at < 0:
+		return '.', false, nil
+	case a.Decimal != "" && mark != 0 && markNames[mark] != a.Decimal:
+		return 0, false, Needs("decimal", "the amount %s is not written with a decimal %s", Quote(w.text), a.Decimal)
+	case a.Decimal == "comma":
+		return ',', false, nil
+	case a.Decimal == "point":
+		return '.', false, nil
+	case mark == 0:
+		if mark, guessed = a.styles[currency].markFor(w.number[at], currency), true; mark == 0 {
+			return 0, false, Needs("decimal", "the amount %s is ambiguous: choose the decimal mark, or write it without a thousands separator", Quote(w.text))
+		}
 	}
-	code := given
-	switch meant := signs[unit]; {
-	case meant == nil && unit != "":
-		code = unit
-	case meant != nil && given == "":
-		code = meant[0]
-	case meant != nil && !slices.Contains(meant, given):
-		return "", fmt.Errorf("the amount %q is not in %s: replace the currency symbol with its code", amount, given)
+	if !slices.Contains(a.marks, markNames[mark]) {
+		a.marks = append(a.marks, markNames[mark])
 	}
-	switch {
-	case code == "":
-		return "", fmt.Errorf("the amount %q has no currency: add a currency column, or use --currency", amount)
-	case !payment.IsCurrency(code):
-		return "", fmt.Errorf("%q is not a currency such as EUR", code)
-	}
-	return code, nil
+	return mark, guessed, nil
+}
+
+// Notes returns the warnings about the amounts that were read.
+func (a *Amounts) Notes() []Repeated { return []Repeated{a.guessed, a.rounded} }
+
+// Guesses returns what was assumed in reading amounts and dates.
+func Guesses(a *Amounts, d *Dates) Guessed {
+	return Guessed{Currency: strings.Join(a.currencies, ", "), Decimal: strings.Join(a.marks, ", "), Dates: d.learned}
 }

@@ -1,7 +1,7 @@
 package sheet
 
 import (
-	"strings"
+	"errors"
 	"testing"
 	"time"
 )
@@ -27,10 +27,10 @@ func TestDates(t *testing.T) {
 			t.Errorf("%q is %v, want %s: %v", text, got, want, err)
 		}
 	}
-	if _, err := readAlone("03/04/2029", berlin); err == nil || !strings.Contains(err.Error(), "--dates") {
+	if _, err := readAlone("03/04/2029", berlin); !errors.Is(err, ErrAmbiguous) {
 		t.Errorf("a date that can be two: %v", err)
 	}
-	if got, err := readAlone("2029-11-30 18:05:00 PST", berlin); err == nil || !strings.Contains(err.Error(), "--timezone") {
+	if got, err := readAlone("2029-11-30 18:05:00 PST", berlin); !errors.Is(err, ErrOtherZone) {
 		t.Errorf("a time in an unknown zone is %v: %v", got, err)
 	}
 	if got, _ := (&Dates{order: monthFirst}).Read("03/04/2029", berlin); got.Month() != time.March {
@@ -41,17 +41,17 @@ func TestDates(t *testing.T) {
 func TestAmounts(t *testing.T) {
 	for text, want := range map[string]int64{
 		"42": 4200, "42.5": 4250, "42,50 €": 4250, "€1,234.50": 123450, "1.234,50 EUR": 123450, "1 234,50 €": 123450, "1'234.50": 123450, "42EUR": 4200, "1.2345E+03": 123450, "eur42": 4200, "１２．５": 1250, "1,23,456.00": 12345600,
-		"0.125": 13, "1.234.567,89": 123456789, "42,-": 4200,
+		"5 Euro": 500, "1.234.567,89": 123456789, "42,-": 4200,
 	} {
-		if m, err := readAmount(text, "EUR", 0); err != nil || m.Amount != want || m.Currency != "EUR" {
+		if m, err := ParseAmount(text, Currencies{Chosen: "EUR"}); err != nil || m.Amount != want || m.Currency != "EUR" {
 			t.Errorf("%q is %+v, want %d: %v", text, m, want, err)
 		}
 	}
-	if m, err := readAmount("¥1,234", "", 0); err != nil || m.Amount != 1234 || m.Currency != "JPY" {
+	if m, err := ParseAmount("¥1,234", Currencies{}); err != nil || m.Amount != 1234 || m.Currency != "JPY" {
 		t.Errorf("%+v, %v", m, err)
 	}
-	for _, text := range []string{"five", "-5", "5 EURO", "1e99", "NaN", "5-", "0x10", "$5", "£5", "1,234", "33.333", "1.2.3", "4 2"} {
-		if m, err := readAmount(text, "EUR", 0); err == nil {
+	for _, text := range []string{"five", "-5", "5 EUROPE", "0.125", "0.12345", "1e99", "NaN", "5-", "0x10", "$5", "£5", "1,234", "33.333", "1.2.3", "4 2"} {
+		if m, err := ParseAmount(text, Currencies{Chosen: "EUR"}); err == nil {
 			t.Errorf("%q is %+v", text, m)
 		}
 	}

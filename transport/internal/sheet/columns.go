@@ -194,11 +194,12 @@ func (s *Sheet) checkAgreement(field *Field, all []int) {
 
 func (s *Sheet) askWhichColumn(row int, field *Field, a, b *Column) {
 	if field.Twice == Add {
-		s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: add them up with %s %s, or leave one out, as with %s", Quote(a.Header), Quote(b.Header), field.Name,
-			Flag("column", a.Header, field.Name), Flag("column", b.Header, field.Name), Flag("column", b.Header, Ignore))
+		s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: choose %s for both to add them up, or %s for one", Quote(a.Header), Quote(b.Header), field.Name,
+			Choice(field.Name), Choice(Ignore))
 		return
 	}
-	s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: choose one, as with %s", Quote(a.Header), Quote(b.Header), field.Name, Flag("column", a.Header, field.Name))
+	s.Ask(row, "column", b.Header, "columns %s and %s both give the %s: choose %s for the one that counts, or %s for the other", Quote(a.Header), Quote(b.Header),
+		strings.ReplaceAll(field.Name, "_", " "), Choice(strings.ReplaceAll(field.Name, " ", "_")), Choice(Ignore))
 }
 
 // checkMapping asks about mapped headers that the file does not have. The column that was meant may be misread.
@@ -209,7 +210,7 @@ func (s *Sheet) checkMapping(columns map[string]string) {
 	}
 	for _, header := range slices.Sorted(maps.Keys(columns)) {
 		if !has[Key(header)] {
-			s.Ask(s.Header.Number, "", "", "--column names %s, but the columns are %s", Quote(header), table.List(QuoteAll(s.Header.Cells)))
+			s.Ask(s.Header.Number, "", "", "there is no column %s: the columns are %s", Quote(header), table.List(QuoteAll(s.Header.Cells)))
 		}
 	}
 }
@@ -255,11 +256,12 @@ func (s *Sheet) checkExtras() {
 				s.Warn(row.Number, "column %s has %s, and could %s. %s", Quote(c.Header), Quote(cell), x.risk.Could, x.risk.Warn)
 				return true
 			}
-			fix := "Delete the lines that must not be imported, and use " + Flag("column", c.Header, leave)
-			if x.risk.Fields != "" {
-				fix = fmt.Sprintf("Say what it is with %s, where FIELD is %s; or use %s if it changes nothing", Flag("column", c.Header, "FIELD"), x.risk.Fields, Flag("column", c.Header, leave))
+			found := fmt.Sprintf("column %s has %s, and could %s", Quote(c.Header), Quote(cell), x.risk.Could)
+			if x.risk.Fields == "" {
+				s.Ask(row.Number, "column", c.Header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(leave))
+			} else {
+				s.Ask(row.Number, "column", c.Header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, x.risk.Fields, Choice(leave))
 			}
-			s.Ask(row.Number, "column", c.Header, "column %s has %s, and could %s. %s", Quote(c.Header), Quote(cell), x.risk.Could, fix)
 			return true
 		})
 	}

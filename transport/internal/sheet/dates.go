@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -42,8 +41,9 @@ var clockForms = func() []string {
 
 // Dates reads the dates of a file.
 type Dates struct {
-	order dayOrder
-	day0  int // days from 1899-12-30 to the workbook's day 0
+	order   dayOrder
+	day0    int    // days from 1899-12-30 to the workbook's day 0
+	learned string // the order, if Learn has found it
 }
 
 // Dates returns a reader of the sheet's dates. first is "day" or "month": which comes first in 03/04/2029. If it is empty,
@@ -63,20 +63,20 @@ func (d *Dates) Learn(text string) {
 	}
 	switch a, b, ok := threeNumbers(text); {
 	case ok && a > 12:
-		d.order = dayFirst
+		d.order, d.learned = dayFirst, "day"
 	case ok && b > 12:
-		d.order = monthFirst
+		d.order, d.learned = monthFirst, "month"
 	case ok && strings.Contains(strings.Fields(text)[0], "."): // dates with dots never put the month first
-		d.order = dayFirst
+		d.order, d.learned = dayFirst, "day"
 	}
 }
 
 // ErrAmbiguous is the error for a date such as 03/04/2029 in a file whose order is not known.
-var ErrAmbiguous = errors.New("is ambiguous: use --dates to say whether the day or the month comes first")
+var ErrAmbiguous = Needs("dates", "is ambiguous: choose whether the day or the month comes first")
 
 // ErrOtherZone is the error for an abbreviation that the zone does not have. The time that comes with it has the text's date,
 // clock and abbreviation, but not its offset.
-var ErrOtherZone = errors.New("specify that zone with --timezone, e.g. Europe/Berlin")
+var ErrOtherZone = Needs("timezone", "choose that zone by its name, such as Europe/Berlin")
 
 // Read reads a date, with or without a time of day. It is in the zone unless it names another.
 func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {

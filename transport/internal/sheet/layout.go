@@ -41,6 +41,8 @@ type Field struct {
 	Fits func(cell string) bool
 	// EvenEmpty gives the field to a column without any text, if no other column has it.
 	EvenEmpty bool
+	// Money lets a currency follow the header, as in price_usd.
+	Money bool
 }
 
 // Twice says what happens if several columns have one field. A column that the user has mapped always displaces those that
@@ -146,6 +148,12 @@ func (l *Layout) meaning(header string) Meaning {
 			if m, ok := l.words[Word(part)]; ok {
 				return m
 			}
+		}
+	}
+	if rest, sign := cutCurrency(header); sign != "" {
+		if m, ok := l.words[Word(rest)]; ok && m.Field >= 0 && l.Fields[m.Field].Money {
+			m.Weak = true // beside a plain "Price", it is a conversion
+			return m
 		}
 	}
 	return Meaning{Field: unknown}

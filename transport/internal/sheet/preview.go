@@ -51,3 +51,29 @@ func (s *Sheet) Likely(mapping map[string]string) *Sheet {
 	}
 	return newSheet(&t, s.layout, Keyed(mapping))
 }
+
+// A Reading says how a column was read.
+type Reading struct {
+	Header  string   `json:"header"`
+	Field   string   `json:"field"`
+	Example string   `json:"example,omitempty"` // its first value
+	Samples []string `json:"samples,omitempty"`
+}
+
+// Readings says how each column was read. Long texts are cut.
+func (s *Sheet) Readings() []Reading {
+	const headerBytes, cellBytes = 512, 64
+	all := make([]Reading, len(s.Columns))
+	for at, samples := range s.Samples() {
+		for i, cell := range samples {
+			samples[i] = Clip(cell, cellBytes)
+		}
+		all[at] = Reading{Clip(s.Columns[at].Header, headerBytes), s.Use(at), Clip(s.Columns[at].First, cellBytes), samples}
+	}
+	return all
+}
+
+// Clip returns a copy of the first n bytes of a text, or fewer, so that it ends with a whole character.
+func Clip(text string, n int) string {
+	return strings.Clone(strings.TrimSpace(strings.ToValidUTF8(text[:min(len(text), n)], "")))
+}

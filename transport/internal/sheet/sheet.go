@@ -2,8 +2,8 @@
 // kind of file has a [Layout]. [Open] finds the header and the meaning of each column (columns.go), and [Sheet.Lines] leaves
 // out totals and remarks (lines.go). amounts.go and dates.go read cells. Package table parses the bytes.
 //
-// Nothing is guessed. What could change the import and is not understood becomes a [Question], which the user answers with
-// a mapping. docs/reference/spreadsheets.md has the rules.
+// What is assumed is reported as [Guessed]. What could change the import and is not understood becomes a [Question],
+// which the user answers with a mapping. docs/reference/spreadsheets.md has the rules.
 package sheet
 
 import (
@@ -43,20 +43,15 @@ type Sheet struct {
 	texts  map[int]map[string]bool // the cells of each column that may have subtotals
 
 	remarks, ragged Repeated
+	refused         unclear.Groups
 }
-
-// Question and UnclearError are public, since package bookinglist returns them.
-type (
-	Question     = unclear.Question
-	UnclearError = unclear.Error
-)
 
 // Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
 func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error) {
 	for _, header := range slices.Sorted(maps.Keys(o.Columns)) {
 		if name := o.Columns[header]; l.target(name) == unknown {
 			problem := fmt.Sprintf("%s is not one of %s", Quote(name), strings.Join(l.Targets(), ", "))
-			return nil, &chart.BadChart{Problems: []chart.Problem{{Where: Flag("column", header, name), Problem: problem}}}
+			return nil, &chart.BadChart{Problems: []chart.Problem{{Where: "column " + Quote(header), Problem: problem}}}
 		}
 	}
 	mapped := Keyed(o.Columns)
@@ -83,32 +78,6 @@ func Explain(err error) error {
 		return &UnclearError{Questions: []Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}
 	}
 	return err
-}
-
-// maxQuestions bounds the response to a file that is unclear throughout.
-const maxQuestions = 100
-
-// Ask adds a question about a row, unless there is one with this option and key.
-func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
-	if len(s.Questions) == maxQuestions || option != "" && s.asked[[2]string{option, key}] {
-		return
-	}
-	key = strings.Clone(key)
-	s.asked[[2]string{option, key}] = true
-	s.Questions = append(s.Questions, Question{Where: s.Place(row), Problem: fmt.Sprintf(format, args...), Option: option, Key: key})
-}
-
-// AskWhichSheet adds the question of which of two sheets to read.
-func (s *Sheet) AskWhichSheet(other *Sheet) {
-	s.Ask(s.Header.Number, "sheet", other.Sheet, "sheet %s has such a list too. Import them one by one, with --sheet", Quote(other.Sheet))
-}
-
-// Err returns an *UnclearError if there are questions.
-func (s *Sheet) Err() error {
-	if len(s.Questions) == 0 {
-		return nil
-	}
-	return &UnclearError{Questions: s.Questions}
 }
 
 // Warn adds a warning about a row.

@@ -82,8 +82,8 @@ func IsBlank(cell string) bool {
 	if strings.Trim(cell, "-–—") == "" {
 		return true
 	}
-	if number, _, ok := splitAmount(cell); ok {
-		return strings.Trim(number, "0.,") == ""
+	if w, ok := splitAmount(cell); ok {
+		return strings.Trim(w.number, "0.,") == ""
 	}
 	w := Word(cell)
 	return No[w] || w == "na" || w == "null"
@@ -113,12 +113,6 @@ func QuoteAll(cells []string) []string {
 		}
 	}
 	return all
-}
-
-// Flag returns a mapping as it is typed on the command line: --column 'Total Paid=price'.
-func Flag(option, key, value string) string {
-	key = strings.ToValidUTF8(key[:min(len(key), maxHeader)], "")
-	return fmt.Sprintf("--%s '%s=%s'", option, strings.ReplaceAll(key, "'", `'\''`), value)
 }
 
 // Pairs parses mappings of the form KEY=VALUE. A key may have equals signs.

@@ -46,22 +46,33 @@ func Mapping(c *dispatch.Request, name string) map[string]string {
 }
 
 // DateOrder reads what comes first in a date such as 03/04/2029.
-func DateOrder(c *dispatch.Request) string {
-	first := c.Query().Text("dates")
-	if first != "" && first != "day" && first != "month" {
-		c.Query().Refuse("dates", "must be day or month")
+func DateOrder(c *dispatch.Request) string { return either(c, "dates", "day", "month") }
+
+// DecimalMark reads what separates the decimals of amounts.
+func DecimalMark(c *dispatch.Request) string { return either(c, "decimal", "point", "comma") }
+
+func either(c *dispatch.Request, name, a, b string) string {
+	value := c.Query().Text(name)
+	if value != "" && value != a && value != b {
+		c.Query().Refuse(name, "must be "+a+" or "+b)
 	}
-	return first
+	return value
 }
 
 // Unclear returns the problem document for a file with questions, nil for any other error.
-func Unclear(err error) *problem.Problem {
+func Unclear(err error, r codelist.Reading) *problem.Problem {
 	file, ok := errors.AsType[*sheet.UnclearError](err)
 	if !ok {
 		return nil
 	}
 	p := problem.BadField("body", file.Error())
 	p.Extra["questions"] = file.Questions
+	if r.Columns != nil {
+		p.Extra["columns"] = r.Columns
+	}
+	if r.Sheet != "" {
+		p.Extra["sheet"], p.Extra["sheets"] = r.Sheet, r.Sheets
+	}
 	return p
 }
 
@@ -77,7 +88,7 @@ func ReadCodeList[T any](c *dispatch.Request, kind codelist.Kind[T]) CodeList[T]
 	if data, o, ok := File(c); ok {
 		var err error
 		r.List, err = kind.Read(c.Context(), data, o)
-		if p := Unclear(err); p != nil {
+		if p := Unclear(err, r.Reading); p != nil {
 			err = p
 		}
 		c.Reject(err)

@@ -34,12 +34,13 @@ var exported = header[:6]
 
 var layout = &sheet.Layout{
 	Fields: []sheet.Field{
-		codelist.Code:    {Name: "code", EvenEmpty: true, Words: "voucher, voucher code, promo code, discount code, coupon, coupon code, Gutschein, Gutscheincode, Rabattcode, code promo, código, cupón"},
-		colPercent:       {Name: "percent", Words: "percentage, percent off, discount percent, Prozent, pourcentage, porcentaje"},
-		colAmount:        {Name: "amount", Words: "amount off, discount amount, Betrag, montant, importe"},
-		colCurrency:      {Name: "currency", Words: "Währung, devise, moneda"},
-		colUses:          {Name: "uses", Words: "max uses, maximum usages, max allowed uses, usage limit, max redemptions, Einlösungen, utilisations, usos"},
-		colValidUntil:    {Name: "valid_until", Words: "until, valid to, expires, expires at, expiry, expiry date, expiration date, end date, gültig bis, Ablaufdatum, valable jusqu'au, válido hasta"},
+		codelist.Code: {Name: "code", EvenEmpty: true, Words: "voucher, voucher code, promo code, discount code, coupon, coupon code, Gutschein, Gutscheincode, Rabattcode, code promo, código, cupón"},
+		colPercent:    {Name: "percent", Weak: "discount percentage, discount pct", Words: "percentage, percent off, discount percent, Prozent, pourcentage, porcentaje"},
+		colAmount:     {Name: "amount", Money: true, Weak: "voucher amount, coupon amount, gift amount", Words: "amount off, discount amount, Betrag, montant, importe"},
+		colCurrency:   {Name: "currency", Weak: "currency code", Words: "Währung, devise, moneda"},
+		colUses:       {Name: "uses", Weak: "max usages, max usage", Words: "max uses, maximum usages, max allowed uses, usage limit, max redemptions, Einlösungen, utilisations, usos"},
+		colValidUntil: {Name: "valid_until", Weak: "expires on, valid till, ends at",
+			Words: "until, valid to, expires, expires at, expiry, expiry date, expiration date, end date, gültig bis, Ablaufdatum, valable jusqu'au, válido hasta"},
 		colTickets:       {Name: "tickets", Words: "max tickets, ticket limit"},
 		colTicketsPerUse: {Name: "tickets_per_use", Words: "tickets per order, max tickets per order"},
 	},
@@ -63,13 +64,16 @@ type reader struct {
 	defaults Defaults
 	amounts  sheet.Amounts
 	dates    *sheet.Dates
-	currency string // of amounts that name none
+	known    sheet.Currencies // for all lines
 }
 
-func (d Defaults) lines(s *sheet.Sheet) func(string, table.Row) (engine.CodedVoucher, error) {
-	r := &reader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), currency: d.Currency}
+func newReader(s *sheet.Sheet, d Defaults, currency func() string) *reader {
+	r := &reader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), amounts: sheet.Amounts{Decimal: d.Decimal}, known: sheet.Currencies{Chosen: d.Currency}}
 	if s.Has(colAmount) {
-		r.currency = s.Currency(s.At(colAmount), d.Currency)
+		r.known.Header = s.Currency(s.At(colAmount))
+	}
+	if s.Has(colAmount) || d.Amount != "" {
+		r.known.Event = currency()
 	}
 	isExport := d.Uses != "" && !slices.ContainsFunc(exported, func(h string) bool { return !slices.Contains(s.Header.Cells, h) })
 	var unlimited sheet.Repeated
@@ -78,11 +82,22 @@ func (d Defaults) lines(s *sheet.Sheet) func(string, table.Row) (engine.CodedVou
 			r.defaults.Uses = ""
 			unlimited.Add(row.Number, "uses is empty, which in Usher's export means no limit, so the default of "+sheet.Quote(d.Uses)+" was not applied")
 		}
-		r.amounts.Learn(row, s.At(colAmount))
+		r.amounts.Learn(row, s.At(colAmount), r.currenciesOf(row))
 		r.dates.Learn(s.Text(row, colValidUntil))
 	}
 	s.Report(unlimited)
-	return r.line
+	return r
+}
+
+func (r *reader) currenciesOf(row table.Row) sheet.Currencies {
+	c := r.known
+	c.Line = r.Text(row, colCurrency)
+	return c
+}
+
+func (r *reader) finish() sheet.Guessed {
+	r.Report(r.amounts.Notes()...)
+	return sheet.Guesses(&r.amounts, r.dates)
 }
 
 func (r *reader) line(code string, row table.Row) (v engine.CodedVoucher, err error) {
@@ -145,13 +160,16 @@ func (r *reader) discount(row table.Row, v *engine.Voucher) (err error) {
 		}
 	}
 	var m engine.Money
-	switch currency := r.Text(row, colCurrency); {
+	switch {
 	case amount != "":
-		m, err = r.amounts.Read(row, r.At(colAmount), cmp.Or(currency, r.currency))
+		m, err = r.amounts.Read(row, r.At(colAmount), r.currenciesOf(row))
 	case r.defaults.Amount != "" && r.Text(row, colPercent) == "":
-		m, err = sheet.ParseAmount(r.defaults.Amount, cmp.Or(currency, r.defaults.Currency))
+		m, err = sheet.ParseAmount(r.defaults.Amount, r.currenciesOf(row))
 	default:
 		return nil
+	}
+	if own := r.known.Event; err == nil && own != "" && m.Currency != own {
+		return fmt.Errorf("the amount is %v, but the event's currency is %s", m, own)
 	}
 	v.Amount = &m
 	return err

@@ -13,19 +13,39 @@ import (
 	"github.com/usherhq/usher/transport/internal/codelist"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/sheet"
+	"github.com/usherhq/usher/transport/internal/table"
 )
 
 var errTooMany = fmt.Errorf("%w: a list may have at most %d", engine.ErrTooManyVouchers, engine.MaxVouchers)
 
-// Defaults has what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates.
+// Defaults has what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates and amounts.
 type Defaults struct {
 	Percent, Amount, Currency, Uses, ValidUntil, Tickets, TicketsPerUse string
 	Dates                                                               string // "day" or "month": which comes first in 03/04/2029
+	Decimal                                                             string // "point" or "comma"
 }
 
-// Kind returns how lists of vouchers are read. The engine checks that each voucher has a discount.
-func Kind(d Defaults) codelist.Kind[engine.CodedVoucher] {
-	return codelist.Kind[engine.CodedVoucher]{Layout: layout, Max: engine.MaxVouchers, TooMany: errTooMany, JSON: d.readJSON, Lines: d.lines}
+// Kind returns how lists of vouchers are read. The engine checks that each voucher has a discount. currency returns the event's, and
+// is called only for a spreadsheet with amounts.
+func Kind(d Defaults, currency func() string) codelist.Kind[engine.CodedVoucher] {
+	k := Codes()
+	k.JSON = d.readJSON
+	k.Lines = func(s *sheet.Sheet) (codelist.Line[engine.CodedVoucher], func() sheet.Guessed) {
+		r := newReader(s, d, currency)
+		return r.line, r.finish
+	}
+	return k
+}
+
+// Codes returns how lists are read of which only the codes count.
+func Codes() codelist.Kind[engine.CodedVoucher] {
+	lines := func(*sheet.Sheet) (codelist.Line[engine.CodedVoucher], func() sheet.Guessed) {
+		return func(code string, _ table.Row) (engine.CodedVoucher, error) {
+			return engine.CodedVoucher{Code: code}, nil
+		}, nil
+	}
+	return codelist.Kind[engine.CodedVoucher]{Layout: layout, Max: engine.MaxVouchers, TooMany: errTooMany, JSON: Defaults{}.readJSON, Lines: lines}
 }
 
 // readJSON reads {"items":[{"code":"…","percent":10}, …]}, or {"count":100,"percent":10} for codes that Usher generates.

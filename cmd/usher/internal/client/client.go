@@ -23,6 +23,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/raftfsm/syserr"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 const (
@@ -91,20 +92,20 @@ func WithoutUser(url string) string { return userInURL.ReplaceAllString(url, "$1
 
 // Problem is an error response (RFC 9457).
 type Problem struct {
-	Status    int             `json:"status"`
-	Code      string          `json:"code"`
-	Title     string          `json:"title"`
-	Detail    string          `json:"detail"`
-	Retryable bool            `json:"retryable"`
-	Outcome   string          `json:"outcome"`
-	Problems  []chart.Problem `json:"problems"`
-	Questions []chart.Problem `json:"questions"`
-	CheckinID string          `json:"checkin_id"` // of already_checked_in
-	RequestID string          `json:"-"`          // from the response's header
+	Status    int                `json:"status"`
+	Code      string             `json:"code"`
+	Title     string             `json:"title"`
+	Detail    string             `json:"detail"`
+	Retryable bool               `json:"retryable"`
+	Outcome   string             `json:"outcome"`
+	Problems  []chart.Problem    `json:"problems"`
+	Questions []unclear.Question `json:"questions"`
+	CheckinID string             `json:"checkin_id"` // of already_checked_in
+	RequestID string             `json:"-"`          // from the response's header
 }
 
 // Questions returns what a server has found unclear in a file.
-func Questions(err error) []chart.Problem {
+func Questions(err error) []unclear.Question {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p.Questions
 	}

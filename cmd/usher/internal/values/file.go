@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // File is the path of an input file, such as a seat map, or - for standard input.
@@ -49,13 +50,21 @@ func (f File) Problem(p chart.Problem) string {
 	return f.Name() + where + ": " + term.OnScreen(p.Problem)
 }
 
+// Question is Problem with the flag that answers it.
+func (f File) Question(q unclear.Question) string {
+	return f.Problem(chart.Problem{Where: q.Where, Problem: q.Problem + hint(q)})
+}
+
 // Explain returns an error about the file. It first prints what is unclear in the file, if that is more than the error says.
-func (f File) Explain(t *term.Term, questions []chart.Problem, err error) error {
-	if len(questions) < 2 {
+func (f File) Explain(t *term.Term, questions []unclear.Question, err error) error {
+	switch len(questions) {
+	case 0:
 		return fmt.Errorf("%s: %w", f.Name(), err)
+	case 1:
+		return fmt.Errorf("%s: %w%s", f.Name(), err, hint(questions[0]))
 	}
 	for _, q := range questions {
-		fmt.Fprintln(t.Err, f.Problem(q))
+		fmt.Fprintln(t.Err, f.Question(q))
 	}
 	return fmt.Errorf("%s: %s, nothing was stored", f.Name(), term.Counted(len(questions), "problem"))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/transport/bookinglist"
 )
 
 // ParsePrice reads CATEGORY=AMOUNT, e.g. "Stalls=25.00 EUR", or premium=12000EUR in minor units. The last = separates,
@@ -28,20 +29,30 @@ func ParsePrice(text string) (string, engine.Money, error) {
 var (
 	number   = regexp.MustCompile(`^([0-9]+)(?:([.,])([0-9]+))?$`)
 	currency = regexp.MustCompile(`^[A-Za-z]{3}$`)
-	// signs has the signs that stand for one currency only, unlike $ or ¥.
+	// restOfNumber matches what follows the first comma in "₩55,000,Pit=…".
+	restOfNumber = regexp.MustCompile(`^[0-9][0-9.]*,`)
+	// signs has the signs that count as codes, also for minor units.
 	signs = strings.NewReplacer("€", "EUR", "£", "GBP")
 )
 
 // ParseAmount reads an amount with its currency before or behind it. A whole number directly followed by its currency is in
 // minor units, as in all earlier versions. An ambiguous amount is a problem.
 func ParseAmount(text string) (m engine.Money, problem string) {
+	typed := text
 	text = strings.Join(strings.Fields(signs.Replace(text)), " ")
 	digits := strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
 	before, behind, _ := strings.Cut(text, digits)
 	code := strings.TrimSpace(before + behind)
 	parts := number.FindStringSubmatch(digits)
+	if parts == nil || !payment.IsCurrency(strings.ToUpper(code)) {
+		// Not ¥, which a file takes for yen with a note. Nor a whole number directly before letters, which may be meant as minor units.
+		local, err := bookinglist.ParseAmount(typed, "")
+		if err == nil && !strings.ContainsAny(typed, "¥￥") && (!strings.HasSuffix(text, digits+code) || code == "" || strings.ContainsAny(digits, ".,")) {
+			return local, ""
+		}
+	}
 	if parts == nil || !currency.MatchString(code) {
-		return m, "want an amount and its currency, e.g. 25.00EUR"
+		return m, "want an amount and its currency, e.g. 25.00EUR, with no more decimals than the currency has"
 	}
 	m.Currency = strings.ToUpper(code)
 	decimals := payment.Decimals(m.Currency)
@@ -78,19 +89,23 @@ func DoubtfulPrice(text string) string {
 
 // SplitPrices splits values that contain several prices, separated by commas. Categories and amounts may contain commas
 // too, so a comma separates only behind a whole price.
-func SplitPrices(values []string) (all []string) {
+func SplitPrices(values []string) []string {
+	return splitPrices(values, func(price string) string { return price })
+}
+
+func splitPrices(values []string, rewrite func(string) string) (all []string) {
 	for _, v := range values {
 		from := 0
 		for i := range len(v) {
-			if v[i] != ',' || !strings.Contains(v[i:], "=") {
+			if v[i] != ',' || !strings.Contains(v[i:], "=") || i > 0 && number.MatchString(v[i-1:i]) && restOfNumber.MatchString(v[i+1:]) {
 				continue
 			}
-			if _, _, err := ParsePrice(v[from:i]); err == nil {
-				all = append(all, v[from:i])
+			if _, _, err := ParsePrice(rewrite(v[from:i])); err == nil {
+				all = append(all, rewrite(v[from:i]))
 				from = i + 1
 			}
 		}
-		all = append(all, v[from:])
+		all = append(all, rewrite(v[from:]))
 	}
 	return all
 }

@@ -1,11 +1,14 @@
 package values
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"strings"
 
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/transport/bookinglist"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // SheetFlags are the flags of every command that reads a spreadsheet.
@@ -37,4 +40,54 @@ func Mapping(flag string, list []string) (map[string]string, error) {
 		return nil, fmt.Errorf("--%s: %w", flag, err)
 	}
 	return mapping, nil
+}
+
+// AmountFlags are the flags of every command that reads amounts from a spreadsheet.
+type AmountFlags struct {
+	Currency string `placeholder:"EUR" help:"The currency of amounts without one, and of shared signs such as kr. Default: the event's."`
+	Decimal  string `env:"-" enum:",point,comma" default:"" placeholder:"point|comma" help:"The decimal mark of the file's amounts. Default: inferred from them and their currency."`
+}
+
+// placeholders has the values of the options that are no mappings.
+var placeholders = map[string]string{
+	"currency": "CODE", "decimal": "point|comma", "dates": "day|month", "timezone": "ZONE", "event": "ID", "area": "ID", "sheet": "NAME",
+}
+
+// hint returns a sentence with the flags that answer a question, to be appended to it. Each option of a reader is a flag of its command.
+func hint(q unclear.Question) string {
+	if value := placeholders[q.Option]; value != "" {
+		return fmt.Sprintf(". Use --%s %s", q.Option, value)
+	}
+	if q.Choices == "" {
+		return ""
+	}
+	var flags []string
+	for choice := range strings.SplitSeq(q.Choices, "|") {
+		flags = append(flags, fmt.Sprintf("--%s '%s=%s'", q.Option, strings.ReplaceAll(cmp.Or(q.Key, "HEADER"), "'", `'\''`), choice))
+	}
+	return ". Use " + term.OnScreen(strings.Join(flags, " or "))
+}
+
+// Reading says how a spreadsheet was read.
+type Reading struct {
+	Columns []bookinglist.Column
+	Guessed unclear.Guessed
+}
+
+// Print shows what was assumed, with the flags that change it.
+func (r Reading) Print(t *term.Term) {
+	var read []string
+	for _, c := range r.Columns {
+		if c.Field != "metadata" && c.Field != "ignore" {
+			read = append(read, c.Header+"="+c.Field)
+		}
+	}
+	for _, line := range [][3]string{
+		{"columns", strings.Join(read, ", "), "column"}, {"currency", r.Guessed.Currency, "currency"},
+		{"decimal mark", r.Guessed.Decimal, "decimal"}, {"first in dates", r.Guessed.Dates, "dates"},
+	} {
+		if line[1] != "" {
+			t.Notef("%s: %s (change with --%s)", line[0], line[1], line[2])
+		}
+	}
 }

@@ -60,6 +60,7 @@ func (c *eventInviteCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return c.File.Explain(t, client.Questions(err), err)
 	}
+	got.Print(t)
 	printFileWarnings(t, got.Warnings)
 	t.Printf("%s added, %d already existed\n", term.Counted(got.Added, "invitation"), got.Changed)
 	return nil
@@ -73,6 +74,7 @@ func printFileWarnings(t *term.Term, warnings []chart.Problem) {
 
 type invited struct {
 	engine.Invited
+	values.Reading
 	Warnings []chart.Problem
 }
 

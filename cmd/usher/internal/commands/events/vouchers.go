@@ -1,13 +1,13 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -79,6 +79,8 @@ type addVouchersCmd struct {
 	Tickets       int    `env:"-" placeholder:"N" help:"How many tickets each voucher may discount in all, unless the file specifies it. Default: any number."`
 	TicketsPerUse int    `env:"-" placeholder:"N" help:"How many tickets one hold with the voucher may have, unless the file specifies it. Default: any number."`
 	Dates         string `env:"-" enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in the file's dates, such as 03/04/2029. Default: inferred from its other dates."`
+	DryRun        bool   `env:"-" help:"Only show how the file is read, with its first vouchers, and store nothing."`
+	values.AmountFlags
 	values.SheetFlags
 	client.WriteFlags
 }
@@ -90,6 +92,8 @@ func (c *addVouchersCmd) Validate() error {
 		return errors.New("give either a file with codes, or --count for new ones")
 	case c.Count < 0 || c.Count > codesAtOnce:
 		return fmt.Errorf("--count %d: want 1 to %d", c.Count, codesAtOnce)
+	case c.Count > 0 && c.DryRun:
+		return errors.New("--dry-run is for a file")
 	case c.Count > 0 && c.Percent == 0 && c.Amount == "":
 		return errors.New("--count needs --percent or --amount")
 	}
@@ -98,20 +102,37 @@ func (c *addVouchersCmd) Validate() error {
 
 // Run sends the file, or has codes generated.
 func (c *addVouchersCmd) Run(ctx context.Context, t *term.Term) error {
+	c.Amount = values.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Amount(c.Amount)
 	r, err := c.request(t)
 	if err != nil {
 		return err
 	}
-	err = client.Show(ctx, t, c, r, func(t *term.Term, got *engine.AddedVouchers) {
-		for _, v := range got.Made {
-			t.Line("%s", v.Code)
+	return explainFile(t, c.File, client.Show(ctx, t, c, r, c.print))
+}
+
+type addedVouchers struct {
+	engine.AddedVouchers
+	values.Reading
+	Read    int
+	Preview []engine.CodedVoucher
+}
+
+func (c *addVouchersCmd) print(t *term.Term, got *addedVouchers) {
+	got.Print(t)
+	for _, v := range got.Made {
+		t.Line("%s", v.Code)
+	}
+	if c.DryRun {
+		table := term.Table{Header: "CODE\tDISCOUNT\tUSES\tVALID UNTIL"}
+		for _, v := range got.Preview {
+			table.Add(v.Code, amountOrPercent(v.Amount, v.Percent), orAny(v.Uses), v.ValidUntil)
 		}
-		if len(got.Made) == 0 {
-			t.Printf("%s added, %d already existed\n", term.Counted(got.Added, "voucher"), got.Changed)
-		}
-		printFileWarnings(t, got.Warnings)
-	})
-	return explainFile(t, c.File, err)
+		table.Print(t)
+		t.Printf("%s read, nothing was stored\n", term.Counted(got.Read, "voucher"))
+	} else if len(got.Made) == 0 {
+		t.Printf("%s added, %d already existed\n", term.Counted(got.Added, "voucher"), got.Changed)
+	}
+	printFileWarnings(t, got.Warnings)
 }
 
 // explainFile prints a server's questions about a file.
@@ -124,7 +145,10 @@ func explainFile(t *term.Term, file values.File, err error) error {
 
 func (c *addVouchersCmd) request(t *term.Term) (r client.Request, err error) {
 	// A file gets its defaults from the query, in the form of its cells.
-	body, query := map[string]any{"count": c.Count}, client.Query{"dates": c.Dates}
+	body, query := map[string]any{"count": c.Count}, client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency}
+	if c.DryRun {
+		query["dry_run"] = "true"
+	}
 	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
 		if n != 0 {
 			body[name], query[name] = n, strconv.Itoa(n)
@@ -143,7 +167,7 @@ func (c *addVouchersCmd) request(t *term.Term) (r client.Request, err error) {
 			return r, fmt.Errorf("--amount %q: %s", c.Amount, problem)
 		}
 		body["amount"] = m
-		query["amount"], query["currency"], _ = strings.Cut(m.String(), " ")
+		query["amount"], query["currency"] = m.String(), cmp.Or(c.Currency, m.Currency)
 	}
 	if c.Count > 0 {
 		return client.Post(vouchersPath(c.Event), body), nil

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"io"
@@ -18,18 +17,19 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/bookinglist"
 	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/unclear"
 )
 
 // bookingsImportCmd sends the bookings of a file with POST /v1/bookings/import.
 type bookingsImportCmd struct {
 	File     values.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
 	Event    string      `placeholder:"ID" help:"The event for lines that do not name one."`
-	Currency string      `placeholder:"EUR" help:"The currency for amounts without one."`
 	Timezone string      `placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin. Default: the event's."`
 	Dates    string      `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
 	DryRun   bool        `help:"Only check the bookings against the server, and store nothing."`
 	JSON     bool        `name:"json" help:"Report each booking as a line of JSON."`
 
+	values.AmountFlags
 	values.SheetFlags
 	Status      []string `env:"-" sep:"none" placeholder:"STATUS=import|skip" help:"Say whether lines with a status are valid. Repeat it for each status."`
 	Product     []string `env:"-" sep:"none" placeholder:"NAME=AREA|extra|skip" help:"Say what lines without a seat sell: places in a standing area, or an extra that admits nobody. Repeat it for each ticket type."`
@@ -95,33 +95,31 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 	o.Event = eventsOf(ctx, server)
 	list, err := bookinglist.ReadContext(ctx, data, o)
 	if err != nil {
-		var questions []chart.Problem
-		if unclear, ok := errors.AsType[*bookinglist.UnclearError](err); ok {
-			for _, q := range unclear.Questions {
-				questions = append(questions, chart.Problem{Where: q.Where, Problem: q.Problem})
-			}
+		var questions []unclear.Question
+		if e, ok := errors.AsType[*unclear.Error](err); ok {
+			questions = e.Questions
 		}
 		return c.File.Explain(t, questions, err)
 	}
-	if c.DryRun {
-		printColumns(t, list.Columns)
-	}
+	values.Reading{Columns: list.Columns, Guessed: list.Guessed}.Print(t)
 	for _, w := range list.Warnings {
 		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
 	}
-	for _, p := range list.Problems {
-		fmt.Fprintln(t.Err, c.File.Problem(p))
-	}
+	var rejected unclear.Groups
 	counts := make(map[engine.ImportStatus]int)
-	for rest := list.Bookings; len(rest) > 0; {
+	for rest := list.Bookings; len(rest) > 0 && err == nil; {
 		n := 1
 		for tickets := 0; n < min(importAtOnce, len(rest)) && tickets < ticketsAtOnce; n++ {
 			tickets += len(rest[n].Tickets)
 		}
-		if err := c.send(ctx, t, server, rest[:n], counts); err != nil {
-			return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
-		}
+		err = c.send(ctx, t, server, rest[:n], counts, &rejected)
 		rest = rest[n:]
+	}
+	for _, q := range append(list.Grouped, rejected.List()...) {
+		fmt.Fprintln(t.Err, c.File.Question(q))
+	}
+	if err != nil {
+		return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
 	}
 	if !c.JSON {
 		t.Printf("%s\n", c.summary(counts))
@@ -133,7 +131,7 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
-	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
+	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
 	if c.Timezone != "" {
 		if o.Zone, err = time.LoadLocation(c.Timezone); err != nil {
 			return o, fmt.Errorf("--timezone: %w", err)
@@ -145,17 +143,6 @@ func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 	o.Products, errs[2] = values.Mapping("product", c.Product)
 	o.Performances, errs[3] = values.Mapping("performance", c.Performance)
 	return o, cmp.Or(errs[:]...)
-}
-
-// printColumns shows which columns were understood, and as what.
-func printColumns(t *term.Term, columns []bookinglist.Column) {
-	var read []string
-	for _, c := range columns {
-		if c.Field != "metadata" && c.Field != "ignore" {
-			read = append(read, c.Header+"="+c.Field)
-		}
-	}
-	t.Notef("columns: %s", strings.Join(read, ", "))
 }
 
 // eventsOf returns a function that gets an event and its chart from a server. Events with the same chart share it.
@@ -187,8 +174,8 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 	return charts.Import(data, "usher", "")
 }
 
-// send imports some of the bookings, and reports those that were refused.
-func (c *bookingsImportCmd) send(ctx context.Context, t *term.Term, server *client.API, some []bookinglist.Booking, counts map[engine.ImportStatus]int) error {
+// send imports some of the bookings, and collects those that were refused.
+func (c *bookingsImportCmd) send(ctx context.Context, t *term.Term, server *client.API, some []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
 	items := make([]importItem, len(some))
 	for i, b := range some {
 		items[i] = importItem{
@@ -218,7 +205,7 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *term.Term, server *clie
 				return err
 			}
 		case it.Error != nil:
-			fmt.Fprintf(t.Err, "%s: %s: order %s: %s\n", c.File.Name(), term.OnScreen(it.Where), term.OnScreen(it.OrderReference), term.OnScreen(it.Error.Detail))
+			rejected.Add(unclear.Question{Where: it.Where, Problem: "order " + it.OrderReference + ": " + it.Error.Detail})
 		}
 	}
 	return nil
