@@ -93,3 +93,39 @@ test('a workbook goes to the event that is chosen for it, and a viewer imports n
   await viewer.sees('W-1');
   assert.equal(await viewer.page.getByRole('link', { name: 'Import' }).count(), 0);
 });
+
+for (const device of [undefined, PHONE]) {
+  const size = device ? 'phone' : 'desktop';
+  test(`what is assumed about a file is shown, and can be changed (${size})`, async (t) => {
+    const server = await Server.start(t);
+    const { event_id } = await createEvent(server);
+    const shop = await Person.arrive(t, server, { role: 'shop', device });
+    await shop.page.setViewportSize(device ? { width: 390, height: 780 } : { width: 1366, height: 768 });
+    await shop.open(`/events/${event_id}/orders`);
+    await shop.follow('Import');
+    const unknown = [2, 3, 4, 5].map((n) => `${n};Z-${n};5,50;\n`).join('');
+    await choose(shop, 'old.csv', Buffer.from(`Order;Seat ID;Price;Date\n1;A-1;1.200;30/11/2025\n${unknown}`));
+    await shop.sees('was read as 1200.00 EUR');
+    await shop.sees('3 more orders like it: 3, 4, 5');
+    assert.deepEqual(await shop.page.locator('option:checked', { hasText: 'Detected' }).allTextContents(), ['Detected: EUR', 'Detected: Comma', 'Detected: Day first']);
+    await shop.inspect(`orders-import-guesses-${size}`);
+    await shop.fill({ Currency: 'USD', 'Decimal mark': 'Point' });
+    await shop.sees('1.20 USD');
+    await shop.sees('the amount is not converted');
+    await shop.sees('3 more like it, in lines 4–6');
+
+    await shop.open(`/events/${event_id}/prices`);
+    await shop.press('Import a list');
+    await shop.upload('File', 'gifts.csv', Buffer.from('code,Value\nGIFT-K7Q4-XM2P,1.200\n'), 'text/csv');
+    await shop.sees('could change what a voucher is good for');
+    await shop.inspect(`vouchers-import-question-${size}`);
+    await shop.fill({ 'Read Value as': 'Amount' });
+    await shop.sees('is ambiguous');
+    await shop.fill({ 'Decimal mark': 'Comma' });
+    await shop.sees('GIFT-K7Q4-XM2P (1,200.00 EUR)');
+    await shop.inspect(`vouchers-import-preview-${size}`);
+    await shop.press('Import');
+    await shop.sees('1 voucher added.');
+    assert.deepEqual((await server.call('GET', `/v1/events/${event_id}/vouchers`)).items[0].amount, { amount: 120_000, currency: 'EUR' });
+  });
+}

@@ -6,6 +6,7 @@ import { amountText } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Dialog, FileField, Form, InputError, NumberField, TextField, toast } from '../ui';
 import { shareBody, ShareFields, type Share } from './fields';
+import { choose, requestOf, usePreview, VoucherFile, type Chosen } from './VoucherFile';
 import { Warnings } from './Warnings';
 
 /** Where the codes come from: the person types one, the server generates some, or a file has them. */
@@ -22,7 +23,9 @@ interface Props {
 export function VoucherDialog({ event, currency, source, onAdded, onClose }: Props) {
   const [code, setCode] = useState('');
   const [count, setCount] = useState<number | undefined>(100);
-  const [file, setFile] = useState<File>();
+  const [file, setFile] = useState<Chosen>();
+  const load = usePreview(event.event_id, file);
+  const needsDiscount = !file || (load.shown?.without_discount ?? 0) > 0;
   const [share, setShare] = useState<Share>({ kind: 'percent' });
   const [terms, setTerms] = useState<Pick<Api['Voucher'], 'uses' | 'tickets_per_use' | 'valid_until'>>({ uses: source === 'code' ? undefined : 1 });
   const [warnings, setWarnings] = useState<Api['Warning'][]>();
@@ -32,8 +35,8 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
     const { percent, amount } = shareBody(share);
     if (source === 'count') return { body: { count, percent, amount, ...terms } };
     if (source === 'code') return { body: { items: [{ code, percent, amount, ...terms }] } };
-    const query = { ...terms, percent: percent?.toString(), amount: amount && amountText(amount.amount, currency), currency };
-    return { query, body: new Uint8Array(await file!.arrayBuffer()), headers: { 'Content-Type': 'application/octet-stream' } };
+    const query = { ...terms, ...needsDiscount && { percent: percent === undefined ? undefined : `${percent}%`, amount: amount && `${amountText(amount.amount, currency)} ${currency}` } };
+    return requestOf(file!, query);
   }
   /** The API replaces the terms of a code that exists. The code of an attempt whose response was lost exists too. */
   const [sent, setSent] = useState('');
@@ -48,18 +51,20 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
     const result = await call('POST', '/v1/events/{event_id}/vouchers', { ...attempt, path, timeout: 120_000, ...(await request()) });
     toast([plural('{n} voucher added.', '{n} vouchers added.', result.added), result.changed > 0 && source === 'file' && plural('{n} changed.', '{n} changed.', result.changed)].filter(Boolean).join(' '));
     onAdded();
-    if (result.warnings.length > 0) setWarnings(result.warnings);
+    const unseen = result.warnings.filter(({ problem }) => !load.value?.warnings?.some((seen) => seen.problem === problem));
+    if (unseen.length > 0) setWarnings(unseen);
     else onClose();
   }
   const [title, submit] = { code: [t('New voucher'), t('Add voucher')], count: [t('Generate vouchers'), t('Generate')], file: [t('Import vouchers'), t('Import')] }[source];
   return (
     <Dialog title={title} onClose={onClose}>
       {warnings ? <><Warnings warnings={warnings} /><div><Button kind="primary" autoFocus onClick={onClose}>{t('Done')}</Button></div></> : (
-        <Form submit={submit} onSubmit={add} onCancel={onClose}>
+        <Form submit={submit} disabled={file && !load.ready} onSubmit={add} onCancel={onClose}>
           {source === 'code' && <TextField label={t('Code')} name="code" hint={t('What buyers type. Capitals do not matter.')} required pattern=".*\S.*" maxLength={64} value={code} onChange={setCode} />}
           {source === 'count' && <NumberField label={t('How many')} name="count" hint={t('Each gets a code that cannot be guessed. Download them as CSV afterwards.')} required min={1} max={200_000} value={count} onChange={setCount} />}
-          {source === 'file' && <FileField label={t('File')} hint={t('A spreadsheet with a column “code”. The terms below are for lines that have none of their own.')} accept=".csv,.tsv,.txt,.xlsx,.ods" required onChange={setFile} />}
-          <ShareFields label={t('Discount')} currency={currency} value={share} onChange={setShare} />
+          {source === 'file' && <FileField label={t('File')} hint={t('A spreadsheet with a column “code”. The terms below are for lines that have none of their own.')} accept=".csv,.tsv,.txt,.xlsx,.ods" required onChange={(chosen) => setFile(chosen && choose(chosen))} />}
+          {file && <VoucherFile load={load} value={file} onChange={setFile} />}
+          {needsDiscount && <ShareFields label={t('Discount')} currency={currency} value={share} onChange={setShare} />}
           <div class="fields">
             <NumberField label={t('Orders for each code')} name="uses" min={1} max={10_000} placeholder={t('No limit')} value={terms.uses} onChange={(uses) => setTerms({ ...terms, uses })} />
             <NumberField label={t('Tickets in each order')} name="tickets_per_use" min={1} max={1000} placeholder={t('No limit')} value={terms.tickets_per_use} onChange={(tickets_per_use) => setTerms({ ...terms, tickets_per_use })} />

@@ -5,6 +5,7 @@ import { EventPicker } from '../events/EventPicker';
 import { useChart } from '../map/seats';
 import { t } from '../text/t';
 import { CheckField, Notice, SelectField, TextField } from '../ui';
+import { FormatFields } from './ImportFormat';
 import { noAnswers, type Answers, type Preview, type Question } from './importing';
 import { answerNames, withLabels } from './importWords';
 
@@ -21,15 +22,14 @@ const useAreas = (event: Api['Event'] | undefined): Options => useChart(event).v
 
 const named = (names: string[]): Options => names.map((name) => [name, name]);
 
-export function ImportOptions({ preview: { sheet = '', sheets = [] }, event, answers, onChange }: Props) {
+export function ImportOptions({ preview: { sheet = '', sheets = [], guessed }, event, answers, onChange }: Props) {
   const areas = useAreas(event);
-  const field = <K extends 'currency' | 'timezone' | 'dates' | 'area'>(name: K) => ({ value: answers[name] as string, onChange: (value: string) => onChange({ [name]: value }) });
+  const field = (name: 'timezone' | 'area') => ({ value: answers[name], onChange: (value: string) => onChange({ [name]: value }) });
   const usual = t('Automatic');
   return (
     <div class="fields">
       {sheets.length > 1 && <SelectField label={t('Sheet')} value={answers.sheet} options={[['', answers.sheet ? usual : t('Automatic ({sheet})', { sheet })], ...named(sheets)]} onChange={(chosen) => onChange({ ...noAnswers(), sheet: chosen })} />}
-      <SelectField label={t('Order of dates')} {...field('dates')} options={[['', usual], ['day', t('Day first (31/12)')], ['month', t('Month first (12/31)')]]} />
-      <SelectField label={t('Currency')} {...field('currency')} options={[['', usual], ...named(Intl.supportedValuesOf('currency'))]} />
+      <FormatFields guessed={guessed} value={answers} onChange={onChange} />
       <SelectField label={t('Time zone')} {...field('timezone')} options={[['', usual], ...named([...new Set(['UTC', ...Intl.supportedValuesOf('timeZone')])])]} />
       {areas.length > 0 && <SelectField label={t('Default area')} {...field('area')} options={[['', t('None')], ...areas]} />}
     </div>
@@ -65,9 +65,9 @@ export function Questions({ preview, questions, event, answers, onChange }: Prop
   );
 }
 
-function wordsFor({ where, problem, option, key }: Question, { columns }: Preview): string {
+function wordsFor({ where, problem, option, key }: Question, { columns, sheet }: Preview): string {
   if (option === 'event') return t('The file does not say which event it is for. Choose the event above.');
-  if (option === 'sheet') return t('The sheet “{sheet}” has orders too. Choose one under “Sheet”, and import them one by one.', { sheet: key ?? '' });
+  if (option === 'sheet' && key !== sheet) return t('The sheet “{sheet}” has orders too. Choose one under “Sheet”, and import them one by one.', { sheet: key ?? '' });
   if (option !== 'column' || key) return withLabels(`${where}: ${problem}`);
   if (columns.length < 2) return t('This is not a table of orders. It needs a line that names its columns, and then a line for each ticket.');
   return t('Say which column has the order number, and which have the seat: its id, or its row and number. For standing room, choose the area and the quantity.');

@@ -15,8 +15,21 @@ const lineOf = (where: string) => Number(/(?:line|row) (\d+)/.exec(where)?.[1] ?
 /** Returns why an order was rejected, without the id of its event and the brackets of a list. */
 const reasonOf = ({ error, event_id }: Item) => error!.detail.replace(` of ${event_id}`, '').replace(/\[(".*")\]/, '$1');
 
+/** So many similar rejections are listed one by one, and so many orders are named for more. */
+const [SINGLE, NAMED] = [3, 50];
+
 function problemsOf({ items, problems }: Api['ImportedFile']): Api['Warning'][] {
-  const rejected = items.filter((item) => item.error).map((item) => ({ where: item.where, problem: t('Order {number}: {problem}', { number: item.order_reference, problem: reasonOf(item) }) }));
+  const groups = new Map<string, Item[]>();
+  for (const item of items.filter(({ error }) => error)) {
+    const shape = reasonOf(item).replace(/".*"|\S*\d\S*/g, '');
+    if (!groups.get(shape)?.push(item)) groups.set(shape, [item]);
+  }
+  const about = (item: Item, more = '') => ({ where: item.where, problem: t('Order {number}: {problem}', { number: item.order_reference, problem: reasonOf(item) }) + more });
+  const rejected = [...groups.values()].flatMap(([first, ...rest]) => {
+    if (rest.length < SINGLE) return [first, ...rest].map((item) => about(item));
+    const numbers = rest.slice(0, NAMED).map((item) => item.order_reference).join(', ') + (rest.length > NAMED ? ', …' : '');
+    return about(first, `; ${t('{n} more orders like it: {numbers}', { n: rest.length, numbers })}`);
+  });
   return [...problems, ...rejected].map((one) => ({ ...one, line: lineOf(one.where) })).sort((a, b) => a.line - b.line);
 }
 
@@ -40,7 +53,7 @@ export function ImportResult({ file, status }: { file: Api['ImportedFile']; stat
         <Stat label={status === 'valid' ? t('New orders') : t('Imported')} value={formatNumber(total.orders)} note={plural('{n} ticket', '{n} tickets', total.tickets)} />
         {total.amounts.map((amount) => <Stat key={amount.currency} label={t('Sold for')} value={formatMoney(amount)} />)}
         {existing > 0 && <Stat label={t('Already here')} value={formatNumber(existing)} note={t('They stay as they are')} />}
-        {problems.length > 0 && <Stat label={t('Problems')} tone="bad" value={formatNumber(problems.length)} note={t('Their orders are left out')} />}
+        {problems.length > 0 && <Stat label={t('Problems')} tone="bad" value={formatNumber((file.problems_total ?? 0) + file.items.length - accepted.length)} note={t('Their orders are left out')} />}
       </dl>
       {lines(t('Problems'), problems)}
       {lines(t('Notes'), file.warnings)}

@@ -6,7 +6,7 @@ export const bookingFields = (): [string, string][] => [
   ['area_id', t('Standing area')], ['quantity', t('Quantity')], ['ticket_type', t('Ticket type')],
   ['name', t('Name')], ['first_name', t('First name')], ['last_name', t('Last name')], ['exported_buyer_name', t('Buyer’s name')], ['email', t('E-mail')], ['holder_id', t('Customer number')],
   ['unit_price', t('Price of each ticket')], ['price', t('Price of the line')], ['line_total', t('Total of the line')], ['total', t('Total of the order')],
-  ['add_to_price', t('Fee to add')], ['subtract_from_price', t('Discount to subtract')], ['exported_booking_fee', t('Booking fee')],
+  ['add_to_price', t('Fee to add')], ['subtract_from_price', t('Discount to subtract')], ['exported_booking_fee', t('Fee of the order')],
   ['paid_back', t('Partial refund')], ['line_paid_back', t('Refund of the line')], ['order_paid_back', t('Refund of the order')], ['currency', t('Currency')], ['payment_id', t('Payment reference')],
   ['status', t('Status')], ['void', t('Cancelled (yes or no)')], ['booked_at', t('Date of the order')], ['booked_time', t('Time of the order')], ['timezone', t('Time zone')],
   ['event_id', t('Event')], ['event_date', t('Date of the event')], ['event_time', t('Time of the event')],
@@ -15,14 +15,16 @@ export const bookingFields = (): [string, string][] => [
 
 export const answerNames = (): Record<'import' | 'skip' | 'extra', string> => ({ import: t('Import these lines'), skip: t('Leave these lines out'), extra: t('Not a ticket, but paid for') });
 
-/** The server's messages name the flags of `usher bookings import`. This puts the console's labels in their place. */
-export function withLabels(message: string): string {
-  const values = new Map([...bookingFields(), ...Object.entries(answerNames()), ['AREA', t('an area')], ['EVENT_ID', t('an event')], ['FIELD', t('this list')]]);
-  const options = new Map([['event', t('Event')], ['sheet', t('Sheet')], ['dates', t('Order of dates')], ['timezone', t('Time zone')], ['currency', t('Currency')], ['area', t('Default area')]]);
-  const label = (value: string) => (/^[A-Z_]+$/.test(value) ? values.get(value) ?? value : `“${values.get(value) ?? value}”`);
+/** The server's messages name fields and answers as the API does. This puts the console's labels in their place. */
+export function withLabels(message: string, fields = bookingFields()): string {
+  const labels = new Map([...fields, ...Object.entries(answerNames())]);
+  const label = (text: string, value: string) => (labels.has(value) ? `“${labels.get(value)}”` : text);
   const text = message
-    .replace(/Say what it is with --column '(?:[^']|'\\'')*', where FIELD is (.*?); or/, (_, fields: string) => `Read it as ${fields.replace(/\b[a-z_]+\b/g, (word) => (values.has(word) ? label(word) : word))}; or`)
-    .replace(/--\w+ '(?:[^']|'\\'')*=([^'=]*)'/g, (_, value: string) => label(value))
-    .replace(/(?<=\s)--(\w+)/g, (flag, name: string) => (options.has(name) ? `“${options.get(name)}”` : flag));
+    .replace(/“(\w+)”/g, label)
+    .replace(/Choose its field: (.*?); or/, (_, list: string) => `Read it as ${list.replace(/(?<!the )\b([a-z_]+)\b/g, label)}; or`)
+    .replace(/"(?:[^"\\]|\\.)*"|\b(a )?booking(s?)\b|(?<!“)\bmetadata\b/g, (found, a?: string, s?: string) => {
+      if (found.startsWith('"')) return found; // a cell of the file
+      return found === 'metadata' ? 'details' : `${a ? 'an ' : ''}order${s}`;
+    });
   return text.replace(/^[a-z]/, (letter) => letter.toUpperCase()).replace(/(?<=[\w)"”])$/, '.');
 }

@@ -12,19 +12,20 @@ export interface Answers {
   sheet: string;
   currency: string;
   timezone: string;
-  dates: '' | 'day' | 'month';
+  dates: string;
+  decimal: string;
   area: string;
 }
 
-export const noAnswers = (): Answers => ({ column: new Map(), status: new Map(), product: new Map(), performance: new Map(), sheet: '', currency: '', timezone: '', dates: '', area: '' });
+export const noAnswers = (): Answers => ({ column: new Map(), status: new Map(), product: new Map(), performance: new Map(), sheet: '', currency: '', timezone: '', dates: '', decimal: '', area: '' });
 
 /** The limit of the route. */
 export const MAX_FILE = 32 << 20;
 const TIMEOUT = 600_000;
 
-export function queryOf({ column, status, product, performance, dates, currency, ...rest }: Answers, event: Api['Event'] | undefined) {
+export function queryOf({ column, status, product, performance, ...rest }: Answers, event: Api['Event'] | undefined) {
   const mappings = { column: pairsOf(column), status: pairsOf(status), product: pairsOf(product), performance: pairsOf(performance) };
-  return { ...rest, ...mappings, event_id: event?.event_id, dates: dates || undefined, currency: currency || Object.values(event?.prices ?? {})[0]?.currency };
+  return { ...rest, ...mappings, event_id: event?.event_id };
 }
 
 type Query = ReturnType<typeof queryOf> & { dry_run?: boolean };
