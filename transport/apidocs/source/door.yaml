@@ -149,6 +149,7 @@ paths:
       - {name: after, in: query, description: 'The `next` cursor from the previous page.', schema: {type: string}}
       - {name: format, in: query, description: 'An alternative to the `Accept` header.', schema: {type: string, enum: [json, ndjson, csv, html, xlsx], default: json}}
       - {$ref: '#/components/parameters/BOM'}
+      - {$ref: '#/components/parameters/Readable'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':

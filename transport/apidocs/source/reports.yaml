@@ -27,6 +27,7 @@ paths:
       - {$ref: '#/components/parameters/ReportTop'}
       - {$ref: '#/components/parameters/ReportFormat'}
       - {$ref: '#/components/parameters/BOM'}
+      - {$ref: '#/components/parameters/Readable'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -93,6 +94,7 @@ paths:
       - {$ref: '#/components/parameters/ReportTop'}
       - {$ref: '#/components/parameters/ReportFormat'}
       - {$ref: '#/components/parameters/BOM'}
+      - {$ref: '#/components/parameters/Readable'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -124,6 +126,7 @@ paths:
         example: section
       - {$ref: '#/components/parameters/ReportFormat'}
       - {$ref: '#/components/parameters/BOM'}
+      - {$ref: '#/components/parameters/Readable'}
       - {$ref: '#/components/parameters/Consistency'}
       responses:
         '200':
@@ -191,7 +194,7 @@ components:
       properties:
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
-        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.'}
+        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.'}
         bookings: {type: integer, format: int64, description: 'Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.'}
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
@@ -210,7 +213,7 @@ components:
         name: {type: string, description: "For people: the display name of a category, section or ticket type, an event's name and date, or else the `key`."}
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
-        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.'}
+        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.'}
         bookings: {type: integer, format: int64, description: 'Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.'}
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
@@ -235,7 +238,7 @@ components:
       properties:
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
-        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.'}
+        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.'}
     AttendanceItem:
       type: object
       required: [key, name, tickets, checked_in]
@@ -245,4 +248,4 @@ components:
         name: {type: string, description: As in a report.}
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
-        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.'}
+        capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.'}

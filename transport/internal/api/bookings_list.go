@@ -82,6 +82,15 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	r.query.Scan = new(engine.BookingScan)
 	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Engine.Event(ctx, id) }}
 	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
+	if r.Readable {
+		begin := (*exports.Names).Ledgers
+		if !r.entries {
+			name, begin = "orders", (*exports.Names).Orders
+		}
+		open = func(w io.Writer) (exports.Writer[engine.Booking], error) {
+			return begin(exports.NewNames(ctx, a.Engine), r.Format, w, r.query.EventID)
+		}
+	}
 	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After, r.query.Limit = cmp.Or(after, r.query.After), exportPage

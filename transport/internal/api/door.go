@@ -185,7 +185,12 @@ func (d door) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 	if err != nil {
 		return Response{}, err
 	}
-	open := func(w io.Writer) (exports.Writer[engine.Guest], error) { return exports.Guests(r.Format, w, &event) }
+	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
+		if r.Readable {
+			return exports.NewNames(ctx, d.Engine).Guests(r.Format, w)
+		}
+		return exports.Guests(r.Format, w, &event)
+	}
 	return d.download("tickets", kind, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
 			r.query.After, r.query.Limit = after, 1000

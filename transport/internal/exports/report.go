@@ -20,17 +20,22 @@ func capacity(n int) any {
 // Report writes a row for each item of a report, in all its currencies. There is no row of sums, so that columns can be added up.
 // A report without items has a row for each total.
 func Report(f Format, to io.Writer, r *report.Report) error {
-	var rows [][]any
+	var items []report.Item
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
 		if r.By == "" {
 			sales.Items = []report.Item{{Figures: sales.Total}}
 		}
-		for _, it := range sales.Items {
-			rows = append(rows, []any{
-				it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
-				it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
-			})
-		}
+		items = append(items, sales.Items...)
+	}
+	if f.Readable {
+		return readableReport(f, to, r.By, items)
+	}
+	var rows [][]any
+	for _, it := range items {
+		rows = append(rows, []any{
+			it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
+			it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
+		})
 	}
 	return Rows(f, to, []string{
 		"key", "name", "tickets", "checked_in", "capacity", "bookings", "currency",
@@ -44,6 +49,9 @@ func Attendance(f Format, to io.Writer, a *report.Attendance) error {
 	if a.By == "" {
 		items = []report.AttendanceItem{{Turnout: a.Total}}
 	}
+	if f.Readable {
+		return readableAttendance(f, to, a.By, items)
+	}
 	var rows [][]any
 	for _, it := range items {
 		rows = append(rows, []any{it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity)})
@@ -53,8 +61,11 @@ func Attendance(f Format, to io.Writer, a *report.Attendance) error {
 
 // Rows writes a whole sheet. A cell is a string, which never becomes a formula, an engine.Money, or nil.
 func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
-	open := func(w io.Writer) (Writer[[]any], error) {
-		return newRows(f, w, columns, func(cells *[]any) ([][]any, error) { return [][]any{*cells}, nil })
-	}
-	return Pages(to, open, func(string) ([][]any, string, error) { return rows, "", nil })
+	return rowsOf(f, to, columns, rows, func(cells *[]any) ([][]any, error) { return [][]any{*cells}, nil })
+}
+
+// rowsOf writes a whole sheet, with the rows of each item.
+func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, of func(*T) ([][]any, error)) error {
+	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, of) }
+	return Pages(to, open, func(string) ([]T, string, error) { return items, "", nil })
 }

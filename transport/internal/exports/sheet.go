@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
@@ -17,12 +19,15 @@ type Format struct {
 	// BOM starts CSV with a byte order mark, without which Excel does not read it as UTF-8. It is optional, because many
 	// programs take the mark for part of the first column's name.
 	BOM bool
+	// Readable makes a sheet for people: with the console's headings, names in place of ids, amounts in major units, and local times.
+	Readable bool
 }
 
 // IsSheet reports whether the format has rows and columns.
 func (f Format) IsSheet() bool { return f.Media == answer.TypeCSV || f.Media == answer.TypeXLSX }
 
-// sheet writes rows for a spreadsheet. A cell is a string, which never becomes a formula, an engine.Money, or nil if it is empty.
+// sheet writes rows for a spreadsheet. A cell is a string, which never becomes a formula, an engine.Money, a count, a
+// time.Time in the zone to show, or nil if it is empty.
 type sheet interface {
 	row(cells []any) error
 	Close() error
@@ -31,8 +36,8 @@ type sheet interface {
 // newSheet begins a sheet with the names of its columns.
 func newSheet(f Format, to io.Writer, columns []string) (s sheet, err error) {
 	if f.Media == answer.TypeXLSX {
-		s, err = newWorkbook(to)
-	} else if s = (csvSheet{csv.NewWriter(to)}); f.BOM {
+		s, err = newWorkbook(to, f.Readable, columns)
+	} else if s = (csvSheet{csv.NewWriter(to), f.Readable}); f.BOM || f.Readable {
 		_, err = io.WriteString(to, "\ufeff")
 	}
 	if err != nil {
@@ -45,8 +50,17 @@ func newSheet(f Format, to io.Writer, columns []string) (s sheet, err error) {
 	return s, s.row(head)
 }
 
-// csvSheet writes money in minor units, which read the same in every language.
-type csvSheet struct{ to *csv.Writer }
+// csvSheet writes money in minor units, which read the same in every language, unless it is readable.
+type csvSheet struct {
+	to       *csv.Writer
+	readable bool
+}
+
+// majorUnits returns an amount such as 208.33, with as many decimals as its currency has.
+func majorUnits(m engine.Money) string {
+	number, _, _ := strings.Cut(m.String(), " ")
+	return number
+}
 
 func (s csvSheet) row(cells []any) error {
 	line := make([]string, len(cells))
@@ -54,7 +68,11 @@ func (s csvSheet) row(cells []any) error {
 		switch cell := cell.(type) {
 		case nil:
 		case engine.Money:
-			line[i] = strconv.FormatInt(cell.Amount, 10)
+			if line[i] = strconv.FormatInt(cell.Amount, 10); s.readable {
+				line[i] = majorUnits(cell)
+			}
+		case time.Time:
+			line[i] = cell.Format("2006-01-02 15:04")
 		default:
 			line[i] = formula.Harmless(fmt.Sprint(cell))
 		}

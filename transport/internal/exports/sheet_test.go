@@ -123,3 +123,32 @@ func TestWorkbookKeepsTextThatLooksEscaped(t *testing.T) {
 		t.Errorf("%s is not in %s", want, &file)
 	}
 }
+
+func TestReadableCells(t *testing.T) {
+	at := time.Date(2030, 5, 1, 18, 0, 0, 0, time.FixedZone("", 9*3600))
+	row := []any{engine.Money{Amount: 20833, Currency: "EUR"}, engine.Money{Amount: 20833, Currency: "JPY"}, engine.Money{Amount: -50, Currency: "KWD"}, at, "-1"}
+	write := func(media string) []byte {
+		var file bytes.Buffer
+		if err := Rows(Format{Media: media, Readable: true}, &file, []string{"A"}, [][]any{row}); err != nil {
+			t.Fatal(err)
+		}
+		return file.Bytes()
+	}
+	if got := string(write(answer.TypeCSV)); got != "\ufeffA\n208.33,20833,-0.050,2030-05-01 18:00,'-1\n" {
+		t.Errorf("the CSV is %q", got)
+	}
+	files, err := table.Unzip(write(answer.TypeXLSX))
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := files.Open("xl/worksheets/sheet1.xml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sheet, _ := io.ReadAll(file)
+	for _, cell := range []string{`"A2" s="1"><v>208.33<`, `"B2"><v>20833<`, `"C2" s="2"><v>-0.050<`, `"D2" s="3"><v>47604.750`, `"E2" t="inlineStr"`} {
+		if !strings.Contains(string(sheet), cell) {
+			t.Errorf("%s is not in %s", cell, sheet)
+		}
+	}
+}

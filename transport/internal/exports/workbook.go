@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"strings"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
@@ -19,6 +19,7 @@ type workbook struct {
 	zip   *zip.Writer
 	sheet io.Writer
 	rows  int
+	bold  bool // the first row is
 	buf   bytes.Buffer
 }
 
@@ -45,16 +46,24 @@ var workbookParts = [][2]string{
 	{"xl/workbook.xml", `<workbook ` + xmlMain + ` xmlns:r="` + xmlRelType + `"><sheets><sheet name="Usher" sheetId="1" r:id="rId1"/></sheets></workbook>`},
 	{"xl/_rels/workbook.xml.rels", xmlRels + `<Relationship Id="rId1" Type="` + xmlRelType + `/worksheet" Target="worksheets/sheet1.xml"/>` +
 		`<Relationship Id="rId2" Type="` + xmlRelType + `/styles" Target="styles.xml"/></Relationships>`},
-	{"xl/styles.xml", `<styleSheet ` + xmlMain + `><fonts count="1"><font/></fonts>` +
+	{"xl/styles.xml", `<styleSheet ` + xmlMain + `>` +
+		`<numFmts count="2"><numFmt numFmtId="164" formatCode="0.000"/><numFmt numFmtId="165" formatCode="yyyy\-mm\-dd\ hh:mm"/></numFmts>` +
+		`<fonts count="2"><font/><font><b/></font></fonts>` +
 		`<fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
 		`<borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs>` +
-		`<cellXfs count="2"><xf/><xf numFmtId="2" applyNumberFormat="1"/></cellXfs>` + // style 1 shows two decimals
+		`<cellXfs count="5"><xf/><xf numFmtId="2" applyNumberFormat="1"/><xf numFmtId="164" applyNumberFormat="1"/>` +
+		`<xf numFmtId="165" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/></cellXfs>` +
 		`<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`},
-	{"xl/worksheets/sheet1.xml", `<worksheet ` + xmlMain + `><sheetData>`},
+	{"xl/worksheets/sheet1.xml", `<worksheet ` + xmlMain + `>`},
 }
 
-func newWorkbook(to io.Writer) (_ *workbook, err error) {
-	w := &workbook{zip: zip.NewWriter(to)}
+// The attributes that select a style of cellXfs.
+const timeStyle, boldStyle = ` s="3"`, ` s="4"`
+
+var styleByDecimals = map[int]string{2: ` s="1"`, 3: ` s="2"`}
+
+func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, err error) {
+	w := &workbook{zip: zip.NewWriter(to), bold: readable}
 	for _, part := range workbookParts {
 		if w.sheet, err = w.zip.Create(part[0]); err != nil {
 			return nil, err
@@ -63,7 +72,13 @@ func newWorkbook(to io.Writer) (_ *workbook, err error) {
 			return nil, err
 		}
 	}
-	return w, nil
+	if readable { // the headings stay in view, and a time fits its column, which would otherwise show ####
+		w.buf.WriteString(`<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>`)
+		fmt.Fprintf(&w.buf, `<cols><col min="1" max="%d" width="18" customWidth="1"/></cols>`, len(columns))
+	}
+	w.buf.WriteString(`<sheetData>`)
+	_, err = w.buf.WriteTo(w.sheet)
+	return w, err
 }
 
 func (w *workbook) row(cells []any) error {
@@ -75,26 +90,33 @@ func (w *workbook) row(cells []any) error {
 			continue
 		}
 		fmt.Fprintf(&w.buf, `<c r="%s%d"`, columnName(i), w.rows)
-		if m, ok := cell.(engine.Money); ok {
-			if payment.Decimals(m.Currency) == 2 {
-				w.buf.WriteString(` s="1"`)
-			}
-			number, _, _ := strings.Cut(m.String(), " ")
-			fmt.Fprintf(&w.buf, `><v>%s</v></c>`, number)
-			continue
-		}
-		if n, ok := cell.(count); ok {
-			fmt.Fprintf(&w.buf, `><v>%d</v></c>`, n)
-			continue
+		w.endCell(cell)
+	}
+	w.buf.WriteString(`</row>`)
+	_, err := w.buf.WriteTo(w.sheet)
+	return err
+}
+
+// endCell writes a cell's style and value.
+func (w *workbook) endCell(cell any) {
+	switch cell := cell.(type) {
+	case engine.Money:
+		fmt.Fprintf(&w.buf, `%s><v>%s</v></c>`, styleByDecimals[payment.Decimals(cell.Currency)], majorUnits(cell))
+	case count:
+		fmt.Fprintf(&w.buf, `><v>%d</v></c>`, cell)
+	case time.Time:
+		const unixEpoch = 25569 // a spreadsheet counts days from 1899-12-30, and knows no zones
+		_, offset := cell.Zone()
+		fmt.Fprintf(&w.buf, `%s><v>%.10f</v></c>`, timeStyle, unixEpoch+float64(cell.Unix()+int64(offset))/(24*60*60))
+	default:
+		if w.bold && w.rows == 1 {
+			w.buf.WriteString(boldStyle)
 		}
 		w.buf.WriteString(` t="inlineStr"><is><t xml:space="preserve">`)
 		text := looksEscaped.ReplaceAll(fmt.Appendf(nil, "%.*s", maxCell, cell), []byte("_x005F$0"))
 		_ = xml.EscapeText(&w.buf, text) // a buffer does not fail
 		w.buf.WriteString(`</t></is></c>`)
 	}
-	w.buf.WriteString(`</row>`)
-	_, err := w.buf.WriteTo(w.sheet)
-	return err
 }
 
 // columnName returns A for 0, Z for 25, and AA for 26.

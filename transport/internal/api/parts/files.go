@@ -24,7 +24,10 @@ func (d Download) Sheet(name string, f exports.Format, write func(io.Writer) err
 
 // ReadFormat reads which of the offered formats a list is to have.
 func ReadFormat(c *dispatch.Request, offers ...string) exports.Format {
-	f := exports.Format{Media: c.Format(offers...), BOM: c.Query().Flag("bom")}
+	f := exports.Format{Media: c.Format(offers...), BOM: c.Query().Flag("bom"), Readable: c.Query().Flag("readable")}
+	if f.Readable && !f.IsSheet() {
+		c.Query().Refuse("readable", "is only for CSV and XLSX")
+	}
 	if f.BOM && f.Media != answer.TypeCSV {
 		c.Query().Refuse("bom", "is only for CSV")
 	}

@@ -84,12 +84,13 @@ type ticketsListCmd struct {
 	Sections string `placeholder:"NAMES" help:"Only these sections and areas, separated by commas. A name may contain commas itself."`
 	Format   string `enum:"csv,ndjson,html,xlsx" default:"csv" placeholder:"csv|ndjson|html|xlsx" help:"csv, ndjson with one line of JSON for each ticket, html to print, or xlsx for Excel (csv)."`
 	BOM      bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
+	Readable bool   `env:"-" help:"Write the spreadsheet for people: with the console's headings, names, amounts such as 208.33, and the venue's times."`
 	client.ServerFlag
 }
 
 // Run copies the list to the output.
 func (c *ticketsListCmd) Run(ctx context.Context, t *term.Term) error {
-	return client.Download(ctx, t, c, client.Query{"sections": c.Sections, "bom": client.Flag(c.BOM)}.On(ticketsPath(c.Event)), c.Format)
+	return client.Download(ctx, t, c, client.Query{"sections": c.Sections, "bom": client.Flag(c.BOM), "readable": client.Flag(c.Readable)}.On(ticketsPath(c.Event)), c.Format)
 }
 
 func ticketsPath(event string) string { return client.EventPath(event) + "/tickets" }

@@ -22,19 +22,20 @@ type Cmd struct {
 
 // output has the flags that all reports share.
 type output struct {
-	Format string `enum:",csv,xlsx" default:"" placeholder:"csv|xlsx" help:"Write a file for a spreadsheet, with all columns."`
-	BOM    bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
+	Format   string `enum:",csv,xlsx" default:"" placeholder:"csv|xlsx" help:"Write a file for a spreadsheet, with all columns."`
+	BOM      bool   `name:"bom" help:"Start the CSV with a byte order mark, so that Excel reads it as UTF-8."`
+	Readable bool   `env:"-" help:"Write the spreadsheet for people: with the console's headings, names, amounts such as 208.33, and the venue's times."`
 	client.ReadFlags
 }
 
 func show[T any](ctx context.Context, t *term.Term, o *output, path string, q client.Query, print func(*term.Term, *T)) error {
-	switch q["bom"] = client.Flag(o.BOM); {
-	case o.Format == "":
+	switch q["bom"], q["readable"] = client.Flag(o.BOM), client.Flag(o.Readable); {
+	case o.Format == "" && !o.Readable:
 		return client.Show(ctx, t, o, client.Get(q.On(path)), print)
 	case o.WantsJSON():
-		return errors.New("--format and --json cannot be used together")
+		return errors.New("--json cannot be used with --format or --readable")
 	}
-	return client.Download(ctx, t, o, q.On(path), o.Format)
+	return client.Download(ctx, t, o, q.On(path), cmp.Or(o.Format, "csv"))
 }
 
 type eventCmd struct {
@@ -75,10 +76,11 @@ func (c *attendanceCmd) Run(ctx context.Context, t *term.Term) error {
 func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by, "of"))) }
 
 func printReport(t *term.Term, r *report.Report) {
-	table := term.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET"}
+	table := term.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET\tTO_PAY_OUT"}
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
 		for _, it := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
-			table.Add(it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String())
+			it.Refunded.Amount -= it.Owed.Amount
+			table.Add(it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String(), it.Owed.String())
 		}
 	}
 	table.Print(t)

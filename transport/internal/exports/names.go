@@ -1,0 +1,146 @@
+package exports
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/internal/backend"
+)
+
+// Names looks up what a readable sheet shows in place of ids. It serves one file. It keeps its first error, which ends the file.
+type Names struct {
+	ctx    context.Context
+	engine *backend.Backend
+	fees   func(context.Context, string) (map[string]int64, error) // nil for an engine without reports
+	events map[string]*namedEvent
+	charts map[string]chartNames // by hash
+	orders map[string]namedOrder
+	err    error
+}
+
+// NewNames returns the names for a request. It reads locally, since the list itself has waited for the leader.
+func NewNames(ctx context.Context, e *backend.Backend) *Names {
+	n := &Names{
+		ctx: engine.WithConsistency(ctx, engine.Local), engine: e,
+		events: map[string]*namedEvent{}, charts: map[string]chartNames{}, orders: map[string]namedOrder{},
+	}
+	if reports := backend.Method(e, "Reports", e.Core.Reports); reports != nil {
+		n.fees = reports().Fees
+	}
+	return n
+}
+
+// found reports whether a lookup has succeeded. What the caller may no longer see, such as an unpublished event, has no name.
+func (n *Names) found(err error) bool {
+	if !errors.Is(err, engine.ErrUnknownEvent) && !errors.Is(err, engine.ErrUnknownBooking) {
+		n.err = cmp.Or(n.err, err)
+	}
+	return err == nil
+}
+
+// maxRemembered bounds the entries of each of a file's caches.
+const maxRemembered = 4096
+
+func remember[V any](cache map[string]V, key string, read func() V) V {
+	v, known := cache[key]
+	if !known {
+		if len(cache) == maxRemembered {
+			clear(cache)
+		}
+		v = read()
+		cache[key] = v
+	}
+	return v
+}
+
+type namedEvent struct {
+	name, when, chart string
+	zone              *time.Location
+	types             map[string]engine.TicketTypeInfo
+	cancelled         bool
+}
+
+func (n *Names) event(id string) *namedEvent {
+	return remember(n.events, id, func() *namedEvent {
+		e, err := n.engine.Event(n.ctx, id)
+		if !n.found(err) {
+			return &namedEvent{name: id, zone: time.UTC}
+		}
+		return &namedEvent{
+			name: cmp.Or(e.Name, e.VenueID), when: strings.TrimSpace(e.EventDate + " " + e.ShowTime), chart: e.ChartSHA256,
+			zone: e.Local(time.Time{}).Location(), types: e.TicketTypeInfo, cancelled: e.CancelledAt != nil,
+		}
+	})
+}
+
+// Zone returns the time zone of an event.
+func (n *Names) Zone(eventID string) (*time.Location, error) {
+	zone := n.event(eventID).zone
+	return zone, n.err
+}
+
+// localCell returns a time as the clocks of a zone show it, or an empty cell.
+func localCell(t *time.Time, zone *time.Location) any {
+	if t == nil || t.IsZero() {
+		return nil
+	}
+	return t.In(zone)
+}
+
+type chartNames struct{ sections, areas, categories map[string]string }
+
+func namesOfChart(c *chart.Chart) chartNames {
+	names := chartNames{map[string]string{}, map[string]string{}, map[string]string{}}
+	for _, s := range c.Sections {
+		names.sections[s.Name] = s.DisplayName
+	}
+	for _, a := range c.Areas {
+		names.areas[a.AreaID] = a.Name
+	}
+	for _, k := range c.Categories {
+		names.categories[k.Name] = k.DisplayName
+	}
+	return names
+}
+
+var placeHeadings = []string{"Section", "Row", "Seat", "Category", "Ticket type"}
+
+// place returns the cells for placeHeadings.
+func (n *Names) place(t *engine.Ticket) []any {
+	e := n.event(t.EventID)
+	c := remember(n.charts, e.chart, func() chartNames {
+		if m, err := n.engine.SeatMap(n.ctx, t.EventID, 0); n.found(err) {
+			return namesOfChart(m.Chart.Chart())
+		}
+		return chartNames{}
+	})
+	return []any{
+		cmp.Or(c.areas[t.AreaID], t.AreaID, c.sections[t.Section], t.Section), t.Row, cmp.Or(t.Number, t.SeatID),
+		cmp.Or(c.categories[t.Category], t.Category), cmp.Or(e.types[t.TicketType].DisplayName, t.TicketType, standardType),
+	}
+}
+
+type namedOrder struct{ code, buyer string }
+
+func (n *Names) order(bookingID string) namedOrder {
+	return remember(n.orders, bookingID, func() namedOrder {
+		b, err := n.engine.BookingByID(n.ctx, bookingID)
+		n.found(err)
+		return namedOrder{b.Code, b.BuyerName}
+	})
+}
+
+// feesOf returns all fees of a booking, by event.
+func (n *Names) feesOf(b *engine.Booking) map[string]int64 {
+	if n.fees == nil || b.Ledger == nil {
+		return nil
+	}
+	fees, err := n.fees(n.ctx, b.BookingID)
+	n.found(err)
+	return fees
+}

@@ -1,0 +1,136 @@
+package exports
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+// moneyHeadings name the cells of readableMoney. Net is Paid less the next three. Package bookinglist knows a readable sheet by them.
+var moneyHeadings = []string{"Currency", "Paid", "Refunded", "To pay out", "Charged back", "Net", "Of which kept"}
+
+// readableMoney shows what is still owed apart from what is refunded. Without a currency, the cells are empty.
+func readableMoney(l *ledger.Ledger) []any {
+	if l.Currency == "" {
+		return make([]any, len(moneyHeadings))
+	}
+	return withAmounts(nil, l.Currency, l.Paid, l.Refunded-l.Owed, l.Owed, l.ChargedBack, l.Net, l.Kept)
+}
+
+var orderHeadings = slices.Concat(
+	[]string{"Order", "Buyer", "E-mail", "Status", "Event", "Event date"}, placeHeadings, []string{"Name on ticket", "Price"}, moneyHeadings,
+	[]string{"Of which fees", "Voucher", "Payment method", "Seller", "Ordered", "Cancelled", "Checked in", "Time zone", "Reference", "Details"},
+)
+
+// Orders is the readable form of Bookings. If eventID is set, it has only that event's tickets and money.
+func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
+	return newRows(f, to, orderHeadings, func(b *engine.Booking) (all [][]any, _ error) {
+		events, fees := []string{cmp.Or(eventID, b.EventID)}, n.feesOf(b)
+		for _, it := range b.Items {
+			if eventID == "" && !slices.Contains(events, it.EventID) {
+				events = append(events, it.EventID)
+			}
+		}
+		for _, id := range events {
+			all = append(all, n.orderRows(b, id, fees)...)
+		}
+		return all, n.err
+	})
+}
+
+// orderRows returns a booking's rows in one event. Only the first has the money, so that the columns can be added up.
+func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
+	e, l := n.event(eventID), cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
+	money, voucher := append(readableMoney(l), nil), ""
+	if fee, known := fees[eventID]; known {
+		money[len(money)-1] = engine.Money{Amount: fee, Currency: l.Currency}
+	}
+	var methods []string
+	for _, entry := range l.Entries {
+		if voucher = cmp.Or(voucher, entry.Voucher); entry.Type == ledger.Payment && !slices.Contains(methods, methodName(entry.Method)) {
+			methods = append(methods, methodName(entry.Method))
+		}
+	}
+	order, details := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, e, l), e.name, e.when}, detailsCell(b.Metadata)
+	add := func(t *engine.Ticket, place []any) {
+		var price any
+		if t.Price != nil {
+			price = *t.Price
+		}
+		all = append(all, slices.Concat(order, place, []any{t.Name, price}, money, []any{
+			voucher, strings.Join(methods, " and "), b.Seller,
+			localCell(&b.BookedAt, e.zone), localCell(b.CancelledAt, e.zone), localCell(t.CheckedInAt, e.zone), e.zone.String(), b.OrderReference, details,
+		}))
+		clear(money[1:]) // the currency is also that of the price
+	}
+	for i := range b.Tickets {
+		if t := &b.Tickets[i]; t.EventID == eventID {
+			add(t, n.place(t))
+		}
+	}
+	if len(all) == 0 {
+		add(&engine.Ticket{}, make([]any, len(placeHeadings)))
+	}
+	return all
+}
+
+// detailsCell lists a booking's metadata, without the characters that a terminal would obey.
+func detailsCell(fields map[string]any) string {
+	var list []string
+	for _, key := range slices.Sorted(maps.Keys(fields)) {
+		list = append(list, fmt.Sprintf("%s: %v", key, fields[key]))
+	}
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			return ' '
+		}
+		return r
+	}, strings.Join(list, ", "))
+}
+
+var ledgerHeadings = slices.Concat(
+	[]string{"Time", "Order", "Buyer", "Event", "Event date", "Entry", "Status", "Method", "By", "Amount"}, moneyHeadings,
+	[]string{"Voucher", "Paid out on", "Time zone", "Reference", "Payment reference"},
+)
+
+// Ledgers is the readable form of the function Ledgers. eventID is as for Orders.
+func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
+	return newRows(f, to, ledgerHeadings, func(b *engine.Booking) (all [][]any, _ error) {
+		l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
+		for i, entry := range l.Entries {
+			e, by, state := n.event(entry.EventID), entry.PaidOutBy, entryStates[entry.State]
+			if entry.Type == ledger.Payment {
+				by = entry.Seller
+			}
+			if entry.State == ledger.Succeeded && !entry.PaidOutAt.IsZero() {
+				state = "Paid out"
+			}
+			all = append(all, slices.Concat([]any{
+				localCell(&entry.At, e.zone), b.Code, b.BuyerName, e.name, e.when, entryName(&entry), state,
+				methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: l.Currency},
+			}, readableMoney(ledger.New(l.Currency, l.Entries[i:i+1])), []any{
+				entry.Voucher, localCell(&entry.PaidOutAt, e.zone), e.zone.String(), b.OrderReference, entry.PaymentID,
+			}))
+		}
+		return all, n.err
+	})
+}
+
+var guestHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
+
+// Guests is the readable form of the function Guests. It has no ticket ids, since those admit people.
+func (n *Names) Guests(f Format, to io.Writer) (Writer[engine.Guest], error) {
+	return newRows(f, to, guestHeadings, func(g *engine.Guest) ([][]any, error) {
+		zone := n.event(g.EventID).zone
+		row := slices.Concat([]any{g.Name, n.order(g.BookingID).buyer, g.BookingCode}, n.place(&g.Ticket),
+			[]any{localCell(g.CheckedInAt, zone), g.Door, zone.String(), g.OrderReference})
+		return [][]any{row}, n.err
+	})
+}

@@ -1,0 +1,95 @@
+package exports
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/report"
+)
+
+// The words of readable sheets are those of the console's screens.
+
+const standardType = "Standard"
+
+var methodNames = map[string]string{
+	"cash": "Cash", "card": "Card", "external": "Collected by the shop", "imported": "Paid in another system", "sandbox": "Test payment", "stripe": "Card, online",
+}
+
+func methodName(method string) string { return cmp.Or(methodNames[method], method) }
+
+// keyNames has the heading of a report's first column, and the name of the item without a key.
+var keyNames = map[report.By]struct{ heading, none string }{
+	"":                     {"Report", "Total"},
+	report.ByEvent:         {"Event", ""},
+	report.ByCategory:      {"Category", "No category"},
+	report.BySection:       {"Section", "No section"},
+	report.ByTicketType:    {"Ticket type", standardType},
+	report.ByChannel:       {"Channel", "General sale"},
+	report.ByVoucher:       {"Voucher", "No voucher"},
+	report.ByPaymentMethod: {"Payment method", "Paid elsewhere"},
+	report.BySeller:        {"Seller", "No seller"},
+	report.ByDay:           {"Day", ""},
+	report.ByDoor:          {"Door", "Unnamed door"},
+	report.ByTime:          {"Time", ""},
+}
+
+var paymentProblems = map[engine.PaymentStatus]string{
+	engine.PaymentDisputed: "disputed", engine.PaymentChargedBack: "charged back", engine.PaymentUncollected: "payment failed",
+}
+
+// orderStatus describes a booking in one of its events. l is that event's share of the ledger.
+func orderStatus(b *engine.Booking, e *namedEvent, l *ledger.Ledger) string {
+	has := func(f func(ledger.Entry) bool) bool { return slices.ContainsFunc(l.Entries, f) }
+	status := "Confirmed"
+	switch {
+	case b.Status == engine.BookingCancelled:
+		status = "Cancelled"
+	case e.cancelled:
+		status = "Event cancelled"
+	case has(func(e ledger.Entry) bool { return e.Reason == ledger.Cancellation || e.Reason == ledger.Resale }):
+		status = "Partly cancelled"
+	case l.Paid > 0:
+		status = "Paid"
+	}
+	if problem := paymentProblems[b.PaymentStatus]; problem != "" {
+		status += ", " + problem
+	}
+	if l.Owed > 0 {
+		status += ", to pay out"
+	}
+	if has(func(e ledger.Entry) bool { return e.Type == ledger.Refund && e.State == ledger.Pending }) {
+		status += ", refund in progress"
+	}
+	if l.ForResale > 0 {
+		status += ", for resale"
+	}
+	return status
+}
+
+func entryName(e *ledger.Entry) string {
+	switch {
+	case e.Type == ledger.Payment && e.Reason == ledger.Move:
+		return "Surcharge"
+	case e.Type == ledger.Payment:
+		return "Sale"
+	case e.Type == ledger.Refund && e.Reason == ledger.Move:
+		return "Refund of a difference"
+	case e.Type == ledger.Refund && e.Reason == ledger.Resale:
+		return "Refund after resale"
+	case e.Type == ledger.ChargebackReversal:
+		return "Chargeback reversed"
+	}
+	return capitalized(string(e.Type))
+}
+
+var entryStates = map[ledger.State]string{ledger.Pending: "In progress", ledger.Owed: "To pay out", ledger.Succeeded: "Done", ledger.Cancelled: "Not made"}
+
+var tillEntryNames = map[string]string{"move": "Surcharge", "payout": "Refund paid out"}
+
+// capitalized turns a constant of the API, which is never empty, into words.
+func capitalized(name string) string {
+	return strings.ToUpper(name[:1]) + strings.ReplaceAll(name[1:], "_", " ")
+}
