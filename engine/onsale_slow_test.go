@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/onsale"
 )
 
 // TestOnSaleAtAnyNode: only the leader times claims, and only one node drives a checkout.
@@ -26,6 +27,9 @@ func TestOnSaleAtAnyNode(t *testing.T) {
 		})
 		if sale := must(e.OnSale(ctx, event))(t); sale.BookingsLastMinute != 1 || sale.Places.Booked != 1 {
 			t.Errorf("node %d: %+v", i, sale)
+		}
+		if s := must(e.SaleSummary(ctx, onsale.SummaryQuery{EventID: event}))(t); len(s.History) < 2 || s.History[1].Tickets != 1 {
+			t.Errorf("node %d: %+v", i, s)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/onsale"
 )
 
 // BenchmarkOnSale reads an event with 100,000 seats, 50,000 bookings and a million people in line.
@@ -37,7 +38,14 @@ func BenchmarkOnSale(b *testing.B) {
 	if sale := must(e.OnSale(ctx, event))(b); sale.Bookings != 50_000 || sale.Room.Joined != 1_000_000 {
 		b.Fatalf("%d bookings, %d have joined", sale.Bookings, sale.Room.Joined)
 	}
-	for b.Loop() {
-		must(e.OnSale(ctx, event))(b)
-	}
+	b.Run("figures", func(b *testing.B) {
+		for b.Loop() {
+			must(e.OnSale(ctx, event))(b)
+		}
+	})
+	b.Run("summary", func(b *testing.B) {
+		for b.Loop() {
+			must(e.SaleSummary(ctx, onsale.SummaryQuery{EventID: event}))(b)
+		}
+	})
 }

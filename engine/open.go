@@ -166,6 +166,7 @@ func (e *Engine) startJobs() {
 		e.catalog.Prune()
 		return jobs.Never
 	})
+	e.jobs.Every(queue.SampleEvery, e.queues.Sample)
 	e.payments.Refunds.Watch(e.leaderJobs)
 	e.payments.WatchDisputes(e.leaderJobs)
 	e.erasures.Start(e.leaderJobs)

@@ -13,14 +13,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/figures"
 	"github.com/usherhq/usher/engine/internal/input"
 	"github.com/usherhq/usher/engine/internal/localtime"
 	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/queue"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
@@ -141,42 +139,6 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		if !deleted {
 			out.Events = append(out.Events, id)
 		}
-	}
-	return out, nil
-}
-
-// OnSale has the live figures of an event's sale. Package [onsale] says what each covers.
-type OnSale struct {
-	onsale.Figures
-	Room *Room `json:"room,omitempty"` // nil without a waiting room
-}
-
-// OnSale returns the live figures of an event's sale. It may be polled every second: its cost does not depend on how many have
-// booked or wait. [Engine.Stale] says whether they may be old. Errors: ErrUnknownEvent, and read errors.
-func (e *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
-	if err != nil {
-		return OnSale{}, err
-	}
-	m, err := e.SeatMap(ctx, eventID, 0)
-	if err != nil {
-		return OnSale{}, err
-	}
-	var out OnSale
-	if out.Figures, err = figures.Read(ctx, ref, e.payments.ClaimLatency); err != nil {
-		return OnSale{}, err
-	}
-	areas := make([]onsale.Places, len(m.Areas))
-	for i, a := range m.Areas {
-		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
-	}
-	out.Places, out.Categories = figures.ByCategory(m.Chart, m.Packed, areas)
-	if ref.Settings.WaitingRoom != nil {
-		room, err := e.Room(ctx, eventID)
-		if err != nil {
-			return OnSale{}, err
-		}
-		out.Room = &room
 	}
 	return out, nil
 }

@@ -1,7 +1,7 @@
-// Package onsale has the live figures of one event's sale, which engine.Engine.OnSale returns.
+// Package onsale has the live figures of one event's sale, which engine.Engine.OnSale returns, and its [Summary].
 //
-// All but [Latency] come from the replicated state, so every node gives the same, also after a restart, and they say nothing
-// about other events. Other rates follow from two readings: divide the difference of a count by that of ServerTime.
+// All but [Latency] and [Line] come from the replicated state, so every node gives the same, also after a restart.
+// Other rates follow from two readings: divide the difference of a count by that of ServerTime.
 package onsale
 
 import "time"

@@ -1,4 +1,5 @@
 // Package figures reads the live figures of a sale. Under the group's lock it only looks up counters and searches by bisection.
+// What takes all bookings comes from the cached sums of package report.
 package figures
 
 import (

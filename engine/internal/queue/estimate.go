@@ -91,6 +91,16 @@ func Estimate(s *TicketView) *Span {
 	return nil
 }
 
+// LongestWait returns how long the last person in the line or the lobby will wait once admission has begun. It returns nil if
+// nobody waits, and while nobody is admitted.
+func LongestWait(info *waitroom.RoomInfo) *Span {
+	f := inputOf(info)
+	if f.Position = int(info.InLobby + info.Waiting); f.Position == 0 || info.State == waitroom.Paused || info.State == waitroom.Closed {
+		return nil
+	}
+	return f.eta()
+}
+
 // turnover returns how many sessions a minute end while the shop is full.
 func turnover(c *waitroom.Config) float64 {
 	return float64(c.MaxActive) * 60_000 / float64(max(c.Session, 1))

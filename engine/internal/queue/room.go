@@ -30,6 +30,7 @@ type Room struct {
 	entrants [32]byte // key for the hashes of holders
 	joins    joinQueue
 	report   latestReport
+	samples  samples
 }
 
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {

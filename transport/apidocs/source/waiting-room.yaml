@@ -194,6 +194,39 @@ paths:
                 last_day: {since: '2030-02-28T10:05:00Z', booked: 702, declined: 21, failed: 1}
                 latency: {p99_ms: 4.2, window_seconds: 5}
       x-errors: [unknown_event]
+  /v1/events/{event_id}/onsale/summary:
+    get:
+      operationId: saleSummary
+      tags: [Waiting room]
+      x-right: read
+      summary: Read the revenue, demand and history of a sale
+      description: |
+        For operators, with or without a waiting room. It shares the cache of the event's
+        [report](/docs/reference/reports#consistency-and-cost), and costs as much, so poll it only every few seconds.
+
+        Sales and revenue come from the stored bookings, so every node gives the same history, also after a restart. The history of
+        `line` is not stored: each node samples it every 5 seconds while it runs.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {name: minutes, in: query, description: 'Limits `history` to the last so many minutes. By default it covers the whole sale.', schema: {type: integer, format: int64, minimum: 1, maximum: 527040}}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The summary
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SaleSummary'}
+              example:
+                revenue: [{amount: 18000, currency: EUR}]
+                tickets: 4
+                bookings: 2
+                tickets_last_minute: 4
+                bookings_last_minute: 2
+                step_seconds: 5
+                history:
+                - {at: '2030-03-01T10:00:00Z', tickets: 0, bookings: 0, revenue: 0}
+                - {at: '2030-03-01T10:00:05Z', tickets: 4, bookings: 2, revenue: 18000}
+      x-errors: [unknown_event]
   /v1/events/{event_id}/room/invitations:
     post:
       operationId: invite
@@ -541,6 +574,51 @@ components:
             p99_ms: {type: number, format: double, description: 'The 99th percentile, in milliseconds.'}
             window_seconds: {type: integer, format: int64, description: 'How far back the sample goes.'}
         room: {$ref: '#/components/schemas/Room'}
+    SaleSummary:
+      type: object
+      required: [revenue, tickets, bookings, tickets_last_minute, bookings_last_minute, history, step_seconds]
+      properties:
+        revenue: {type: array, items: {$ref: '#/components/schemas/Money'}, description: 'The `net` of the event''s report in each currency, first in that of most bookings. Empty if nothing has a price.'}
+        tickets: {type: integer, format: int64, description: 'Tickets sold, including those that were cancelled since. Imports and sales whose payment has failed do not count.'}
+        bookings: {type: integer, format: int64, description: 'The bookings of these tickets.'}
+        tickets_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
+        bookings_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
+        demand: {$ref: '#/components/schemas/SaleDemand'}
+        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless [that pace can be expected to hold](/docs/console/onsale#the-figures).'}
+        history: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/SalePoint'}, description: 'From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change.'}
+        step_seconds: {type: integer, format: int64, description: 'The time between two points. The last one may be nearer.'}
+    SaleDemand:
+      type: object
+      description: 'Covers all events that share the waiting room. Absent without one.'
+      required: [people, tickets, places_left]
+      properties:
+        people: {type: integer, format: int64, description: 'In the lobby, in line and inside.'}
+        tickets: {type: integer, format: int64, description: 'What they want if each buys as many tickets as this event''s average booking has, or one before the first sale.'}
+        places_left: {type: integer, format: int64, description: 'Free and held places of the events whose sale has not ended.'}
+        wait_seconds:
+          type: object
+          description: 'How long the last person will wait, counted from the opening if that is still to come. Absent if nobody waits, or nobody is admitted.'
+          required: [low, high]
+          properties:
+            low: {type: integer, format: int64}
+            high: {type: integer, format: int64}
+    SalePoint:
+      type: object
+      description: 'The sums of the sale before a moment.'
+      required: [at, tickets, bookings, revenue]
+      properties:
+        at: {type: string, format: date-time}
+        tickets: {type: integer, format: int64}
+        bookings: {type: integer, format: int64}
+        revenue: {type: integer, format: int64, description: 'In minor units of the first currency of the summary''s `revenue`.'}
+        line:
+          type: object
+          description: 'The waiting room''s highest counts since the point before. Absent before this node has seen anybody in it.'
+          required: [waiting, inside, admitted_last_minute]
+          properties:
+            waiting: {type: integer, format: int64, description: 'In the lobby and in line.'}
+            inside: {type: integer, format: int64}
+            admitted_last_minute: {type: integer, format: int64}
     OnSalePlaces:
       type: object
       required: [total, free, held, booked, blocked]

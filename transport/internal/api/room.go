@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
@@ -36,7 +37,15 @@ func (a *API) roomRoutes() []Route {
 	if read := backend.Method(a.Engine, "OnSale", a.Engine.Core.OnSale); read != nil {
 		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, parts.ReadID("event_id"), a.withStaleness(read), parts.OK))
 	}
+	if read := backend.Method(a.Engine, "SaleSummary", a.Engine.Core.SaleSummary); read != nil {
+		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, read, parts.OK).Costly())
+	}
 	return routes
+}
+
+func readSummaryQuery(c *Request) onsale.SummaryQuery {
+	c.Consistency()
+	return onsale.SummaryQuery{EventID: c.Path("event_id"), Minutes: int(c.Query().Integer("minutes", 1, onsale.MaxMinutes))}
 }
 
 // onSale is the body of the response with a sale's figures.

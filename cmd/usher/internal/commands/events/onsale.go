@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
@@ -13,15 +14,59 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale.
+// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale, and its summary.
 type eventOnsaleCmd struct {
-	Event string `arg:"" placeholder:"ID" help:"The event."`
+	Event   string `arg:"" placeholder:"ID" help:"The event."`
+	History bool   `env:"-" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
 	client.ReadFlags
 }
 
 // Run prints the figures once.
 func (c *eventOnsaleCmd) Run(ctx context.Context, t *term.Term) error {
-	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/onsale"), printOnSale)
+	path := client.EventPath(c.Event) + "/onsale"
+	if c.History {
+		return client.Show(ctx, t, c, client.Get(path+"/summary"), c.printHistory)
+	}
+	if err := client.Show(ctx, t, c, client.Get(path), printOnSale); err != nil || c.WantsJSON() {
+		return err
+	}
+	// A busy server may refuse this costly read, and an earlier release lacks it.
+	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSummary); err != nil {
+		t.Notef("warning: revenue and demand could not be read: %v", err)
+	}
+	return nil
+}
+
+func printSummary(t *term.Term, s *onsale.Summary) {
+	seconds := func(n int) time.Duration { return time.Duration(n) * time.Second }
+	t.Field("tickets", fmt.Sprintf("%d sold, %d in the last minute", s.Tickets, s.TicketsLastMinute))
+	for _, net := range s.Revenue {
+		t.Field("revenue", net.String())
+	}
+	if d := s.Demand; d != nil {
+		t.Field("demand", fmt.Sprintf("about %s for %s left", term.Counted(d.Tickets, "ticket"), term.Counted(d.PlacesLeft, "place")))
+		if d.Wait != nil {
+			t.Field("wait", fmt.Sprintf("%v to %v at the back of the line", seconds(d.Wait.Low), seconds(d.Wait.High)))
+		}
+	}
+	if s.SellOutSeconds > 0 {
+		t.Field("sell-out", fmt.Sprintf("in %v at this pace", seconds(s.SellOutSeconds)))
+	}
+}
+
+func (c *eventOnsaleCmd) printHistory(t *term.Term, s *onsale.Summary) {
+	table := term.Table{Empty: "Nothing is sold yet.", Header: "UNTIL\tTICKETS\tBOOKINGS\tREVENUE\tWAITING\tINSIDE"}
+	for _, p := range s.History {
+		var revenue, waiting, inside any = "", "", ""
+		if len(s.Revenue) > 0 {
+			revenue = engine.Money{Amount: p.Revenue, Currency: s.Revenue[0].Currency}.String()
+		}
+		if p.Line != nil {
+			waiting, inside = p.Line.Waiting, p.Line.Inside
+		}
+		table.Add(t.Time(c.Event, p.At), p.Tickets, p.Bookings, revenue, waiting, inside)
+	}
+	table.Print(t)
 }
 
 type onSale struct {

@@ -1,0 +1,99 @@
+package queue
+
+import (
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/onsale"
+	"github.com/usherhq/usher/waitroom"
+)
+
+const (
+	// SampleEvery is the interval at which to call Queues.Sample.
+	SampleEvery = 5 * time.Second
+	// A room keeps maxSamples, of 32 bytes each. The newest are never dropped.
+	maxSamples, newestSamples = 400, 140
+)
+
+// Sample has a room's counts from a moment until the next sample.
+type Sample struct {
+	At int64 // unix seconds
+	onsale.Line
+}
+
+// samples is the history of a room. The replicated state has none, since a queue ticket has no times.
+type samples struct {
+	mu   sync.Mutex
+	list []Sample
+}
+
+// Sample notes the counts of all rooms that are in memory, and that anybody has joined.
+func (q *Queues) Sample() {
+	if q.Ready() != nil {
+		return
+	}
+	for group := 1; q.Replicas.Has(group); group++ {
+		g := q.Replicas.Reader(group)
+		var used []waitroom.RoomInfo
+		var now int64
+		_ = g.ViewRooms(func(rs *waitroom.Rooms) { // nothing changes in a replica that has halted
+			now = g.Now()
+			for no := range uint32(rs.Len()) {
+				if _, archived := rs.Archived(no); archived {
+					continue
+				}
+				if _, _, joined := rs.Room(no).State(1); joined {
+					used = append(used, rs.Room(no).Info(now))
+				}
+			}
+		})
+		for i := range used {
+			if room, err := q.cacheRoom(group, &used[i]); err == nil {
+				room.samples.add(sampleOf(&used[i], now))
+			}
+		}
+	}
+}
+
+// Samples returns the room's history, the oldest first. It ends with the results of Info.
+func (r *Room) Samples(info *waitroom.RoomInfo, now int64) []Sample {
+	r.samples.mu.Lock()
+	defer r.samples.mu.Unlock()
+	return withSample(slices.Clone(r.samples.list), sampleOf(info, now))
+}
+
+func sampleOf(info *waitroom.RoomInfo, now int64) Sample {
+	return Sample{now / 1000, onsale.Line{Waiting: int(info.InLobby + info.Waiting), Inside: int(info.Admitted + info.InShop), AdmittedMinute: int(info.AdmittedMinute)}}
+}
+
+// withSample appends a sample, unless nothing has changed.
+func withSample(list []Sample, s Sample) []Sample {
+	var last Sample
+	if len(list) > 0 {
+		last = list[len(list)-1]
+	}
+	if s.Line == last.Line {
+		return list
+	}
+	return append(list, Sample{max(s.At, last.At), s.Line})
+}
+
+// add makes room by dropping the sample that changes the area under the curves least, so a rush outlasts the quiet weeks after it.
+func (s *samples) add(next Sample) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.list = withSample(s.list, next); len(s.list) <= maxSamples {
+		return
+	}
+	drop, least := 0, int64(math.MaxInt64)
+	apart := func(a, b int) int64 { return int64(max(a-b, b-a)) }
+	for i := 1; i < len(s.list)-newestSamples; i++ {
+		a, b := s.list[i-1], s.list[i]
+		if area := (s.list[i+1].At - b.At) * (apart(a.Waiting, b.Waiting) + apart(a.Inside, b.Inside) + apart(a.AdmittedMinute, b.AdmittedMinute)); area < least {
+			drop, least = i, area
+		}
+	}
+	s.list = slices.Delete(s.list, drop, drop+1)
+}

@@ -1,0 +1,109 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/figures"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/onsale"
+)
+
+// OnSale has the live figures of an event's sale. Package [onsale] says what each covers.
+type OnSale struct {
+	onsale.Figures
+	Room *Room `json:"room,omitempty"` // nil without a waiting room
+}
+
+// OnSale returns the live figures of an event's sale. It may be polled every second: its cost does not depend on how many have
+// booked or wait. [Engine.Stale] says whether they may be old. Errors: ErrUnknownEvent, and read errors.
+func (e *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return OnSale{}, err
+	}
+	m, err := e.SeatMap(ctx, eventID, 0)
+	if err != nil {
+		return OnSale{}, err
+	}
+	var out OnSale
+	if out.Figures, err = figures.Read(ctx, ref, e.payments.ClaimLatency); err != nil {
+		return OnSale{}, err
+	}
+	areas := make([]onsale.Places, len(m.Areas))
+	for i, a := range m.Areas {
+		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
+	}
+	out.Places, out.Categories = figures.ByCategory(m.Chart, m.Packed, areas)
+	if ref.Settings.WaitingRoom != nil {
+		room, err := e.Room(ctx, eventID)
+		if err != nil {
+			return OnSale{}, err
+		}
+		out.Room = &room
+	}
+	return out, nil
+}
+
+// SaleSummary returns the revenue, the demand and the history of an event's sale. It costs as much as the event's report, whose
+// cache it shares. Errors: *InvalidError, ErrUnknownEvent, and read errors.
+func (e *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale.Summary, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(q.EventID))
+	if err == nil {
+		err = input.InRange("minutes", q.Minutes, 0, onsale.MaxMinutes)
+	}
+	if err != nil {
+		return onsale.Summary{}, err
+	}
+	ctx = replicas.OneRead(ctx)
+	event, err := e.Event(ctx, ref.ID)
+	if err != nil {
+		return onsale.Summary{}, err
+	}
+	sale := figures.Sale{Event: ref, Reports: e.reports, Left: placesLeft(&event)}
+	if ref.Settings.WaitingRoom != nil {
+		if err := e.addRoom(ctx, &sale); err != nil {
+			return onsale.Summary{}, err
+		}
+	}
+	s, err := sale.Summary(ctx, q.Minutes)
+	if event.OffsaleAt != nil && s.SellOutSeconds > 0 && event.OffsaleAt.Sub(s.History[len(s.History)-1].At) < time.Duration(s.SellOutSeconds)*time.Second {
+		s.SellOutSeconds = 0
+	}
+	return s, err
+}
+
+// addRoom adds a sale's waiting room, and the places of those of its events that are published.
+func (e *Engine) addRoom(ctx context.Context, sale *figures.Sale) error {
+	room, err := e.events.Room(ctx, sale.Event)
+	if err != nil {
+		return err
+	}
+	sale.Room = room.Room
+	shared, err := e.Room(ctx, sale.Event.ID)
+	for _, id := range shared.Events {
+		switch event, err := e.Event(ctx, id); {
+		case errors.Is(err, ErrUnknownEvent):
+		case err != nil:
+			return err
+		case !event.Unpublished || id == sale.Event.ID:
+			sale.LeftInRoom += placesLeft(&event)
+		}
+	}
+	return err
+}
+
+// placesLeft counts the places that can still be sold.
+func placesLeft(event *Event) int {
+	if event.Status == EventCancelled || event.Status == EventEnded {
+		return 0
+	}
+	left := event.Seats.Available + event.Seats.Held
+	for _, a := range event.Areas {
+		left += a.Free + a.Held
+	}
+	return left
+}

@@ -1,0 +1,65 @@
+package onsale
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/progress"
+)
+
+// MaxMinutes is the highest SummaryQuery.Minutes: a year.
+const MaxMinutes = 366 * 24 * 60
+
+// SummaryQuery asks engine.Engine.SaleSummary for a Summary.
+type SummaryQuery struct {
+	EventID string
+	Minutes int // the history covers only the last so many minutes; 0: the whole sale
+}
+
+// Summary has what follows from all of a sale's bookings.
+type Summary struct {
+	// Revenue is the net of the event's report in each currency, first in that of most bookings. It is empty if nothing has a price.
+	Revenue []payment.Money `json:"revenue"`
+	// Tickets and Bookings count sales, also those that were cancelled since, but no imports and no sales whose payment has failed.
+	Tickets            int `json:"tickets"`
+	Bookings           int `json:"bookings"`
+	TicketsLastMinute  int `json:"tickets_last_minute"`
+	BookingsLastMinute int `json:"bookings_last_minute"`
+
+	Demand *Demand `json:"demand,omitempty"` // nil without a waiting room
+	// SellOutSeconds is how long the free and held places last at the last minute's pace. It is 0 unless that pace can be expected
+	// to hold: see docs/console/onsale.md.
+	SellOutSeconds int `json:"sell_out_seconds,omitempty"`
+
+	// History has at most 200 points, the oldest first. It is empty until somebody has booked or joined. That of a whole sale in
+	// which nothing has happened for an hour ends with its last change.
+	History     []Point `json:"history"`
+	StepSeconds int     `json:"step_seconds"` // between two points; the last one may be nearer
+}
+
+// Demand compares the people in a waiting room with the places of all events that share it.
+type Demand struct {
+	People     int `json:"people"`      // in the lobby, in line and inside
+	Tickets    int `json:"tickets"`     // if each buys as many as the average booking has, or one before the first sale
+	PlacesLeft int `json:"places_left"` // free or held, in the events whose sale has not ended
+	// Wait is how long the last person will wait, counted from the opening if that is still to come. It is nil if nobody waits, or
+	// nobody is admitted.
+	Wait *progress.Span `json:"wait_seconds,omitempty"`
+}
+
+// Point has the sums of a sale before a moment.
+type Point struct {
+	At       time.Time `json:"at"`
+	Tickets  int       `json:"tickets"` // this and Bookings are as in Summary
+	Bookings int       `json:"bookings"`
+	Revenue  int64     `json:"revenue"` // in minor units of the first currency of Summary.Revenue
+	// Line has the highest counts since the point before. They are not stored: each node samples them while it runs.
+	Line *Line `json:"line,omitempty"`
+}
+
+// Line counts the people in a waiting room.
+type Line struct {
+	Waiting        int `json:"waiting"` // in the lobby and in line
+	Inside         int `json:"inside"`
+	AdmittedMinute int `json:"admitted_last_minute"`
+}

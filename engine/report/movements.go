@@ -1,0 +1,62 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"time"
+
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// Movement is some of what an event has sold, been paid and refunded in one second.
+type Movement struct {
+	At int64 // unix seconds
+	// Tickets and Bookings count sales, also those that were cancelled since, but no imports and no sales whose payment has failed.
+	Tickets, Bookings int32
+	Net               payment.Money // what it adds to Figures.Net
+}
+
+// movementsPerCell is how many movements take the memory of a cell.
+const movementsPerCell = 3
+
+// Movements returns an event's totals, and the movements that have led to them, in no order. The sequence can be read many times.
+// Errors: as for Event.
+func (s *Service) Movements(ctx context.Context, eventID string) (Report, iter.Seq[Movement], error) {
+	t, err := s.ofEvent(ctx, EventQuery{EventID: eventID})
+	if err != nil {
+		return Report{}, nil, err
+	}
+	return newReport("", 0, []*tally{t}), func(yield func(Movement) bool) {
+		for _, block := range t.movements {
+			for _, m := range block {
+				if !yield(m) {
+					return
+				}
+			}
+		}
+	}, nil
+}
+
+// movementsOf returns the movements of a block. In a rush, its bookings share one or two.
+func movementsOf(list []booking) (all []Movement) {
+	at := func(t time.Time, currency string) *Movement {
+		if n := len(all); n == 0 || all[n-1].At != t.Unix() || all[n-1].Net.Currency != currency {
+			all = append(all, Movement{At: t.Unix(), Net: payment.Money{Currency: currency}})
+		}
+		return &all[len(all)-1]
+	}
+	for i := range list {
+		b := &list[i]
+		l := cmp.Or(b.ledger, &ledger.Ledger{})
+		if !b.imported && b.sale.State != ledger.Cancelled {
+			m := at(b.sale.At, l.Currency)
+			m.Tickets, m.Bookings = m.Tickets+int32(len(b.tickets)), m.Bookings+1
+		}
+		for j := range l.Entries {
+			at(cmp.Or(l.Entries[j].At, b.sale.At), l.Currency).Net.Amount += ledger.New(l.Currency, l.Entries[j:j+1]).Net
+		}
+	}
+	return all
+}
