@@ -28,11 +28,12 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
 
   const promoter = await Person.arrive(t, server, { role: 'box-office', venues: ['playhouse'], device: LAPTOP });
   await promoter.open(screenOf(event));
-  await shows(promoter, 'Sales per minute', 16);
-  await shows(promoter, 'Admissions per minute', 20);
-  await shows(promoter, 'Expected sell-out', /^in [45] min$/);
+  await shows(promoter, 'Tickets per minute', 24);
+  await promoter.sees('20 admitted in 60 s');
+  await shows(promoter, 'Revenue', /^[1-9][\d,]+\.00 EUR$/);
+  await promoter.sees('not with this line');
   await shows(promoter, 'Payment failures, last 5 minutes', /^4 20% of attempts$/);
-  await promoter.sees('112 free, 17.6% sold');
+  await promoter.sees('112 available,');
   await promoter.page.getByRole('listitem').filter({ hasText: 'Standing 40 of 40' }).waitFor();
 
   await promoter.press('Change pace');
@@ -52,6 +53,8 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
 
   const second = await startCrowd(server, event.event_id, { buyers: 40, name: 'later', within: 120_000 });
   await shows(promoter, 'In line', 40);
+  await shows(promoter, 'Tickets wanted', '~60');
+  await promoter.sees('nobody is admitted');
   await promoter.press('Send a message');
   await promoter.fill({ Message: 'é'.repeat(251) });
   await promoter.press('Send message');
@@ -73,7 +76,7 @@ test('a promoter watches a sale, slows it down, pauses it and tells the line', a
   const rest = await second.stop();
   assert.equal(rest.bookings.length + rest.declined + rest.unserved + rest.gaveUp, 40);
   await promoter.sees(`${16 + rest.bookings.length} orders in all`);
-  await promoter.sees(`${112 - rest.tickets} free,`);
+  await promoter.sees(`${112 - rest.tickets} available,`);
 });
 
 test('a buyer sees and hears the message, in the lobby and in line', async (t) => {
@@ -138,6 +141,8 @@ test('without a waiting room, it outlasts a restart, a sell-out and the end of t
   await shows(promoter, 'Sold', 6);
   await promoter.page.locator('[data-state=ready]').waitFor();
 
+  const start = async () => (await server.call('GET', `/v1/events/${event_id}/onsale/summary`)).history[1];
+  const { tickets, revenue } = await start();
   await server.kill();
   await promoter.sees('These figures are from');
   await shows(promoter, 'Sold', 6);
@@ -145,6 +150,8 @@ test('without a waiting room, it outlasts a restart, a sell-out and the end of t
   await server.run();
   await promoter.page.getByText('These figures are from').waitFor({ state: 'detached' });
   await shows(promoter, 'Payment failures, last 5 minutes', /^1 /);
+  const after = await start();
+  assert.deepEqual([after.tickets, after.revenue], [tickets, revenue], 'the history outlasts the restart');
 
   const { seats } = await server.call('GET', `/v1/events/${event_id}/seats`);
   await sell(server, { event_id, seat_ids: seats.filter((seat) => seat.status === 'available').map((seat) => seat.seat_id) });
@@ -155,4 +162,38 @@ test('without a waiting room, it outlasts a restart, a sell-out and the end of t
   await inspectWithoutScrolling(promoter, 'onsale-sold-out');
   await server.call('PATCH', `/v1/events/${event_id}`, { offsale_at: inSeconds(1) });
   await promoter.sees('The sale has ended');
+});
+
+test('a line that wants more than is left fits a small laptop, below the notice of a server without keys', async (t) => {
+  const server = await Server.start(t, { keys: false });
+  const event = await createEvent(server, { waiting_room: { max_active: 500, new_per_minute: 10 } });
+  for (let i = 0; i < 140; i++) await server.call('POST', `/v1/events/${event.event_id}/queue`, { holder_id: `fan-${i}` });
+  const promoter = await Person.arrive(t, server, { role: null, device: { viewport: { width: 1366, height: 768 } } });
+  await promoter.open(screenOf(event));
+  await promoter.sees('Manage keys');
+  await promoter.sees('only 136 left');
+  await shows(promoter, 'Wait at the back', /^\d+–\d+ min$/);
+  await promoter.fill({ Period: 'Last 10 minutes' });
+  await promoter.page.getByRole('img', { name: 'People' }).waitFor();
+  await inspectWithoutScrolling(promoter, 'onsale-demand');
+});
+
+test('the map draws rings around a few seats, but none in a rush', async (t) => {
+  const server = await Server.start(t);
+  const { event_id } = await createEvent(server);
+  const promoter = await Person.arrive(t, server, { device: LAPTOP });
+  const { page } = promoter;
+  await promoter.open(screenOf({ event_id }));
+  await page.locator('[data-state=ready]').waitFor();
+  const flashed = await page.locator('.map-canvas').evaluateHandle((/** @type {any} */ { seatMap }) => {
+    const counts = [];
+    seatMap.flash = (seats) => seats.length > 0 && counts.push(seats.length);
+    return counts;
+  });
+  const ids = (await server.call('GET', `/v1/events/${event_id}/seats`)).seats.map((seat) => seat.seat_id);
+  for (const [from, to] of [[0, 2], [2, 50]]) {
+    await server.call('POST', '/v1/reservations', { event_id, holder_id: 'ada', seat_ids: ids.slice(from, to) });
+    await page.getByRole('list', { name: 'Seats by state' }).getByText(`Held ${to}`).waitFor();
+  }
+  assert.deepEqual(await flashed.jsonValue(), [2]);
 });

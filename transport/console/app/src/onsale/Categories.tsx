@@ -11,7 +11,7 @@ export function Categories({ event, sale: { places, categories } }: { event: Api
   const named = useChart(event).value?.chart.categories;
   const labelOf = ({ name }: Api['OnSaleCategory']) => named?.find((one) => one.name === name)?.label || name || t('No category');
   return (
-    <Card title={t('Places left')} actions={<small class="muted">{t('{n} free, {share} sold', { n: places.free, share: soldShare(places) })}</small>}>
+    <Card title={t('Places left')} actions={<small class="muted">{t('{n} available, {share} sold', { n: places.free, share: soldShare(places) })}</small>}>
       <ul class="onsale-categories" tabIndex={0} aria-label={t('Places left by category')}>
         {categories.map((one) => (
           <li key={one.name}>

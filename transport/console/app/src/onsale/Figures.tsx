@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Api } from '../api/types';
-import { formatDateTime, formatNumber, formatTime } from '../text/format';
+import { formatDateTime, formatMoney, formatNumber, formatPercent, formatTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Stat } from '../ui';
 import { isOver, type Stage } from './stage';
@@ -9,7 +9,7 @@ interface Props {
   event: Api['Event'];
   sale: Api['OnSale'];
   stage: Stage;
-  placesPerMinute: number;
+  summary?: Api['SaleSummary'];
 }
 
 const MINUTE = 60_000;
@@ -18,40 +18,66 @@ const DAY = 24 * HOUR;
 
 /** The large figures, in the order in which a buyer passes them. */
 export function Figures(props: Props) {
-  const { room, places, bookings, bookings_last_minute } = props.sale;
+  const { sale: { room, places }, summary } = props;
+  const [revenue, ...inOtherCurrencies] = summary?.revenue ?? [];
   return (
     <dl class="stats onsale-figures">
-      {room ? <People room={room} /> : (
+      {room ? <People room={room} demand={summary?.demand} /> : (
         <>
-          <Stat label={t('Free')} value={formatNumber(places.free)} note={plural('of {n} place', 'of {n} places', places.total)} />
+          <Stat label={t('Available')} value={formatNumber(places.free)} note={plural('of {n} place', 'of {n} places', places.total)} />
           <Stat label={t('Held')} value={formatNumber(places.held)} note={t('being bought right now')} />
           <Stat label={t('Sold')} value={formatNumber(places.booked)} note={t('{share} of all places', { share: soldShare(places) })} />
         </>
       )}
-      <Stat label={t('Sales per minute')} value={formatNumber(bookings_last_minute)} note={plural('{n} order in all', '{n} orders in all', bookings)} />
+      <Stat label={t('Tickets per minute')} value={summary ? formatNumber(summary.tickets_last_minute) : '…'} note={summary && plural('in {n} order', 'in {n} orders', summary.bookings_last_minute)} />
+      <Stat
+        label={t('Revenue')} value={revenue ? formatMoney(revenue) : summary ? '–' : '…'}
+        note={inOtherCurrencies.length > 0 ? t('and {amounts}', { amounts: inOtherCurrencies.map(formatMoney).join(', ') }) : plural('{n} order in all', '{n} orders in all', Math.max(props.sale.bookings, summary?.bookings ?? 0))}
+      />
       <Outlook {...props} />
     </dl>
   );
 }
 
-/** Rounds down, so that 100% means sold out. */
-export const soldShare = ({ booked, total }: Api['OnSalePlaces']) => (total && Math.floor((1000 * booked) / total) / 1000).toLocaleString(undefined, { style: 'percent', maximumFractionDigits: 1 });
+export const soldShare = ({ booked, total }: Api['OnSalePlaces']) => formatPercent(total && booked / total);
 
-function People({ room }: { room: Api['Room'] }) {
+function People({ room, demand }: { room: Api['Room']; demand?: Api['SaleDemand'] }) {
   const inside = room.admitted + room.in_shop;
   const full = inside >= room.max_active && room.waiting > 0;
+  const waiting = room.in_lobby + room.waiting;
+  const wait = demand?.wait_seconds;
   return (
     <>
-      <Stat label={t('In the lobby')} value={formatNumber(room.in_lobby)} note={room.phase === 'line' ? t('{n} joined in all', { n: room.joined }) : t('waiting for the draw')} />
-      <Stat label={t('In line')} value={formatNumber(room.waiting)} note={t('{n} gave up in 60 s', { n: room.gave_up_last_minute })} />
+      {room.phase === 'line'
+        ? <Stat label={t('In line')} value={formatNumber(waiting)} note={t('{n} gave up in 60 s', { n: room.gave_up_last_minute })} />
+        : <Stat label={t('In the lobby')} value={formatNumber(waiting)} note={t('waiting for the draw')} />}
+      <Stat
+        label={t('Wait at the back')} value={waiting === 0 ? t('None') : wait ? spanWords(wait) : '–'}
+        note={waiting > 0 && (room.state === 'paused' || room.state === 'closed') ? t('nobody is admitted') : room.phase === 'before' ? t('after the opening') : t('{n} admitted in 60 s', { n: room.admitted_last_minute })}
+      />
       <Stat label={t('Inside')} value={formatNumber(inside)} note={full ? t('full, so the line waits') : t('of at most {n}', { n: room.max_active })} tone={full ? 'warn' : undefined} />
-      <Stat label={t('Admissions per minute')} value={formatNumber(room.admitted_last_minute)} note={t('of at most {n}', { n: room.pace })} />
+      <Stat
+        label={t('Tickets wanted')} value={demand ? `${demand.tickets ? '~' : ''}${formatNumber(demand.tickets)}` : '…'} tone={demand && demand.tickets > demand.places_left ? 'warn' : undefined}
+        note={demand && leftWords(demand, room.events.length > 1)}
+      />
     </>
   );
 }
 
+function leftWords({ tickets, places_left: n }: Api['SaleDemand'], shared: boolean): string {
+  if (tickets > n) return shared ? t('only {n} left on all dates', { n }) : t('only {n} left', { n });
+  return shared ? t('of {n} left on all dates', { n }) : t('of {n} left', { n });
+}
+
+/** Words a range of seconds. */
+function spanWords({ low, high }: { low: number; high: number }): string {
+  if (high <= 60) return t('< 1 min');
+  const range = (unit: number) => ({ n: [...new Set([low, high].map((seconds) => formatNumber(Math.max(1, Math.round(seconds / unit)))))].join('–') });
+  return low < 5400 ? t('{n} min', range(60)) : t('{n} h', range(3600));
+}
+
 /** The countdown before the sale, then the expected sell-out, and at last the result. */
-function Outlook({ event, sale, stage, placesPerMinute }: Props) {
+function Outlook({ event, sale, stage, summary }: Props) {
   const { places, server_time } = sale;
   const label = t('Expected sell-out');
   if (stage === 'before') {
@@ -63,10 +89,14 @@ function Outlook({ event, sale, stage, placesPerMinute }: Props) {
     const note = places.blocked > 0 ? plural('{n} place is blocked', '{n} places are blocked', places.blocked) : t('every place is sold');
     return <Stat label={label} value={places.booked > 0 ? t('Sold out') : '–'} tone="good" note={note} />;
   }
-  if (!placesPerMinute) return <Stat label={label} value="–" note={t('no sales at the moment')} />;
-  const wait = (MINUTE * (places.free + places.held)) / placesPerMinute;
+  if (!summary) return <Stat label={label} value="…" />;
+  if (!summary.sell_out_seconds) {
+    const { demand, tickets_last_minute } = summary;
+    const why = demand && demand.tickets < demand.places_left ? t('not with this line') : tickets_last_minute > 0 ? t('too early to tell') : t('no sales right now');
+    return <Stat label={label} value="–" note={why} />;
+  }
+  const wait = 1000 * summary.sell_out_seconds;
   const at = Date.parse(server_time) + wait;
-  if (at > Date.parse(event.offsale_at ?? '')) return <Stat label={label} value="–" note={t('not before the sale ends')} />;
   return <Stat label={label} value={waitWords(wait)} note={wait < DAY / 2 ? t('around {time}', { time: formatTime(at, event.timezone) }) : t('at this rate')} />;
 }
 

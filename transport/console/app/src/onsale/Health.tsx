@@ -1,7 +1,7 @@
 import type { Api } from '../api/types';
 import { formatNumber, formatPercent } from '../text/format';
 import { t } from '../text/t';
-import { Card, Stat } from '../ui';
+import { Stat } from '../ui';
 
 /** The latency above which a waiting room with automatic pace slows down, milliseconds. */
 const SLOW = 250;
@@ -14,7 +14,7 @@ export function Health({ sale: { recent, last_day, latency } }: { sale: Api['OnS
   const share = failures && failures / (failures + recent.booked);
   const worrying = share > WORRYING.share && failures >= WORRYING.failures;
   return (
-    <Card title={t('Payments and speed')}>
+    <section class="card" aria-label={t('Payments and speed')}>
       <dl class="onsale-health">
         <Stat
           label={t('Payment failures, last 5 minutes')}
@@ -26,9 +26,8 @@ export function Health({ sale: { recent, last_day, latency } }: { sale: Api['OnS
           label={t('Time to reserve, last {n} seconds', { n: latency?.window_seconds ?? 5 })}
           tone={latency && latency.p99_ms > SLOW ? 'warn' : undefined}
           value={latency ? <>{t('{n} ms', { n: formatNumber(latency.p99_ms, latency.p99_ms < 10 ? 1 : 0) })} <small>{t('or less for 99%')}</small></> : '–'}
-          note={latency ? t('on the server, with events that share it') : t('nothing was measured')}
         />
       </dl>
-    </Card>
+    </section>
   );
 }

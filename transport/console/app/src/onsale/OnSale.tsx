@@ -1,32 +1,36 @@
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { StaffMap } from '../map/StaffMap';
+import { useChoice } from '../reports/choice';
 import type { EventTabProps } from '../shell/screens';
 import { t } from '../text/t';
-import { Card, Loaded } from '../ui';
+import { Card, Loaded, Notice } from '../ui';
 import { Categories } from './Categories';
 import { Controls, Message } from './Controls';
 import { Figures } from './Figures';
 import { Health } from './Health';
-import { historyOf } from './history';
-import { Plots } from './Plots';
+import { minutesOf, PERIODS, Plots } from './Plots';
 import { stageOf } from './stage';
 import { Outdated, Status } from './Status';
 import './onsale.css';
 
 const POLL_EVERY = 2000;
+const SUMMARY_EVERY = 4000;
 /** The next poll is the retry, and a promoter must learn soon that the figures are old. */
 const ONE_TRY = { attempts: 1, timeout: 6000 };
 
 /** The screen that a promoter keeps open during a sale. */
 export function OnSale({ event }: EventTabProps) {
-  const history = historyOf(event.event_id);
-  const load = useLoad(async (signal) => {
-    const sale = await call('GET', '/v1/events/{event_id}/onsale', { path: { event_id: event.event_id }, signal, ...ONE_TRY });
-    history.add(sale);
-    return sale;
-  }, [event.event_id], { every: POLL_EVERY });
+  const path = { event_id: event.event_id };
+  const load = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale', { path, signal, ...ONE_TRY }), [path], { every: POLL_EVERY });
+  const [period, setPeriod] = useChoice('period', PERIODS);
+  // The summary is a costly read. If it must wait for its turn, the counts and the controls do not.
+  const sums = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale/summary', { path, query: { minutes: minutesOf(period) }, signal, attempts: 1 }), [path, period], { every: SUMMARY_EVERY });
+  const screen = useRef<HTMLDivElement>(null);
+  // Notices above the screen come and go.
+  useLayoutEffect(() => screen.current?.style.setProperty('--top', `${Math.ceil(screen.current.getBoundingClientRect().top + scrollY)}px`));
   const sale = load.value;
   if (!sale) return <Loaded load={load}>{() => null}</Loaded>;
 
@@ -38,20 +42,22 @@ export function OnSale({ event }: EventTabProps) {
     onChange(room: Api['Room']) {
       load.set({ ...sale, room });
       load.reload(); // a poll that is in flight has the room as it was
+      sums.reload();
     },
   };
   return (
-    <div class="onsale" data-outdated={outdated || undefined}>
+    <div ref={screen} class="onsale" data-outdated={outdated || undefined}>
       <div class="onsale-bar">
         <Status {...{ event, sale, stage, outdated }} />
         {control && <Controls {...control} stage={stage} />}
       </div>
       {outdated && <Outdated sale={sale} error={load.error} timeZone={event.timezone} />}
+      {!outdated && Boolean(sums.error) && <Notice tone="warn">{t('Revenue, demand and history are out of date.')} {t('The screen keeps trying.')}</Notice>}
       {control && <Message {...control} />}
-      <Figures {...{ event, sale, stage }} placesPerMinute={history.placesPerMinute(sale)} />
+      <Figures {...{ event, sale, stage }} summary={sums.value} />
       <div class="onsale-panels">
-        <Plots history={history} hasRoom={Boolean(sale.room)} timeZone={event.timezone} />
-        <div class="onsale-heat"><Card title={t('Heat')}><StaffMap eventId={event.event_id} heat height="12rem" /></Card></div>
+        <Plots summary={sums.value} period={period} onPeriod={setPeriod} timeZone={event.timezone} />
+        <div class="onsale-heat"><Card title={t('Heat')}><StaffMap eventId={event.event_id} heat height="6rem" /></Card></div>
         <div class="onsale-side">
           <Categories event={event} sale={sale} />
           <Health sale={sale} />

@@ -30,7 +30,7 @@ function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stag
   if (stage === 'ended') return [t('The sale has ended')];
   if (!room) {
     const opens = stage === 'before' && t('Opens on {time}', { time: formatDateTime(event.onsale_at!, event.timezone) });
-    return [opens || (stage === 'selling' ? t('On sale') : t('No places are free')), t('This event has no waiting room.')];
+    return [opens || (stage === 'selling' ? t('On sale') : t('No places are available')), t('This event has no waiting room.')];
   }
   const told = room.reason && t('Buyers see: “{reason}”', { reason: room.reason });
   if (room.state === 'paused') return [t('Admissions are paused'), told];
@@ -41,7 +41,7 @@ function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stag
     : t('Up to {pace} a minute, at most {inside} inside', values);
   if (room.phase === 'before') return [room.state === 'draining' ? t('Nobody new can join') : t('Waiting for the sale to open'), pace];
   if (room.phase === 'drawing') return [t('Drawing the order of the line'), pace];
-  if (stage !== 'selling' && room.events.length === 1) return [t('No places are free'), t('People keep their place in line, in case some come back.')];
+  if (stage !== 'selling' && room.events.length === 1) return [t('No places are available'), t('People keep their place in line, in case some come back.')];
   return [room.state === 'draining' ? t('Admitting, but nobody new can join') : t('Admitting'), pace];
 }
 
