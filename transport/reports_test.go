@@ -64,3 +64,19 @@ func TestReportOfAVenue(t *testing.T) {
 	h.get("/v1/venues/club/report", viewer).is(200).has(`"events":1`)
 	h.get("/v1/venues/hall/report", viewer).fails(403, "forbidden")
 }
+
+func TestCancelledNightsHaveNoPlaces(t *testing.T) {
+	h := newServer(t)
+	other := h.event("2030-06-01", "")
+	h.get("/v1/venues/hall/report").field("total.capacity", 40)
+	h.post("/v1/events/"+other+"/cancel", `{"reason":"flood"}`).is(202)
+	h.get("/v1/venues/hall/report?by=event").count("items", 2).fields(fields{"total.capacity": 20, "items.0.capacity": 20, "items.1.capacity": nil})
+	h.get("/v1/venues/hall/report?by=category").field("items.0.capacity", 10)
+}
+
+func TestReportNamesHouseSeats(t *testing.T) {
+	h := newServer(t)
+	h.post(testEvent+"/seats", `{"action":"allot","seat_ids":["s0"],"channel":"counter.house-seats","channel_key":"nobody knows"}`).is(200)
+	h.pay(h.post("/v1/counter/reservations?channel=counter.house-seats", wants(`"seat_ids":["s0"]`)).is(201).str("hold_id")).is(201)
+	h.get(testEvent + "/report?by=channel").fields(fields{"items.0.key": "counter.house-seats", "items.0.name": "House seats"})
+}

@@ -48,15 +48,16 @@ test('a viewer reads the sales and the attendance of an event, and saves them', 
 
   await viewer.fill({ 'Sales by': 'Payment method', 'Attendance by': 'Door' });
   await viewer.page.reload(); // the choices are in the address
-  await seesRows(viewer, 'Rows of the report', [['Cash', '3', '65.00 EUR', '0.00 EUR', '65.00 EUR'], ['sandbox', '2', '105.00 EUR', '40.00 EUR', '65.00 EUR'], ['Total', '5', '170.00 EUR', '40.00 EUR', '130.00 EUR']]);
+  await seesRows(viewer, 'Rows of the report', [['Cash', '3', '65.00 EUR', '0.00 EUR', '65.00 EUR'], ['Test payment', '2', '105.00 EUR', '40.00 EUR', '65.00 EUR'], ['Total', '5', '170.00 EUR', '40.00 EUR', '130.00 EUR']]);
   await seesRows(viewer, 'Rows of the attendance', [[MARKUP, '2', '67%'], ['North', '1', '33%'], ['Total', '3', '100%']]);
-  assert.match((await save(viewer, 'Attendance', 'CSV')).text, /\nNorth,North,1,1,\n/);
+  assert.match((await save(viewer, 'Attendance', 'CSV')).text, /\nNorth,1,1,\n/);
+  assert.match((await save(viewer, 'Attendance', 'Guest list')).text, /^PK/);
 
   await viewer.fill({ 'Sales by': 'Seller' });
   await viewer.sees(FORMULA);
   const csv = await save(viewer, 'Sales', 'CSV');
   assert.equal(csv.name, 'report-playhouse-2030-05-01-19-30-seller.csv');
-  assert.match(csv.text, /^\ufeffkey,name,.*\n'=1\+1,'=1\+1,3,2,,1,EUR,6500,0,/);
+  assert.match(csv.text, /^\ufeffSeller,Tickets,.*\n'=1\+1,3,,2,1,EUR,65\.00,0\.00,/);
   assert.match((await save(viewer, 'Sales', 'Excel')).text, /^PK/);
 
   await viewer.fill({ 'Sales by': 'Voucher' });
@@ -122,4 +123,23 @@ test('sales by day are those of the days in the event’s zone, also on a phone'
   await phone.open('/reports');
   await phone.sees('2,425.00 EUR');
   await phone.inspect('reports-venue-phone');
+});
+
+test('a run’s report leaves out the places of a cancelled night, and shows what is owed apart', async (t) => {
+  const server = await start(t);
+  for (let day = 1; day <= 9; day++) {
+    const { event_id } = await createEvent(server, { name: 'The Seagull', event_date: `2030-05-0${day}` });
+    await sell(server, { event_id, seat_ids: ['A-1'] }, { payment: { method: 'cash' } });
+    if (day === 2) await server.call('POST', `/v1/events/${event_id}/cancel`, { reason: 'Flood' });
+  }
+  await until('the refund to be owed', async () => (await server.call('GET', '/v1/venues/playhouse/report')).total.owed.amount > 0);
+  const viewer = await Person.arrive(t, server, { role: 'viewer', device: { viewport: { width: 1366, height: 768 } } });
+  await viewer.open('/reports');
+  await viewer.sees('of 1,088 places');
+  await viewer.page.getByRole('row', { name: /^Total 8 \S+ 360.00 EUR 0.00 EUR 40.00 EUR 320.00 EUR$/ }).waitFor();
+  await viewer.page.locator('.stat', { hasText: /^Refunded0.00 EUR$/ }).waitFor();
+  await viewer.page.locator('.stat', { hasText: /^To pay out40.00 EUR/ }).waitFor();
+  await viewer.inspect('reports-run');
+  await viewer.page.setViewportSize({ width: 390, height: 780 });
+  await viewer.inspect('reports-run-phone');
 });

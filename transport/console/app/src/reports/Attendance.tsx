@@ -1,10 +1,10 @@
-import { ScanLine } from 'lucide-preact';
-import { call, send } from '../api/client';
+import { Download, ScanLine } from 'lucide-preact';
+import { call, saveAs, send } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { formatDateTime, formatNumber, formatPercent, formatTime } from '../text/format';
 import { t } from '../text/t';
-import { Card, Empty, Loaded, Meter, SelectField, Table, type Column } from '../ui';
+import { ActionButton, Card, Empty, Loaded, Meter, SelectField, Table, type Column } from '../ui';
 import { DAY, MINUTE, periods } from './bars';
 import { useChoice } from './choice';
 import { Downloads } from './Downloads';
@@ -16,6 +16,9 @@ const KEYS = ['category', 'section', 'ticket_type', 'door', 'time'] as const;
 type By = (typeof KEYS)[number];
 type Item = Api['AttendanceItem'];
 
+/** Milliseconds: a stadium's list takes a while. */
+const GUESTS_TIMEOUT = 300_000;
+
 const keyName = (by: By) => (by === 'door' ? t('Door') : by === 'time' ? t('Time') : keyNames()[by][0]);
 
 /** Compares an event's tickets with their check-ins. */
@@ -24,6 +27,7 @@ export function Attendance({ event }: { event: Api['Event'] }) {
   const path = { event_id: event.event_id };
   const read = (key: By, signal: AbortSignal) => call('GET', '/v1/events/{event_id}/attendance', { path, query: { by: key }, signal });
   const load = useLoad((signal) => Promise.all([read(by, signal), read('time', signal)]), [path, by], { every: REFRESH });
+  const saveGuests = async () => saveAs(await send('GET', '/v1/events/{event_id}/tickets', { path, query: { format: 'xlsx', readable: true }, timeout: GUESTS_TIMEOUT }), 'guests.xlsx');
   return (
     <Card
       title={t('Attendance')}
@@ -31,6 +35,7 @@ export function Attendance({ event }: { event: Api['Event'] }) {
         <div class="report-actions">
           <SelectField label={t('Attendance by')} value={by} onChange={setBy} options={KEYS.map((key) => [key, keyName(key)])} />
           <Downloads fetchFile={(query) => send('GET', '/v1/events/{event_id}/attendance', { path, query: { by, ...query } })} />
+          <ActionButton icon={Download} action={saveGuests}>{t('Guest list')}</ActionButton>
         </div>
       }
     >

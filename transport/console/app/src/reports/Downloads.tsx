@@ -5,16 +5,16 @@ import { ActionButton } from '../ui';
 
 export interface FileQuery {
   format: 'csv' | 'xlsx';
-  bom?: boolean;
+  readable: true;
 }
 
-/** Saves a table. The CSV has a byte order mark, without which Excel garbles names. */
+/** Saves a table. */
 export function Downloads({ fetchFile }: { fetchFile: (query: FileQuery) => Promise<Response> }) {
   const save = (query: FileQuery) => async () => saveAs(await fetchFile(query), `report.${query.format}`);
   return (
     <>
-      <ActionButton icon={Download} action={save({ format: 'csv', bom: true })}>{t('CSV')}</ActionButton>
-      <ActionButton icon={Download} action={save({ format: 'xlsx' })}>{t('Excel')}</ActionButton>
+      <ActionButton icon={Download} action={save({ format: 'csv', readable: true })}>{t('CSV')}</ActionButton>
+      <ActionButton icon={Download} action={save({ format: 'xlsx', readable: true })}>{t('Excel')}</ActionButton>
     </>
   );
 }

@@ -2,7 +2,7 @@ import { decimalsOf } from '../../../../web/static/event/money.js';
 import { formatMoney, formatNumber } from '../text/format';
 import { t } from '../text/t';
 import { Plot } from '../ui';
-import { DAY, largest, MOST_BARS, periods, type Bar } from './bars';
+import { byDate, DAY, largest, MOST_BARS, periods, type Bar } from './bars';
 import { itemName, NO_CURRENCY, type By, type Item } from './keys';
 
 /** Plots the tickets and the net of a report's rows, side by side. */
@@ -21,7 +21,7 @@ export function SalesPlots({ by, items, currency }: { by: By; items: Item[]; cur
 function barsOf(by: By, items: Item[], valueOf: (item: Item) => number): { bars: Bar[]; note?: string } {
   if (by !== 'day') {
     const bars = largest(items.map((item) => ({ name: itemName(by, item), value: valueOf(item) })));
-    return { bars, note: items.length > MOST_BARS ? t('the largest {n}', { n: MOST_BARS }) : undefined };
+    return { bars: by === 'event' ? byDate(bars) : bars, note: items.length > MOST_BARS ? t('the largest {n}', { n: MOST_BARS }) : undefined };
   }
   const { length, sums } = periods(items.map((item) => [Date.parse(item.key), valueOf(item)]), [DAY, 7 * DAY]);
   const names = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short', year: sums.length * length > 300 * DAY ? 'numeric' : undefined, timeZone: 'UTC' });

@@ -4,7 +4,7 @@ import { eventPath } from '../shell/paths';
 import { formatMoney, formatNumber, formatPercent } from '../text/format';
 import { plural, t } from '../text/t';
 import { Table, type Column } from '../ui';
-import { eventOf, itemName, keyNames, NO_CURRENCY, type By, type Item } from './keys';
+import { eventOf, itemName, keyNames, NO_CURRENCY, paidBack, type By, type Item } from './keys';
 
 type Figures = Api['ReportTotal'];
 
@@ -16,7 +16,7 @@ export function SalesTable({ by, sales: { total, items: listed, omitted = 0, res
   const items = rest ? [...listed, { ...rest, key: REST, name: plural('{n} other', '{n} others', omitted) }] : listed;
   const figure = (title: string, cell: (row: Figures) => string, minor = true): Column<Item> => ({ title, cell, total: cell(total), end: true, minor });
   const priced = total.paid.currency !== NO_CURRENCY;
-  const money = (title: string, field: 'paid' | 'refunded' | 'charged_back' | 'net' | 'fees' | 'discounts') => priced && figure(title, (row) => formatMoney(row[field]), field !== 'net');
+  const money = (title: string, field: 'paid' | 'owed' | 'charged_back' | 'net' | 'fees' | 'discounts') => priced && figure(title, (row) => formatMoney(row[field]), field !== 'net');
   const name = (item: Item) => (by === 'event' ? <EventCell item={item} /> : <span class={item.key ? undefined : 'muted'}>{itemName(by, item)}</span>);
   const columns = [
     { title: keyNames()[by][0], cell: name, total: t('Total') },
@@ -26,7 +26,8 @@ export function SalesTable({ by, sales: { total, items: listed, omitted = 0, res
     by === 'voucher' && figure(t('Orders'), (row) => formatNumber(row.bookings)),
     by === 'voucher' && money(t('Discounts'), 'discounts'),
     money(t('Paid'), 'paid'),
-    money(t('Refunded'), 'refunded'),
+    priced && figure(t('Refunded'), (row) => formatMoney(paidBack(row))),
+    total.owed.amount !== 0 && money(t('To pay out'), 'owed'),
     items.some((item) => item.charged_back.amount !== 0) && money(t('Charged back'), 'charged_back'),
     money(t('Net'), 'net'),
     total.fees.amount !== 0 && money(t('Of which fees'), 'fees'),

@@ -34,3 +34,18 @@ export function periods(points: [at: number, value: number][], lengths: number[]
   for (const [at, value] of points) sums[Math.floor((at - first) / length)][1] += value;
   return { length, sums };
 }
+
+/** The title, the day and the time in the name of an event's row. */
+export const EVENT_NAME = /^(?:(.*), )?(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d))?$/s;
+
+/** Names the bars of events by what tells them apart, the date first, since an axis cuts long names off. */
+export function byDate(bars: Bar[], locale?: string): Bar[] {
+  const events = bars.map(({ name }) => EVENT_NAME.exec(name) ?? []).map(([, title, day, time]) => ({ title, day, time }));
+  const differ = (values: unknown[]) => new Set(values).size > 1;
+  const dates = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short', year: differ(events.map(({ day }) => day?.slice(0, 4))) ? '2-digit' : undefined, timeZone: 'UTC' });
+  return events.map(({ title, day, time }, i) => {
+    if (!day) return bars[i];
+    const parts = [dates.format(new Date(day)), events.filter((one) => one.day === day).length > 1 && time, differ(events.map((one) => one.title)) && title];
+    return { ...bars[i], name: parts.filter(Boolean).join(' ') };
+  });
+}

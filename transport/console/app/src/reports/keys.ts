@@ -1,8 +1,9 @@
 // What the rows of a report can be, and how they are named.
 import type { Api, Query } from '../api/types';
-import { tenderName } from '../counter/payment';
+import { methodName } from '../orders/words';
 import { formatDay, formatTime } from '../text/format';
 import { t } from '../text/t';
+import { EVENT_NAME } from './bars';
 
 export type By = NonNullable<Query<'GET', '/v1/venues/{venue_id}/report'>['by']>;
 export type Item = Api['ReportItem'];
@@ -15,6 +16,9 @@ export const queryOf = <B extends By>(by: B) => ({ by, top: by === 'voucher' ? 1
 
 /** The currency of a report in which nothing has a price. */
 export const NO_CURRENCY = 'XXX';
+
+/** Returns what buyers have got back. A report's `refunded` includes what is still to be paid out. */
+export const paidBack = ({ refunded, owed }: Api['ReportTotal']): Api['Money'] => ({ ...refunded, amount: refunded.amount - owed.amount });
 
 /** Each key's name, and that of the row for what has none. */
 export function keyNames(): Record<By, [name: string, none: string]> {
@@ -33,7 +37,7 @@ export function keyNames(): Record<By, [name: string, none: string]> {
 
 /** Splits the name of an event's row, such as "Hamlet, 2030-05-01 19:30". An event without a name is named by its date. */
 export function eventOf({ name }: Pick<Item, 'name'>): { title: string; when?: string } {
-  const [, title, day, time] = /^(?:(.*), )?(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d))?$/s.exec(name) ?? [];
+  const [, title, day, time] = EVENT_NAME.exec(name) ?? [];
   if (!day) return { title: name };
   const when = [formatDay(day), time && formatTime(`${day}T${time}Z`, 'UTC')].filter(Boolean).join(', ');
   return title ? { title, when } : { title: when };
@@ -42,5 +46,5 @@ export function eventOf({ name }: Pick<Item, 'name'>): { title: string; when?: s
 export function itemName(by: By, { key, name }: Pick<Item, 'key' | 'name'>): string {
   if (key === '') return keyNames()[by][1];
   if (by === 'day') return formatDay(key);
-  return by === 'payment_method' ? tenderName(key) : name;
+  return by === 'payment_method' ? methodName(key) : name;
 }
