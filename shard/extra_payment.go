@@ -61,8 +61,8 @@ func (s *State) TakeFollowed() (n uint32, ok bool) {
 
 // HoldAndPay grants seats, which may be none, to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now,
 // at the end of its life, or as soon as its payment fails. out.Number is the checkout. The caller has ended expired holds, and
-// checked that the seats are available.
-func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl int64, out *Result) {
+// checked that the seats are available, on general sale or in the named channel.
+func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, channel string, holder []byte, ttl int64, out *Result) {
 	e := s.own(c.Event)
 	switch {
 	case !c.valid() || ttl < inventory.MinTTL || ttl > inventory.MaxTTL || len(c.Parts) > 0 || !c.Key.IsZero():
@@ -76,8 +76,10 @@ func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl
 	s.beginFeed()
 	ttl = e.HoldLimits().HoldLife().Cut(ttl)
 	e.Grant(now, seats, &inventory.Terms{TTL: ttl, Holder: bytes.Clone(holder)}, 0, &out.Outcome)
+	e.TakePlaces(channel, out.Number, seats)
 	h, _ := e.Hold(out.Number)
 	r := c.record(now, now)
+	r.channel = e.ChannelOfHold(out.Number)
 	r.hold, r.until = out.Number, s.payableUntil(e, h, c.Grace, false)
 	n := s.newCheckout(r)
 	s.postponeExpiry(e, r.hold, r.until)

@@ -47,6 +47,9 @@ type ChangeTickets struct {
 	// Override lets the holder exceed its limit. Claims of the same holder race with this command, so only the log can check that.
 	Override bool
 	Key      inventory.Key
+	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of them it was priced with.
+	Channel     string
+	FromChannel uint32
 }
 
 var opChangeTickets = opcode.Define[ChangeTickets](opcode.Op{Number: 80, Since: shard.TicketsVersion, Office: true})
@@ -70,6 +73,16 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 	f.I64(&c.Keep)
 	c.Payment.list(f)
+	f.Text(&c.Channel, inventory.MaxChannelName)
+	f.U32(&c.FromChannel)
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeTickets) MinVersion() uint32 {
+	if c.Channel != "" || c.FromChannel != 0 {
+		return shard.LineageVersion
+	}
+	return 0
 }
 
 // apply changes the tickets or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is the
@@ -140,6 +153,8 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 			o.seats.Refund(now, c.Event, c.Booking, c.Refund, journal.ForMove)
 		}
 		o.reseat(now, c.Event, c.Booking, after)
+		e := o.seats.Own(c.Event)
+		e.TakePlaces(c.Channel, e.Booking(c.Booking).Hold, take)
 		o.noteResold(now, o.write(c.Event), take)
 	}
 	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
@@ -187,8 +202,10 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		return inventory.ErrBadRequest
 	case c.Refund > o.seats.Refundable(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
+	case inventory.People(e.FromChannel(c.Channel, take)) != c.FromChannel:
+		return ErrBookingChanged
 	case c.Action != ActionTakeBack:
-		return e.Unavailable(now, take, &out.Outcome)
+		return e.UnavailableIn(c.Channel, now, take, &out.Outcome)
 	}
 	if out.Conflicts = e.HeldOf(take, out.Conflicts); len(out.Conflicts) > 0 { // a block does not stop the owner
 		return inventory.ErrSeatsUnavailable

@@ -42,6 +42,10 @@ type ChangeHold struct {
 	Admitted     bool
 	Room, Ticket uint32
 	Key          inventory.Key
+	// Shrink means that the change only gives seats and places back. The others keep their prices and their voucher, so of Terms only
+	// Event, Settings and Types count.
+	Shrink       bool
+	AllowOrphans bool // with Shrink
 }
 
 var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard.CheckoutVersion, Office: true})
@@ -65,6 +69,16 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.U32(&c.Room)
 	f.U32(&c.Ticket)
 	f.Raw(c.Channel[:])
+	f.Bool(&c.Shrink)
+	f.Bool(&c.AllowOrphans)
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeHold) MinVersion() uint32 {
+	if c.Shrink || c.AllowOrphans {
+		return shard.LineageVersion
+	}
+	return 0
 }
 
 // apply sets out as a shard.Hold does. The errors are those of a claim and of an extension, and ErrNotChangeable.
@@ -81,7 +95,12 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 		party := o.read(event).waitlist.byHold[c.Hold]
 		o.seats.Own(event).Replace(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, &out.Outcome)
 		f := o.write(event)
-		f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
+		if c.Shrink {
+			f.terms.add(o.gen, c.keptTerms(o, now, out.Number))
+		}
+		if f.terms.noteReplacement(o.gen, now, c.Hold, out.Number); c.Shrink {
+			return
+		}
 		if party == 0 {
 			o.storeTerms(now, out.Number, &t)
 			return
@@ -93,6 +112,30 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
+// keptTerms returns the terms of the hold that is left by a Shrink.
+func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
+	r := termsRecord{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}
+	if old := o.read(c.Terms.Event).terms.of(c.Hold); old != nil {
+		r = *old
+	}
+	r.Hold, r.Types, r.RecheckAt = hold, c.Terms.Types, now+recheckDelay
+	r.Instead, r.Tickets = cmp.Or(r.Instead, c.Hold), min(r.Tickets, inventory.People(c.Seats))
+	r.Channel.Seats = slices.DeleteFunc(slices.Clone(r.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
+	return r
+}
+
+// refuseShrink is the rest of refuse for a Shrink.
+func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
+	switch event := c.Terms.Event; {
+	case o.IsCancelled(event):
+		return inventory.ErrSaleOver
+	case c.Terms.Settings != 0 && c.Terms.Settings != o.SettingsVersion(event):
+		return ErrSettingsChanged
+	default:
+		return o.seats.Event(event).RefuseShrink(c.Hold, c.Seats, c.AllowOrphans, &out.Outcome)
+	}
+}
+
 // refuse returns why the change cannot be made, or nil.
 func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Result) (err error) {
 	if err := cmp.Or(o.RefuseHoldChange(now, t.Event, c.Hold, c.Token), o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold)); err != nil {
@@ -101,8 +144,10 @@ func (c *ChangeHold) refuse(o *Office, now int64, t *EventTerms, out *shard.Resu
 	h, _ := o.seats.Event(t.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(h.Seats, c.Seats)
 	switch {
-	case o.read(t.Event).waitlist.byHold[c.Hold] != 0 && !slices.Equal(h.Seats, c.Seats):
+	case o.read(t.Event).waitlist.byHold[c.Hold] != 0 && (c.Shrink || !slices.Equal(h.Seats, c.Seats)):
 		return ErrChangeOfOffer
+	case c.Shrink:
+		return c.refuseShrink(o, out)
 	case len(added) == 0:
 	case inventory.IsLong(h.Expires-now) && !c.Long:
 		return ErrChangeOfLongHold

@@ -39,18 +39,18 @@ func (p *Payment) list(f *fields.Fields) {
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
 	_, take := ticket.Difference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)
-	o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Revision: listed.Revision, Changes: c.Changes}, &c.Payment, take, out)
+	o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Revision: listed.Revision, Changes: c.Changes}, &c.Payment, take, c.Channel, out)
 	if out.Err == nil {
 		o.write(c.Event).paid.setTickets(o.gen, c.Booking, listed)
 	}
 }
 
 // beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followMoves does the rest.
-func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, out *shard.Result) {
+func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, channel string, out *shard.Result) {
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
 	o.seats.HoldAndPay(now, &shard.Pay{
 		Event: r.Event, Amount: p.Amount, Currency: p.Currency, Method: p.Method, Options: p.Options, Grace: p.Grace, Seller: p.Seller,
-	}, take, holder, p.TTL, out)
+	}, take, channel, holder, p.TTL, out)
 	if out.Err != nil {
 		return
 	}
@@ -199,6 +199,7 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 		o.seats.CancelRecord(now, r.Event, paid.Booking)
 	case paid.State == shard.CheckoutCaptured:
 		r.State, r.EndedAt = MoveDone, now
+		o.seats.Own(r.Event).PassPlaces(paid.Booking, r.Booking)
 		o.seats.EndExtraPayment(r.Event, paid.Booking)
 		if r.Revision == 0 {
 			o.rebook(now, r.Event, r.Booking, &r.Exchange)

@@ -105,7 +105,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 		}
 		if c.Payment.Amount > 0 {
 			_, take := c.Seats()
-			o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Exchange: c.Exchange}, &c.Payment, take, out)
+			o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Exchange: c.Exchange}, &c.Payment, take, "", out)
 			return
 		}
 		if c.Refund > 0 {

@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -165,7 +166,7 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	r := termsRecord{Hold: hold, HoldTerms: t.HoldTerms, RecheckAt: now + recheckDelay, Instead: t.Instead, VoucherUses: t.VoucherUses}
 	r.VoucherTickets, r.Tickets = t.Limits.Tickets, t.Tickets
 	if ended := kept.of(t.Instead); ended != nil {
-		r.Channel = ended.Channel
+		r.Channel, r.Instead = ended.Channel, cmp.Or(ended.Instead, t.Instead)
 	} else {
 		r.Channel = channelOf(o.seats.Event(t.Event), hold)
 	}

@@ -24,8 +24,8 @@ type termsRecord struct {
 	HoldTerms
 	RecheckAt   int64    // when to check whether they are still needed, unix ms; 0: never
 	Seats       []uint32 // of the booking, when it was made
-	Instead     uint32   // as in EventTerms, like the next one
-	VoucherUses uint32
+	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0: none
+	VoucherUses uint32   // as in EventTerms
 	Channel     ChannelSeats
 
 	VoucherTickets uint32 // EventTerms.Limits.Tickets

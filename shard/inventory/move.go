@@ -46,6 +46,72 @@ func (e *Event) Unavailable(now int64, seats []uint32, out *Outcome) error {
 	return e.conflicts(now, seats, 0, out)
 }
 
+// UnavailableIn is Unavailable for a caller who may also have the seats and places of the channel with this name.
+func (e *Event) UnavailableIn(channel string, now int64, seats []uint32, out *Outcome) error {
+	return e.conflicts(now, seats, e.channelNamed(channel), out)
+}
+
+// FromChannel returns those of some free seats and places that would come from the channel with this name. Read-only.
+func (e *Event) FromChannel(channel string, seats []uint32) (from []uint32) {
+	for _, code := range seats {
+		if no, n, inArea := SplitCode(code); inArea {
+			if n = min(n, e.ChannelPlaces(no, channel)); n > 0 {
+				from = append(from, AreaCode(no, n))
+			}
+		} else if channel != "" && e.KeptFor(code) == channel {
+			from = append(from, code)
+		}
+	}
+	return from
+}
+
+// ChannelsOf returns the names of the channels that some seats and places of a hold, or of its booking, come from. Read-only.
+func (e *Event) ChannelsOf(hold uint32, seats []uint32) (names []string) {
+	for _, code := range seats {
+		var name string
+		if no, _, inArea := SplitCode(code); inArea {
+			_, name = e.lots.Of(hold, no)
+		} else {
+			name = e.KeptFor(code)
+		}
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// TakePlaces takes the places among the seats that a hold has just got from the channel with this name, as far as it has some.
+func (e *Event) TakePlaces(channel string, hold uint32, seats []uint32) {
+	e.takeOfChannel(hold, seats, e.channelNamed(channel))
+}
+
+// PassPlaces passes a booking's share of the places of channels on to the booking that is about to get its places.
+func (e *Event) PassPlaces(from, to uint32) { e.lots.Move(e.Booking(from).Hold, e.Booking(to).Hold) }
+
+// BestForChange returns the best seats for a hold or booking with the key of a channel (hash; zero: none). It counts the seats in
+// freed as free, and those in taken as not. Errors: ErrNoPlan, ErrBadRequest, ErrSeatsUnavailable. Read-only.
+func (e *Event) BestForChange(best *seating.Best, key [16]byte, freed, taken []uint32) ([]uint32, error) {
+	if e.plan == nil {
+		return nil, ErrNoPlan
+	}
+	if !best.Fits(e.plan) {
+		return nil, ErrBadRequest
+	}
+	free := e.FreeFor(nil, e.channelOf(key))
+	for _, seat := range seatsOnly(freed) {
+		free.Add(seat)
+	}
+	for _, seat := range seatsOnly(taken) {
+		free.Remove(seat)
+	}
+	seats, found := e.plan.FindBest(best, free, e.rules.Orphans, nil)
+	if !found {
+		return nil, ErrSeatsUnavailable
+	}
+	return seats, nil
+}
+
 // HoldsUsedUp reports whether no number is left for another hold.
 func (e *Event) HoldsUsedUp() bool { return e.holdsUsedUp() }
 
@@ -108,6 +174,27 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 		return err
 	}
 	return e.refuseNewOrphans(has, it.Seats, t, out)
+}
+
+// RefuseShrink is RefuseReplacement for a hold that keeps only some of its seats and places. That sells nothing, so the sale need not
+// be open. It may split a table only if the hold has a part of one already.
+func (e *Event) RefuseShrink(n uint32, kept []uint32, allowOrphans bool, out *Outcome) error {
+	h, _ := e.Hold(n)
+	if len(beyond(kept, h.Seats())) > 0 {
+		return ErrBadRequest
+	}
+	if e.holdsUsedUp() {
+		return ErrTooManyHolds
+	}
+	if e.refusePart(h.Seats(), new(Outcome)) == nil {
+		if err := e.refusePart(kept, out); err != nil {
+			return err
+		}
+	}
+	if allowOrphans {
+		return nil
+	}
+	return e.refuseNewOrphans(h.Seats(), kept, new(Terms), out)
 }
 
 // mixesChannels reports whether hold n, if it had the wanted seats, would take seats or places of a channel (0: none) while it keeps
@@ -181,7 +268,7 @@ func (e *Event) refuseNewOrphans(has, wanted []uint32, t *Terms, out *Outcome) (
 
 // Replace releases hold n, and grants its holder these seats in a new hold, whose number it writes to out. The new hold has the
 // old one's time of grant, expiry and flags, so it gains no time. Seats that are in both holds are never free in between.
-// RefuseReplacement has accepted the change, with the same item.
+// RefuseReplacement or RefuseShrink has accepted the change.
 func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome) {
 	seats := it.Seats
 	old, _ := e.HoldInfo(n)

@@ -44,11 +44,11 @@ func (l *Lots) Keep(hold, area, places uint32) {
 	l.dropEmpty()
 }
 
-// Move gives the shares of a hold to the one that replaces it.
+// Move gives the shares of a hold to another, after those that this one has.
 func (l *Lots) Move(from, to uint32) {
 	if shares := l.shares[from]; len(shares) > 0 {
 		l.setShares(from, nil)
-		l.setShares(to, shares)
+		l.setShares(to, slices.Concat(l.shares[to], shares))
 	}
 }
 
