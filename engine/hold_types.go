@@ -197,18 +197,24 @@ type HoldChange struct {
 
 	SeatIDs *[]string      // all seats that the hold is to have
 	Areas   *[]AreaRequest // likewise its places in areas
-	// Tickets are the ticket types of SeatIDs and Areas; each names its seat or its area. A seat that stays and is not named here
+	Best    *BestRequest   // more seats, besides SeatIDs. They may be some that the change would otherwise drop
+	// Tickets are the ticket types; each names its seat or its area, or is for some of Best. A seat that stays and is not named here
 	// keeps its type, and an empty Type takes it away. Places in Areas have only the types that are named here.
 	Tickets []TicketRequest
 	Voucher *string // an empty code removes the voucher
 
-	// Reprice accepts that what the hold has already costs more now than when it was made.
+	// Reprice accepts that what the hold has already costs more now than when it was made. With it, even a change that only gives
+	// seats back has the current prices.
 	Reprice bool
 
 	// The next three are as in HoldRequest. Seats that the hold has already need none of them.
 	ChannelKey     string
 	Channels       []string
 	AdmissionToken string
+
+	// AtCounter is as in HoldRequest, and also opens the channel that the hold has seats of. Seats can then be given back regardless of
+	// ticket rules, the minimum size of a claim, and orphans.
+	AtCounter bool
 
 	IdempotencyKey string // as in HoldRequest
 }

@@ -52,12 +52,27 @@ type MoveRequest struct {
 	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
 	Override   bool
 	IfRevision string // as in CancelRequest
+	// Channel is the name of a channel whose free seats and places the tickets may take, at its prices. Tickets need not name the
+	// channel that they are in. One move takes seats of at most one channel, and that of a buyer takes none.
+	Channel string
+	// Best gives the best free seats to the tickets in BestFor, which are named as in Seats. Its Quantity is their number.
+	Best    *BestRequest
+	BestFor []string
 }
 
-func (r *MoveRequest) change(booking uint32) *changes.Request {
-	return &changes.Request{
+// change returns the change of the booking's tickets, and the function that completes it for each attempt.
+func (r *MoveRequest) change(booking uint32) (*changes.Request, func(*catalog.Event) error) {
+	change := &changes.Request{
 		Action: boxoffice.ActionExchange, Booking: booking, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
-		Areas: convert(r.Areas, func(a AreaMove) changes.AreaMove { return changes.AreaMove(a) }),
+		Areas:   convert(r.Areas, func(a AreaMove) changes.AreaMove { return changes.AreaMove(a) }),
+		Channel: r.Channel, BestFor: r.BestFor,
+	}
+	return change, func(ref *catalog.Event) (err error) {
+		if change.OwnChannels = ref.Replicas.Supports(shard.LineageVersion); r.Best != nil {
+			b := itemBuilder{ref: ref, in: ItemRequest{Best: r.Best}}
+			change.Best, err = b.best()
+		}
+		return err
 	}
 }
 
@@ -68,7 +83,8 @@ func (e *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Preview
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	return previewChange(ctx, e, ref, r.change(n), nil)
+	change, prepare := r.change(n)
+	return previewChange(ctx, e, ref, change, prepare)
 }
 
 // AreaMove moves places of a booking from one area to another.
@@ -81,7 +97,7 @@ type AreaMove struct {
 // MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
 // changed ones get new ids, and keep their names and check-ins. They cost what they would if they were bought that way: their
 // current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
-// place have the same current price, nothing is charged or refunded.
+// place have the same current price, nothing is charged or refunded. An old seat or place returns to its channel, if it has one.
 //
 // The orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
 //
@@ -96,18 +112,19 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 	if err != nil {
 		return Booking{}, err
 	}
-	change := r.change(n)
+	change, prepare := r.change(n)
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	if r.PaymentMethod != "" {
 		if change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
 			return Booking{}, err
 		}
 	}
-	res, err := changeTickets(ctx, e, change, nil, txn.Op[shard.Result]{
+	op := txn.Op[shard.Result]{
 		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
 		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
-	})
+	}
+	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, prepare, op) })
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)
 	}
@@ -167,6 +184,13 @@ func (r *MoveRequest) fields() []string {
 	}
 	if r.Override {
 		out = append(out, "override")
+	}
+	if r.Channel != "" {
+		out = append(out, "channel "+r.Channel)
+	}
+	if r.Best != nil {
+		best, _ := json.Marshal(r.Best) // fails only for a point that is not finite
+		out = append(append(out, "best "+string(best)), r.BestFor...)
 	}
 	return out
 }

@@ -26,12 +26,17 @@ func (w *world) move() {
 	difference := amountOf(after) - amountOf(before) + fees
 	var why reasons
 	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
-	why.add(n.lacks(after, before) || takesChannelSeat(before, after), "taken", engine.ErrSeatsUnavailable)
+	why.add(n.lacks(after, before), "taken", engine.ErrSeatsUnavailable)
+	enters, leaves := takesChannelSeat(before, after), takesChannelSeat(after, before)
+	if enters {
+		r.Channel = chance.Pick(w, fanClub, fanClub, "")
+		why.add(r.Channel == "" && !leaves, "channel", engine.ErrSeatsUnavailable)
+	}
 	if !r.Override {
 		why = append(why, splitTables(before, after)...)
 	}
 	pay := w.tender(difference)
-	if difference > 0 && why != nil && chance.OneIn(w, 2) {
+	if difference > 0 && why != nil && !chance.OneIn(w, 4) {
 		pay = w.prepaid(difference)
 	}
 	if difference > 0 && chance.OneIn(w, 10) {
@@ -48,6 +53,9 @@ func (w *world) move() {
 	if len(r.Seats) > 0 {
 		w.saw("move", o, tickets...)
 	}
+	if enters {
+		w.saw("move to channel", o, tickets...)
+	}
 	if len(r.TicketTypes) > 0 {
 		w.saw("type change", o, tickets...)
 	}
@@ -61,6 +69,10 @@ func (w *world) move() {
 		o.pay(pay.method, difference)
 	}
 	w.warned(len(b.Warnings), broken, o)
+	for _, rejected := range where(w.remembered(), func(r *request) bool { return r.what == "rejection" }) {
+		rejected.retry() // this move may have freed its seats
+		w.seen["retry: rejection"]++
+	}
 }
 
 // replace picks what some tickets become, and adds that to a request. It returns copies of all the order's tickets as they would be
@@ -95,7 +107,8 @@ func (o *order) reprice(next []*ticket) (fees int64) {
 	var repriced []*ticket
 	for i, old := range o.tickets {
 		t := next[i]
-		if today.of(t) == today.of(old) || t.kind == old.kind && today.general(t) == today.general(old) {
+		enters := takesChannelSeat(o.with(valid), next[i:i+1])
+		if today.of(t) == today.of(old) || !enters && t.kind == old.kind && today.general(t) == today.general(old) {
 			continue
 		}
 		if o.imported {

@@ -19,7 +19,8 @@ type Pricer struct {
 	chart *chart.Index
 	terms boxoffice.PriceTerms
 	// foreign means that the tickets were not sold on such terms: they were imported, or the event had no prices.
-	foreign bool
+	foreign  bool
+	channels []ticketChannels // by index: see SetChannels
 }
 
 // NewPricer returns the pricer of a booking that was sold as a hold: see boxoffice.Office.SoldAs.
@@ -41,12 +42,12 @@ func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
 
 // Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
 // negative. feesPaid is what [FeesPaid] returns: older releases did not charge the fees per booking on a move, so a fee may fall by
-// more than was paid.
+// more than was paid. Call SetChannels first.
 func (p *Pricer) Reprice(before, after ticket.List, feesPaid int64) (_ ticket.List, more int64) {
 	after = slices.Clone(after)
 	prices := make(map[int]int64) // of the tickets whose price changes, by index
 	for i := range after {
-		if price, differs := p.newPrice(&before[i], &after[i]); differs {
+		if price, differs := p.newPrice(&before[i], &after[i], p.channels[i]); differs {
 			prices[i] = price
 		}
 	}
@@ -67,30 +68,18 @@ func (p *Pricer) Reprice(before, after ticket.List, feesPaid int64) (_ ticket.Li
 
 // newPrice returns today's price of a changed ticket before discount and fees, and whether the old one's differs. If it does not,
 // the ticket keeps the price that it was bought at. So does one that leaves its channel for a place with the same general price.
-func (p *Pricer) newPrice(was, is *ticket.Ticket) (price int64, differs bool) {
-	if was.Seat == is.Seat && was.Type == is.Type || was.Type == is.Type && p.priceOf(was, "") == p.priceOf(is, "") {
+func (p *Pricer) newPrice(was, is *ticket.Ticket, in ticketChannels) (price int64, differs bool) {
+	price, general := p.priceOf(is, in.after), p.priceOf(is, "")
+	if was.Type == is.Type && (was.Seat == is.Seat || p.priceOf(was, "") == general && (!in.takes || price == general)) {
 		return 0, false
 	}
-	price = p.priceOf(is, p.channelOf(is))
-	return price, price != p.priceOf(was, p.channelOf(was))
+	return price, price != p.priceOf(was, in.before)
 }
 
 func (p *Pricer) priceOf(t *ticket.Ticket, channel string) int64 {
 	places := AppendPlaces(nil, p.chart, []uint32{t.Seat})
 	places[0].Type, places[0].Channel = t.Type, channel
 	return p.list.Price(places, "").Places[0].Price.Amount
-}
-
-// channelOf returns the channel through which the booking has bought a ticket's seat, if any.
-func (p *Pricer) channelOf(t *ticket.Ticket) string {
-	code := t.Seat
-	if ticket.Place(t.Key) == t.Seat {
-		code = t.Key // tells the places of an area apart
-	}
-	if _, bought := slices.BinarySearch(p.terms.Channel.Seats, code); bought {
-		return p.terms.Channel.Name
-	}
-	return ""
 }
 
 // keepDiscounts prices foreign tickets. Their voucher is unknown, so each keeps the discount that it seems to have had, even

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/shard/ticket"
 )
 
@@ -37,6 +38,12 @@ type Request struct {
 	Areas   []AreaMove
 	Types   map[string]string
 	Payment boxoffice.Payment // its Method, Options, Grace and Seller
+	Best    *seating.Best     // the new seats of the tickets in BestFor
+	BestFor []string
+	// Channel is the name of a channel whose seats the tickets may take. With OwnChannels they may also take those of the channels that
+	// they are in.
+	Channel     string
+	OwnChannels bool
 
 	Buyer    bool // the caller is a buyer
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
@@ -160,7 +167,10 @@ func (p *planner) priceExchange(cmd *boxoffice.ChangeTickets) error {
 		return err
 	}
 	before, b := p.tickets.List, p.Inventory().Booking(p.Booking)
-	after, more := pricer.Reprice(before, cmd.After(p.Office, p.Now, before), billing.FeesPaid(p.View, p.Booking, before))
+	after := cmd.After(p.Office, p.Now, before)
+	taken := p.openChannel(cmd, after)
+	pricer.SetChannels(p.Inventory(), b.Hold, before, after, cmd.Channel, taken)
+	after, more := pricer.Reprice(before, after, billing.FeesPaid(p.View, p.Booking, before))
 	if paid := billing.Money(b.Amount, b.Currency); more != 0 && paid != nil && paid.Currency != p.Prices.Currency {
 		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid.Currency, p.Prices.Currency)
 	}

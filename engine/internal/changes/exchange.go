@@ -30,11 +30,14 @@ func (x exchanged) of(t *candidate) *ticket.Change {
 
 // exchange returns the places and types that the request gives to tickets. Their amounts are still the old ones.
 func (c *candidates) exchange() (changes []ticket.Change, err error) {
-	if n := len(c.Request.Seats) + len(c.Areas) + len(c.Types); n == 0 || max(len(c.Request.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
+	if err := cmp.Or(c.checkChannel(), c.checkBest()); err != nil {
+		return nil, err
+	}
+	if n := len(c.Request.Seats) + len(c.Areas) + len(c.Types) + len(c.BestFor); n == 0 || max(len(c.Request.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name 1 to %d seats and places, unless ticket_types does", seating.MaxSeatsPerHold)
 	}
 	x := make(exchanged)
-	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.changeTypes} {
+	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.moveToBest, c.changeTypes} {
 		if err := step(x); err != nil {
 			return nil, err
 		}
@@ -113,6 +116,45 @@ func (c *candidates) moveAreas(x exchanged) error {
 		}
 	}
 	return nil
+}
+
+func (r *Request) checkBest() error {
+	switch {
+	case r.Best == nil && len(r.BestFor) > 0:
+		return input.Invalid("best", "is required with best_for")
+	case r.Best != nil && int(r.Best.Quantity) != len(r.BestFor):
+		return input.Invalid("best_for", "names %d tickets, but best.quantity is %d", len(r.BestFor), r.Best.Quantity)
+	}
+	return nil
+}
+
+// moveToBest gives tickets the best of the free seats that the request gives to no other.
+func (c *candidates) moveToBest(x exchanged) error {
+	if c.Best == nil {
+		return nil
+	}
+	var named, from []uint32
+	for _, change := range x {
+		named = append(named, change.Seat)
+	}
+	slices.Sort(named)
+	var moving []*ticket.Change
+	for _, id := range c.BestFor {
+		t, err := c.one(id)
+		if err != nil {
+			return err
+		}
+		if x[t.number] != nil {
+			return input.Invalid("best_for", "has %s, which the request moves already", id)
+		}
+		moving, from = append(moving, x.of(t)), append(from, t.Seat)
+	}
+	ev := c.Inventory()
+	seats, err := ev.BestForChange(c.Best, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), nil, named)
+	for i, seat := range seats {
+		moving[i].Seat = seat
+	}
+	return err
 }
 
 func (c *candidates) changeTypes(x exchanged) error {

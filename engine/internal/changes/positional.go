@@ -19,7 +19,7 @@ func (r *Request) isPositional() bool {
 			return false
 		}
 	}
-	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Typed)+len(r.TicketIDs)+len(r.Types) == 0
+	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Typed)+len(r.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) == 0
 }
 
 // asPositional translates a command about tickets that are not listed.

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/bodies"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -53,6 +54,13 @@ func readMove(c *Request) engine.MoveRequest {
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
 	r.Seller, r.IfRevision = body.OptionalText("seller"), body.OptionalText("if_revision")
+	if r.Channel = body.OptionalText("channel"); r.Channel != "" {
+		c.Uses(dispatch.Override)
+	}
+	if body.Has("best") || body.Has("best_for") {
+		r.Best, r.BestFor = bodies.Best(body.Object("best")), body.Texts("best_for")
+		c.Costly()
+	}
 	if body.Has("payment") {
 		r.PaymentOptions = body.Raw("payment")
 		r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")

@@ -62,8 +62,8 @@ func Quote(body *request.Fields) engine.QuoteRequest {
 
 // HoldChange reads a change of a hold. An empty list or code removes what the hold has.
 func HoldChange(body *request.Fields) (r engine.HoldChange) {
-	if !slices.ContainsFunc([]string{"seat_ids", "seats", "areas", "voucher", "reprice"}, body.Has) {
-		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, areas, voucher or reprice")
+	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice"}, body.Has) {
+		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, best, areas, voucher or reprice")
 	}
 	switch {
 	case body.Has("seats"):
@@ -82,6 +82,11 @@ func HoldChange(body *request.Fields) (r engine.HoldChange) {
 			r.Tickets = append(r.Tickets, readTicketTypes(area, a.AreaID)...)
 			return a
 		}))
+	}
+	if body.Has("best") {
+		best := body.Object("best")
+		r.Tickets = append(r.Tickets, readTicketTypes(best, "")...)
+		r.Best = Best(best)
 	}
 	if body.Has("voucher") {
 		r.Voucher = new(body.TextOrEmpty("voucher"))
@@ -108,7 +113,7 @@ func readItem(body *request.Fields) engine.ItemRequest {
 		body.Forbid("cannot be used with best", "seat_ids", "seats", "expected")
 		best := body.Object("best")
 		it.Tickets = readTicketTypes(best, "")
-		it.Best = readBest(best)
+		it.Best = Best(best)
 	case body.Has("seats"):
 		if body.Has("seat_ids") {
 			body.Refuse("seats", "cannot be combined with seat_ids")
@@ -139,7 +144,8 @@ func readExpected(body *request.Fields) engine.SeatVersion {
 	return engine.SeatVersion{SeatID: body.Text("seat_id"), Version: uint64(body.Integer("version", 0, request.MaxExact))}
 }
 
-func readBest(body *request.Fields) *engine.BestRequest {
+// Best reads the criteria for the best seats. The caller has read their ticket types, if it accepts any.
+func Best(body *request.Fields) *engine.BestRequest {
 	best := &engine.BestRequest{
 		Quantity:    int(body.Integer("quantity", 1, engine.MaxSeatsPerHold)),
 		Category:    body.OptionalText("category"),

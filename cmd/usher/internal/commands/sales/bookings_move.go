@@ -16,6 +16,9 @@ type bookingsMoveCmd struct {
 	Booking    string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Seats      []string `arg:"" optional:"" sep:"none" placeholder:"FROM=TO" help:"A seat or ticket of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
 	TicketType []string `env:"-" sep:"none" placeholder:"SEAT=TYPE" help:"The new type of a seat's ticket, or of a ticket (tkt_…), e.g. A-1=child. A-1= removes it. Repeatable."`
+	BestFor    []string `env:"-" sep:"none" placeholder:"SEAT" help:"A seat, area or ticket of the booking that gets one of the best available seats. Repeatable: they are side by side."`
+	Category   string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
+	Channel    string   `env:"-" placeholder:"NAME" help:"A channel whose seats the tickets may take, at its prices. Default: the one that they are in."`
 	overrideFlag
 	paymentFlags
 	dryRunFlag
@@ -32,12 +35,20 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	if len(seats)+len(types) == 0 {
-		return errors.New("nothing to change: give FROM=TO or --ticket-type")
+	if len(seats)+len(types)+len(c.BestFor) == 0 {
+		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type")
 	}
 	body := map[string]any{"seats": seats}
 	if c.addOverride(body); len(types) > 0 {
 		body["ticket_types"] = types
+	}
+	if len(c.BestFor) > 0 {
+		body["best"], body["best_for"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}, c.BestFor
+	} else if c.Category != "" {
+		return errors.New("--category needs --best-for")
+	}
+	if c.Channel != "" {
+		body["channel"] = c.Channel
 	}
 	if err := c.addPayment(body); err != nil {
 		return err
