@@ -145,6 +145,9 @@ func (e *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // own HoldID and FencingToken, the current prices, and the old one's HeldAt and ExpiresAt. The old one is then released, and has
 // ReplacedBy. If the change is rejected, the hold stays as it is. Only a change that adds seats or places needs an admission.
 //
+// A change that only gives seats or places back is not a sale: the others keep their prices, fees, ticket types and discount, and the
+// event need not be on sale.
+//
 // Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a multi-event hold, for the seats of a waiting list's offer, and
 // for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being
 // paid; ErrHoldExpired, ErrHoldReleased or ErrStaleFencingToken if it has ended or was replaced; ErrTokenRequired for a lease
@@ -154,12 +157,17 @@ func (e *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	if err != nil {
 		return Hold{}, err
 	}
-	asked, err := json.Marshal([]any{r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.Reprice, r.ChannelKey})
-	if err != nil {
-		return Hold{}, err
+	fields := []any{r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.Reprice, r.ChannelKey}
+	if r.Best != nil {
+		fields = append(fields, r.Best)
 	}
+	asked, err := json.Marshal(fields)
+	if err != nil {
+		return Hold{}, input.Invalid("best.near", "is not a finite point")
+	}
+	r.AtCounter = r.AtCounter && identityFrom(ctx).May(access.Run)
 	c := &claim{e: e, buyer: limitsCaller(ctx, e.replicas)}
-	return commit(ctx, txn.Op[Hold]{
+	op := txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
 		Fields: []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), string(asked)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -170,14 +178,16 @@ func (e *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 			h, _, err := readHoldAfter(ctx, ref, res.Number, res)
 			return h, err
 		},
-	})
+	}
+	return retrySearch(r.Best, func() (Hold, error) { return commit(ctx, op) })
 }
 
-// prepareChange completes the command. It takes the steps of a claim for all that the hold is to have.
+// prepareChange completes the command. Unless the hold only shrinks, it takes the steps of a claim for all that the hold is to have.
 func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, cmd *boxoffice.ChangeHold) error {
 	var old inventory.HoldInfo
 	var has *pricing.Bill
 	var wanted HoldRequest
+	var voucher string
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		if err := v.Office.RefuseHoldChange(v.Now, v.No, cmd.Hold, cmd.Token); err != nil {
 			return err
@@ -188,42 +198,65 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		old, _ = v.Inventory().HoldInfo(cmd.Hold)
 		terms := v.Office.PriceTerms(v.No, cmd.Hold)
 		sale, err := billing.Compute(v.Event, old.Seats, &terms)
-		has, wanted = sale.Bill, r.applyTo(v.Event, old.Seats, sale.Bill, terms.Voucher)
+		has, voucher, wanted = sale.Bill, terms.Voucher, r.applyTo(v.Event, old.Seats, sale.Bill, terms.Voucher)
+		if r.AtCounter {
+			wanted.Channels = slices.Concat(r.Channels, v.Inventory().ChannelsOf(cmd.Hold, old.Seats))
+		}
 		return err
 	}); err != nil {
 		return err
 	}
+	if c.holder = old.Holder; r.Best != nil {
+		if err := c.admitChange(ctx, ref, &wanted, cmd); err != nil {
+			return err
+		}
+		if err := c.addBest(ctx, ref, r.Best, old.Seats, &wanted); err != nil {
+			return err
+		}
+	}
 	if len(wanted.SeatIDs)+len(wanted.Areas) == 0 {
 		return input.Invalid("seat_ids", "would leave the hold without seats: release it instead")
 	}
-	c.holder = old.Holder
 	p, err := c.resolveOne(ref, &wanted)
 	if err != nil {
 		return err
 	}
 	cmd.Seats = slices.Clone(p.item.Seats)
-	_, added := inventory.Difference(old.Seats, cmd.Seats)
-	if len(added) > 0 {
-		if err := c.checkVisible(ctx); err != nil {
+	dropped, added := inventory.Difference(old.Seats, cmd.Seats)
+	if len(added) == 0 && len(dropped) > 0 && !r.Reprice && pricing.Code(wanted.Voucher) == voucher && c.e.replicas.Supports(shard.LineageVersion) {
+		if s, ok := shrinkTo(ref, &wanted, old.Seats, has); ok {
+			return s.prepare(ctx, cmd, r.AtCounter)
+		}
+	}
+	if len(added) > 0 && r.Best == nil {
+		if err := c.admitChange(ctx, ref, &wanted, cmd); err != nil {
 			return err
 		}
-		if err := c.admit(ctx, ref, &wanted); err != nil {
-			return err
-		}
-		pass := c.admission.passFor(ref.Group)
-		c.approved, cmd.Admitted, cmd.Room, cmd.Ticket = true, c.admission.ok, pass.Room, pass.Ticket
 	}
 	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, has); err != nil {
 		return err
 	}
 	p.item.Seats = added // only these need a channel's key
-	if err := c.openChannels(ctx, r.Channels); err != nil {
+	if err := c.openChannels(ctx, wanted.Channels); err != nil {
 		return err
 	}
 	if cmd.Channel, cmd.Terms = p.item.Channel, p.termsOrUsual(); r.Reprice {
 		return nil
 	}
 	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old, cmd) })
+}
+
+// admitChange checks that the caller may get more seats of the event, and adds its admission to the command.
+func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *HoldRequest, cmd *boxoffice.ChangeHold) error {
+	if err := c.e.catalog.CheckVisible(ctx, ref); err != nil {
+		return err
+	}
+	if err := c.admit(ctx, ref, wanted); err != nil {
+		return err
+	}
+	pass := c.admission.passFor(ref.Group)
+	c.approved, cmd.Admitted, cmd.Room, cmd.Ticket = true, c.admission.ok, pass.Room, pass.Ticket
+	return nil
 }
 
 // refuseRise returns a *PricesChangedError if a change would make what the hold has already more expensive.
@@ -243,6 +276,7 @@ func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold) 
 func (r *HoldChange) applyTo(ref *catalog.Event, seats []uint32, bill *pricing.Bill, voucher string) HoldRequest {
 	out := HoldRequest{
 		EventID: ref.ID, Voucher: *cmp.Or(r.Voucher, &voucher), ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken,
+		AtCounter: r.AtCounter,
 	}
 	ids, areas := placesOf(ref, seats)
 	out.SeatIDs, out.Areas = *cmp.Or(r.SeatIDs, &ids), *cmp.Or(r.Areas, &areas)

@@ -145,7 +145,7 @@ func TestRisenPriceIsNotHiddenByOneThatFell(t *testing.T) {
 	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) {
 		s.Prices["stalls"], s.TicketTypes["child"]["stalls"] = euros(5000), euros(500)
 	}))
-	wantIs(t, "dropping the cheaper seat", errOf(e.ChangeHold(t.Context(), toSeats(h, "A-1"))), engine.ErrPricesChanged)
+	wantIs(t, "replacing the cheaper seat", errOf(e.ChangeHold(t.Context(), toSeats(h, "A-1", "A-3"))), engine.ErrPricesChanged)
 }
 
 func TestChangesLeaveKeysForThePayment(t *testing.T) {
@@ -189,6 +189,26 @@ func TestChangeAndQuoteBehindAWaitingRoom(t *testing.T) {
 	book(t, e, must(e.ChangeHold(ctx, toSeats(h, h.SeatIDs[0])))(t))
 	if r := roomOf(t, e, ids[0]); r.InShop != 0 {
 		t.Errorf("booking the changed hold has not ended the session: %+v", r)
+	}
+}
+
+func TestCounterChangesAHoldBehindAWaitingRoom(t *testing.T) {
+	t.Parallel()
+	e, id := withChannels(t, func(s *engine.EventSpec) { s.WaitingRoom = waitingRoom(nil) })
+	h := claim(t, e, engine.HoldRequest{EventID: id, HolderID: "ann", SeatIDs: []string{"A-1"}, Channels: []string{"fans"}, AtCounter: true})
+	more := toSeats(h, "A-1", "A-2")
+	wantIs(t, "a shop", errOf(e.ChangeHold(t.Context(), more)), engine.ErrAdmissionRequired)
+	more.AtCounter = true
+	wantIs(t, "a buyer", errOf(e.ChangeHold(asBuyer(t, "ann"), more)), engine.ErrAdmissionRequired)
+	h = must(e.ChangeHold(t.Context(), more))(t)
+
+	best := engine.HoldChange{HoldID: h.HoldID, Best: &engine.BestRequest{Quantity: 30}, Tickets: []engine.TicketRequest{{Type: "child"}}, AtCounter: true}
+	wantIs(t, "a buyer's search", errOf(e.ChangeHold(asBuyer(t, "ann"), best)), engine.ErrAdmissionRequired)
+	wantIs(t, "too many", errOf(e.ChangeHold(t.Context(), best)), engine.ErrSeatsUnavailable)
+	best.Best = &engine.BestRequest{Quantity: 1, Category: "stalls", Near: "A-2"}
+	h = must(e.ChangeHold(t.Context(), best))(t)
+	if got, want := parts(h.Price()), "A-1 3000, A-2 3000, A-3 child 2000"; got != want {
+		t.Errorf("it costs %s, want %s", got, want)
 	}
 }
 

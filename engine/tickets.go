@@ -69,7 +69,7 @@ func (b *Booking) addTickets(v txn.View, booking uint32, part int, order *boxoff
 		return err
 	}
 	record := v.Inventory().Booking(booking)
-	list, err := v.PricesAt(record.Hold)
+	list, err := v.PricesAt(v.Office.PriceTerms(v.No, record.Hold).Hold)
 	if err != nil {
 		return err
 	}

@@ -53,13 +53,13 @@ func (w *world) replaceHold(old *order, admission string) {
 	n, next := old.night(), &order{holder: old.holder, terms: make(map[*night]terms)}
 	has := where(old.tickets, func(t *ticket) bool { return t.night == n })
 	tickets, bought := w.changedTickets(next, n, has), terms{prices: n.prices, voucher: old.terms[n].voucher}
-	r := engine.HoldChange{HoldID: old.holdID, AdmissionToken: admission, Reprice: chance.OneIn(w, 2), IdempotencyKey: w.unique("key")}
+	r := engine.HoldChange{HoldID: old.holdID, AdmissionToken: admission, Reprice: chance.OneIn(w, 3), IdempotencyKey: w.unique("key")}
 	seats, areas := n.layout.request(tickets)
 	r.SeatIDs, r.Areas, r.Tickets = &seats, &areas, typesOf(tickets)
 	for _, t := range where(tickets, func(t *ticket) bool { return t.kind == "" && !t.place.isArea() }) {
 		r.Tickets = append(r.Tickets, engine.TicketRequest{SeatID: n.layout[t.place]})
 	}
-	switch w.Roll(4) {
+	switch w.Roll(6) {
 	case 0:
 		bought.voucher = chance.Pick(w, vouchers...)
 		r.Voucher = &bought.voucher.code
@@ -70,26 +70,42 @@ func (w *world) replaceHold(old *order, admission string) {
 	added := where(tickets, func(t *ticket) bool { return after[t.place] > before[t.place] })
 	offered, _ := pick(w, where(n.parties, func(p *party) bool { return p.offer == old }))
 
-	why := w.closed(n)
+	by, atCounter := buyer(old.holder), chance.OneIn(w, 4)
+	if r.AtCounter = atCounter || chance.OneIn(w, 2); atCounter { // it does nothing for a buyer
+		by, r.AdmissionToken = staff, ""
+	}
+	shrinks := !r.Reprice && bought.voucher == old.terms[n].voucher && isPartOf(tickets, has)
+
+	var why reasons
+	if !shrinks || n.cancelled {
+		why = w.closed(n)
+	}
+	if shrinks {
+		bought = old.terms[n]
+		why.add(!atCounter && n.childrenAlone(tickets) > n.childrenAlone(has), "ticket rule", engine.ErrTicketsMissing)
+	} else {
+		why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
+		why.add(!r.Reprice && hasRisen(old, n, bought.voucher), "prices", engine.ErrPricesChanged)
+	}
 	why.add(len(old.terms) > 1, "two nights", engine.ErrNotChangeable)
 	why.add(offered != nil && (len(added) > 0 || len(tickets) != len(has)), "offer", engine.ErrNotChangeable)
-	why.add(len(added) > 0 && n.room != nil && admission == "", "no admission", engine.ErrAdmissionRequired)
+	why.add(len(added) > 0 && n.room != nil && admission == "" && !atCounter, "no admission", engine.ErrAdmissionRequired)
 	why.add(n.lacks(tickets, has), "taken", engine.ErrSeatsUnavailable)
 	why.add(restOfTables(tickets) != nil, "table", engine.ErrPartOfWhole)
-	why.add(n.childrenAlone(tickets) > 0, "ticket rule", engine.ErrTicketsMissing)
-	why.add(!r.Reprice && hasRisen(old, n, bought.voucher), "prices", engine.ErrPricesChanged)
 	if len(tickets) > len(has) {
 		why = append(why, n.limits(old.holder, len(tickets)-len(has))...)
 	}
-	if slices.ContainsFunc(added, func(t *ticket) bool { return t.place.channel != "" }) {
+	if slices.ContainsFunc(added, isInChannel) {
 		r.ChannelKey = chance.Pick(w, fanClubKey, fanClubKey, "")
-		why.add(r.ChannelKey == "", "channel", engine.ErrSeatsUnavailable)
+		why.add(r.ChannelKey == "" && !(atCounter && slices.ContainsFunc(has, isInChannel)), "channel", engine.ErrSeatsUnavailable)
 	}
 	expires := old.expires
 	old.endHold(engine.HoldReleased, w.clock.Now()) // so that its use of the voucher does not count
-	why = append(why, w.unusable(n, bought.voucher, len(tickets), w.clock.Now())...)
+	if !shrinks {
+		why = append(why, w.unusable(n, bought.voucher, len(tickets), w.clock.Now())...)
+	}
 
-	h, ok := send(buyer(old.holder), w, "change of hold", (*engine.Engine).ChangeHold, r, why)
+	h, ok := send(by, w, "change of hold", (*engine.Engine).ChangeHold, r, why)
 	if !ok {
 		old.hold, old.expires = engine.HoldHeld, expires
 		for _, t := range old.tickets {
@@ -104,15 +120,36 @@ func (w *world) replaceHold(old *order, admission string) {
 	if w.noteHold(next, &h); offered != nil {
 		offered.offer, offered.voucher = next, bought.voucher
 	}
-	w.saw("change of hold", next, tickets...)
+	if w.saw("change of hold", next, tickets...); shrinks {
+		w.saw("smaller hold", next, tickets...)
+	}
 	if onResale := countPlaces(n.resale); slices.ContainsFunc(added, func(t *ticket) bool { return onResale[t.place] > 0 }) {
 		w.seen["change of hold: listed place"]++
 	}
 	w.catchUp()
 }
 
-// changedTickets keeps some of a hold's places, and may add others. All get new ticket types.
+func isInChannel(t *ticket) bool { return t.place.channel != "" }
+
+// isPartOf reports whether some tickets are fewer than all, and each has the place and the type of one of these.
+func isPartOf(some, all []*ticket) bool {
+	for _, t := range some {
+		alike := func(u *ticket) bool { return u.place == t.place && u.kind == t.kind }
+		if len(where(some, alike)) > len(where(all, alike)) {
+			return false
+		}
+	}
+	return len(some) < len(all)
+}
+
+// changedTickets drops one of a hold's tickets. Or it keeps some of its places, may add others, and gives all new ticket types.
 func (w *world) changedTickets(o *order, n *night, has []*ticket) (tickets []*ticket) {
+	if len(has) > 1 && chance.OneIn(w, 2) {
+		for _, t := range without(has, []*ticket{chance.Pick(w, has...)}) {
+			tickets = append(tickets, &ticket{order: o, night: n, state: held, place: t.place, kind: t.kind})
+		}
+		return tickets
+	}
 	keepsAll := chance.OneIn(w, 2)
 	for _, t := range has {
 		if keepsAll || chance.OneIn(w, 2) {

@@ -351,6 +351,10 @@ paths:
         `held_at` and `expires_at`, so a change gains no time. The old hold is `released`, and its `replaced_by` names the new one. Paying
         for the old hold fails, and releasing it has no effect.
 
+        **Giving seats or places back is not a sale.** If a change does nothing else and has no `reprice`, the remaining tickets keep their
+        prices, fees, types and voucher, even if these have since changed or ended. The event need not be on sale, and a rule rejects the
+        change only if it causes a new violation. The first four rows below apply to all other changes.
+
         | | |
         |---|---|
         | Prices | The new hold has the event's current prices. If the old hold's total or any of its places would cost more at those, the change gets 409 [`prices_changed`](/docs/api/errors#prices_changed) unless it has `reprice` |
@@ -382,7 +386,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [check_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
+      x-errors: [check_required, not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
     delete:
       operationId: release
       tags: [Reservations]
@@ -644,9 +648,10 @@ components:
       properties:
         seat_ids: {type: array, items: {type: string}, maxItems: 1000, description: 'All seats that the hold is to have. Those that stay keep their ticket types.'}
         seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, maxItems: 1000, description: 'Instead of `seat_ids`: all seats, each with the ticket type that it is to have.'}
+        best: {$ref: '#/components/schemas/BestRequest', description: 'Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have, with their ticket types.'}
         voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
-        reprice: {type: boolean, default: false, description: 'Accepts prices that have risen since the hold was made.'}
+        reprice: {type: boolean, default: false, description: 'Takes the current prices, even if they have risen since the hold was made.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.'}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token. Required only for leases.'}
     ExtendRequest:

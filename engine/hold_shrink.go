@@ -1,0 +1,116 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// shrink is a change of a hold that only gives tickets back.
+type shrink struct {
+	ref           *catalog.Event
+	before, after []heldTicket // in the order of the hold's bill
+}
+
+// heldTicket is a seat or one place of an area, with its ticket type.
+type heldTicket struct{ seatID, areaID, kind string }
+
+// shrinkTo returns the change that leaves a hold with the wanted tickets; false if it lacks any of them. bill may be nil.
+func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pricing.Bill) (shrink, bool) {
+	s := shrink{ref: ref, before: untypedTickets(placesOf(ref, seats))}
+	for i := 0; bill != nil && i < len(s.before); i++ {
+		s.before[i].kind = bill.Places[i].TicketType
+	}
+	all, count := untypedTickets(wanted.SeatIDs, wanted.Areas), make(map[heldTicket]int)
+	for _, t := range all {
+		count[t]++
+	}
+	for _, t := range wanted.Tickets {
+		place, n := heldTicket{seatID: t.SeatID}, max(t.Count, 1)
+		if area := t.areaOf(&wanted.items()[0]); area >= 0 {
+			place.areaID = wanted.Areas[area].AreaID
+		}
+		if count[place] -= n; count[place] < 0 {
+			return s, false
+		}
+		place.kind = strings.TrimSpace(t.Type)
+		count[place] += n
+	}
+	for _, t := range s.before {
+		if count[t]--; count[t] >= 0 {
+			s.after = append(s.after, t)
+		}
+	}
+	return s, len(s.after) == len(all)
+}
+
+func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket) {
+	for _, id := range seatIDs {
+		tickets = append(tickets, heldTicket{seatID: id})
+	}
+	for _, a := range areas {
+		tickets = append(tickets, slices.Repeat([]heldTicket{{areaID: a.AreaID}}, a.Quantity)...)
+	}
+	return tickets
+}
+
+// prepare completes the command, which has its seats.
+func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCounter bool) error {
+	cmd.Shrink, cmd.AllowOrphans = true, atCounter
+	cmd.Terms = boxoffice.EventTerms{Event: s.ref.No, Settings: s.ref.Version, HoldTerms: boxoffice.HoldTerms{Types: s.types()}}
+	if atCounter {
+		return nil
+	}
+	return cmp.Or(s.checkSize(), s.checkCompany(ctx))
+}
+
+// types returns the ticket types that stay. An area's places get theirs from the last one on.
+func (s *shrink) types() (types []boxoffice.TicketType) {
+	for _, t := range slices.Backward(s.after) {
+		code, _ := s.ref.Chart.Find(t.seatID)
+		if no, inArea := s.ref.Chart.FindArea(t.areaID); inArea {
+			code = inventory.AreaCode(uint32(no), 0)
+		}
+		if last := len(types) - 1; last >= 0 && types[last].Seat == code && types[last].Name == t.kind {
+			types[last].Count++
+		} else if t.kind != "" {
+			types = append(types, boxoffice.TicketType{Name: t.kind, Count: 1, Seat: code, OfSeat: true})
+		}
+	}
+	return types
+}
+
+// checkSize rejects falling below the minimum size of a claim, which a buyer could otherwise evade in two steps.
+func (s *shrink) checkSize() error {
+	if l := s.ref.Settings.Limits; l != nil && len(s.after) < l.MinPerClaim && len(s.before) >= l.MinPerClaim {
+		return checkClaimSize(s.ref, len(s.after))
+	}
+	return nil
+}
+
+// checkCompany rejects a change after which more tickets break a ticket rule than before.
+func (s *shrink) checkCompany(ctx context.Context) error {
+	list, after := s.ref.Prices, countTypes(s.after)
+	if list.Unaccompanied(after) <= list.Unaccompanied(countTypes(s.before)) {
+		return nil
+	}
+	missing := list.Company(after)
+	if !identityFrom(ctx).IsStaffOf(s.ref.ID) { // the rule may name reserved types
+		missing.Rule = list.ForBuyers.TicketRules[missing.Type]
+	}
+	return &TicketsMissingError{s.ref.ID, missing.Type, missing.Rule}
+}
+
+func countTypes(tickets []heldTicket) map[string]int {
+	count := make(map[string]int)
+	for _, t := range tickets {
+		count[t.kind]++
+	}
+	return count
+}
