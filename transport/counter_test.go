@@ -38,6 +38,26 @@ func TestCounterNeedsNoAdmission(t *testing.T) {
 	h.get("/v1/audit?about=/v1/counter/").is(200).has(`"privilege":"override"`).lacks("quotes")
 }
 
+func TestCounterChangesWhatItCouldSell(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	event := h.event("2030-06-01", `,"waiting_room":{"max_active":1,"new_per_minute":1},"channels":{"house":{"key":"nobody knows","seat_ids":["s2","s4"]}}`)
+	id := h.post("/v1/counter/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":["s0"],"holder_id":"walk-in"}`, event)).is(201).str("hold_id")
+	path, more := "/v1/counter/reservations/"+id, `{"seat_ids":["s0","s2"],"best":{"quantity":1,"near":"s8"}}`
+	h.patch("/v1/reservations/"+id, more).fails(403, "admission_required")
+	h.patch(path, more).fails(409, "seats_unavailable")
+	held := h.patch(path+"?channel=house", more, "Idempotency-Key: k").is(200).has(`["s0","s2","s8"]`)
+	h.patch(path+"?channel=house", `{"best":{"quantity":2}}`, "Idempotency-Key: k").fails(422, "idempotency_mismatch")
+	h.get("/v1/audit?about=" + path).is(200).has(`"privilege":"override"`)
+
+	move := h.pay(held.str("hold_id")).is(201).location() + "/move"
+	h.post(move, `{"seats":{"s0":"s4"}}`).fails(409, "seats_unavailable")
+	h.post(move, `{"best":{"quantity":1}}`).invalid("best_for")
+	h.post(move, `{"best":{"quantity":1,"accessible":1},"best_for":["s0"]}`).fails(409, "seats_unavailable").field("event_id", event)
+	h.post(move+"/preview", `{"seats":{"s0":"s4"},"channel":"house"}`).is(200)
+	h.post(move, `{"best":{"quantity":1,"near":"s4"},"best_for":["s0"],"channel":"house"}`).is(200).has(`["s2","s4","s8"]`)
+}
+
 func TestCounterSellsSeatsOfAChannel(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)

@@ -25,6 +25,7 @@ func (a *API) reservationRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.guardQuote(quote), parts.OK).If(quote != nil),
 		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
+		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.guardHoldChange(change), holdReply).If(change != nil),
 		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.guardQuote(quote), parts.OK).Unaudited().If(quote != nil),
 		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, holds.list, parts.OK).Costly().If(holds != nil),
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, parts.ReadID("hold_id"), a.holdByID, holdReply),
@@ -120,6 +121,14 @@ func readCounterClaim(c *Request) engine.HoldRequest {
 	return r
 }
 
+func readCounterChange(c *Request) engine.HoldChange {
+	c.Uses(dispatch.Override)
+	channels := c.Query().Texts("channel")
+	r := readHoldChange(c)
+	r.AtCounter, r.Channels = true, channels
+	return r
+}
+
 func readCounterQuote(c *Request) engine.QuoteRequest {
 	channels := c.Query().Texts("channel")
 	r := readQuote(c)
@@ -165,6 +174,9 @@ func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call f
 func readHoldChange(c *Request) engine.HoldChange {
 	r := bodies.HoldChange(c.Body())
 	r.HoldID, r.IdempotencyKey, r.AdmissionToken = c.Path("hold_id"), c.IdempotencyKey(), admissionToken(c)
+	if r.Best != nil {
+		c.Costly()
+	}
 	i := c.Caller.Identity
 	if i != nil {
 		r.Channels = i.Channels

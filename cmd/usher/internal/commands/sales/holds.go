@@ -35,12 +35,28 @@ type selectionFlags struct {
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for its seats."`
 }
 
+// counterFlags choose the counter's routes.
+type counterFlags struct {
+	Counter bool   `env:"-" help:"For a customer at the counter, who need not pass the waiting room."`
+	Channel string `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
+}
+
+// path returns the path of a route that the counter has too. rest follows /v1.
+func (c *counterFlags) path(rest string) string {
+	switch {
+	case c.Channel != "":
+		return "/v1/counter" + rest + "?channel=" + url.QueryEscape(c.Channel)
+	case c.Counter:
+		return "/v1/counter" + rest
+	}
+	return "/v1" + rest
+}
+
 type holdsCreateCmd struct {
 	selectionFlags
-	Holder  string        `required:"" placeholder:"ID" help:"Whom the seats are for."`
-	For     values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
-	Counter bool          `env:"-" help:"For a customer at the counter, who need not pass the waiting room."`
-	Channel string        `env:"-" placeholder:"NAME" help:"A channel whose seats the customer may have without its key. Implies --counter."`
+	Holder string        `required:"" placeholder:"ID" help:"Whom the seats are for."`
+	For    values.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
+	counterFlags
 	client.WriteFlags
 }
 
@@ -50,8 +66,9 @@ type seatRequest struct {
 }
 
 type bestRequest struct {
-	Quantity int    `json:"quantity"`
-	Category string `json:"category,omitempty"`
+	Quantity    int            `json:"quantity"`
+	Category    string         `json:"category,omitempty"`
+	TicketTypes map[string]int `json:"ticket_types,omitempty"`
 }
 
 // holdRequest is the body of POST /v1/reservations and, without holder and TTL, of POST /v1/quotes.
@@ -74,13 +91,7 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	body.HolderID, body.TTLSeconds = c.Holder, c.For.Seconds()
-	path := "/v1/reservations"
-	if c.Channel != "" {
-		path = "/v1/counter/reservations?channel=" + url.QueryEscape(c.Channel)
-	} else if c.Counter {
-		path = "/v1/counter/reservations"
-	}
-	return client.Show(ctx, t, c, client.Post(path, body), printPricedHold)
+	return client.Show(ctx, t, c, client.Post(c.path("/reservations"), body), printPricedHold)
 }
 
 // pricedHold is a hold with the parts of its amount.
@@ -103,7 +114,7 @@ func (c *selectionFlags) request() (r holdRequest, err error) {
 	case c.Category != "" && c.Best == 0:
 		return r, errors.New("--category needs --best")
 	}
-	r = holdRequest{EventID: c.Event, Seats: seatRequests(c.Seats), Best: bestRequest{c.Best, c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
+	r = holdRequest{EventID: c.Event, Seats: seatRequests(c.Seats), Best: bestRequest{Quantity: c.Best, Category: c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
 	if r.Areas, err = c.areas(); err != nil {
 		return r, err
 	}
@@ -122,6 +133,7 @@ func seatRequests(texts []string) (seats []seatRequest) {
 
 type holdsQuoteCmd struct {
 	selectionFlags
+	counterFlags
 	client.ReadFlags
 }
 
@@ -131,23 +143,26 @@ func (c *holdsQuoteCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	return client.Show(ctx, t, c, client.Post("/v1/quotes", body), func(t *term.Term, q *engine.Quote) {
+	return client.Show(ctx, t, c, client.Post(c.path("/quotes"), body), func(t *term.Term, q *engine.Quote) {
 		t.Line("a quote for %s; nothing is held", placesText(q.SeatIDs, q.Areas))
 		printBill(t, q.Price, q.Amount)
 	})
 }
 
 type holdsChangeCmd struct {
-	Hold    string   `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
-	Seats   []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"All seats that the hold is to have, each with its ticket type if it has one. Default: it keeps its seats."`
-	NoSeats bool     `help:"Drop all seats, and keep only places in areas."`
+	Hold     string   `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
+	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"All seats that the hold is to have, each with its ticket type if it has one. Default: it keeps its seats."`
+	NoSeats  bool     `help:"Drop all seats, and keep only places in areas and the seats that --best finds."`
+	Best     int      `env:"-" placeholder:"N" help:"Add the N best available seats."`
+	Category string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
 	areaFlag
-	TicketType []string `sep:"none" placeholder:"TYPE=N" help:"How many of the places of the only --area are of a ticket type, e.g. child=1. Repeatable."`
+	TicketType []string `sep:"none" placeholder:"TYPE=N" help:"How many of the best seats, or else of the places of the only --area, are of a ticket type, e.g. child=1. Repeatable."`
 	NoAreas    bool     `help:"Drop all places in areas. With --area, the hold has only the places that it names."`
 	Voucher    string   `xor:"voucher" placeholder:"CODE" help:"The code of a voucher."`
 	NoVoucher  bool     `xor:"voucher" help:"Remove the voucher."`
-	Reprice    bool     `help:"Accept prices that have risen since the hold was made."`
+	Reprice    bool     `help:"Take the current prices, even if they have risen. Giving seats back does not need this."`
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for the seats that are added."`
+	counterFlags
 	client.WriteFlags
 }
 
@@ -162,7 +177,7 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	body["fencing_token"] = h.FencingToken
-	return client.Show(ctx, t, c, client.Patch(client.HoldPath(c.Hold), body), printPricedHold)
+	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
 
 func (c *holdsChangeCmd) request() (map[string]any, error) {
@@ -174,8 +189,10 @@ func (c *holdsChangeCmd) request() (map[string]any, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case len(types) > 0 && len(areas) != 1:
-		return nil, errors.New("--ticket-type needs exactly one --area: give a seat its type as SEAT=TYPE")
+	case c.Category != "" && c.Best == 0:
+		return nil, errors.New("--category needs --best")
+	case len(types) > 0 && len(areas) != 1 && c.Best == 0:
+		return nil, errors.New("--ticket-type needs exactly one --area, or --best: give a seat its type as SEAT=TYPE")
 	case c.NoSeats && len(c.Seats) > 0:
 		return nil, errors.New("name seats or give --no-seats, not both")
 	}
@@ -183,7 +200,10 @@ func (c *holdsChangeCmd) request() (map[string]any, error) {
 	if len(c.Seats) > 0 || c.NoSeats {
 		body["seats"] = append([]seatRequest{}, seatRequests(c.Seats)...)
 	}
-	if len(types) > 0 {
+	if c.Best != 0 {
+		body["best"] = bestRequest{c.Best, c.Category, types}
+	}
+	if len(types) > 0 && c.Best == 0 {
 		body["areas"] = []map[string]any{{"area_id": areas[0].AreaID, "quantity": areas[0].Quantity, "ticket_types": types}}
 	} else if len(areas) > 0 || c.NoAreas {
 		body["areas"] = append([]engine.AreaRequest{}, areas...)
@@ -195,7 +215,7 @@ func (c *holdsChangeCmd) request() (map[string]any, error) {
 		body["reprice"] = true
 	}
 	if len(body) == 0 {
-		return nil, errors.New("nothing to change: name the seats, or use --area or --voucher")
+		return nil, errors.New("nothing to change: name the seats, or use --best, --area or --voucher")
 	}
 	if c.ChannelKey != "" {
 		body["channel_key"] = c.ChannelKey
