@@ -7,7 +7,7 @@ import { t } from '../text/t';
 import { placesOf, type Basket, type FindBest } from './basket';
 
 /** Blocked seats are moved to this channel to be sold. Unblocking them would put them on general sale for a moment. */
-const HOUSE_CHANNEL = 'counter.house-seats';
+export const HOUSE_CHANNEL = 'counter.house-seats';
 
 /** How often a claim for seats that were searched first is tried, if others are faster. */
 const SEARCHES = 3;
@@ -55,12 +55,17 @@ export interface Taken {
 
 export const newAttempt = ({ event_id }: Api['Event'], blocks: Block[]): Taken => ({ event_id, holder_id: `counter-${newKey()}`, borrowed: blocks.filter((block) => !block.channel) });
 
-/** Holds a basket. If it fails, call `giveBack`. */
-export async function hold(event: Api['Event'], basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
-  const query = { channel: channelOf(blocks) };
+/** Moves blocked seats to the channel in which staff can sell them. */
+export async function borrow(event_id: string, borrowed: Block[]): Promise<void> {
   for (const { seat_ids, reason } of borrowed) {
     await call('POST', '/v1/events/{event_id}/seats', { path: { event_id }, body: { action: 'allot', seat_ids, reason, channel: HOUSE_CHANNEL, channel_key: newKey() } });
   }
+}
+
+/** Holds a basket. If it fails, call `giveBack`. */
+export async function hold(event: Api['Event'], basket: Basket, blocks: Block[], { event_id, holder_id, borrowed }: Taken): Promise<Api['Hold']> {
+  const query = { channel: channelOf(blocks) };
+  await borrow(event_id, borrowed);
   const named = new Set(basket.seats.map(({ seat_id }) => seat_id));
   for (let search = 1; ; search++) {
     const places = await placesOf(basket, searcher(event));
@@ -77,6 +82,11 @@ export async function hold(event: Api['Event'], basket: Basket, blocks: Block[],
 export async function giveBack({ event_id, holder_id, hold_id, borrowed }: Taken): Promise<void> {
   const holds = hold_id ? [{ hold_id }] : (await call('GET', '/v1/reservations', { query: { event_id, holder_id, consistency: 'linearizable' } })).items;
   for (const { hold_id } of holds) await call('DELETE', '/v1/reservations/{hold_id}', { path: { hold_id } });
+  await blockAgain(event_id, borrowed);
+}
+
+/** Undoes `borrow` for the blocks whose seats are still free. */
+export async function blockAgain(event_id: string, borrowed: Block[]): Promise<void> {
   for (const { seat_ids, reason, until } of borrowed) {
     const path = { event_id };
     await call('POST', '/v1/events/{event_id}/seats', { path, body: { action: 'block', seat_ids, reason, until } }).catch((error: unknown) => {

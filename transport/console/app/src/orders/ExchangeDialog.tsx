@@ -16,6 +16,7 @@ import { explainConflict, type ChangeProps, type Order } from './order';
 import { refundRoute } from './RefundDialog';
 import { Targets } from './Targets';
 import { readPlace, type Target } from './places';
+import { useSource } from './source';
 import { money } from './words';
 
 export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
@@ -32,21 +33,24 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
   }
   const read: Line[] = chart.value ? targets.map(({ text, type }, i) => ({ ...readPlace(chart.value!.chart, text), type, ticket: order.tickets[i] })) : [];
   const lines = read.some((line) => line.problem) ? [] : read.filter((line) => line.seat_id ?? line.area_id);
+  const source = useSource(event?.event_id ?? '', lines);
+  const { channel } = source;
   const sums = useLoad(async (signal) => {
-    if (lines.length === 0) return null;
+    if (lines.length === 0 || !source.ready) return null;
     const [quote, { refund }] = await Promise.all([
-      call('POST', '/v1/counter/quotes', { body: claimOf(event!.event_id, lines), signal }).catch(explainTaken(chart.value!)),
+      call('POST', '/v1/counter/quotes', { query: { channel }, body: claimOf(event!.event_id, lines), signal }).catch(explainTaken(chart.value!)),
       call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id: order.booking.booking_id }, body: cancellationOf(order, lines), signal }).catch(explainConflict),
     ]);
     return { price: quote.amount, refund };
-  }, [event?.event_id, lines]);
+  }, [event?.event_id, lines, channel, source.ready]);
 
   async function confirm(attempt: Attempt & { reason: string }) {
     const done = { ...progress };
-    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, price: sums.value?.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
+    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, channel, price: sums.value?.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
       setProgress(done);
       return explainTaken(chart.value!)(error);
     });
+    source.keep();
     toast(t('The new tickets are in order {code}.', { code: sold.code ?? '' }));
     if (cancelled.ledger?.owed) onDone(cancelled);
     else navigate(orderPath(sold.booking_id));
@@ -66,8 +70,9 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
         <Loaded load={chart}>
           {(named) => (
             <Targets order={order} to={{ event, chart: named }} value={targets} onChange={setTargets}>
+              {source.fields}
               <div class="orders-outcome">
-                <Loaded load={sums}>{(loaded) => (loaded ? <Sums order={order} count={lines.length} {...loaded} /> : <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
+                <Loaded load={sums}>{(loaded) => (loaded ? <Sums order={order} count={lines.length} {...loaded} /> : lines.length === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
               </div>
               {sums.value && choice}
             </Targets>

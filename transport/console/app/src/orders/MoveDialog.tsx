@@ -11,9 +11,10 @@ import { explainConflict, splitsTable, type ChangeProps, type Order } from './or
 import { refundRoute, warnOfRules } from './RefundDialog';
 import { Targets } from './Targets';
 import { readPlace, type Target } from './places';
+import { useSource } from './source';
 import { money } from './words';
 
-/** Returns the request for what differs, and how many tickets that is: none while a seat is not understood. */
+/** Returns the request for what differs, the places that it takes, and how many tickets change: none while a seat is not understood. */
 function moveOf({ tickets, chart }: Order, targets: Target[]) {
   const [seats, ticket_types]: Record<string, string>[] = [{}, {}];
   const places = targets.map(({ text }) => readPlace(chart.chart, text));
@@ -22,7 +23,8 @@ function moveOf({ tickets, chart }: Order, targets: Target[]) {
     if (to && to !== (ticket.seat_id ?? ticket.area_id)) seats[ticket.ticket_id] = to;
     if (targets[i].type !== (ticket.ticket_type ?? '')) ticket_types[ticket.ticket_id] = targets[i].type;
   });
-  return { move: { seats, ticket_types }, count: places.some((place) => place.problem) ? 0 : Object.keys({ ...seats, ...ticket_types }).length };
+  const taken = places.filter(({ seat_id }) => !seat_id || !tickets.some((ticket) => ticket.seat_id === seat_id));
+  return { move: { seats, ticket_types }, taken, count: places.some((place) => place.problem) ? 0 : Object.keys({ ...seats, ...ticket_types }).length };
 }
 
 /** Rethrows an error with the names of the seats that are taken. */
@@ -48,10 +50,11 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
   const [reason, setReason] = useState('');
   const { tender, choice } = useTender();
 
-  const { move, count } = moveOf(order, targets);
-  const request = { ...move, override, if_revision: booking.revision };
+  const { move, taken, count } = moveOf(order, targets);
+  const source = useSource(booking.event_id, taken);
+  const request = { ...move, channel: source.channel, override, if_revision: booking.revision };
   const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(order.chart)).catch(explainConflict);
-  const preview = useLoad(async (signal) => (count > 0 ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count]);
+  const preview = useLoad(async (signal) => (count > 0 && source.ready ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count, source.ready]);
   const { due = 0, currency = '' } = preview.value ?? {};
 
   async function save(attempt: Attempt) {
@@ -60,6 +63,7 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
       if (error instanceof UsherError && ['payment_required', 'amount_mismatch'].includes(error.code)) preview.reload(); // the prices have changed
       throw error;
     });
+    source.keep();
     if (changed.payment) toast(t('The tickets change as soon as the payment has been recorded.'), 'info');
     else toast(plural('{n} ticket is changed. Print it again.', '{n} tickets are changed. Print them again.', count));
     warnOfRules(changed);
@@ -71,8 +75,9 @@ export function MoveDialog({ order, onDone, onClose }: ChangeProps) {
       <Form submit={t('Change tickets')} disabled={!preview.value || (due > 0 && !tender)} onSubmit={save} onCancel={onClose}>
         <Targets order={order} to={order} value={targets} onChange={setTargets}>
           {(splitsTable(preview.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
+          {source.fields}
           <div class="orders-outcome">
-            <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
+            <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : count === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
           </div>
           {due > 0 && choice}
           <TextField label={t('Reason')} hint={t('Optional. It is shown in the history.')} maxLength={200} value={reason} onChange={setReason} />

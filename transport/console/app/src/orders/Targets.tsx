@@ -63,7 +63,7 @@ export function Targets({ order, to: { event, chart }, value, onChange, children
         <datalist id={areas}>{chart.chart.areas.map((area) => <option key={area.id} value={area.label} />)}</datalist>
         {children}
       </div>
-      <StaffMap key={event.event_id} eventId={event.event_id} selectable="free" selected={selected} onSelect={select} onArea={clicked} height="min(24rem, 50dvh)" />
+      <StaffMap key={event.event_id} eventId={event.event_id} selectable="unsold" selected={selected} onSelect={select} onArea={clicked} height="min(24rem, 50dvh)" />
     </div>
   );
 }

@@ -50,6 +50,8 @@ interface Exchange {
   order: Order;
   eventId: string;
   lines: Line[];
+  /** The channel whose seats and places the new tickets may have. */
+  channel: string | undefined;
   /** What the clerk was shown. */
   price: Api['Money'] | undefined;
   tender: Tender;
@@ -90,10 +92,10 @@ export async function exchange(wanted: Exchange & Attempt, done: Progress): Prom
   return { sold, cancelled };
 }
 
-async function holdFor({ order, eventId, lines, idempotencyKey }: Exchange & Attempt): Promise<Api['Hold']> {
+async function holdFor({ order, eventId, lines, channel, idempotencyKey }: Exchange & Attempt): Promise<Api['Hold']> {
   const { booking_id, holder_id } = order.booking;
   await call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id }, body: cancellationOf(order, lines) }); // nothing is sold for an order that has changed
-  return call('POST', '/v1/counter/reservations', { body: { ...claimOf(eventId, lines), holder_id, mode: 'direct' }, idempotencyKey });
+  return call('POST', '/v1/counter/reservations', { query: { channel }, body: { ...claimOf(eventId, lines), holder_id, mode: 'direct' }, idempotencyKey });
 }
 
 async function book({ order, lines, price, tender, reason }: Exchange, hold: Api['Hold']): Promise<Api['Booking']> {
