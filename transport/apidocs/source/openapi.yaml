@@ -367,7 +367,8 @@ components:
         columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions` about a file of bookings: how its columns were read.'}
         sheet: {type: string, description: 'With `columns`, for a workbook: the sheet that was read.'}
         sheets: {type: array, items: {type: string}, description: 'With `sheet`: all sheets of the workbook.'}
-        problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is truncated.'}
+        problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is grouped or truncated.'}
+        read_as: {$ref: '#/components/schemas/ChartReadAs', description: 'With `bad_chart`, for a spreadsheet: how it was interpreted.'}
         id: {type: string, description: 'With status 500: the [request id](/docs/api/#request-ids), under which the server''s log has the details.'}
         check: {$ref: '#/components/schemas/Check', description: 'With `check_required`: the challenge to solve.'}
     Check:
