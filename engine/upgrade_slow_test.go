@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
 )
 
 // TestFloorsAndViewsWaitForNewNodes: an older node could not read such a chart.
@@ -57,6 +58,18 @@ func TestDrawingsWaitForNewNodes(t *testing.T) {
 	}
 	if _, created, err := e.PutChart(t.Context(), "drawn", c.Plain()); err != nil || !created {
 		t.Errorf("the plain chart: %v, %v", created, err)
+	}
+}
+
+func TestBaseTypeNameWaitsForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, event := open(t, newMembers(t).old(shard.LineageVersion-1))
+	_, err := e.ChangeEvent(t.Context(), engine.EventChange{EventID: event, Change: func(s *engine.EventSpec) error {
+		s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"": {DisplayName: "Adult"}}
+		return nil
+	}})
+	if !errors.Is(err, engine.ErrOldNodes) {
+		t.Errorf("got %v, want ErrOldNodes", err)
 	}
 }
 

@@ -150,3 +150,11 @@ func TestDisplayNames(t *testing.T) {
 	h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-06-02","chart_id":"hall","ticket_types":{"child":{}},"ticket_type_info":{"child":{"display_name":"Child"}}}`, shop).
 		is(201).field("ticket_type_info.child.display_name", "Child")
 }
+
+func TestBaseTypeHasAName(t *testing.T) {
+	h, shop, buyer := checkoutServer(t)
+	h.patch(testEvent, `{"ticket_type_info":{"":{"display_name":" "}}}`, shop).invalid("ticket_type_info..display_name")
+	h.patch(testEvent, `{"ticket_types":{"crew":{}},"reserved_types":{"crew":{}},"ticket_type_info":{"":{"display_name":"Adult"}}}`, shop).is(200)
+	h.get(testEvent, buyer("ann")).has(`"ticket_type_info":{"":{"display_name":"Adult"}}`)
+	h.patch(testEvent, `{"ticket_type_info":{"":null}}`, shop).is(200).lacks("Adult")
+}

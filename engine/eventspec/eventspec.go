@@ -140,7 +140,7 @@ type PriceSettings struct {
 	TicketRules map[string]pricing.TicketRule `json:"ticket_rules,omitempty"`
 	// ReservedTypes are the ticket types that not every buyer may have. For the others they do not exist.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitempty"`
-	// TicketTypeInfo describes ticket types to buyers, by ticket type.
+	// TicketTypeInfo describes ticket types to buyers, by ticket type. The key "" is the base type: that of tickets without one.
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitempty"`
 }
 

@@ -214,6 +214,9 @@ func (m *Manager) awaitIsolation(ctx context.Context, set *settings.Settings) er
 	if set.IDSuffix != 0 {
 		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "events with id_suffix")
 	}
+	if _, named := set.TicketTypeInfo[""]; named { // an older node would reject every later change of the event
+		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "names for the base ticket type")
+	}
 	if what := set.NeedsCheckout(); what != "" {
 		return m.Replicas.AwaitVersion(ctx, raftfsm.CheckoutVersion, what)
 	}

@@ -35,7 +35,10 @@ func (s *Settings) fillCheckout() error {
 func (s *Settings) checkDisplayNames() error {
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
 		field := "ticket_type_info." + name
-		if err := cmp.Or(s.Pricing().CheckType(field, name), checkDisplayName(field, s.TicketTypeInfo[name].DisplayName)); err != nil {
+		if err := s.Pricing().CheckType(field, name); err != nil && name != "" { // every event has the base type
+			return err
+		}
+		if err := checkDisplayName(field, s.TicketTypeInfo[name].DisplayName); err != nil {
 			return err
 		}
 	}

@@ -753,7 +753,7 @@ components:
           additionalProperties: {$ref: '#/components/schemas/ReservedType'}
         ticket_type_info:
           type: object
-          description: 'What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`.'
+          description: 'What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`.'
           additionalProperties: {$ref: '#/components/schemas/TicketTypeInfo'}
         checkout: {$ref: '#/components/schemas/CheckoutSettings'}
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}

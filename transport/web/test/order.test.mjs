@@ -140,4 +140,6 @@ test("types and fees have the event's display names, unless the shop has texts f
   const words = new Words('en', { 'type.oap': 'Senior' }, () => event);
   assert.deepEqual(['child', 'oap', 'service', 'constructor'].map((name) => words.name('type', name)), ['Child under 14', 'Senior', 'service', 'constructor']);
   assert.deepEqual(['service', 'post'].map((name) => words.name('fee', name)), ['Service fee', 'post']);
+  assert.equal(words.name('type'), '');
+  assert.equal(new Words('en', {}, () => ({ ticket_type_info: { '': { display_name: 'Adult' } } })).name('type'), 'Adult');
 });

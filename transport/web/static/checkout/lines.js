@@ -21,9 +21,9 @@ export class Lines {
     const { chart } = c;
     const category = chart.categories[chart.category[i]];
     const where = words.shortPlace(chart, i);
-    const type = !chosen && c.contents.typeOf(i);
+    const type = !chosen && words.name('type', c.contents.typeOf(i));
     const offered = c.prices.typesOfSeat(i, c.contents.typeOf(i));
-    const details = words.list([category.label, type && words.name('type', type), ...words.flags(chart.flags[i])]);
+    const details = words.list([category.label, type, ...words.flags(chart.flags[i])]);
     return h('li', {},
       swatch(category),
       h('button.where', { type: 'button', 'data-key': `show-${i}`, title: words.text('basket.show'), onclick: () => this.onShow(i) }, h('strong', {}, where), h('small', {}, details)),
@@ -39,7 +39,7 @@ export class Lines {
     const types = c.contents.typesIn(k);
     const prices = c.contents.pricesIn(k);
     const select = (type, place) => this.#type(`type-area-${k}-${place}`, words.text('area.place', { area: name, number: place + 1 }), type, c.prices.typesOfArea(k, type), (t) => c.prices.area(k, t), (t) => c.choosing.setPlaceType(k, place, t));
-    const details = words.list([words.text('area.standing', { what: words.count(0, n) }), ...(chosen ? [] : types.map((type) => type && words.name('type', type)))]);
+    const details = words.list([words.text('area.standing', { what: words.count(0, n) }), ...(chosen ? [] : types.map((type) => words.name('type', type)))]);
     return h('li', {},
       swatch(c.chart.categories[category]),
       h('span.where', {}, h('strong', {}, name), h('small', {}, details)),
@@ -57,7 +57,7 @@ export class Lines {
   /** Returns the list of ticket types for one seat or place. @param {(type: string) => import('../event/money.js').Money|undefined} priceOf @param {(type: string) => void} set */
   #type(key, where, chosen, offered, priceOf, set) {
     const { checkout: c, words } = this;
-    const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([type ? words.name('type', type) : words.text('basket.no_type'), words.money(priceOf(type))]));
+    const option = (type) => h('option', { value: type, selected: type === chosen }, words.facts([words.name('type', type) || words.text('basket.no_type'), words.money(priceOf(type))]));
     return h('select', { 'data-key': key, 'aria-label': words.text('basket.type_of', { seat: where }), disabled: c.busy, onchange: (e) => set(e.target.value) }, ...['', ...offered].map(option));
   }
 

@@ -62,7 +62,7 @@ export class OrderForm {
     const [i, k] = [chart.indexOf(place), chart.areas.findIndex((a) => a.id === areaId)];
     const type = areaId ? this.checkout.contents.typesIn(k)[number - 1] : this.checkout.contents.typeOf(i);
     const where = areaId ? words.text('area.place', { area: chart.areas[k]?.label ?? areaId, number }) : i < 0 ? place : words.shortPlace(chart, i);
-    return words.facts([where, type && words.name('type', type)]);
+    return words.facts([where, words.name('type', type)]);
   }
 
   /** @param {Question[]} questions @param {string[]} labels */

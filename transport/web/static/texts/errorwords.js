@@ -49,7 +49,7 @@ function textOfCode(words, error) {
 
 /** Names the ticket type that cannot be bought alone, and what it needs. @param {Words} words @param {Partial<UsherError>} error */
 function ruleText(words, { ticket_type, needs = [], per_needed }) {
-  const names = needs.length > 0 ? needs.map((type) => words.name('type', type)) : [words.text('basket.no_type')];
+  const names = needs.length > 0 ? needs.map((type) => words.name('type', type)) : [words.name('type') || words.text('basket.no_type')];
   const rule = words.text('error.tickets_missing.needs', { type: words.name('type', ticket_type), needs: names.join(' / ') });
   return words.sentences(rule, per_needed && words.text('error.tickets_missing.each', { most: per_needed }));
 }

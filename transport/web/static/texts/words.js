@@ -71,8 +71,8 @@ export class Words {
     return Object.hasOwn(ENGLISH, key);
   }
 
-  /** Returns what a shop calls a ticket type or a fee in this language; else its display name in the event, else its name. @param {"type"|"fee"} kind @param {string} name */
-  name(kind, name) {
+  /** Returns what a shop calls a ticket type or a fee in this language; else its display name in the event, else its name. @param {"type"|"fee"} kind @param {string} [name]  none for the base type */
+  name(kind, name = '') {
     if (this.#texts[`${kind}.${name}`]) return this.text(`${kind}.${name}`);
     return this.#event?.()?.[kind === 'fee' ? 'fees' : 'ticket_type_info']?.[name]?.display_name ?? name;
   }

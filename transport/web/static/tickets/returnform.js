@@ -50,7 +50,7 @@ export class ReturnForm {
       this.#error = '';
       this.#render();
     };
-    const line = (t) => checkbox(`return-${t.ticket_id}`, h('span.spread', {}, h('span.where', {}, whereIs(view.visit, t), h('small', {}, words.facts([t.name, t.ticket_type && words.name('type', t.ticket_type)]))), h('span.price', {}, words.money(t.price))), chosen.has(t.ticket_id), choose([t]));
+    const line = (t) => checkbox(`return-${t.ticket_id}`, h('span.spread', {}, h('span.where', {}, whereIs(view.visit, t), h('small', {}, words.facts([t.name, words.name('type', t.ticket_type)]))), h('span.price', {}, words.money(t.price))), chosen.has(t.ticket_id), choose([t]));
     const [terms, submit] = way === 'cancel' ? this.#cancelWords() : this.#resaleWords(tickets);
     const focused = focusedKey(this.#body);
     this.#body.replaceChildren(...[

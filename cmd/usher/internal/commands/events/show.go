@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -97,7 +98,7 @@ func printPriceList(t *term.Term, e *engine.Event) {
 		byCategory(ticketType, e.TicketTypes[ticketType])
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.TicketTypeInfo)) {
-		t.Field("type", name+shownAs(e.TicketTypeInfo[name].DisplayName))
+		t.Field("type", cmp.Or(name, "(base)")+shownAs(e.TicketTypeInfo[name].DisplayName))
 	}
 	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
 		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
