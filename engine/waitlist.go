@@ -336,7 +336,7 @@ func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
 	if r.Apart {
 		return input.Invalid("quantity", "is %d, more than the event %s for such a party", r.Quantity, what)
 	}
-	return input.Invalid("quantity", "is %d, more than the event %s side by side; with adjacent set to false (usher waitlist join --apart) the party can be split up", r.Quantity, what)
+	return input.Invalid("quantity", "is %d, more than the event %s side by side; with adjacent set to false, the party can be split up", r.Quantity, what)
 }
 
 // WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, read errors.

@@ -496,8 +496,9 @@ paths:
       parameters:
       - {name: event_id, in: query, description: The event for lines that do not name one by its id., schema: {type: string}, example: 'metalist:2030-05-01:19:30'}
       - {name: dry_run, in: query, description: Validates the bookings without importing them., schema: {type: boolean, default: false}}
-      - {name: currency, in: query, description: The currency for amounts without one., schema: {type: string}}
+      - {name: currency, in: query, description: 'The currency of amounts without one, and of shared signs such as `kr`. By default, the event''s.', schema: {type: string}}
       - {name: timezone, in: query, description: 'The time zone for times without one. By default, the one that the file names, or else the event''s.', schema: {type: string}}
+      - {$ref: '#/components/parameters/DecimalMark'}
       - {$ref: '#/components/parameters/DateOrder'}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
@@ -1102,6 +1103,13 @@ components:
         field: {type: string, description: 'One of the [fields](/docs/reference/booking-files#columns), `metadata` or `ignore`.'}
         example: {type: string, description: 'The column''s first value.'}
         samples: {type: array, items: {type: string}, description: Up to three different values from its first lines.}
+    Guessed:
+      type: object
+      description: 'What was assumed about a spreadsheet. The parameter of the same name changes it. Several values are separated by commas.'
+      properties:
+        currency: {type: string, description: The currency of bare numbers and shared signs.}
+        decimal: {type: string, description: '`point` or `comma`.'}
+        dates: {type: string, description: 'What comes first: `day` or `month`.'}
     ImportedFile:
       type: object
       required: [columns, warnings, problems, items]
@@ -1109,8 +1117,10 @@ components:
         sheet: {type: string, description: 'For a workbook: the sheet that was read.'}
         sheets: {type: array, items: {type: string}, description: 'For a workbook: all its sheets.'}
         columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}}
-        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out, such as cancelled lines and totals.'}
-        problems: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Lines that could not be read. Their orders are not in `items`.'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out, such as cancelled lines and totals, and amounts that were ambiguous, rounded or not in the event''s currency.'}
+        problems: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Lines that could not be read. Their orders are not in `items`. More than three similar problems are merged into one, which names their lines.'}
+        problems_total: {type: integer, format: int64, description: 'How many lines could not be read, if any.'}
+        guessed: {$ref: '#/components/schemas/Guessed'}
         items: {type: array, items: {$ref: '#/components/schemas/ImportedFileItem'}}
     ImportedFileItem:
       type: object
@@ -1137,6 +1147,7 @@ components:
         order_reference: {type: string}
         status: {type: string, enum: [imported, exists, valid, failed], description: '`exists` means that the booking was already imported.'}
         booking_id: {type: string, description: Set for a booking imported by this request or an earlier one.}
+        warning: {type: string, description: 'Set if a new booking''s currency is not its event''s.'}
         error: {type: object, description: 'Why it failed.', required: [code, detail], properties: {code: {type: string, description: 'One of the [error codes](/docs/api/errors).'}, detail: {type: string, description: Human-readable text.}}}
     PaymentRequest:
       type: object

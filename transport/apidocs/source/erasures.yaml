@@ -9,7 +9,7 @@ tags:
     | by | finds |
     |---|---|
     | `holder_id` | Everything of this holder. Letter case counts, unless the ID is an e-mail address |
-    | `email` | Bookings and payments with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import. Letter case does not count |
+    | `email` | Bookings and payments with this `email`, whoever their holder is, and everything of a holder whose ID is the address, as after an import. Also [imported attendees](#imported-attendees). Letter case does not count |
     | `event_id` | Everything of all holders in this event. A booking over several events is erased as a whole |
 
     An erasure by `email` does not find the same holder's other records. If you know both, erase by both. A key that is limited to
@@ -36,11 +36,25 @@ tags:
     [feed](/docs/api/feed) as `booking.changed`, so that shops can erase their copies. Per-holder limits count the pseudonym, so an
     erased person starts again at 0.
 
-    An erasure does not search other free text, such as the reasons of blocked seats, voucher codes, sellers' names or another
-    booking's metadata. It does not reach your payment provider, exported lists or offline scanners.
+    An erasure does not search other free text, such as the reasons of blocked seats, voucher codes, sellers' names or the metadata
+    of another buyer's booking that was not imported. It does not reach your payment provider, exported lists or offline scanners.
 
     Data that is created after the response is never erased. The erasure itself is stored with a keyed hash of the person, and
     neither the log, the audit log nor the response names them. Do not put a name into `Usher-Reason`.
+
+    ## Imported attendees
+
+    An erasure by `email` also searches the metadata and the tickets' names of imported bookings, and of those that the console has
+    made in an exchange. If the address is not the buyer's, the booking keeps its `holder_id`, `email` and `buyer_name`.
+
+    | the address is in | removed |
+    |---|---|
+    | A field such as `imported attendee 1`, which [a file import](/docs/reference/booking-files#attendees) writes | The attendee's name on the tickets. All metadata, except the other attendees' fields and the buyer's, such as `Buyer phone` or `Billing city` |
+    | A field about staff, such as `Sold by` | That field |
+    | Any other field, or the attendee's name was changed since | The same metadata. All names on tickets except those of other listed attendees, since any of them may be the person's |
+
+    In an order with more than 40 attendees, several share a field and are erased together. An erasure of the buyer removes all attendees.
+    If the booking does not have an attendee's address, search for the name, and [remove it](/docs/api/bookings#update-order-details).
 
     ## The deadline
 

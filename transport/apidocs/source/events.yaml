@@ -552,11 +552,13 @@ paths:
       - {$ref: '#/components/parameters/EventID'}
       - {name: percent, in: query, description: 'The discount for rows of a spreadsheet that have none, such as `10`.', schema: {type: string}}
       - {name: amount, in: query, description: 'The same as an amount in major units, such as `12.50`.', schema: {type: string}}
-      - {name: currency, in: query, description: The currency for rows that have none., schema: {type: string}}
+      - {name: currency, in: query, description: 'The currency for rows that have none. By default, the event''s.', schema: {type: string}}
       - {name: uses, in: query, description: 'The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: valid_until, in: query, description: 'The `valid_until` for rows that have none.', schema: {type: string}}
       - {name: tickets, in: query, description: 'The `tickets` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
+      - {name: dry_run, in: query, description: 'Only reads the list, and shows how. Its codes and the event''s limits are not checked.', schema: {type: boolean, default: false}}
+      - {$ref: '#/components/parameters/DecimalMark'}
       - {$ref: '#/components/parameters/DateOrder'}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}
@@ -585,6 +587,11 @@ paths:
                   changed: {type: integer, format: int64, description: How many already existed.}
                   made: {type: array, description: Those that got a generated code., items: {$ref: '#/components/schemas/CodedVoucher'}}
                   warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}}
+                  columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'For a spreadsheet: how its columns were read.'}
+                  guessed: {$ref: '#/components/schemas/Guessed'}
+                  read: {type: integer, format: int64, description: 'With `dry_run`: how many vouchers the list has.'}
+                  without_discount: {type: integer, format: int64, description: 'With `dry_run`: how many of them still need a `percent` or an `amount`.'}
+                  preview: {type: array, description: 'With `dry_run`: the first five.', items: {$ref: '#/components/schemas/CodedVoucher'}}
               example: {added: 1, changed: 0, made: [], warnings: []}
       x-errors: [unknown_event, too_many_vouchers, quota_exceeded, too_large, unsupported_media_type]
   /v1/events/{event_id}/vouchers/{code}:

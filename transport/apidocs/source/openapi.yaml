@@ -211,6 +211,11 @@ components:
       in: query
       description: The sheet of a workbook to read.
       schema: {type: string}
+    DecimalMark:
+      name: decimal
+      in: query
+      description: 'The decimal mark of the file''s amounts: `point` or `comma`. By default, its other amounts and their currency decide.'
+      schema: {type: string}
     DateOrder:
       name: dates
       in: query
@@ -364,7 +369,8 @@ components:
               problem: {type: string}
               option: {type: string, description: 'The parameter that answers it, such as `column` or `status`. Absent if the file must be changed.'}
               key: {type: string, description: 'The header or value that this parameter must map.'}
-        columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions` about a file of bookings: how its columns were read.'}
+              choices: {type: string, description: 'What `key` can be mapped to, separated by vertical bars. `FIELD`, `AREA` and `EVENT` stand for any of their kind.'}
+        columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions`: how the file''s columns were read.'}
         sheet: {type: string, description: 'With `columns`, for a workbook: the sheet that was read.'}
         sheets: {type: array, items: {type: string}, description: 'With `sheet`: all sheets of the workbook.'}
         problems_total: {type: integer, format: int64, description: 'The total number of errors, if `problems` is grouped or truncated.'}

@@ -668,6 +668,7 @@ components:
         added: {type: integer, format: int64, description: The number of new invitations.}
         changed: {type: integer, format: int64, description: 'The number of existing invitations whose `seats` was updated.'}
         made: {type: array, items: {$ref: '#/components/schemas/Invitation'}, description: 'The invitations with generated codes, in request order.'}
+        columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'For a spreadsheet: how its columns were read.'}
         warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'What was left out of a spreadsheet. Absent if nothing was.'}
     Invitation:
       type: object

@@ -3,6 +3,8 @@ package table
 import (
 	"strings"
 	"unicode"
+
+	"github.com/usherhq/usher/transport/internal/signs"
 )
 
 // A Type is what a workbook says about a number, and the text of its cell does not. It is zero for text, and for whole
@@ -15,7 +17,7 @@ type Type struct {
 // A typedCell is the Type of one cell. It is small, because a workbook can have millions.
 type typedCell struct {
 	column uint8
-	unit   [7]byte // padded with zeros
+	unit   [9]byte // padded with zeros
 }
 
 // Type returns the type of the cell with this index.
@@ -47,14 +49,23 @@ func withType(cells []typedCell, column int, t Type) []typedCell {
 
 // unitOf returns the unit that a format code of Excel shows: [$€-407], [$USD], "CHF", £ or %.
 func unitOf(code string) string {
+	code, _, _ = strings.Cut(code, ";") // that of positive numbers
+	literal := ""
 	for _, part := range quotedInFormat.FindAllString(code, -1) {
 		if unit, named := strings.CutPrefix(part, "[$"); named {
 			if unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-"); unit != "" {
-				return unit
+				return signs.Plain(unit)
 			}
-		} else if unit := strings.Trim(part, `"\ `); part[0] != '_' && isCurrency(unit) {
-			return unit
+		} else if part[0] == '"' || part[0] == '\\' {
+			text := strings.Trim(part, `"\ `)
+			if part[0] == '"' && isCurrency(text) {
+				return signs.Plain(text)
+			}
+			literal += strings.Trim(text, "-,()") // a sign may be escaped letter by letter
 		}
+	}
+	if isCurrency(literal) {
+		return signs.Plain(literal)
 	}
 	for _, r := range quotedInFormat.ReplaceAllString(code, "") {
 		if r == '%' || unicode.Is(unicode.Sc, r) {
@@ -66,6 +77,6 @@ func unitOf(code string) string {
 
 // isCurrency reports whether a text has a currency's symbol, or the form of its code.
 func isCurrency(text string) bool {
-	return strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) ||
+	return signs.Currencies(text) != nil || strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) ||
 		len(text) == 3 && !strings.ContainsFunc(text, func(r rune) bool { return r < 'A' || r > 'Z' })
 }

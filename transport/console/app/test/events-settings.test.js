@@ -84,6 +84,7 @@ test('vouchers are added, generated, imported, exported and withdrawn', async (t
   await shop.sees('3 vouchers added.');
   await shop.press('Import a list');
   await shop.page.getByLabel('File').setInputFiles({ name: 'codes.csv', mimeType: 'text/csv', buffer: Buffer.from('code\nFRIEND-KQ7XM2\nFRIEND-W9TPC4\n') });
+  await shop.sees('2 vouchers, starting with');
   await shop.fill({ Discount: 'A fixed amount', Amount: '7.50' });
   await shop.press('Import');
   await shop.sees('FRIEND-W9TPC4');

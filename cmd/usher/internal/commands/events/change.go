@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
+	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -25,6 +26,7 @@ type eventChangeCmd struct {
 
 // Run changes the event.
 func (c *eventChangeCmd) Run(ctx context.Context, t *term.Term) error {
+	c.Price = values.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	change, err := c.change()
 	if err != nil {
 		return err

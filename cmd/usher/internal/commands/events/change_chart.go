@@ -40,6 +40,7 @@ func (c *eventChartCmd) Run(ctx context.Context, t *term.Term) (err error) {
 	if body.RenamedCategories, err = values.Pairs(c.RenameCategory, "--rename-category OLD=NEW, e.g. Stalls=Orchestra"); err != nil {
 		return err
 	}
+	c.Price = values.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	if body.Prices, err = parsePrices(c.Price); err != nil {
 		return err
 	}

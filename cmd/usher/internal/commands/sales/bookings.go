@@ -247,7 +247,7 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *term.Term) error {
 	if err != nil {
 		return err
 	}
-	if err := addAmount(body, "keep", c.Keep); err != nil {
+	if err := addAmount(body, "keep", values.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Keep)); err != nil {
 		return err
 	}
 	if c.NoRefund {

@@ -29,7 +29,7 @@ func (c *bookingsDisputeCmd) Run(ctx context.Context, t *term.Term) error {
 		}
 	}
 	if c.Amount != "" {
-		amount, problem := values.ParseAmount(c.Amount)
+		amount, problem := values.ParseAmount(values.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount))
 		if problem != "" {
 			return fmt.Errorf("--amount %q: %s", c.Amount, problem)
 		}

@@ -40,7 +40,7 @@ func (c *bookingsPayOutCmd) Run(ctx context.Context, t *term.Term) error {
 			body[field] = text
 		}
 	}
-	if err := addAmount(body, "amount", c.Amount); err != nil {
+	if err := addAmount(body, "amount", values.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/payout", body), printLedger)

@@ -27,7 +27,7 @@ export function parseAmount(text: string, currency: string): number | undefined 
   const match = /^(\d+)(?:[.,](\d*))?$/.exec(plain) ?? /^(\d{1,3}(?:,\d{3})+)(?:\.(\d*))?$/.exec(plain) ?? /^(\d{1,3}(?:\.\d{3})+)(?:,(\d*))?$/.exec(plain);
   if (!match) return undefined;
   const [whole, fraction] = [match[1].replace(/\D/g, ''), match[2] ?? ''];
-  if (decimals === 0 && fraction.length === 3) return Number(whole + fraction); // 1,200 yen can only be grouped
+  if (decimals === 0 && /^[1-9]\d{0,2}[.,]\d{3}$/.test(plain)) return Number(whole + fraction); // 1,200 yen can only be grouped
   if (fraction.length > decimals || /^[1-9]\d{0,2},\d{3}$/.test(plain)) return undefined; // also for dinars, which have three decimals
   const amount = Number(whole + fraction.padEnd(decimals, '0'));
   return Number.isSafeInteger(amount) ? amount : undefined;
