@@ -174,6 +174,7 @@ var rights = []right{
 	{call: "DELETE /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   204 204 404   403 204 204 204   403 404 404"},
 	{call: "POST /v1/admissions", ask: (*rightsWorld).admission, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/events/{event_id}/onsale", ask: event("/onsale"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "GET /v1/events/{event_id}/onsale/summary", ask: event("/onsale/summary"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/room", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "PATCH /v1/events/{event_id}/room", ask: (*rightsWorld).changeRoom, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/events/{event_id}/room/invitations", ask: (*rightsWorld).invite, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},

@@ -22,6 +22,8 @@ type booking struct {
 	voucher string
 	tickets []soldTicket // at least one, so that the money has a place
 	part    *part        // nil unless the booking is over several events. Then sale and ledger are set later: see readParts
+
+	imported bool
 }
 
 // soldTicket is a ticket that a booking has or had.
@@ -60,6 +62,7 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 		return booking{}, err
 	}
 	b := booking{number: n, voucher: terms.Voucher, tickets: make([]soldTicket, max(len(sold.List), 1))}
+	b.imported = record.Money == inventory.MoneyElsewhere
 	if record.Bundle == 0 {
 		b.sale, b.ledger = billing.SaleOf(v, n), billing.AccountOf(v, n).Ledger
 	} else {

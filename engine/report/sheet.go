@@ -42,18 +42,25 @@ func (s *sheet) row(key string) *row {
 	return r
 }
 
-// addEvent adds the capacity of an event, and the items that it has even if nothing was sold.
+// addEvent adds the capacity of an event, and the items that it has even if nothing was sold. A cancelled event has no places.
 func (s *sheet) addEvent(t *tally) {
-	s.total.capacity += t.layout.capacity
+	if !t.basis.cancelled {
+		s.total.capacity += t.layout.capacity
+	}
 	places := t.layout.places[s.by]
 	if s.by == ByEvent {
 		places = []place{{t.id, t.title, t.layout.capacity}}
 	}
 	for _, p := range places {
 		r := s.row(p.key)
-		r.name, r.capacity, r.ordered = p.name, r.capacity+p.capacity, true
+		if r.name, r.ordered = p.name, true; !t.basis.cancelled {
+			r.capacity += p.capacity
+		}
 	}
 }
+
+// houseSeats is the channel through which the console's counter sells blocked seats.
+const houseSeats = "counter.house-seats"
 
 func (s *sheet) addCell(t *tally, c *cell) {
 	switch {
@@ -68,6 +75,8 @@ func (s *sheet) addCell(t *tally, c *cell) {
 		r := s.row(c.key)
 		if r.add(&c.sums); c.by == ByTicketType {
 			r.name = cmp.Or(t.types[c.key].DisplayName, r.name)
+		} else if c.by == ByChannel && c.key == houseSeats {
+			r.name = "House seats"
 		}
 	}
 }

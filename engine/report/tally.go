@@ -53,6 +53,8 @@ type tally struct {
 	cells               []cell
 	latest              int64 // when money last moved, unix ms
 
+	movements [][]Movement // by block
+
 	stamp   stamp // zero if the sums are not those of one moment
 	sources sources
 
@@ -68,6 +70,8 @@ type block struct {
 	cells    []cell
 	latest   int64
 	hasParts bool
+
+	movements []Movement
 }
 
 // basis is what all blocks depend on.
@@ -260,7 +264,7 @@ func (w *walk) addUp(ctx context.Context, s *Service, i int, list []booking) (er
 	for i := range list {
 		a.addBooking(&list[i])
 	}
-	w.blocks[i] = block{a.take(), a.latest, hasParts}
+	w.blocks[i] = block{a.take(), a.latest, hasParts, movementsOf(list)}
 	return nil
 }
 
@@ -273,6 +277,7 @@ func (w *walk) finish(c *cache) *tally {
 			w.adder.add(b.cells[i].heading, &b.cells[i].sums)
 		}
 		t.latest = max(t.latest, b.latest)
+		t.movements = append(t.movements, b.movements)
 	}
 	if t.cells = w.adder.take(); len(t.blocks) < keptBlocks {
 		t.blocks = nil
@@ -285,6 +290,9 @@ func (t *tally) size() int {
 	n := 4 + len(t.cells)
 	for _, b := range t.blocks {
 		n += len(b.cells)
+	}
+	for _, list := range t.movements {
+		n += cap(list) / movementsPerCell
 	}
 	return n
 }

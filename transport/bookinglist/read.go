@@ -31,6 +31,9 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	if err != nil {
 		return nil, sheet.Explain(err)
 	}
+	if isReadableExport(s) {
+		return describe(s), errReadableExport(s)
+	}
 	if s.Header.Number == 0 {
 		s.Ask(1, "column", "", "no header was found: a line must name the columns, such as order_reference, seat_id, name, email, booked_at, price. If the order has another name, choose %s for its column",
 			sheet.Choice("order_reference"))

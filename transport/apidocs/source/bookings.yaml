@@ -421,6 +421,7 @@ paths:
         description: 'An alternative to the `Accept` header.'
         schema: {type: string, enum: [json, ndjson, csv, xlsx], default: json}
       - {$ref: '#/components/parameters/BOM'}
+      - {$ref: '#/components/parameters/Readable'}
       - name: ledger
         in: query
         description: 'For CSV and XLSX: a row for each entry of the ledgers, in place of one for each ticket.'
@@ -1009,6 +1010,11 @@ components:
       required: true
       schema: {type: string}
       example: book_9x2m
+    Readable:
+      name: readable
+      in: query
+      description: 'Writes CSV or XLSX [for people](/docs/reference/exports): with the console''s headings, names in place of ids, amounts such as 208.33, and the venue''s times. Its columns may change in any release.'
+      schema: {type: boolean}
     BOM:
       name: bom
       in: query

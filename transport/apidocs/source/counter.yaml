@@ -107,15 +107,16 @@ paths:
       - {name: seller, in: query, schema: {type: string, maxLength: 128}, description: 'The till. Defaults to your name.', example: till 2}
       - {name: from, in: query, schema: {type: string, format: date-time}, description: 'Defaults to the end of the last closing up to `to`. Without one, the span has no beginning.'}
       - {name: to, in: query, schema: {type: string, format: date-time}, description: Defaults to now.}
-      - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: 'The most entries to list: by default 100, and all in CSV. The items always cover the whole span.'}
-      - {name: format, in: query, schema: {type: string, enum: [json, csv]}, description: 'An alternative to the `Accept` header.'}
-      - {name: entries, in: query, schema: {type: boolean}, description: 'For CSV: lists the entries in place of the items.'}
+      - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: 'The most entries to list: by default 100, and all in a file. The items always cover the whole span.'}
+      - {name: format, in: query, schema: {type: string, enum: [json, csv, xlsx]}, description: 'An alternative to the `Accept` header.'}
+      - {name: entries, in: query, schema: {type: boolean}, description: 'For CSV and XLSX: lists the entries in place of the items.'}
       - {name: bom, in: query, schema: {type: boolean}, description: 'Starts CSV with a byte order mark, for Excel.'}
+      - {$ref: '#/components/parameters/Readable'}
       responses:
         '200':
           description: The report.
           headers:
-            Content-Disposition: {description: The file name for CSV downloads., schema: {type: string}}
+            Content-Disposition: {description: The file name for downloads., schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TillReport'}
@@ -126,6 +127,7 @@ paths:
                 entries: [{at: '2026-12-24T10:01:00Z', type: sale, booking_id: book_9x2m, event_id: 'metalist:2030-05-01:19:30', tickets: 2, method: cash, currency: EUR, amount: 9000}]
                 entry_count: 1
             text/csv: {schema: {type: string}}
+            application/vnd.openxmlformats-officedocument.spreadsheetml.sheet: {schema: {type: string, format: binary}}
       x-errors: [not_acceptable]
   /v1/till/closings:
     post:
@@ -167,18 +169,20 @@ paths:
       parameters:
       - {name: seller, in: query, schema: {type: string, maxLength: 128}, description: 'The till. Defaults to your name.', example: till 9}
       - {name: until, in: query, schema: {type: string, format: date-time}, description: 'Only closings whose `to` is at most this. Send the `from` of the last item to get the next page.'}
-      - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: 'By default 100, and all in CSV.'}
-      - {name: format, in: query, schema: {type: string, enum: [json, csv]}, description: 'An alternative to the `Accept` header.'}
+      - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: 'By default 100, and all in a file.'}
+      - {name: format, in: query, schema: {type: string, enum: [json, csv, xlsx]}, description: 'An alternative to the `Accept` header.'}
       - {name: bom, in: query, schema: {type: boolean}, description: 'Starts CSV with a byte order mark, for Excel.'}
+      - {$ref: '#/components/parameters/Readable'}
       responses:
         '200':
           description: The closings.
           headers:
-            Content-Disposition: {description: The file name for CSV downloads., schema: {type: string}}
+            Content-Disposition: {description: The file name for downloads., schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TillClosingList'}
             text/csv: {schema: {type: string}}
+            application/vnd.openxmlformats-officedocument.spreadsheetml.sheet: {schema: {type: string, format: binary}}
       x-errors: [not_acceptable]
 components:
   schemas:

@@ -63,7 +63,9 @@ test('one box finds orders, in an event and over all events', async (t) => {
   await clerk.inspect('orders-event');
   const { text: csv } = await clerk.download('Export CSV');
   assert.ok(csv.includes(`'${FORMULA}`) && csv.includes('Ada Müller') && !csv.includes('Bo Mueller'), csv);
-  assert.equal((await clerk.download('Export XLSX')).name, 'bookings.xlsx');
+  assert.equal((await clerk.download('Export XLSX')).name, 'orders.xlsx');
+  assert.equal((await clerk.download('Export ledger')).name, 'ledger.xlsx');
+  assert.match((await clerk.download('Export for programs')).text, /^booking_id,/);
   await clerk.fill({ 'Search orders': 'row a seat 4' });
   await lists(clerk, ada);
   await clerk.fill({ 'Search orders': odd.code.toLowerCase() });

@@ -22,7 +22,7 @@ test('a till is counted and closed, and its next span begins there', async (t) =
   await person.sees('80.00 EUR taken, 25.00 EUR paid out');
   await person.sees(MARKUP);
   await person.inspect('till');
-  assert.match((await person.download('Download CSV')).text, /\n'=1\+1,.*,payout,.*,cash,0,EUR,-2500\r?\n/);
+  assert.match((await person.download('Download CSV')).text, /,Refund paid out,.*,0,Cash,-25\.00,EUR,'=1\+1,/);
 
   await person.press('Close the till');
   await person.fill({ 'Opening float': '100', 'Counted cash': '154,50' });
@@ -34,7 +34,7 @@ test('a till is counted and closed, and its next span begins there', async (t) =
   await person.press('Close the till');
   await person.sees('Closing report');
   await person.inspect('till-closing');
-  assert.match((await person.download('Download CSV')).text, /,cash,EUR,10000,8000,2500,15500,15450,-50\r?\n.*,card,EUR,0,2500,0,2500,2500,0\r?\n$/);
+  assert.match((await person.download('Download CSV')).text, /,Cash,EUR,100.00,80.00,25.00,155.00,154.50,-0.50,.*\n.*,Card,EUR,0.00,25.00,0.00,25.00,25.00,0.00,/);
   await person.fill({ Paper: '80 mm receipt roll' });
   await person.press('Print');
   await page.emulateMedia({ media: 'print' });

@@ -3,7 +3,6 @@ package counter
 import (
 	"cmp"
 	"context"
-	"io"
 	"math"
 	"slices"
 	"time"
@@ -24,6 +23,7 @@ const usualLimit, maxLimit = 100, 1000
 type tills struct {
 	*till.Service
 	download parts.Download
+	engine   *backend.Backend
 }
 
 // tillRoutes returns no routes for an engine without reports or an audit log. They need no scope of their own, because the service
@@ -33,7 +33,7 @@ func tillRoutes(e *backend.Backend, download parts.Download) []dispatch.Route {
 	if reports == nil || backend.Method(e, "Access", e.Core.Access) == nil {
 		return nil
 	}
-	t := tills{till.New(reports(), e.Keys), download}
+	t := tills{till.New(reports(), e.Keys), download, e}
 	return []dispatch.Route{
 		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readReport, t.report, parts.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readClosings, t.closings, parts.AsIs).Costly(),
@@ -51,7 +51,7 @@ type query struct {
 }
 
 func readQuery(c *dispatch.Request) query {
-	q := query{Format: parts.ReadFormat(c, answer.TypeJSON, answer.TypeCSV), limit: int(c.Query().Integer("limit", 1, maxLimit))}
+	q := query{Format: parts.ReadFormat(c, answer.TypeJSON, answer.TypeCSV, answer.TypeXLSX), limit: int(c.Query().Integer("limit", 1, maxLimit))}
 	if q.Seller = c.Query().Text("seller"); q.limit == 0 && !q.IsSheet() {
 		q.limit = usualLimit
 	}
@@ -113,11 +113,7 @@ func (t tills) report(ctx context.Context, q query) (dispatch.Response, error) {
 	if err != nil || !q.IsSheet() {
 		return parts.OK(r), err
 	}
-	write := exports.TillItems
-	if q.entries {
-		write = exports.TillEntries
-	}
-	return t.download.Sheet("till-"+r.To.Format(time.DateOnly), q.Format, func(w io.Writer) error { return write(q.Format, w, &r) }), nil
+	return t.reportSheet(ctx, q, &r)
 }
 
 func (t tills) closings(ctx context.Context, q query) (dispatch.Response, error) {
@@ -126,5 +122,5 @@ func (t tills) closings(ctx context.Context, q query) (dispatch.Response, error)
 	if err != nil || !q.IsSheet() {
 		return parts.Items(all), err
 	}
-	return t.download.Sheet("till-closings", q.Format, func(w io.Writer) error { return exports.TillClosings(q.Format, w, all) }), nil
+	return t.closingsSheet(ctx, q, all)
 }

@@ -24,12 +24,30 @@ type tillFlag struct {
 	Seller string `placeholder:"NAME" help:"The till, e.g. 'till 2'. Default: the name of your key."`
 }
 
+// tillSheet has the flags for a spreadsheet, besides --csv.
+type tillSheet struct {
+	XLSX     bool `name:"xlsx" env:"-" help:"Like --csv, but write a file for Excel."`
+	Readable bool `env:"-" help:"Write the spreadsheet for people: with the console's headings, names, amounts such as 208.33, and the venue's times."`
+}
+
+// format returns that of the spreadsheet, or "" if none is wanted.
+func (s tillSheet) format(csv bool) string {
+	switch {
+	case s.XLSX:
+		return "xlsx"
+	case csv || s.Readable:
+		return "csv"
+	}
+	return ""
+}
+
 type tillReportCmd struct {
 	tillFlag
 	From    values.Moment `env:"-" placeholder:"TIME" help:"The beginning of the span, e.g. 2030-05-01T10:00:00Z. Default: the last closing."`
 	To      values.Moment `env:"-" placeholder:"TIME" help:"The end of the span. Default: now."`
 	CSV     bool          `name:"csv" env:"-" help:"Print CSV."`
 	Entries bool          `env:"-" help:"With --csv: a row for each sale and payout, in place of the sums."`
+	tillSheet
 	client.ReadFlags
 }
 
@@ -42,9 +60,9 @@ func momentText(m values.Moment) string {
 
 // Run prints the sums by payment method.
 func (c *tillReportCmd) Run(ctx context.Context, t *term.Term) error {
-	path := client.Query{"seller": c.Seller, "from": momentText(c.From), "to": momentText(c.To), "entries": client.Flag(c.Entries)}.On("/v1/till/report")
-	if c.CSV {
-		return client.Download(ctx, t, c, path, "csv")
+	path := client.Query{"seller": c.Seller, "from": momentText(c.From), "to": momentText(c.To), "entries": client.Flag(c.Entries), "readable": client.Flag(c.Readable)}.On("/v1/till/report")
+	if format := c.format(c.CSV); format != "" {
+		return client.Download(ctx, t, c, path, format)
 	}
 	return client.Show(ctx, t, c, client.Get(path), func(t *term.Term, r *till.Report) {
 		table := term.Table{Empty: "No sales or payouts found.", Header: "METHOD\tTICKETS\tPAID\tPAID OUT\tNET"}
@@ -125,14 +143,15 @@ func (c *tillCloseCmd) counts() ([]till.Count, error) {
 type tillClosingsCmd struct {
 	tillFlag
 	CSV bool `name:"csv" env:"-" help:"Print all closings as CSV, in place of the newest 100."`
+	tillSheet
 	client.ReadFlags
 }
 
 // Run prints the closings, the newest first.
 func (c *tillClosingsCmd) Run(ctx context.Context, t *term.Term) error {
-	path := client.Query{"seller": c.Seller}.On("/v1/till/closings")
-	if c.CSV {
-		return client.Download(ctx, t, c, path, "csv")
+	path := client.Query{"seller": c.Seller, "readable": client.Flag(c.Readable)}.On("/v1/till/closings")
+	if format := c.format(c.CSV); format != "" {
+		return client.Download(ctx, t, c, path, format)
 	}
 	return client.Show(ctx, t, c, client.Get(path), func(t *term.Term, list *struct{ Items []till.Closing }) { printClosings(t, list.Items...) })
 }

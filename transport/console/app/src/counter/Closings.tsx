@@ -41,7 +41,7 @@ function Record({ closing }: { closing: Closing }) {
 
 export function ClosingDialog({ closing, onClose }: { closing: Closing; onClose: () => void }) {
   const { seller, to } = closing;
-  const download = async () => saveAs(await send('GET', '/v1/till/closings', { query: { seller, until: to, limit: 1, format: 'csv', bom: true } }), 'closing.csv');
+  const download = async () => saveAs(await send('GET', '/v1/till/closings', { query: { seller, until: to, limit: 1, format: 'csv', readable: true } }), 'closing.csv');
   const print = () => printOnly(<div class="print-closing"><h2>{t('Closing report')}</h2><Record closing={closing} /><p class="print-signature">{t('Signature')}</p></div>);
   return (
     <Dialog title={t('Closing report')} onClose={onClose}>

@@ -68,7 +68,7 @@ export function Till() {
   if (load.value && closedBefore !== wasClosed) setClosedBefore(wasClosed);
 
   async function download({ from, to }: Api['TillReport']) {
-    await saveAs(await send('GET', '/v1/till/report', { query: { seller, from, to, format: 'csv', entries: true, bom: true } }), 'till.csv');
+    await saveAs(await send('GET', '/v1/till/report', { query: { seller, from, to, format: 'csv', entries: true, readable: true } }), 'till.csv');
   }
   function closed(closing: Api['TillClosing']) {
     setCounting(false);

@@ -18,6 +18,8 @@ export type Point = [x: number, y: number];
 const ROUND_FROM = 2.6;
 /** From this radius on, a selected seat has room for its number, CSS pixels. */
 const NUMBER_FROM = 8;
+/** With more changes of seats than this in a second, none gets a ring. On a slow computer, animating them leaves no time for input. */
+const RUSH = 20;
 
 /** Returns what the renderer needs to know of a sale. Staff have no price filter, and the console has texts of its own. */
 export function saleOf({ chart, seats, heat }: House): Sale {
@@ -105,6 +107,8 @@ export interface RendererEvents extends Pick<MapEvents, 'onSeat' | 'onArea' | 'o
 export class Renderer extends SeatMap {
   readonly #marks: StaffMarks;
   readonly #events: RendererEvents;
+  /** About how many seats changed in the second before `at`. */
+  #pace = { seats: 0, at: 0 };
 
   constructor(host: HTMLElement, house: House, events: RendererEvents, signal: AbortSignal) {
     super(host, saleOf(house), { ...events, covered: () => 0, onScrolled: () => {} }, signal);
@@ -117,9 +121,15 @@ export class Renderer extends SeatMap {
       else if (!change.seats) this.repaint();
       else {
         this.showStates(change.seats);
-        this.flash(change.seats);
+        if (!this.#isRush(change.seats.length)) this.flash(change.seats);
       }
     }));
+  }
+
+  #isRush(changed: number): boolean {
+    const at = performance.now();
+    this.#pace = { seats: changed + this.#pace.seats * Math.exp((this.#pace.at - at) / 1000), at };
+    return this.#pace.seats > RUSH;
   }
 
   /** Reads the colours of the console's theme. */

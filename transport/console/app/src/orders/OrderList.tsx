@@ -62,8 +62,8 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
     setEntered(false);
     setSearch({ ...search, ...to });
   }
-  const download = (format: 'csv' | 'xlsx') => async () => {
-    const query = { ...filters, format, bom: format === 'csv' || undefined };
+  const download = (format: 'csv' | 'xlsx', form: { readable?: true; ledger?: true } = { readable: true }) => async () => {
+    const query = { ...filters, format, ...form };
     await saveAs(await send('GET', '/v1/bookings', { query, timeout: EXPORT_TIMEOUT }), `orders.${format}`);
   };
   const empty = q || search.filter !== 'all'
@@ -81,9 +81,13 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
           label={t('Show')} hideLabel value={search.filter} onChange={(filter) => change({ filter })}
           options={[['all', t('All orders')], ['valid', t('Not cancelled')], ['cancelled', t('Cancelled')], ['owed', t('To pay out')]]}
         />
-        {event && <ActionButton icon={Download} action={download('xlsx')}>{t('Export XLSX')}</ActionButton>}
-        {event && <ActionButton icon={Download} action={download('csv')}>{t('Export CSV')}</ActionButton>}
-        {children}
+        <div class="row">
+          {event && <ActionButton icon={Download} action={download('xlsx')}>{t('Export XLSX')}</ActionButton>}
+          {event && <ActionButton icon={Download} action={download('csv')}>{t('Export CSV')}</ActionButton>}
+          {event && <ActionButton icon={Download} action={download('xlsx', { readable: true, ledger: true })}>{t('Export ledger')}</ActionButton>}
+          {event && <ActionButton kind="quiet" action={download('csv', {})}>{t('Export for programs')}</ActionButton>}
+          {children}
+        </div>
       </div>
       {(pages.value as Api['BookingPage'] | undefined)?.incomplete && <Notice tone="warn">{t('Some events cannot be read at the moment, so orders may be missing.')}</Notice>}
       <PagedTable label={t('Orders')} pages={pages} rowKey={(booking) => booking.booking_id} empty={empty} columns={columnsFor(event)} />
