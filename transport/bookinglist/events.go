@@ -59,7 +59,7 @@ type performance struct {
 	elsewhere bool // the file names an event other than Options.EventID, and the user has not mapped it
 }
 
-var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?$`)
+var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?(?:_\d\d?)?$`)
 
 // maxPerformances is how many events a file can name.
 const maxPerformances = 2000

@@ -260,6 +260,8 @@ paths:
         - Categories are matched by name. List any changed names in `renamed_categories`, or their prices are lost. Parties on the
           waiting list then wait for the new name, and keep their turn. A party whose category is removed, or renamed without an entry
           there, gets no offer until a chart has that name again.
+        - Blocks, channels and seat prices stay with their seats. `warnings` names
+          [what is lost](/docs/reference/blocks#moving-to-another-chart), also in a dry run.
         - A new category is free until `prices` gives it a price. Check `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.

@@ -197,7 +197,7 @@ event_exists:
   title: The event already exists
   group: Events and charts
   cause: 'An event with this venue, date and time already exists.'
-  do: 'To correct its settings, [update the event](/docs/api/events#change-an-event). If this was a retry, send the original `Idempotency-Key`.'
+  do: 'To correct its settings, [update the event](/docs/api/events#change-an-event). If this was a retry, send the original `Idempotency-Key`. If that event was postponed or cancelled, give the new one an `id_suffix`.'
 event_deleted:
   status: 409
   title: The event has been deleted since

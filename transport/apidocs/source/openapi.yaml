@@ -256,7 +256,7 @@ components:
     Epoch: {description: "The event's epoch.", schema: {type: string}}
     Stale: {description: 'Seconds since the node last heard from a leader. Absent while it has one.', schema: {type: integer}}
   schemas:
-    EventID: {type: string, description: 'The event id: `venue_id:event_date[:show_time]`.'}
+    EventID: {type: string, description: 'The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.'}
     Money:
       title: Money
       externalDocs: {url: /docs/api/#conventions}

@@ -90,7 +90,7 @@ export function changeWords(words, before, now, { keeps, warned }) {
 /** Returns what follows an event's date in the page's head; '' if all is as planned. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} event */
 export function fateWords(words, event) {
   if (event.status === 'cancelled') return words.text('event.cancelled');
-  const [, date, ...time] = event.event_id.split(':'); // the id keeps the date that the event was created with
+  const [, date, ...time] = event.event_id.replace(/_\d+$/, '').split(':'); // the id keeps the date that the event was created with
   if (!event.event_date || (date === event.event_date && time.join(':') === (event.show_time ?? ''))) return '';
   return words.text('event.moved_from', { date: words.when({ ...event, event_date: date, show_time: time.join(':') }) });
 }

@@ -2,13 +2,14 @@
 import { useRef, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { newKey } from '../../../../web/static/client/backoff.js';
-import { call, UsherError } from '../api/client';
+import { UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { eventPath } from '../shell/paths';
 import { formatDay } from '../text/format';
 import { t } from '../text/t';
 import { Badge, explain, Table } from '../ui';
 import { slotKey, type Slot } from './dates';
+import { createInSlot } from './slots';
 import { warningText } from './Warnings';
 
 export interface Result {
@@ -33,7 +34,7 @@ export function useCreation(venue: string) {
 
   async function create(slots: Slot[], specOf: (slot: Slot) => Api['EventSpec']) {
     for (const slot of slots.filter((one) => !resultOf(one)?.event)) {
-      const result: Result = await call('POST', '/v1/events', { body: specOf(slot), idempotencyKey: `${formKey}-${idOf(slot)}` }).then((event) => ({ event }), (error: unknown) => ({ error }));
+      const result: Result = await createInSlot(specOf(slot), `${formKey}-${idOf(slot)}`, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
       results.set(idOf(slot), result);
       setRound((n) => n + 1);
       if (result.error && (slots.length === 1 || !concernsDate(result.error))) throw result.error;

@@ -1,4 +1,4 @@
-import { CalendarClock, Copy, ExternalLink, Eye, EyeOff, Link2, Trash2, XCircle } from 'lucide-preact';
+import { CalendarClock, Copy, ExternalLink, Eye, EyeOff, Globe, Link2, Trash2, XCircle } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import type { Attempt } from '../api/action';
@@ -15,7 +15,7 @@ import { plural, t } from '../text/t';
 import { ActionButton, Button, Card, Facts, LinkButton, Notice, Problem, Stat, toast } from '../ui';
 import { CancelDialog, Cancelled } from './Cancellation';
 import { placesOf, soldShare } from './counts';
-import { DeleteDialog, PostponeDialog } from './dialogs';
+import { DeleteDialog, PostponeDialog, TimeZoneDialog } from './dialogs';
 import { saveChange } from './draft';
 import { editable } from './editable';
 import './events.css';
@@ -103,7 +103,7 @@ function Sale({ event }: { event: Api['Event'] }) {
 
 function Manage(tab: EventTabProps) {
   const { event } = tab;
-  const [dialog, setDialog] = useState<'postpone' | 'cancel' | 'delete'>();
+  const [dialog, setDialog] = useState<'postpone' | 'zone' | 'cancel' | 'delete'>();
   const onClose = () => setDialog(undefined);
   const open = event.status !== 'cancelled';
   return (
@@ -112,11 +112,13 @@ function Manage(tab: EventTabProps) {
         <LinkButton icon={Copy} href={`/events/new?${new URLSearchParams({ copy: event.event_id })}`}>{t('Copy to other dates')}</LinkButton>
         <small>{t('With its prices and settings.')}</small>
         {open && <><Button icon={CalendarClock} onClick={() => setDialog('postpone')}>{t('Postpone')}</Button><small>{t('Tickets stay valid.')}</small></>}
+        {open && <><Button icon={Globe} onClick={() => setDialog('zone')}>{t('Correct the time zone…')}</Button><small>{t('The date and time stay.')}</small></>}
         {open && !event.unpublished && <><ActionButton icon={EyeOff} action={(attempt) => publish(tab, false, attempt)}>{t('Unpublish')}</ActionButton><small>{t('Buyers keep their tickets, but cannot buy more.')}</small></>}
         {open && <><Button icon={XCircle} onClick={() => setDialog('cancel')}>{t('Cancel event…')}</Button><small>{t('Shows the refunds before you decide.')}</small></>}
         {placesOf(event).sold === 0 && !event.refunds?.total && <><Button icon={Trash2} onClick={() => setDialog('delete')}>{t('Delete event…')}</Button><small>{t('Only if it has never had an order.')}</small></>}
       </div>
       {dialog === 'postpone' && <PostponeDialog {...tab} onClose={onClose} />}
+      {dialog === 'zone' && <TimeZoneDialog {...tab} onClose={onClose} />}
       {dialog === 'cancel' && <CancelDialog {...tab} onClose={onClose} />}
       {dialog === 'delete' && <DeleteDialog event={event} onClose={onClose} />}
     </Card>

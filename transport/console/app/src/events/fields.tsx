@@ -27,7 +27,7 @@ export function CurrencyField({ value, onChange }: Choice) {
 
 export function TimeZoneField({ value, onChange }: Choice) {
   const options = optionsOf([value, 'UTC', ...Intl.supportedValuesOf('timeZone')], (zone) => zone.replaceAll('_', ' '));
-  return <SelectField label={t('Time zone')} name="timezone" hint={t('The venue’s. It cannot be changed later.')} {...{ value, onChange, options }} />;
+  return <SelectField label={t('Time zone')} name="timezone" hint={t('The venue’s.')} {...{ value, onChange, options }} />;
 }
 
 interface MoneyProps {
