@@ -303,6 +303,8 @@ func planIn(v txn.View, r *changes.Request, key inventory.Key) (*changes.Planned
 		return nil, &TicketsMissingError{v.ID, missing.Type, missing.Rule}
 	} else if errors.Is(err, ErrEventCancelled) {
 		return nil, &EventCancelledError{EventID: v.ID, Reason: v.Office.Cancellation(v.No).Reason}
+	} else if err == ErrSeatsUnavailable { // a search has found no seats
+		return nil, &SeatsUnavailableError{EventID: v.ID}
 	}
 	return plan, err
 }

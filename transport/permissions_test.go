@@ -125,6 +125,9 @@ var rights = []right{
 	{call: "GET /v1/till/closings", ask: path("/v1/till/closings"), want: "401 401   403 403 403   200 200 200 200   200 200 200"},
 	{call: "POST /v1/till/closings", ask: (*rightsWorld).closeTill, want: "401 401   403 403 403   403 201 201 201   403 201 201", idle: true}, // it changes only the audit log
 	{call: "POST /v1/counter/reservations", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/reservations", body: w.claim().body} }, want: "401 401   403 403 403   403 201 201 201   403 404 404"},
+	{call: "PATCH /v1/counter/reservations/{hold_id}", ask: func(w *rightsWorld) asked {
+		return asked{path: "/v1/counter/reservations/" + w.newHold().HoldID, body: `{"reprice":true}`}
+	}, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/counter/quotes", ask: func(w *rightsWorld) asked { return asked{path: "/v1/counter/quotes", body: w.claim().body} }, want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "POST /v1/quotes", ask: (*rightsWorld).quote, want: "401 401   200 403 404   403 200 200 200   403 404 404", idle: true},
 	{call: "PATCH /v1/reservations/{hold_id}", ask: hold("", `{"reprice":true}`), want: "401 401   200 404 404   403 200 200 200   403 404 404"},

@@ -23,7 +23,7 @@ const retryEvent = `{"venue_id":"hall","event_date":"2030-05-01","show_time":"20
 	"prices":{"gold":{"amount":5000,"currency":"EUR"}},"ticket_types":{"child":{}},"vouchers":{"OLD":{"percent":5},"TEN":{"percent":10}}}`
 
 // retriedWrite is a write whose path and body may contain {event}, {booking}, {ticket}, {hold} and {token}, and {paid},
-// {standing} and {entry} for what book, the last reserve and joinWaitlist have made.
+// {standing}, {counter} and {entry} for what book, the last reserve, reserveAtCounter and joinWaitlist have made.
 type retriedWrite struct {
 	operation, method, path, body string
 	same                          string // a field of the response that identifies what the write has made
@@ -36,6 +36,7 @@ var retriedWrites = []retriedWrite{
 	{"reserve", "POST", "/v1/reservations", wants(`"areas":[{"area_id":"pit","quantity":2}]`), "hold_id"},
 	{"reserveAtCounter", "POST", "/v1/counter/reservations", wants(`"areas":[{"area_id":"pit","quantity":1}]`), "hold_id"},
 	{"changeHold", "PATCH", "/v1/reservations/{standing}", `{"areas":[{"area_id":"pit","quantity":3,"ticket_types":{"child":1}}],"voucher":"TEN"}`, "hold_id"},
+	{"changeHoldAtCounter", "PATCH", "/v1/counter/reservations/{counter}", `{"areas":[{"area_id":"pit","quantity":2}]}`, "hold_id"},
 	{"extend", "POST", "/v1/reservations/{hold}/extend", `{"fencing_token":{token},"ttl_seconds":120}`, "expires_at"},
 	{"book", "POST", "/v1/bookings", `{"hold_id":"{hold}","payment":{"method":"external","reference":"1"},"names":{"s8":"Ann"}}`, "booking_id"},
 	{"cancelAll", "DELETE", "/v1/bookings/{paid}", "", "cancelled_at"},
@@ -111,7 +112,7 @@ func TestRetryGetsTheFirstResponse(t *testing.T) {
 				"{hold}", held.str("hold_id"), "{token}", held.shown("fencing_token")).Replace
 			made := make(map[string]string) // by operation
 			send := func(i int, r retriedWrite) reply {
-				path := strings.NewReplacer("{paid}", made["book"], "{standing}", made["reserve"], "{entry}", made["joinWaitlist"]).Replace(fill(r.path))
+				path := strings.NewReplacer("{paid}", made["book"], "{standing}", made["reserve"], "{counter}", made["reserveAtCounter"], "{entry}", made["joinWaitlist"]).Replace(fill(r.path))
 				headers := []string{fmt.Sprint("Idempotency-Key: ", i)}
 				if r.operation == "importBookingFile" {
 					headers = append(headers, "Content-Type: text/csv")

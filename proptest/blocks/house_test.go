@@ -18,7 +18,7 @@ func TestBlocksFromSeeds(t *testing.T) {
 	t.Parallel()
 	reach := chance.Once(
 		"a seat ended free", "a seat ended taken", "a place ended free", "a place ended taken", "channel ended", "blocked places taken out",
-		"more places than the channel has", "a channel's hold changed", "moved with a channel's places",
+		"more places than the channel has", "a channel's hold changed", "moved with a channel's places", "moved into a channel",
 		inventory.ErrBadRequest.Error(), inventory.ErrUnknownChannel.Error(), inventory.ErrSeatsUnavailable.Error(),
 	)
 	chance.Seeds(t, 40, 400, reach, func(d chance.Dice) (chance.Tally, error) {

@@ -16,7 +16,7 @@ func (h *House) Actions() map[string]func() error {
 	return map[string]func() error{
 		"block": h.block, "block too": h.block, "unblock": h.unblock, "end a channel": h.endChannel, "change chart": h.changeChart,
 		"claim": h.claim, "claim too": h.claim, "change a hold": h.changeHold, "book": h.book, "move": h.move, "give up": h.giveUp,
-		"time passes": h.wait, "restart": h.Restart,
+		"time passes": h.wait, "restart": h.Restart, "shrink a hold": h.shrinkHold, "exchange": h.exchange,
 	}
 }
 
@@ -228,7 +228,7 @@ func (h *House) book() error {
 // move moves a booking's seat to one on general sale, which gives the booking another hold.
 func (h *House) move() error {
 	o, to := h.someOrder(true), h.spots[h.Roll(seats)]
-	if o == nil || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
+	if o == nil || h.isListed(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
 		return nil
 	}
 	from := listOf(o.spots)[:1]
@@ -260,7 +260,11 @@ func (h *House) giveUp() (err error) {
 		h.remove(o)
 	default:
 		one := []uint32{chance.Pick(h.Dice, o.spots...).code}
-		_, _, err = h.expect(nil, &shard.CancelSeats{Booking: o.booking, Seats: one})
+		if h.isListed(o) {
+			_, _, err = h.expect(nil, h.changeOf(o, boxoffice.ActionCancel, one[0]))
+		} else {
+			_, _, err = h.expect(nil, &shard.CancelSeats{Booking: o.booking, Seats: one})
+		}
 		if o.give(one); len(o.spots) == 0 {
 			h.remove(o)
 		}

@@ -100,6 +100,8 @@ func reach() chance.Tally {
 		"no hold":           {"limit", "invitation", "ticket rule", "table", "voucher used up", "voucher too small", "voucher expired", "taken", "sale over"},
 		"change of hold":    {"area", "table", "channel", "type", "voucher", "fees", "waiting room", "listed place"},
 		"no change of hold": {"taken", "table", "ticket rule", "limit", "prices", "two nights", "no admission"},
+		"smaller hold":      {"area", "type", "voucher", "fees", "old prices"},
+		"move to channel":   {"area", "voucher", "fees"},
 		"no give back":      {"ticket rule", "table", "inside"},
 		"no take back":      {"limit", "taken"},
 	} {

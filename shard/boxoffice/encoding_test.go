@@ -59,6 +59,8 @@ var encodings = []struct {
 			VoucherUses: 7, Limits: VoucherLimits{Until: 1, Tickets: 9, PerUse: 10},
 		},
 	}, "010203" + strings.Repeat("00", 48) + "010405" + "010163060000" + "015607" + "010008" + "02090a" + "0101010b0c0d"},
+	{&ChangeHold{Shrink: true, AllowOrphans: true}, strings.Repeat("00", 83) + "0101"},
+	{&ChangeTickets{Channel: "c", FromChannel: 2}, strings.Repeat("00", 70) + "016302"},
 	{&LeaveWaitlist{Event: 1, Party: 2}, "0102"},
 	{&GiveBack{Event: 1, Booking: 2, Seats: []uint32{3}, Has: []Place{{Seat: 3, Amount: 4000}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "010201030103c03e00000600000000000000000000000000000007"},
 	{&TakeBack{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 2)}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102020382808080080600000000000000000000000000000007"},

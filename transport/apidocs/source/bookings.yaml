@@ -923,6 +923,10 @@ paths:
 
         `seats` can also refer to areas: `{"A-1": "pit"}` moves from a seat to a place in the area `pit`. Two tickets of a booking can
         swap their seats. Single-seat rules and the sale period do not apply. A multi-event booking cannot be moved.
+
+        Tickets can take free seats and places of the channel that they are in, or of the one that `channel` names. They then have that
+        channel's prices, unless they were imported. One move takes seats of at most one channel. An old seat returns to its own channel, or
+        else to general sale. To move to a blocked seat, [allot](/docs/api/events#block-seats) it to a channel first.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -1362,6 +1366,9 @@ components:
         override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole.'}
         if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
+        best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}
+        best_for: {type: array, items: {type: string}, maxItems: 1000, description: 'The old seats, areas or `ticket_id`s of the tickets that get the `best` seats.'}
+        channel: {type: string, minLength: 1, description: 'The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in.'}
         payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.'}
         seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
     AreaMove:

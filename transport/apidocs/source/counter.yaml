@@ -1,7 +1,7 @@
 tags:
 - name: Counter and till
   description: |
-    Staff who serve customers in person hold seats with a route of their own, and then [book](/docs/api/bookings#pay-for-a-hold) them
+    Staff who serve customers in person hold seats and change holds with routes of their own, and then [book](/docs/api/bookings#pay-for-a-hold) them
     with the method `cash` or `card`. The `seller` of the booking names the till that has taken the money.
 
     | At the counter | |
@@ -70,6 +70,34 @@ paths:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: counter-8f3a, status: held, fencing_token: 7, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z', version: 31}
       x-errors: [seats_unavailable, version_conflict, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, unknown_event, unknown_seat, unknown_area, idempotency_mismatch]
+  /v1/counter/reservations/{hold_id}:
+    patch:
+      operationId: changeHoldAtCounter
+      tags: [Counter and till]
+      x-right: run
+      summary: Change a hold at the counter
+      description: |
+        Works like [`PATCH /v1/reservations/{hold_id}`](/docs/api/reservations#change-a-hold), but needs no admission, and no key for the
+        channel that the hold already has seats of. If the change only gives seats back, ticket rules, `min_per_claim` and the orphan
+        rule do not apply. The audit log records it as a routine action.
+      parameters:
+      - {$ref: '#/components/parameters/HoldID'}
+      - {name: channel, in: query, schema: {type: string}, description: 'The name of a channel whose seats the change may add.'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HoldChange'}
+            example: {seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3]}
+      responses:
+        '200':
+          description: The hold that replaces the old one.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Hold'}
+              example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: counter-8f3a, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
+      x-errors: [not_changeable, prices_changed, seats_unavailable, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, settings_changed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch]
   /v1/counter/quotes:
     post:
       operationId: quoteAtCounter

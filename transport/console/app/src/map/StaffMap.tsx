@@ -16,7 +16,7 @@ interface Props {
   /** Gets the whole selection after a click. Without it the map only shows. */
   onSelect?(seatIds: string[]): void;
   /** Which seats a click can add to the selection; by default any. */
-  selectable?: 'any' | 'free';
+  selectable?: 'any' | 'unsold';
   /** Called for a click on any seat. */
   onSeat?(seatId: string): void;
   /** Called for a click on a standing area. */
@@ -46,7 +46,7 @@ function HouseMap({ eventId, house, timeZone, selected = [], onSelect, selectabl
     const id = chart.ids[seat];
     onSeat?.(id);
     if (marked.has(seat)) onSelect?.(selected.filter((other) => other !== id));
-    else if (selectable === 'any' || house.kindOf(seat) === 'free') onSelect?.([...selected, id]);
+    else if (selectable === 'any' || !['held', 'sold'].includes(house.kindOf(seat))) onSelect?.([...selected, id]);
   }
   return <Canvas {...{ house, timeZone, heat, height }} selected={marked} onSeat={clicked} onArea={(area) => onArea?.(chart.areas[area].id)} />;
 }
