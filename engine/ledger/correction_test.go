@@ -199,3 +199,25 @@ func TestDinarsCanBeCharged(t *testing.T) {
 		t.Errorf("keeping 1.005 KWD: %v", err)
 	}
 }
+
+func TestPreviewKeepsNothingThatIsChargedBack(t *testing.T) {
+	o := open(t)
+	id := o.sell("sandbox", "A-1")
+	o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: euros(2000)}))
+	if p, err := o.PreviewCancel(t.Context(), engine.CancelRequest{BookingID: id, KeepAll: true}); p.Kept != 4000 || p.Covered != 2000 {
+		t.Errorf("the preview is %+v, %v", p, err)
+	}
+}
+
+func TestNewChartKeepsTheCurrencyOfSales(t *testing.T) {
+	o := open(t)
+	o.sell("sandbox", "A-1")
+	ev, err := o.Event(t.Context(), o.event)
+	o.ok(ev, err)
+	for category := range ev.Prices {
+		ev.Prices[category] = engine.Money{Amount: 100, Currency: "USD"}
+	}
+	if _, err := o.ChangeChart(t.Context(), engine.ChartChange{EventID: o.event, ChartID: ev.ChartID, Prices: ev.Prices}); !errors.As(err, new(*engine.InvalidError)) {
+		t.Errorf("prices in dollars: %v", err)
+	}
+}

@@ -39,14 +39,15 @@ func Preview(v txn.View, plan *Planned) (ledger.Preview, error) {
 	return p, err
 }
 
-// setOffChargebacks moves from Refund to Covered what the buyer already has back. Like shard.State.Refund, it takes disputed money first.
+// setOffChargebacks moves from Refund and Kept to Covered what the buyer already has back. Like shard.State.Refund, it takes disputed money first.
 func setOffChargebacks(v txn.View, booking uint32, p *ledger.Preview) {
 	if len(billing.AccountOf(v, booking).Disputes) == 0 {
 		return
 	}
 	left := billing.RemainingOf(v, booking)
 	p.Covered = max(min(v.Seats().Refundable(v.No, booking)-left.ByProvider-left.ByHand, p.Refund), 0)
-	p.Refund -= p.Covered
+	lost := max(p.Kept-left.ByProvider-left.ByHand, 0)
+	p.Refund, p.Kept, p.Covered = p.Refund-p.Covered, p.Kept-lost, p.Covered+lost
 }
 
 // PreviewWhole is Preview for the cancellation of a whole booking, which has no plan. Of r it uses what is kept.

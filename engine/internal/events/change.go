@@ -199,7 +199,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 		return nil, nil, err
 	}
 	warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories) // last, since blocks may change while the chart is sent
-	return cmd, warnings, err
+	return cmd, append(warnings, m.chargeWarnings(next)...), err
 }
 
 // chartMove is an event on another chart.
@@ -242,10 +242,8 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := m.checkCharges(next.Pricing()); err != nil {
 		return nil, err
 	}
-	if currency := next.Pricing().Currency(); currency != "" && currency != ref.Prices.Currency {
-		if err := txn.Local(ctx, ref, func(v txn.View) error { return vouchers.CheckCurrency(v, currency) }); err != nil {
-			return nil, err
-		}
+	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
+		return nil, err
 	}
 	return &chartMove{sum, plan, x, next, merged}, nil
 }

@@ -166,7 +166,7 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 		return p, res, err
 	}
 	shown := move.index.Shown()
-	p.Seats = shown.Len()
+	p.Seats, p.Warnings = shown.Len(), append(p.Warnings, m.chargeWarnings(move.next)...)
 	for _, a := range shown.Areas() {
 		p.Standing += a.Capacity
 	}

@@ -1293,7 +1293,7 @@ components:
         due: {type: integer, format: int64, description: What the buyer would have to pay.}
         refund: {type: integer, format: int64}
         kept: {type: integer, format: int64}
-        covered: {type: integer, format: int64, description: 'What would be refunded too, if the buyer did not have it back through a dispute. It is not part of `refund`. Absent if 0.'}
+        covered: {type: integer, format: int64, description: 'What would be refunded or kept too, if the buyer did not have it back through a dispute. It is not part of `refund` or `kept`. Absent if 0.'}
         fees: {type: integer, format: int64, description: 'For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end.'}
     BookingHistory:
       type: object
