@@ -13,18 +13,19 @@ import (
 // eraseReasonsOfBookings erases the notes on the chargebacks of the bookings that were found. It runs before these are erased, so
 // that the feed's last word on each is booking.changed.
 func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
-	if len(f.bookings) == 0 {
+	if len(f.bookings)+len(f.mentions) == 0 {
 		return nil
 	}
 	return f.eraseReasons(ctx, f.at.group, func(_ *shard.State, d *dispute.Record) bool {
-		return d.Event == f.at.event && slices.ContainsFunc(f.bookings, func(it group.EraseItem) bool { return it.Number == d.Booking })
+		return d.Event == f.at.event && (slices.ContainsFunc(f.bookings, func(it group.EraseItem) bool { return it.Number == d.Booking }) ||
+			slices.ContainsFunc(f.mentions, func(m mention) bool { return m.attends && m.Booking == d.Booking }))
 	})
 }
 
 // eraseOtherReasons erases the notes in a group that have the person's address, and those of bookings that were erased earlier.
 func (r *run) eraseOtherReasons(ctx context.Context, g int) error {
 	return r.eraseReasons(ctx, g, func(s *shard.State, d *dispute.Record) bool {
-		return r.searches(place{g, d.Event}) && (r.isMentioned([]byte(d.Reason)) || isErased(s.Event(d.Event).BookingHolder(d.Booking)))
+		return r.searches(place{g, d.Event}) && (r.isIn(d.Reason) || isErased(s.Event(d.Event).BookingHolder(d.Booking)))
 	})
 }
 
