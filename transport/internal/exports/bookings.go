@@ -76,9 +76,9 @@ func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 
 // moneyCells returns the cells from the totals on. The booking's fee is what a booking has paid for no ticket.
 func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []any {
-	fee, voucher := l.Paid-l.Kept-l.ForResale, ""
+	fee, voucher := l.Paid-l.ForResale, ""
 	for _, e := range l.Entries {
-		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Refund { // also one that a chargeback has replaced
+		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Kept || e.Type == ledger.Refund && e.Reason != ledger.Waived { // also cancelled entries
 			fee -= e.Amount
 		}
 	}

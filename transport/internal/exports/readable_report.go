@@ -1,6 +1,7 @@
 package exports
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"time"
@@ -12,7 +13,7 @@ import (
 func itemName(by report.By, key, name string) any {
 	switch {
 	case key == "":
-		return keyNames[by].none
+		return cmp.Or(name, keyNames[by].none)
 	case by == report.ByPaymentMethod:
 		return methodName(key)
 	case by == report.ByTime:

@@ -79,6 +79,8 @@ func entryName(e *ledger.Entry) string {
 		return "Refund of a difference"
 	case e.Type == ledger.Refund && e.Reason == ledger.Resale:
 		return "Refund after resale"
+	case e.Reason == ledger.Waived:
+		return "Refund of kept money"
 	case e.Type == ledger.ChargebackReversal:
 		return "Chargeback reversed"
 	}

@@ -62,7 +62,9 @@ test('the fee per booking is refunded only when nothing is left of the booking',
 test('a refund is called made only when it is', () => {
   const said = (...states) => refundWords(new Words(), { ledger: ledger({}, ...states.map((state) => ({ type: 'refund', state }))) }, EUR(300));
   assert.match(said('succeeded'), /€3.00 has been refunded/);
-  for (const states of [[], ['succeeded', 'pending'], ['owed']]) assert.match(said(...states), /on its way/);
+  for (const states of [[], ['succeeded', 'pending']]) assert.match(said(...states), /on its way/);
+  const owing = { ledger: ledger({ owed: 200 }, { type: 'refund', state: 'succeeded' }, { type: 'refund', state: 'owed' }) };
+  assert.equal(refundWords(new Words(), owing, EUR(300)), '€1.00 has been refunded to you. The seller has yet to pay €2.00 back to you.');
   assert.equal(refundWords(new Words(), {}, EUR(0)), '');
 });
 

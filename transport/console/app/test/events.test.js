@@ -78,22 +78,26 @@ test('a cancellation states its refunds first', async (t) => {
   await admin.sees('145.00 EUR');
   await admin.inspect('events-overview');
   await admin.press('Cancel event…');
-  await admin.sees('Refunds 3 bookings, 145.00 EUR');
+  await admin.sees('Refunds 3 orders, 145.00 EUR');
   await admin.sees('125.00 EUR is refunded by the payment provider.');
   await admin.sees('20.00 EUR must be paid out by you');
   await admin.fill({ Reason: MARKUP });
   await admin.inspect('events-cancel');
 
-  await admin.fill({ 'Cancel and refund all bookings': false });
+  await admin.fill({ 'Cancel and refund all orders': false });
   await admin.press('Cancel event');
   await admin.sees('6 tickets have not been refunded.');
   assert.equal((await server.call('GET', `/v1/bookings/${card.booking_id}`)).status, 'booked');
-  await admin.press('Refund all bookings…');
+  await admin.press('Refund all orders…');
   await admin.fill({ Reason: 'No other date' });
-  await admin.press('Refund all bookings');
-  await admin.sees('2 of 2 done');
+  await admin.press('Refund all orders');
+  await admin.sees('2 of 3 done');
+  await admin.sees('20.00 EUR still to pay out.');
   assert.equal((await server.call('GET', `/v1/bookings/${card.booking_id}`)).ledger.refunded, 8000);
   await admin.inspect('events-cancelled');
+  await admin.follow('Show orders');
+  await admin.page.getByRole('table').getByText('To pay out').waitFor();
+  assert.equal(await admin.page.getByRole('table').getByText('Cancelled').count(), 1);
 });
 
 test('staff who are limited to some events are offered nothing that covers whole venues', async (t) => {

@@ -48,7 +48,7 @@ test('a file is mapped, previewed and imported, and can be imported again', asyn
   assert.deepEqual(await imported(), []);
 
   await clerk.press('Import 2 orders');
-  await clerk.sees('Books 3 tickets in 2 orders.');
+  await clerk.sees('Imports 3 tickets in 2 orders.');
   await clerk.fill({ Reason: 'the old system' });
   await clerk.inspect('orders-import-confirm');
   await clerk.press('Import');

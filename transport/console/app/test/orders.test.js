@@ -100,7 +100,7 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
   await clerk.sees('→ Balcony, row G, seat 7');
   await clerk.sees('The price stays the same.');
   await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'b5' });
-  await clerk.sees('Not free: Stalls, row B, seat 5.');
+  await clerk.sees('Not available: Stalls, row B, seat 5.');
   await clerk.fill({ 'New seat for Balcony, row F, seat 1': 'b4', 'Type for Pit': 'Child', Reason: 'a pillar' });
   await clerk.sees('The buyer pays 5.00 EUR more.');
   await clerk.press('Card');
@@ -139,12 +139,29 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
   assert.ok(ledger.entries.filter((e) => e.type === 'refund').every((e) => e.paid_out_by === 'Olive' && e.paid_out_with === 'cash'));
   assert.match(await clerk.page.getByRole('table', { name: 'Ledger entries' }).locator('tfoot').innerText(), /Net\s+47\.50 EUR/);
   assert.deepEqual(await clerk.page.locator('.orders-history p:has(strong)').allInnerTexts(), [
-    'Booked by till 1', 'Details changed by Olive', 'Seats or types changed by Olive', 'Reissued by Olive', 'Checked in at North', 'Tickets cancelled by Olive', 'Paid out by Olive',
+    'Sold by till 1', 'Details changed by Olive', 'Seats or types changed by Olive', 'Reissued by Olive', 'Checked in at North', 'Tickets cancelled by Olive', 'Paid out by Olive',
   ]);
   await clerk.inspect('orders-page');
   assert.ok((await server.call('GET', '/v1/audit')).items.some((entry) => entry.name === 'Olive' && entry.reason === 'ill'), 'the audit log names who did it');
   await clerk.follow('Till');
   for (const text of ['5.00 EUR taken', '30.00 EUR paid out']) await clerk.sees(text);
+
+  await clerk.page.goBack();
+  await clerk.openDialog('Correct payment');
+  await clerk.fill({ Reason: 'wrong button' });
+  await clerk.inspect('orders-tender');
+  await clerk.press('Change to card');
+  await clerk.sees('Payment method corrected');
+  await clerk.openDialog('Return kept money');
+  await clerk.fill({ Amount: '3', Reason: 'a regular' });
+  await clerk.inspect('orders-kept');
+  await clerk.press('Refund');
+  await clerk.sees('Give the buyer');
+  await clerk.page.keyboard.press('Escape');
+  await clerk.sees('3.00 EUR to pay out');
+  await clerk.inspect('orders-owed');
+  const corrected = await read(sold);
+  assert.deepEqual([corrected.payment_method, corrected.ledger.kept, corrected.owed.amount], ['card', 100, 300]);
 });
 
 test('the second of two clerks is stopped', async (t) => {

@@ -55,7 +55,7 @@ type bookingsRefundKeptCmd struct {
 // Run refunds the money, and prints the ledger.
 func (c *bookingsRefundKeptCmd) Run(ctx context.Context, t *term.Term) error {
 	body := map[string]any{}
-	if err := addAmount(body, "amount", c.Amount); err != nil {
+	if err := addAmount(body, "amount", values.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/refund", body), printLedger)

@@ -3,7 +3,7 @@ import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { may } from '../session/caller';
-import { eventPath } from '../shell/paths';
+import { owedOrdersPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
 import { eventName, eventStart, formatDateTime, formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
@@ -105,7 +105,7 @@ function Debt({ event: { event_id, refunds } }: Pick<EventTabProps, 'event'>) {
   const owed = (report ? [report, ...report.other_currencies ?? []] : []).map(({ total }) => total.owed).filter(({ amount }) => amount > 0);
   if (owed.length === 0) return null;
   return (
-    <Notice tone="warn" action={<div class="nowrap"><LinkButton href={`${eventPath(event_id, 'orders')}?status=owed`}>{t('Show orders')}</LinkButton></div>}>
+    <Notice tone="warn" action={<div class="nowrap"><LinkButton href={owedOrdersPath(event_id)}>{t('Show orders')}</LinkButton></div>}>
       <strong>{t('{amount} still to pay out.', { amount: owed.map((sum) => formatMoney(sum)).join(' + ') })}</strong> {t('Usher cannot send back what was paid at the counter or in another system.')}
     </Notice>
   );

@@ -1,17 +1,13 @@
 import type { Api } from '../api/types';
-import { plural, t } from '../text/t';
+import { warningText } from '../text/server';
+import { plural } from '../text/t';
 import { Notice } from '../ui/display';
 import './events.css';
 
 /** A file can have thousands. */
 const SHOWN = 50;
 
-/** Returns a warning as a sentence. Some have their subject only in `where`. */
-export function warningText({ where, problem }: Api['Warning']): string {
-  if (where === 'waiting_room') return `${t('The waiting room')} ${problem}`;
-  if (where.startsWith('prices.') && problem.startsWith('has ')) return `${where.slice('prices.'.length)} ${problem}`;
-  return problem.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
-}
+export { warningText };
 
 /** Lists what the server thinks is wrong, or probably not meant. `places` also says where, such as in which line of a file. */
 export function Warnings({ warnings, places, tone = 'warn', total = warnings.length }: { warnings: Api['Warning'][]; places?: boolean; tone?: 'warn' | 'bad'; total?: number }) {

@@ -5,7 +5,7 @@ import { EventPicker } from '../events/EventPicker';
 import { eventPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
-import { Button, Card, Confirm, FileField, LinkButton, Loading, Notice, Problem } from '../ui';
+import { Button, Card, Confirm, FileField, LinkButton, Loading, Notice, Problem, useEdits } from '../ui';
 import { ColumnMapping } from './ColumnMapping';
 import { MAX_FILE, noAnswers, previewFile, queryOf, sendFile, totalOf, type Answers, type Preview } from './importing';
 import { ImportOptions, Questions } from './ImportOptions';
@@ -39,6 +39,7 @@ function FileImport({ file, event }: { file: File; event: Api['Event'] | undefin
   const [answers, setAnswers] = useState(noAnswers);
   const [confirming, setConfirming] = useState(false);
   const [result, setResult] = useState<Api['ImportedFile']>();
+  useEdits(!result);
   // Read once, so that what is imported is what was previewed.
   const [bytes] = useState(() => file.arrayBuffer().then((buffer) => new Uint8Array(buffer)));
   const query = queryOf(answers, event);
@@ -84,7 +85,7 @@ function FileImport({ file, event }: { file: File; event: Api['Event'] | undefin
       {confirming && (
         <Confirm title={t('Import orders')} confirm={t('Import')} onClose={() => setConfirming(false)} onConfirm={async ({ reason }) => setResult(await sendFile(await bytes, query, { reason }))}>
           <Notice>
-            <p><strong>{plural('Books {n} ticket', 'Books {n} tickets', tickets)} {plural('in {n} order.', 'in {n} orders.', orders)}</strong> {amounts.length > 0 && t('They were sold for {amount}.', { amount: amounts.map(formatMoney).join(' + ') })}</p>
+            <p><strong>{plural('Imports {n} ticket', 'Imports {n} tickets', tickets)} {plural('in {n} order.', 'in {n} orders.', orders)}</strong> {amounts.length > 0 && t('They were sold for {amount}.', { amount: amounts.map(formatMoney).join(' + ') })}</p>
             <p>{t('Nobody is charged. The other system’s barcodes do not admit, so the buyers need new tickets.')}</p>
           </Notice>
         </Confirm>

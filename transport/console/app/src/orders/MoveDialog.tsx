@@ -31,7 +31,7 @@ function moveOf({ tickets, chart }: Order, targets: Target[]) {
 export const explainTaken = (chart: NamedChart) => (error: unknown): never => {
   if (!(error instanceof UsherError && error.code === 'seats_unavailable')) throw error;
   const names = [...(error.conflicts ?? []).map((seat) => chart.label(seat.seat_id)), ...(error.areas ?? []).map((area) => chart.areaLabel(area.area_id))];
-  throw new UsherError({ ...error, detail: t('Not free: {seats}. Choose other seats.', { seats: names.join('; ') }) });
+  throw new UsherError({ ...error, detail: t('Not available: {seats}. Choose other seats.', { seats: names.join('; ') }) });
 };
 
 /** The tender that the clerk has chosen, or else the first that the server takes. */

@@ -3,6 +3,7 @@ import type { Attempt } from '../api/action';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { warningText } from '../text/server';
 import { plural, t } from '../text/t';
 import { AmountField, CheckField, Confirm, Loaded, Notice, SelectField, toast } from '../ui';
 import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
@@ -88,5 +89,5 @@ export function refundRoute(booking: Api['Booking']): string {
 
 /** Tells of the event's rules that a change by staff has broken. */
 export function warnOfRules({ warnings = [] }: Api['Booking']): void {
-  for (const { problem } of warnings) toast(t('The order now breaks a rule of the event: {rule}', { rule: problem.replace(/^overridden: /, '') }), 'warn');
+  for (const warning of warnings) toast(t('The order now breaks a rule of the event: {rule}', { rule: warningText(warning) }), 'warn');
 }

@@ -44,7 +44,7 @@ export function eventOf({ name }: Pick<Item, 'name'>): { title: string; when?: s
 }
 
 export function itemName(by: By, { key, name }: Pick<Item, 'key' | 'name'>): string {
-  if (key === '') return keyNames()[by][1];
+  if (key === '') return name || keyNames()[by][1];
   if (by === 'day') return formatDay(key);
   return by === 'payment_method' ? methodName(key) : name;
 }
