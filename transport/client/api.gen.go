@@ -343,6 +343,7 @@ const (
 	HistoryItemTypeDisputed         HistoryItemType = "disputed"
 	HistoryItemTypeEventCancelled   HistoryItemType = "event_cancelled"
 	HistoryItemTypeImported         HistoryItemType = "imported"
+	HistoryItemTypeKeptRefunded     HistoryItemType = "kept_refunded"
 	HistoryItemTypeListed           HistoryItemType = "listed"
 	HistoryItemTypeMoved            HistoryItemType = "moved"
 	HistoryItemTypePaidOut          HistoryItemType = "paid_out"
@@ -350,6 +351,7 @@ const (
 	HistoryItemTypeResold           HistoryItemType = "resold"
 	HistoryItemTypeReturned         HistoryItemType = "returned"
 	HistoryItemTypeScannedTwice     HistoryItemType = "scanned_twice"
+	HistoryItemTypeTenderCorrected  HistoryItemType = "tender_corrected"
 	HistoryItemTypeTicketsCancelled HistoryItemType = "tickets_cancelled"
 	HistoryItemTypeWithdrawn        HistoryItemType = "withdrawn"
 )
@@ -440,6 +442,7 @@ const (
 	LedgerEntryReasonMove         LedgerEntryReason = "move"
 	LedgerEntryReasonResale       LedgerEntryReason = "resale"
 	LedgerEntryReasonSale         LedgerEntryReason = "sale"
+	LedgerEntryReasonWaived       LedgerEntryReason = "waived"
 )
 
 // Defines values for LedgerEntryState.
@@ -692,6 +695,12 @@ const (
 	SignInOptionsKeylessPublic     SignInOptionsKeyless = "public"
 )
 
+// Defines values for TenderRequestMethod.
+const (
+	TenderRequestMethodCard TenderRequestMethod = "card"
+	TenderRequestMethodCash TenderRequestMethod = "cash"
+)
+
 // Defines values for TicketKeyAlg.
 const (
 	TicketKeyAlgEdDSA TicketKeyAlg = "EdDSA"
@@ -859,9 +868,24 @@ type AddVouchersResult struct {
 	// Changed How many already existed.
 	Changed int64 `json:"changed"`
 
+	// Columns For a spreadsheet: how its columns were read.
+	Columns []FileColumn `json:"columns,omitzero"`
+
+	// Guessed What was assumed about a spreadsheet. The parameter of the same name changes it. Several values are separated by commas.
+	Guessed *Guessed `json:"guessed,omitempty"`
+
 	// Made Those that got a generated code.
-	Made     []CodedVoucher `json:"made"`
-	Warnings []Warning      `json:"warnings"`
+	Made []CodedVoucher `json:"made"`
+
+	// Preview With `dry_run`: the first five.
+	Preview []CodedVoucher `json:"preview,omitzero"`
+
+	// Read With `dry_run`: how many vouchers the list has.
+	Read     *int64    `json:"read,omitempty"`
+	Warnings []Warning `json:"warnings"`
+
+	// WithoutDiscount With `dry_run`: how many of them still need a `percent` or an `amount`.
+	WithoutDiscount *int64 `json:"without_discount,omitempty"`
 }
 
 // Answer defines model for Answer.
@@ -922,7 +946,7 @@ type Attendance struct {
 
 // AttendanceItem defines model for AttendanceItem.
 type AttendanceItem struct {
-	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	// Capacity Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.
 	Capacity *int64 `json:"capacity,omitempty"`
 
 	// CheckedIn How many of them are checked in.
@@ -940,7 +964,7 @@ type AttendanceItem struct {
 
 // AttendanceTotal defines model for AttendanceTotal.
 type AttendanceTotal struct {
-	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	// Capacity Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.
 	Capacity *int64 `json:"capacity,omitempty"`
 
 	// CheckedIn How many of them are checked in.
@@ -1087,7 +1111,7 @@ type BestRequestNear struct {
 
 // BlockList defines model for BlockList.
 type BlockList struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID          `json:"event_id"`
 	Items   []BlockListItems `json:"items"`
 	Version int64            `json:"version"`
@@ -1151,7 +1175,7 @@ type BlockResult struct {
 	// Changed How many seats changed state.
 	Changed int64 `json:"changed"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	Version int64   `json:"version"`
 }
@@ -1210,7 +1234,7 @@ type Booking struct {
 	Disputes []Dispute `json:"disputes,omitzero"`
 	Email    string    `json:"email,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// HoldID The hold that became this booking. It changes when the booking is moved.
@@ -1235,6 +1259,9 @@ type Booking struct {
 	// OrderReference Your shop's order number.
 	OrderReference string `json:"order_reference,omitzero"`
 
+	// Owed The refunds that the buyer does not have yet, because you have to pay them out. Absent if it is 0.
+	Owed *Money `json:"owed,omitempty"`
+
 	// Payment The in-progress payment for the price difference. Only in the 202 response to a move.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
@@ -1244,10 +1271,10 @@ type Booking struct {
 	// PaymentMethod As in the request.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 	PaymentStatus BookingPaymentStatus `json:"payment_status,omitzero"`
 
-	// Refunded What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0.
+	// Refunded What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.
 	Refunded *Money `json:"refunded,omitempty"`
 
 	// Revision For conditional changes. Only when a single booking is read.
@@ -1276,7 +1303,7 @@ type Booking struct {
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
-// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 type BookingPaymentStatus string
 
 // BookingStatus defines model for Booking.Status.
@@ -1289,7 +1316,7 @@ type BookingHistory struct {
 	// Ended The places of the tickets that were cancelled or resold, or are for resale.
 	Ended []HistoryPlace `json:"ended"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Items Oldest first.
@@ -1446,7 +1473,7 @@ type CertificateState string
 
 // ChangePreview What a change would add to a booking's ledger. Amounts are in minor units of `currency`.
 type ChangePreview struct {
-	// Covered What would be refunded too, if the buyer did not have it back through a dispute. It is not part of `refund`. Absent if 0.
+	// Covered What would be refunded or kept too, if the buyer did not have it back through a dispute. It is not part of `refund` or `kept`. Absent if 0.
 	Covered *int64 `json:"covered,omitempty"`
 
 	// Currency Absent if nothing has a price.
@@ -1717,6 +1744,38 @@ type ChartPage struct {
 	Next string `json:"next,omitzero"`
 }
 
+// ChartReadAs How a spreadsheet was interpreted. Absent for other files.
+type ChartReadAs struct {
+	// Choices How cells with two possible meanings were read, if the file has any.
+	Choices []ChartReadAsChoices `json:"choices,omitzero"`
+	Columns []ChartReadAsColumns `json:"columns,omitzero"`
+
+	// Sheet For a workbook: the sheet that was read.
+	Sheet string `json:"sheet,omitzero"`
+
+	// Sheets All sheets of the workbook.
+	Sheets []string `json:"sheets,omitzero"`
+}
+
+// ChartReadAsChoices defines model for ChartReadAs.Choices.
+type ChartReadAsChoices struct {
+	// Option The parameter that changes it: `ranges`, `split` or `headings`.
+	Option string `json:"option"`
+
+	// Value The value that was given, or else detected.
+	Value bool `json:"value"`
+}
+
+// ChartReadAsColumns defines model for ChartReadAs.Columns.
+type ChartReadAsColumns struct {
+	// Field One of the fields, or `ignore`. The parameter `column` changes it, and is required if this is empty.
+	Field  string `json:"field"`
+	Header string `json:"header"`
+
+	// Samples Up to three different values from its first lines.
+	Samples []string `json:"samples,omitzero"`
+}
+
 // ChartReport A summary of an imported chart.
 type ChartReport struct {
 	Areas      int64 `json:"areas"`
@@ -1736,10 +1795,13 @@ type ChartReport struct {
 	Format ChartReportFormat `json:"format"`
 
 	// Moves One for each `event_id`, in their order.
-	Moves    []EventMovePreview `json:"moves,omitzero"`
-	Rows     int64              `json:"rows"`
-	Seats    int64              `json:"seats"`
-	Sections int64              `json:"sections"`
+	Moves []EventMovePreview `json:"moves,omitzero"`
+
+	// ReadAs How a spreadsheet was interpreted. Absent for other files.
+	ReadAs   *ChartReadAs `json:"read_as,omitempty"`
+	Rows     int64        `json:"rows"`
+	Seats    int64        `json:"seats"`
+	Sections int64        `json:"sections"`
 
 	// SHA256 The hex SHA-256 of the chart as the API returns it. Identical charts have the same hash.
 	SHA256 string `json:"sha256"`
@@ -1884,7 +1946,7 @@ type Checkin struct {
 	CheckinID   string    `json:"checkin_id"`
 	Door        string    `json:"door,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Exit The holder has left.
@@ -1922,7 +1984,7 @@ type CheckinCounts struct {
 	CheckedIn int                  `json:"checked_in"`
 	Doors     []CheckinCountsDoors `json:"doors"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Inside How many of these have not left. Earlier releases omit it.
@@ -2058,7 +2120,7 @@ type DeadLetter struct {
 	// BookingID Absent for an event notification.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// FailedAt When the message was dead-lettered.
@@ -2096,7 +2158,7 @@ type DeadLetterPage struct {
 
 // DeletedEvent defines model for DeletedEvent.
 type DeletedEvent struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	VenueID string  `json:"venue_id"`
 }
@@ -2124,7 +2186,7 @@ type Dispute struct {
 	Covered   *Money `json:"covered,omitempty"`
 	DisputeID string `json:"dispute_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// OpenedAt When Usher learned of the dispute.
@@ -2220,7 +2282,7 @@ type DoorTicket struct {
 	// CheckedInAt The time of the first entry.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// LastScan The newest entry or exit.
@@ -2445,7 +2507,7 @@ type Event struct {
 	Epoch     string `json:"epoch"`
 	EventDate string `json:"event_date"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID        `json:"event_id"`
 	Fees    map[string]Fee `json:"fees,omitzero"`
 
@@ -2541,7 +2603,12 @@ type EventRefunds struct {
 
 	// Failed Refunds that the payment provider is rejecting. Usher keeps retrying them.
 	Failed int64 `json:"failed"`
-	Total  int64 `json:"total"`
+
+	// Owed Refunds that you have yet to pay out. Each then counts in `total` and `done`. Absent if it is 0.
+	Owed *int64 `json:"owed,omitempty"`
+
+	// Total Without `owed`, so `done` and `failed` add up to it as soon as the providers have responded.
+	Total int64 `json:"total"`
 }
 
 // EventSeats Seat counts by status.
@@ -2590,8 +2657,11 @@ type EventChange struct {
 	TicketRules    nullable.Nullable[map[string]*map[string]any] `json:"ticket_rules,omitempty"`
 	TicketTypeInfo nullable.Nullable[map[string]*map[string]any] `json:"ticket_type_info,omitempty"`
 	TicketTypes    nullable.Nullable[map[string]*map[string]any] `json:"ticket_types,omitempty"`
-	Unpublished    nullable.Nullable[bool]                       `json:"unpublished,omitempty"`
-	Vouchers       nullable.Nullable[map[string]*map[string]any] `json:"vouchers,omitempty"`
+
+	// Timezone The corrected time zone.
+	Timezone    string                                        `json:"timezone,omitzero"`
+	Unpublished nullable.Nullable[bool]                       `json:"unpublished,omitempty"`
+	Vouchers    nullable.Nullable[map[string]*map[string]any] `json:"vouchers,omitempty"`
 }
 
 // EventChangeCancelOnDispute defines model for EventChange.CancelOnDispute.
@@ -2625,7 +2695,7 @@ type EventChangeLimits struct {
 // EventChangeOrphans defines model for EventChange.Orphans.
 type EventChangeOrphans string
 
-// EventID The event id: `venue_id:event_date[:show_time]`.
+// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 type EventID = string
 
 // EventMovePreview What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked. Each list has at most 5,000 entries.
@@ -2688,7 +2758,7 @@ type EventPage struct {
 
 // EventSpec defines model for EventSpec.
 type EventSpec struct {
-	// CancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.
+	// CancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
 	CancelOnDispute EventSpecCancelOnDispute `json:"cancel_on_dispute,omitzero"`
 
 	// ChannelPrices Prices for each channel's seats, keyed by channel name. Anything not listed falls back to the standard prices.
@@ -2711,6 +2781,9 @@ type EventSpec struct {
 
 	// HoldSeconds The default duration of a hold, and the longest that a buyer's token gets from one reservation or extension.
 	HoldSeconds int64 `json:"hold_seconds,omitzero"`
+
+	// IDSuffix Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix.
+	IDSuffix int64 `json:"id_suffix,omitzero"`
 
 	// KeepAfterDecline After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.
 	KeepAfterDecline bool `json:"keep_after_decline,omitzero"`
@@ -2751,7 +2824,7 @@ type EventSpec struct {
 	// TicketRules Ticket types that can only be sold together with others, keyed by type: `{"child":{"needs":["adult"],"per_needed":3}}`.
 	TicketRules map[string]TicketRule `json:"ticket_rules,omitzero"`
 
-	// TicketTypeInfo What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`.
+	// TicketTypeInfo What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`.
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitzero"`
 
 	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.
@@ -2773,7 +2846,7 @@ type EventSpec struct {
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 }
 
-// EventSpecCancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.
+// EventSpecCancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
 type EventSpecCancelOnDispute string
 
 // EventSpecOrphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
@@ -2798,7 +2871,7 @@ type ExtendRequest struct {
 type FailedMessage struct {
 	BookingID string `json:"booking_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Hook The receiver's zero-based position among the `--hook` flags.
@@ -2844,7 +2917,7 @@ type FailedRefund struct {
 	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
 	CheckoutID string `json:"checkout_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID  EventID   `json:"event_id"`
 	FailedAt time.Time `json:"failed_at"`
 	HoldID   string    `json:"hold_id"`
@@ -2898,7 +2971,7 @@ type FeedPage struct {
 
 // Fence defines model for Fence.
 type Fence struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt Absent once the hold is booked.
@@ -3005,6 +3078,18 @@ type GroupView struct {
 	Wanted []string `json:"wanted,omitzero"`
 }
 
+// Guessed What was assumed about a spreadsheet. The parameter of the same name changes it. Several values are separated by commas.
+type Guessed struct {
+	// Currency The currency of bare numbers and shared signs.
+	Currency string `json:"currency,omitzero"`
+
+	// Dates What comes first: `day` or `month`.
+	Dates string `json:"dates,omitzero"`
+
+	// Decimal `point` or `comma`.
+	Decimal string `json:"decimal,omitzero"`
+}
+
 // Guest A valid ticket in the door list.
 type Guest struct {
 	// AreaID Set for a place in a standing area.
@@ -3021,7 +3106,7 @@ type Guest struct {
 	// Door Where the ticket was checked in.
 	Door string `json:"door,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID  EventID `json:"event_id"`
 	HolderID string  `json:"holder_id"`
 
@@ -3061,7 +3146,7 @@ type HeatReport struct {
 	// Chance From 0 to 1.
 	Chance float64 `json:"chance"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// HalfLifeSeconds The time after which an attempt's weight halves.
@@ -3111,7 +3196,10 @@ type HistoryItem struct {
 
 	// Method The payment method that the amounts are about, if it is only one.
 	Method string `json:"method,omitzero"`
-	Paid   *Money `json:"paid,omitempty"`
+
+	// Owed A refund that has yet to be paid out. It is not in `refunded`.
+	Owed *Money `json:"owed,omitempty"`
+	Paid *Money `json:"paid,omitempty"`
 
 	// Places For a reissue, a resale or a scan: the places that its tickets have now.
 	Places []HistoryPlace `json:"places,omitzero"`
@@ -3133,7 +3221,7 @@ type HistoryItemType string
 type HistoryPlace struct {
 	AreaID string `json:"area_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	SeatID  string  `json:"seat_id,omitzero"`
 }
@@ -3149,7 +3237,7 @@ type Hold struct {
 	// BookingID Set once the hold is booked.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt When the hold expires or ended. Absent once it is booked.
@@ -3210,13 +3298,16 @@ type HoldChange struct {
 	// Areas All standing places that the hold is to have, with their ticket types.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
+	// Best Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party.
+	Best *BestRequest `json:"best,omitempty"`
+
 	// ChannelKey Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.
 	ChannelKey string `json:"channel_key,omitzero"`
 
 	// FencingToken The hold's fencing token. Required only for leases.
 	FencingToken int64 `json:"fencing_token,omitzero"`
 
-	// Reprice Accepts prices that have risen since the hold was made.
+	// Reprice Takes the current prices, even if they have risen since the hold was made.
 	Reprice bool `json:"reprice,omitzero"`
 
 	// SeatIDs All seats that the hold is to have. Those that stay keep their ticket types.
@@ -3233,7 +3324,7 @@ type HoldChange struct {
 type HoldItem struct {
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID      EventID        `json:"event_id"`
 	FencingToken int64          `json:"fencing_token"`
 	SeatIDs      []string       `json:"seat_ids"`
@@ -3294,7 +3385,7 @@ type HoldRequest struct {
 	// ChannelKey Unlocks the seats of a channel. The claim can include other seats too.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id,omitzero"`
 
 	// Expected The expected version of every seat in `seat_ids`. Cannot be combined with `areas`, `best` or substitutes.
@@ -3360,7 +3451,7 @@ type ImportItem struct {
 	BuyerName string    `json:"buyer_name,omitzero"`
 	Email     string    `json:"email,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// HolderID Defaults to the `email`, or to the `order_reference` if there is no email.
@@ -3415,11 +3506,17 @@ type Imported struct {
 
 // ImportedFile defines model for ImportedFile.
 type ImportedFile struct {
-	Columns []FileColumn       `json:"columns"`
+	Columns []FileColumn `json:"columns"`
+
+	// Guessed What was assumed about a spreadsheet. The parameter of the same name changes it. Several values are separated by commas.
+	Guessed *Guessed           `json:"guessed,omitempty"`
 	Items   []ImportedFileItem `json:"items"`
 
-	// Problems Lines that could not be read. Their orders are not in `items`.
+	// Problems Lines that could not be read. Their orders are not in `items`. More than three similar problems are merged into one, which names their lines.
 	Problems []Warning `json:"problems"`
+
+	// ProblemsTotal How many lines could not be read, if any.
+	ProblemsTotal *int64 `json:"problems_total,omitempty"`
 
 	// Sheet For a workbook: the sheet that was read.
 	Sheet string `json:"sheet,omitzero"`
@@ -3427,7 +3524,7 @@ type ImportedFile struct {
 	// Sheets For a workbook: all its sheets.
 	Sheets []string `json:"sheets,omitzero"`
 
-	// Warnings What was left out, such as cancelled lines and totals.
+	// Warnings What was left out, such as cancelled lines and totals, and amounts that were ambiguous, rounded or not in the event's currency.
 	Warnings []Warning `json:"warnings"`
 }
 
@@ -3467,6 +3564,9 @@ type ImportedItem struct {
 
 	// Status `exists` means that the booking was already imported.
 	Status ImportedItemStatus `json:"status"`
+
+	// Warning Set if a new booking's currency is not its event's.
+	Warning string `json:"warning,omitzero"`
 }
 
 // ImportedItemError Why it failed.
@@ -3519,6 +3619,9 @@ type Invited struct {
 	// Changed The number of existing invitations whose `seats` was updated.
 	Changed int64 `json:"changed"`
 
+	// Columns For a spreadsheet: how its columns were read.
+	Columns []FileColumn `json:"columns,omitzero"`
+
 	// Made The invitations with generated codes, in request order.
 	Made []Invitation `json:"made"`
 
@@ -3532,7 +3635,7 @@ type ItemRequest struct {
 	Best       *BestRequest  `json:"best,omitempty"`
 	ChannelKey string        `json:"channel_key,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID   EventID       `json:"event_id"`
 	Expected  []SeatVersion `json:"expected,omitzero"`
 	IfVersion *int64        `json:"if_version,omitempty"`
@@ -3560,6 +3663,15 @@ type JoinRequest struct {
 
 	// Tier One of the room's tiers. The tier in a buyer's token is applied automatically.
 	Tier string `json:"tier,omitzero"`
+}
+
+// KeptRefundRequest defines model for KeptRefundRequest.
+type KeptRefundRequest struct {
+	// Amount At most the ledger's `kept`, which is the default.
+	Amount *Money `json:"amount,omitempty"`
+
+	// IfRevision See Conditional changes.
+	IfRevision string `json:"if_revision,omitzero"`
 }
 
 // Key defines model for Key.
@@ -3640,7 +3752,7 @@ type LedgerEntry struct {
 	// At When the payment was made, or the refund became due.
 	At time.Time `json:"at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Method The payment method, or `imported`.
@@ -3653,8 +3765,10 @@ type LedgerEntry struct {
 	// PaidOutWith How the refund was paid out, if the payout says so. Otherwise it was by `method`.
 	PaidOutWith LedgerEntryPaidOutWith `json:"paid_out_with,omitzero"`
 	PaymentID   string                 `json:"payment_id,omitzero"`
-	Reason      LedgerEntryReason      `json:"reason,omitzero"`
-	Seller      string                 `json:"seller,omitzero"`
+
+	// Reason `waived` is a refund of money that was kept.
+	Reason LedgerEntryReason `json:"reason,omitzero"`
+	Seller string            `json:"seller,omitzero"`
 
 	// State `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 	State LedgerEntryState `json:"state"`
@@ -3669,7 +3783,7 @@ type LedgerEntry struct {
 // LedgerEntryPaidOutWith How the refund was paid out, if the payout says so. Otherwise it was by `method`.
 type LedgerEntryPaidOutWith string
 
-// LedgerEntryReason defines model for LedgerEntry.Reason.
+// LedgerEntryReason `waived` is a refund of money that was kept.
 type LedgerEntryReason string
 
 // LedgerEntryState `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
@@ -3735,6 +3849,15 @@ type Money struct {
 type MoveRequest struct {
 	// Areas Moves any number of places from one area to another.
 	Areas []AreaMove `json:"areas,omitzero"`
+
+	// Best Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.
+	Best *BestRequest `json:"best,omitempty"`
+
+	// BestFor The old seats, areas or `ticket_id`s of the tickets that get the `best` seats.
+	BestFor []string `json:"best_for,omitzero"`
+
+	// Channel The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in.
+	Channel string `json:"channel,omitzero"`
 
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
@@ -3920,7 +4043,7 @@ type OnSale struct {
 	// Categories The categories that have places, in chart order.
 	Categories []OnSaleCategory `json:"categories"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// LastDay How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count.
@@ -4003,7 +4126,7 @@ type OpenPayment struct {
 	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
 	CheckoutID string `json:"checkout_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	HoldID  string  `json:"hold_id"`
 	Method  string  `json:"method"`
@@ -4069,7 +4192,7 @@ type Payment struct {
 	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
 	CheckoutID string `json:"checkout_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	HoldID  string  `json:"hold_id"`
 	Method  string  `json:"method"`
@@ -4246,7 +4369,7 @@ type Price struct {
 type PriceDiscounts struct {
 	Amount Money `json:"amount"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id,omitzero"`
 
 	// Voucher The code. A viewer gets `(hidden)`.
@@ -4257,7 +4380,7 @@ type PriceDiscounts struct {
 type PriceFees struct {
 	Amount Money `json:"amount"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id,omitzero"`
 	Name    string  `json:"name"`
 }
@@ -4266,7 +4389,7 @@ type PriceFees struct {
 type PricePlaces struct {
 	AreaID string `json:"area_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID    EventID `json:"event_id,omitzero"`
 	Price      Money   `json:"price"`
 	SeatID     string  `json:"seat_id,omitzero"`
@@ -4304,7 +4427,7 @@ type Problem struct {
 	// Code One of the codes below.
 	Code string `json:"code"`
 
-	// Columns With `questions` about a file of bookings: how its columns were read.
+	// Columns With `questions`: how the file's columns were read.
 	Columns []FileColumn `json:"columns,omitzero"`
 
 	// Conflicts The conflicting seats.
@@ -4376,7 +4499,7 @@ type Problem struct {
 	// Problems With `bad_chart`: the errors, at most 10,000.
 	Problems []ProblemProblems `json:"problems,omitzero"`
 
-	// ProblemsTotal The total number of errors, if `problems` is truncated.
+	// ProblemsTotal The total number of errors, if `problems` is grouped or truncated.
 	ProblemsTotal *int64 `json:"problems_total,omitempty"`
 
 	// Quantity With `claim_size`: how many seats and places were requested.
@@ -4387,6 +4510,9 @@ type Problem struct {
 
 	// Quota With `quota_exceeded`: the name of the quota.
 	Quota string `json:"quota,omitzero"`
+
+	// ReadAs With `bad_chart`, for a spreadsheet: how it was interpreted.
+	ReadAs *ChartReadAs `json:"read_as,omitempty"`
 
 	// Reason With `event_cancelled`: the human-readable reason.
 	Reason string `json:"reason,omitzero"`
@@ -4463,6 +4589,9 @@ type ProblemProblems struct {
 
 // ProblemQuestions defines model for Problem.Questions.
 type ProblemQuestions struct {
+	// Choices What `key` can be mapped to, separated by vertical bars. `FIELD`, `AREA` and `EVENT` stand for any of their kind.
+	Choices string `json:"choices,omitzero"`
+
 	// Key The header or value that this parameter must map.
 	Key string `json:"key,omitzero"`
 
@@ -4575,7 +4704,7 @@ type ProgressLane struct {
 
 // ProgressNight defines model for ProgressNight.
 type ProgressNight struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// NothingLeft Nothing is free on public sale at the moment.
@@ -4646,7 +4775,7 @@ type Quote struct {
 	Amount *Money        `json:"amount,omitempty"`
 	Areas  []AreaRequest `json:"areas,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Price The breakdown of `amount`: all places and fees, minus discounts. `event_id` is included for multi-event holds.
@@ -4664,7 +4793,7 @@ type QuoteRequest struct {
 	// ChannelKey Without it, seats of a channel are quoted at the general prices.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// HolderID Optional. The `Admission-Token` must then be this holder's.
@@ -4732,7 +4861,7 @@ type ReportItem struct {
 	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
 	Bookings int64 `json:"bookings"`
 
-	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	// Capacity Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.
 	Capacity *int64 `json:"capacity,omitempty"`
 
 	// ChargedBack Chargebacks that are open or lost.
@@ -4777,7 +4906,7 @@ type ReportTotal struct {
 	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
 	Bookings int64 `json:"bookings"`
 
-	// Capacity Seats and standing places, including blocked ones. Only totals, categories, sections and events have it.
+	// Capacity Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.
 	Capacity *int64 `json:"capacity,omitempty"`
 
 	// ChargedBack Chargebacks that are open or lost.
@@ -4984,6 +5113,79 @@ type Routing struct {
 // RoutingPattern The mode that was chosen.
 type RoutingPattern string
 
+// SaleDemand Covers all events that share the waiting room. Absent without one.
+type SaleDemand struct {
+	// People In the lobby, in line and inside.
+	People int64 `json:"people"`
+
+	// PlacesLeft Free and held places of the events whose sale has not ended.
+	PlacesLeft int64 `json:"places_left"`
+
+	// Tickets What they want if each buys as many tickets as this event's average booking has, or one before the first sale.
+	Tickets int64 `json:"tickets"`
+
+	// WaitSeconds How long the last person will wait, counted from the opening if that is still to come. Absent if nobody waits, or nobody is admitted.
+	WaitSeconds *SaleDemandWaitSeconds `json:"wait_seconds,omitempty"`
+}
+
+// SaleDemandWaitSeconds How long the last person will wait, counted from the opening if that is still to come. Absent if nobody waits, or nobody is admitted.
+type SaleDemandWaitSeconds struct {
+	High int64 `json:"high"`
+	Low  int64 `json:"low"`
+}
+
+// SalePoint The sums of the sale before a moment.
+type SalePoint struct {
+	At       time.Time `json:"at"`
+	Bookings int64     `json:"bookings"`
+
+	// Line The waiting room's highest counts since the point before. Absent before this node has seen anybody in it.
+	Line *SalePointLine `json:"line,omitempty"`
+
+	// Revenue In minor units of the first currency of the summary's `revenue`.
+	Revenue int64 `json:"revenue"`
+	Tickets int64 `json:"tickets"`
+}
+
+// SalePointLine The waiting room's highest counts since the point before. Absent before this node has seen anybody in it.
+type SalePointLine struct {
+	AdmittedLastMinute int64 `json:"admitted_last_minute"`
+	Inside             int64 `json:"inside"`
+
+	// Waiting In the lobby and in line.
+	Waiting int64 `json:"waiting"`
+}
+
+// SaleSummary defines model for SaleSummary.
+type SaleSummary struct {
+	// Bookings The bookings of these tickets.
+	Bookings int64 `json:"bookings"`
+
+	// BookingsLastMinute Those of the last 60 seconds.
+	BookingsLastMinute int64 `json:"bookings_last_minute"`
+
+	// Demand Covers all events that share the waiting room. Absent without one.
+	Demand *SaleDemand `json:"demand,omitempty"`
+
+	// History From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change.
+	History []SalePoint `json:"history"`
+
+	// Revenue The `net` of the event's report in each currency, first in that of most bookings. Empty if nothing has a price.
+	Revenue []Money `json:"revenue"`
+
+	// SellOutSeconds How long the free and held places last at the last minute's pace. Absent unless that pace can be expected to hold.
+	SellOutSeconds *int64 `json:"sell_out_seconds,omitempty"`
+
+	// StepSeconds The time between two points. The last one may be nearer.
+	StepSeconds int64 `json:"step_seconds"`
+
+	// Tickets Tickets sold, including those that were cancelled since. Imports and sales whose payment has failed do not count.
+	Tickets int64 `json:"tickets"`
+
+	// TicketsLastMinute Those of the last 60 seconds.
+	TicketsLastMinute int64 `json:"tickets_last_minute"`
+}
+
 // Seat defines model for Seat.
 type Seat struct {
 	Category string     `json:"category"`
@@ -5008,7 +5210,7 @@ type SeatList struct {
 	// Epoch As in the event.
 	Epoch string `json:"epoch"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	Seats   []Seat  `json:"seats"`
 
@@ -5191,7 +5393,7 @@ type SignedTicket struct {
 	// CheckedInAt Absent if the ticket is not checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Name The attendee's name, from the booking's `names`.
@@ -5221,6 +5423,18 @@ type Substitution struct {
 	Wanted string `json:"wanted"`
 }
 
+// TenderRequest defines model for TenderRequest.
+type TenderRequest struct {
+	// Method How the buyer has really paid.
+	Method TenderRequestMethod `json:"method"`
+
+	// PaymentID The payment of a move, from the ledger. By default, that of the sale.
+	PaymentID string `json:"payment_id,omitzero"`
+}
+
+// TenderRequestMethod How the buyer has really paid.
+type TenderRequestMethod string
+
 // Ticket A ticket for one seat or place.
 type Ticket struct {
 	// AreaID Set for a place in a standing area.
@@ -5230,7 +5444,7 @@ type Ticket struct {
 	// CheckedInAt When the ticket was checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// Name The attendee's name, from the booking's `names`.
@@ -5391,7 +5605,7 @@ type TillEntry struct {
 	BookingID string    `json:"booking_id"`
 	Currency  string    `json:"currency"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	Method  string  `json:"method"`
 
@@ -5508,7 +5722,7 @@ type VerifiedAdmission struct {
 	// Entrant As in the place.
 	Entrant string `json:"entrant"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt When the session ends, or the deadline for starting it.
@@ -5532,7 +5746,7 @@ type VerifyRequest struct {
 	// AdmissionToken The `usher_token` parameter from the buyer's redirect URL.
 	AdmissionToken string `json:"admission_token"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// HolderID Rejects a token issued to a different holder. By default, any holder's token is accepted.
@@ -5682,7 +5896,7 @@ type WaitlistEntry struct {
 	Companion *int64 `json:"companion,omitempty"`
 	EntryID   string `json:"entry_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`.
+	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
 	// HoldID The hold that was offered.
@@ -5815,6 +6029,9 @@ type BookingsParams struct {
 	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
 	Bom bool `form:"bom" json:"bom,omitzero"`
 
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
+
 	// Ledger For CSV and XLSX: a row for each entry of the ledgers, in place of one for each ticket.
 	Ledger bool `form:"ledger" json:"ledger,omitzero"`
 
@@ -5836,11 +6053,14 @@ type ImportBookingFileParams struct {
 	// DryRun Validates the bookings without importing them.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
 
-	// Currency The currency for amounts without one.
+	// Currency The currency of amounts without one, and of shared signs such as `kr`. By default, the event's.
 	Currency string `form:"currency" json:"currency,omitzero"`
 
 	// Timezone The time zone for times without one. By default, the one that the file names, or else the event's.
 	Timezone string `form:"timezone" json:"timezone,omitzero"`
+
+	// Decimal The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide.
+	Decimal string `form:"decimal" json:"decimal,omitzero"`
 
 	// Dates What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide.
 	Dates string `form:"dates" json:"dates,omitzero"`
@@ -6002,6 +6222,15 @@ type PutChartParams struct {
 	// Sheet The sheet of a workbook to read.
 	Sheet string `form:"sheet" json:"sheet,omitzero"`
 
+	// Ranges Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is detected.
+	Ranges bool `form:"ranges" json:"ranges,omitzero"`
+
+	// Split Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected.
+	Split bool `form:"split" json:"split,omitzero"`
+
+	// Headings Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do.
+	Headings bool `form:"headings" json:"headings,omitzero"`
+
 	// WithChart Adds the imported chart to the response, so that a page can draw the result of a dry run.
 	WithChart bool `form:"with_chart" json:"with_chart,omitzero"`
 
@@ -6061,9 +6290,15 @@ type ReserveAtCounterParams struct {
 	Channel string `form:"channel" json:"channel,omitzero"`
 }
 
+// ChangeHoldAtCounterParams defines parameters for ChangeHoldAtCounter.
+type ChangeHoldAtCounterParams struct {
+	// Channel The name of a channel whose seats the change may add.
+	Channel string `form:"channel" json:"channel,omitzero"`
+}
+
 // ListDisputesParams defines parameters for ListDisputes.
 type ListDisputesParams struct {
-	// EventID Only this event. A multi-event booking counts for its first event.
+	// EventID Only this event. A multi-event booking counts for each of its events.
 	EventID string `form:"event_id" json:"event_id,omitzero"`
 
 	// Status Only disputes with this status.
@@ -6157,6 +6392,9 @@ type AttendanceParams struct {
 	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
 	Bom bool `form:"bom" json:"bom,omitzero"`
 
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
+
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
@@ -6197,6 +6435,15 @@ type OnSaleParams struct {
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
+// SaleSummaryParams defines parameters for SaleSummary.
+type SaleSummaryParams struct {
+	// Minutes Limits `history` to the last so many minutes. By default it covers the whole sale.
+	Minutes int64 `form:"minutes" json:"minutes,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // EventReportParams defines parameters for EventReport.
 type EventReportParams struct {
 	// By What the items are. Without it there are none.
@@ -6207,6 +6454,9 @@ type EventReportParams struct {
 
 	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
 	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
@@ -6283,6 +6533,9 @@ type GuestsParams struct {
 	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
 	Bom bool `form:"bom" json:"bom,omitzero"`
 
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
+
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
@@ -6310,7 +6563,7 @@ type AddVouchersParams struct {
 	// Amount The same as an amount in major units, such as `12.50`.
 	Amount string `form:"amount" json:"amount,omitzero"`
 
-	// Currency The currency for rows that have none.
+	// Currency The currency for rows that have none. By default, the event's.
 	Currency string `form:"currency" json:"currency,omitzero"`
 
 	// Uses The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited.
@@ -6324,6 +6577,12 @@ type AddVouchersParams struct {
 
 	// TicketsPerUse The `tickets_per_use` for rows that have none.
 	TicketsPerUse int64 `form:"tickets_per_use" json:"tickets_per_use,omitzero"`
+
+	// DryRun Only reads the list, and shows how. Its codes and the event's limits are not checked.
+	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// Decimal The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide.
+	Decimal string `form:"decimal" json:"decimal,omitzero"`
 
 	// Dates What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide.
 	Dates string `form:"dates" json:"dates,omitzero"`
@@ -6438,11 +6697,14 @@ type TillClosingsParams struct {
 	// Until Only closings whose `to` is at most this. Send the `from` of the last item to get the next page.
 	Until time.Time `form:"until" json:"until,omitzero"`
 
-	// Limit By default 100, and all in CSV.
+	// Limit By default 100, and all in a file.
 	Limit int `form:"limit" json:"limit,omitzero"`
 
 	// Bom Starts CSV with a byte order mark, for Excel.
 	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
 }
 
 // TillReportParams defines parameters for TillReport.
@@ -6456,14 +6718,17 @@ type TillReportParams struct {
 	// To Defaults to now.
 	To time.Time `form:"to" json:"to,omitzero"`
 
-	// Limit The most entries to list: by default 100, and all in CSV. The items always cover the whole span.
+	// Limit The most entries to list: by default 100, and all in a file. The items always cover the whole span.
 	Limit int `form:"limit" json:"limit,omitzero"`
 
-	// Entries For CSV: lists the entries in place of the items.
+	// Entries For CSV and XLSX: lists the entries in place of the items.
 	Entries bool `form:"entries" json:"entries,omitzero"`
 
 	// Bom Starts CSV with a byte order mark, for Excel.
 	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
 }
 
 // VenuesParams defines parameters for Venues.
@@ -6500,6 +6765,9 @@ type VenueReportParams struct {
 
 	// Bom Starts CSV with a byte order mark, which Excel needs to read it as UTF-8.
 	Bom bool `form:"bom" json:"bom,omitzero"`
+
+	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
+	Readable bool `form:"readable" json:"readable,omitzero"`
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
@@ -6880,6 +7148,11 @@ func (c *Client) PayOut(ctx context.Context, bookingID string, body PayoutReques
 	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/payout", ids: []string{bookingID}, keyed: true, body: body}, options)
 }
 
+// RefundKept calls POST /v1/bookings/{booking_id}/refund: refund kept money.
+func (c *Client) RefundKept(ctx context.Context, bookingID string, body KeptRefundRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/refund", ids: []string{bookingID}, keyed: true, body: body}, options)
+}
+
 // ReissueTickets calls POST /v1/bookings/{booking_id}/reissue: reissue tickets.
 // It takes [ReissueTicketsParams] as an option.
 func (c *Client) ReissueTickets(ctx context.Context, bookingID string, body ReissueRequest, options ...Option) (*Booking, error) {
@@ -6911,6 +7184,11 @@ func (c *Client) GiveBack(ctx context.Context, bookingID string, body CancelRequ
 }
 
 func (p GiveBackParams) apply(c *call) error { return c.addQuery(p) }
+
+// CorrectTender calls POST /v1/bookings/{booking_id}/tender: correct cash to card.
+func (c *Client) CorrectTender(ctx context.Context, bookingID string, body TenderRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/tender", ids: []string{bookingID}, keyed: true, body: body}, options)
+}
 
 // Tickets calls GET /v1/bookings/{booking_id}/tickets: get the tickets of a booking.
 // It takes [TicketsParams] as an option.
@@ -7030,6 +7308,14 @@ func (c *Client) ReserveAtCounter(ctx context.Context, body HoldRequest, options
 
 func (p ReserveAtCounterParams) apply(c *call) error { return c.addQuery(p) }
 
+// ChangeHoldAtCounter calls PATCH /v1/counter/reservations/{hold_id}: change a hold at the counter.
+// It takes [ChangeHoldAtCounterParams] as an option.
+func (c *Client) ChangeHoldAtCounter(ctx context.Context, holdID string, body HoldChange, options ...Option) (*Hold, error) {
+	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/counter/reservations/{hold_id}", ids: []string{holdID}, keyed: true, body: body}, options)
+}
+
+func (p ChangeHoldAtCounterParams) apply(c *call) error { return c.addQuery(p) }
+
 // ListDisputes calls GET /v1/disputes: list chargebacks.
 // It takes [ListDisputesParams] as an option.
 func (c *Client) ListDisputes(ctx context.Context, options ...Option) (*DisputePage, error) {
@@ -7144,6 +7430,14 @@ func (c *Client) OnSale(ctx context.Context, eventID string, options ...Option) 
 }
 
 func (p OnSaleParams) apply(c *call) error { return c.addQuery(p) }
+
+// SaleSummary calls GET /v1/events/{event_id}/onsale/summary: read the revenue, demand and history of a sale.
+// It takes [SaleSummaryParams] as an option.
+func (c *Client) SaleSummary(ctx context.Context, eventID string, options ...Option) (*SaleSummary, error) {
+	return answer[SaleSummary](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/onsale/summary", ids: []string{eventID}}, options)
+}
+
+func (p SaleSummaryParams) apply(c *call) error { return c.addQuery(p) }
 
 // JoinQueue calls POST /v1/events/{event_id}/queue: join the queue.
 func (c *Client) JoinQueue(ctx context.Context, eventID string, body JoinRequest, options ...Option) (*Place, error) {

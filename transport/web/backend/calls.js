@@ -47,12 +47,15 @@ export class Backend extends Connection {
   async cancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel`, o, { body, keyed: true }); }
   async previewCancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel/preview`, o, { body }); }
   async payOut(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/payout`, o, { body, keyed: true }); }
+  async refundKept(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/refund`, o, { body, keyed: true }); }
+  async correctTender(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/tender`, o, { body, keyed: true }); }
   async recordDispute(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/disputes`, o, { body, keyed: true }); }
   async listDisputes(o) { return this.call('GET', '/v1/disputes', o); }
   async moveBooking(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move`, o, { body, keyed: true }); }
   async previewMove(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move/preview`, o, { body }); }
   async counter(o) { return this.call('GET', '/v1/counter', o); }
   async reserveAtCounter(body, o) { return this.call('POST', '/v1/counter/reservations', o, { body, keyed: true }); }
+  async changeHoldAtCounter(hold_id, body, o) { return this.call('PATCH', `/v1/counter/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true }); }
   async quoteAtCounter(body, o) { return this.call('POST', '/v1/counter/quotes', o, { body }); }
   async tillReport(o) { return this.call('GET', '/v1/till/report', o); }
   async closeTill(body, o) { return this.call('POST', '/v1/till/closings', o, { body }); }
@@ -85,6 +88,7 @@ export class Backend extends Connection {
   async room(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room`, o); }
   async setRoom(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/room`, o, { body, keyed: true }); }
   async onSale(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale`, o); }
+  async saleSummary(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale/summary`, o); }
   async invite(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async invitations(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/invitations`, o); }
   async withdrawInvitation(event_id, code, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/room/invitations/${segment('code', code)}`, o, { keyed: true }); }

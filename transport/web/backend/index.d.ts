@@ -134,7 +134,7 @@ export class Backend extends Connection {
     /** List the vouchers: `GET /v1/events/{event_id}/vouchers` */
     vouchers(event_id: string, o?: CallOptions & Omit<Query<"vouchers">, "format">): Promise<{ items: { code: string; amount?: Money; percent?: number; uses?: number; used: number; valid_until?: string; tickets?: number; tickets_per_use?: number; tickets_used?: number; }[]; next?: string; }>;
     /** Add vouchers: `POST /v1/events/{event_id}/vouchers` */
-    addVouchers(event_id: string, body: NewVouchers | string | Uint8Array, o?: WriteOptions & Query<"addVouchers">): Promise<{ added: number; changed: number; made: CodedVoucher[]; warnings: Warning[]; }>;
+    addVouchers(event_id: string, body: NewVouchers | string | Uint8Array, o?: WriteOptions & Query<"addVouchers">): Promise<{ added: number; changed: number; made: CodedVoucher[]; warnings: Warning[]; columns?: FileColumn[]; guessed?: Guessed; read?: number; without_discount?: number; preview?: CodedVoucher[]; }>;
     /** Withdraw a voucher: `DELETE /v1/events/{event_id}/vouchers/{code}` */
     withdrawVoucher(event_id: string, code: string, o?: WriteOptions): Promise<void>;
     /** Withdraw many vouchers: `POST /v1/events/{event_id}/vouchers/withdraw` */
@@ -181,6 +181,10 @@ export class Backend extends Connection {
     previewCancel(booking_id: string, body: CancelRequest, o?: CallOptions & Query<"previewCancel">): Promise<ChangePreview>;
     /** Record a payout: `POST /v1/bookings/{booking_id}/payout` */
     payOut(booking_id: string, body: PayoutRequest, o?: WriteOptions): Promise<Booking>;
+    /** Refund kept money: `POST /v1/bookings/{booking_id}/refund` */
+    refundKept(booking_id: string, body: KeptRefundRequest, o?: WriteOptions): Promise<Booking>;
+    /** Correct cash to card: `POST /v1/bookings/{booking_id}/tender` */
+    correctTender(booking_id: string, body: TenderRequest, o?: WriteOptions): Promise<Booking>;
     /** Record a chargeback: `POST /v1/bookings/{booking_id}/disputes` */
     recordDispute(booking_id: string, body: DisputeRequest, o?: WriteOptions): Promise<Booking>;
     /** List chargebacks: `GET /v1/disputes` */
@@ -193,6 +197,8 @@ export class Backend extends Connection {
     counter(o?: CallOptions): Promise<Counter>;
     /** Hold seats at the counter: `POST /v1/counter/reservations` */
     reserveAtCounter(body: HoldRequest, o?: WriteOptions & Query<"reserveAtCounter">): Promise<Hold>;
+    /** Change a hold at the counter: `PATCH /v1/counter/reservations/{hold_id}` */
+    changeHoldAtCounter(hold_id: string, body: HoldChange, o?: WriteOptions & Query<"changeHoldAtCounter">): Promise<Hold>;
     /** Price a selection at the counter: `POST /v1/counter/quotes` */
     quoteAtCounter(body: QuoteRequest, o?: CallOptions & Query<"quoteAtCounter">): Promise<Quote>;
     /** Read a till's report: `GET /v1/till/report` */
@@ -257,6 +263,8 @@ export class Backend extends Connection {
     setRoom(event_id: string, body: RoomChange, o?: WriteOptions): Promise<Room>;
     /** Read the live figures of a sale: `GET /v1/events/{event_id}/onsale` */
     onSale(event_id: string, o?: CallOptions & Query<"onSale">): Promise<OnSale>;
+    /** Read the revenue, demand and history of a sale: `GET /v1/events/{event_id}/onsale/summary` */
+    saleSummary(event_id: string, o?: CallOptions & Query<"saleSummary">): Promise<SaleSummary>;
     /** Add invitations: `POST /v1/events/{event_id}/room/invitations` */
     invite(event_id: string, body: NewInvitation[] | NewCodes | string | Uint8Array, o?: WriteOptions & Query<"invite">): Promise<Invited>;
     /** List the invitations: `GET /v1/events/{event_id}/room/invitations` */
@@ -385,6 +393,7 @@ export type ChartDrawing = Api["ChartDrawing"];
 export type ChartMove = Api["ChartMove"];
 export type ChartMovePreview = Api["ChartMovePreview"];
 export type ChartPage = Api["ChartPage"];
+export type ChartReadAs = Api["ChartReadAs"];
 export type ChartReport = Api["ChartReport"];
 export type ChartSeat = Api["ChartSeat"];
 export type ChartSection = Api["ChartSection"];
@@ -441,6 +450,7 @@ export type FileColumn = Api["FileColumn"];
 export type Finding = Api["Finding"];
 export type GroupPanic = Api["GroupPanic"];
 export type GroupView = Api["GroupView"];
+export type Guessed = Api["Guessed"];
 export type Guest = Api["Guest"];
 export type HeatReport = Api["HeatReport"];
 export type HistoryItem = Api["HistoryItem"];
@@ -463,6 +473,7 @@ export type InvitationPage = Api["InvitationPage"];
 export type Invited = Api["Invited"];
 export type ItemRequest = Api["ItemRequest"];
 export type JoinRequest = Api["JoinRequest"];
+export type KeptRefundRequest = Api["KeptRefundRequest"];
 export type Key = Api["Key"];
 export type KeyRequest = Api["KeyRequest"];
 export type Ledger = Api["Ledger"];
@@ -516,6 +527,9 @@ export type ReservedType = Api["ReservedType"];
 export type Room = Api["Room"];
 export type RoomChange = Api["RoomChange"];
 export type Routing = Api["Routing"];
+export type SaleDemand = Api["SaleDemand"];
+export type SalePoint = Api["SalePoint"];
+export type SaleSummary = Api["SaleSummary"];
 export type Seat = Api["Seat"];
 export type SeatList = Api["SeatList"];
 export type SeatNames = Api["SeatNames"];
@@ -529,6 +543,7 @@ export type SignInOptions = Api["SignInOptions"];
 export type SignInRequest = Api["SignInRequest"];
 export type SignedTicket = Api["SignedTicket"];
 export type Substitution = Api["Substitution"];
+export type TenderRequest = Api["TenderRequest"];
 export type Ticket = Api["Ticket"];
 export type TicketCounts = Api["TicketCounts"];
 export type TicketKey = Api["TicketKey"];

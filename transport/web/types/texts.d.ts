@@ -321,6 +321,7 @@ export type TextKey =
   | 'cancel.done'
   | 'cancel.refunding'
   | 'cancel.refunded'
+  | 'cancel.owed'
   | 'cancel.final'
   | 'tickets.loading'
   | 'tickets.none'

@@ -98,7 +98,7 @@ export declare class HeatMap {
 }
 export interface components {
 	schemas: {
-		/** The event id: `venue_id:event_date[:show_time]`. */
+		/** The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore. */
 		EventID: string;
 		/** Money */
 		Money: {
@@ -233,15 +233,19 @@ export interface components {
 				option?: string;
 				/** The header or value that this parameter must map. */
 				key?: string;
+				/** What `key` can be mapped to, separated by vertical bars. `FIELD`, `AREA` and `EVENT` stand for any of their kind. */
+				choices?: string;
 			}[];
-			/** With `questions` about a file of bookings: how its columns were read. */
+			/** With `questions`: how the file's columns were read. */
 			columns?: components["schemas"]["FileColumn"][];
 			/** With `columns`, for a workbook: the sheet that was read. */
 			sheet?: string;
 			/** With `sheet`: all sheets of the workbook. */
 			sheets?: string[];
-			/** The total number of errors, if `problems` is truncated. */
+			/** The total number of errors, if `problems` is grouped or truncated. */
 			problems_total?: number;
+			/** With `bad_chart`, for a spreadsheet: how it was interpreted. */
+			read_as?: components["schemas"]["ChartReadAs"];
 			/** With status 500: the request id, under which the server's log has the details. */
 			id?: string;
 			/** With `check_required`: the challenge to solve. */
@@ -582,6 +586,28 @@ export interface components {
 			chart?: components["schemas"]["Chart"];
 			/** One for each `event_id`, in their order. */
 			moves?: components["schemas"]["EventMovePreview"][];
+			read_as?: components["schemas"]["ChartReadAs"];
+		};
+		/** How a spreadsheet was interpreted. Absent for other files. */
+		ChartReadAs: {
+			/** For a workbook: the sheet that was read. */
+			sheet?: string;
+			/** All sheets of the workbook. */
+			sheets?: string[];
+			columns?: {
+				header: string;
+				/** One of the fields, or `ignore`. The parameter `column` changes it, and is required if this is empty. */
+				field: string;
+				/** Up to three different values from its first lines. */
+				samples?: string[];
+			}[];
+			/** How cells with two possible meanings were read, if the file has any. */
+			choices?: {
+				/** The parameter that changes it: `ranges`, `split` or `headings`. */
+				option: string;
+				/** The value that was given, or else detected. */
+				value: boolean;
+			}[];
 		};
 		/** Its lists are in chart order, with at most 5,000 entries each. */
 		ChartContents: {
@@ -694,6 +720,8 @@ export interface components {
 			 * @default UTC
 			 */
 			timezone?: string;
+			/** Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix. */
+			id_suffix?: number;
 			/** The seat map. */
 			chart_id: string;
 			/** The display name, at most 200 bytes. */
@@ -746,7 +774,7 @@ export interface components {
 			reserved_types?: {
 				[key: string]: components["schemas"]["ReservedType"];
 			};
-			/** What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. */
+			/** What buyers see of ticket types, keyed by type: `{"child":{"display_name":"Child under 14"}}`. The key `""` names the base type, which tickets without a `ticket_type` have: `{"":{"display_name":"Adult"}}`. */
 			ticket_type_info?: {
 				[key: string]: components["schemas"]["TicketTypeInfo"];
 			};
@@ -757,7 +785,7 @@ export interface components {
 			 */
 			keep_after_decline?: boolean;
 			/**
-			 * Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless the event has begun. By default, its tickets stay valid.
+			 * Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
 			 */
 			cancel_on_dispute?: "open" | "lost";
 			/**
@@ -783,6 +811,8 @@ export interface components {
 		EventChange: {
 			/** The new date of a postponed event. */
 			event_date?: string;
+			/** The corrected time zone. */
+			timezone?: string;
 			show_time?: string | null;
 			name?: string | null;
 			unpublished?: boolean | null;
@@ -1118,7 +1148,10 @@ export interface components {
 			cancel_reason?: string;
 			/** Refund progress for a cancelled event, counting one refund per priced booking. Absent if there is nothing to refund. */
 			refunds?: {
+				/** Without `owed`, so `done` and `failed` add up to it as soon as the providers have responded. */
 				total: number;
+				/** Refunds that you have yet to pay out. Each then counts in `total` and `done`. Absent if it is 0. */
+				owed?: number;
 				done: number;
 				/** Refunds that the payment provider is rejecting. Usher keeps retrying them. */
 				failed: number;
@@ -1459,12 +1492,14 @@ export interface components {
 			seat_ids?: string[];
 			/** Instead of `seat_ids`: all seats, each with the ticket type that it is to have. */
 			seats?: components["schemas"]["SeatRequest"][];
+			/** Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party. */
+			best?: components["schemas"]["BestRequest"];
 			/** All standing places that the hold is to have, with their ticket types. */
 			areas?: components["schemas"]["AreaRequest"][];
 			/** The code of a voucher. An empty string removes the hold's voucher. */
 			voucher?: string;
 			/**
-			 * Accepts prices that have risen since the hold was made.
+			 * Takes the current prices, even if they have risen since the hold was made.
 			 * @default false
 			 */
 			reprice?: boolean;
@@ -1655,16 +1690,28 @@ export interface components {
 			/** Up to three different values from its first lines. */
 			samples?: string[];
 		};
+		/** What was assumed about a spreadsheet. The parameter of the same name changes it. Several values are separated by commas. */
+		Guessed: {
+			/** The currency of bare numbers and shared signs. */
+			currency?: string;
+			/** `point` or `comma`. */
+			decimal?: string;
+			/** What comes first: `day` or `month`. */
+			dates?: string;
+		};
 		ImportedFile: {
 			/** For a workbook: the sheet that was read. */
 			sheet?: string;
 			/** For a workbook: all its sheets. */
 			sheets?: string[];
 			columns: components["schemas"]["FileColumn"][];
-			/** What was left out, such as cancelled lines and totals. */
+			/** What was left out, such as cancelled lines and totals, and amounts that were ambiguous, rounded or not in the event's currency. */
 			warnings: components["schemas"]["Warning"][];
-			/** Lines that could not be read. Their orders are not in `items`. */
+			/** Lines that could not be read. Their orders are not in `items`. More than three similar problems are merged into one, which names their lines. */
 			problems: components["schemas"]["Warning"][];
+			/** How many lines could not be read, if any. */
+			problems_total?: number;
+			guessed?: components["schemas"]["Guessed"];
 			items: components["schemas"]["ImportedFileItem"][];
 		};
 		ImportedFileItem: {
@@ -1695,6 +1742,8 @@ export interface components {
 			status: "imported" | "exists" | "valid" | "failed";
 			/** Set for a booking imported by this request or an earlier one. */
 			booking_id?: string;
+			/** Set if a new booking's currency is not its event's. */
+			warning?: string;
 			/** Why it failed. */
 			error?: {
 				/** One of the error codes. */
@@ -1772,13 +1821,15 @@ export interface components {
 			/** As in the request. */
 			payment_method?: string;
 			/**
-			 * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+			 * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 			 */
 			payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere" | "disputed" | "charged_back";
 			/** The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price. */
 			amount?: components["schemas"]["Money"];
-			/** What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not. Absent if it is 0. */
+			/** What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0. */
 			refunded?: components["schemas"]["Money"];
+			/** The refunds that the buyer does not have yet, because you have to pay them out. Absent if it is 0. */
+			owed?: components["schemas"]["Money"];
 			/** Who sold the booking. */
 			seller?: string;
 			/** Absent if no seat has a price, and in the response to a sale. */
@@ -1861,7 +1912,10 @@ export interface components {
 			 * `kept` moves no money.
 			 */
 			type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal";
-			reason?: "sale" | "move" | "cancellation" | "resale";
+			/**
+			 * `waived` is a refund of money that was kept.
+			 */
+			reason?: "sale" | "move" | "cancellation" | "resale" | "waived";
 			/**
 			 * `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 			 */
@@ -1892,7 +1946,7 @@ export interface components {
 			due: number;
 			refund: number;
 			kept: number;
-			/** What would be refunded too, if the buyer did not have it back through a dispute. It is not part of `refund`. Absent if 0. */
+			/** What would be refunded or kept too, if the buyer did not have it back through a dispute. It is not part of `refund` or `kept`. Absent if 0. */
 			covered?: number;
 			/** For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end. */
 			fees: number;
@@ -1909,7 +1963,7 @@ export interface components {
 			/**
 			 * `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
 			 */
-			type: "booked" | "imported" | "changed" | "moved" | "reissued" | "tickets_cancelled" | "cancelled" | "returned" | "paid_out" | "listed" | "withdrawn" | "resold" | "checked_in" | "checked_out" | "scanned_twice" | "disputed" | "dispute_won" | "dispute_lost" | "event_cancelled";
+			type: "booked" | "imported" | "changed" | "moved" | "reissued" | "tickets_cancelled" | "cancelled" | "returned" | "paid_out" | "kept_refunded" | "tender_corrected" | "listed" | "withdrawn" | "resold" | "checked_in" | "checked_out" | "scanned_twice" | "disputed" | "dispute_won" | "dispute_lost" | "event_cancelled";
 			at: string;
 			/** A seller, or the name of a key or a person. */
 			by?: string;
@@ -1924,6 +1978,8 @@ export interface components {
 			paid?: components["schemas"]["Money"];
 			/** For `paid_out`: what was handed over. */
 			refunded?: components["schemas"]["Money"];
+			/** A refund that has yet to be paid out. It is not in `refunded`. */
+			owed?: components["schemas"]["Money"];
 			kept?: components["schemas"]["Money"];
 			disputed?: components["schemas"]["Money"];
 		};
@@ -1943,6 +1999,20 @@ export interface components {
 			 * How you pay, for the till's report. By default, each refund counts as paid out by the method of its payment.
 			 */
 			with?: "cash" | "card";
+		};
+		KeptRefundRequest: {
+			/** At most the ledger's `kept`, which is the default. */
+			amount?: components["schemas"]["Money"];
+			/** See Conditional changes. */
+			if_revision?: string;
+		};
+		TenderRequest: {
+			/**
+			 * How the buyer has really paid.
+			 */
+			method: "cash" | "card";
+			/** The payment of a move, from the ledger. By default, that of the sale. */
+			payment_id?: string;
 		};
 		BookingPage: {
 			items: components["schemas"]["Booking"][];
@@ -1969,6 +2039,12 @@ export interface components {
 			if_revision?: string;
 			/** Moves any number of places from one area to another. */
 			areas?: components["schemas"]["AreaMove"][];
+			/** Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`. */
+			best?: components["schemas"]["BestRequest"];
+			/** The old seats, areas or `ticket_id`s of the tickets that get the `best` seats. */
+			best_for?: string[];
+			/** The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in. */
+			channel?: string;
 			/** Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`. */
 			payment?: components["schemas"]["PaymentRequest"];
 			/** Who takes that payment, for the ledger. Defaults to the name of your key. */
@@ -2360,7 +2436,7 @@ export interface components {
 			tickets: number;
 			/** How many of them are checked in. */
 			checked_in: number;
-			/** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+			/** Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it. */
 			capacity?: number;
 			/** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. */
 			bookings: number;
@@ -2390,7 +2466,7 @@ export interface components {
 			tickets: number;
 			/** How many of them are checked in. */
 			checked_in: number;
-			/** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+			/** Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it. */
 			capacity?: number;
 			/** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. */
 			bookings: number;
@@ -2422,7 +2498,7 @@ export interface components {
 			tickets: number;
 			/** How many of them are checked in. */
 			checked_in: number;
-			/** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+			/** Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it. */
 			capacity?: number;
 		};
 		AttendanceItem: {
@@ -2434,7 +2510,7 @@ export interface components {
 			tickets: number;
 			/** How many of them are checked in. */
 			checked_in: number;
-			/** Seats and standing places, including blocked ones. Only totals, categories, sections and events have it. */
+			/** Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it. */
 			capacity?: number;
 		};
 		WaitStatus: "waiting" | "offered" | "booked" | "lapsed" | "left";
@@ -2732,6 +2808,54 @@ export interface components {
 			};
 			room?: components["schemas"]["Room"];
 		};
+		SaleSummary: {
+			/** The `net` of the event's report in each currency, first in that of most bookings. Empty if nothing has a price. */
+			revenue: components["schemas"]["Money"][];
+			/** Tickets sold, including those that were cancelled since. Imports and sales whose payment has failed do not count. */
+			tickets: number;
+			/** The bookings of these tickets. */
+			bookings: number;
+			/** Those of the last 60 seconds. */
+			tickets_last_minute: number;
+			/** Those of the last 60 seconds. */
+			bookings_last_minute: number;
+			demand?: components["schemas"]["SaleDemand"];
+			/** How long the free and held places last at the last minute's pace. Absent unless that pace can be expected to hold. */
+			sell_out_seconds?: number;
+			/** From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change. */
+			history: components["schemas"]["SalePoint"][];
+			/** The time between two points. The last one may be nearer. */
+			step_seconds: number;
+		};
+		/** Covers all events that share the waiting room. Absent without one. */
+		SaleDemand: {
+			/** In the lobby, in line and inside. */
+			people: number;
+			/** What they want if each buys as many tickets as this event's average booking has, or one before the first sale. */
+			tickets: number;
+			/** Free and held places of the events whose sale has not ended. */
+			places_left: number;
+			/** How long the last person will wait, counted from the opening if that is still to come. Absent if nobody waits, or nobody is admitted. */
+			wait_seconds?: {
+				low: number;
+				high: number;
+			};
+		};
+		/** The sums of the sale before a moment. */
+		SalePoint: {
+			at: string;
+			tickets: number;
+			bookings: number;
+			/** In minor units of the first currency of the summary's `revenue`. */
+			revenue: number;
+			/** The waiting room's highest counts since the point before. Absent before this node has seen anybody in it. */
+			line?: {
+				/** In the lobby and in line. */
+				waiting: number;
+				inside: number;
+				admitted_last_minute: number;
+			};
+		};
 		OnSalePlaces: {
 			/** Seats and standing places. The next four add up to it. */
 			total: number;
@@ -2784,6 +2908,8 @@ export interface components {
 			changed: number;
 			/** The invitations with generated codes, in request order. */
 			made: components["schemas"]["Invitation"][];
+			/** For a spreadsheet: how its columns were read. */
+			columns?: components["schemas"]["FileColumn"][];
 			/** What was left out of a spreadsheet. Absent if nothing was. */
 			warnings?: components["schemas"]["Warning"][];
 		};
@@ -3731,6 +3857,8 @@ export interface components {
 		Column: string[];
 		/** The sheet of a workbook to read. */
 		Sheet: string;
+		/** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
+		DecimalMark: string;
 		/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
 		DateOrder: string;
 		/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
@@ -3746,6 +3874,8 @@ export interface components {
 		/** The token from the waiting room, if the event has one. */
 		AdmissionToken: string;
 		BookingID: string;
+		/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+		Readable: boolean;
 		/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
 		BOM: boolean;
 		/** Restricts the request to this holder's bookings. See booking ownership. */
@@ -3868,6 +3998,12 @@ export interface operations {
 				column?: components["parameters"]["Column"];
 				/** The sheet of a workbook to read. */
 				sheet?: components["parameters"]["Sheet"];
+				/** Whether `1-12` and `1,3,5` in a spreadsheet are several seats, or the name of one. By default, it is detected. */
+				ranges?: boolean;
+				/** Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected. */
+				split?: boolean;
+				/** Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do. */
+				headings?: boolean;
 				/** Adds the imported chart to the response, so that a page can draw the result of a dry run. */
 				with_chart?: boolean;
 				/**
@@ -4198,7 +4334,7 @@ export interface operations {
 				percent?: string;
 				/** The same as an amount in major units, such as `12.50`. */
 				amount?: string;
-				/** The currency for rows that have none. */
+				/** The currency for rows that have none. By default, the event's. */
 				currency?: string;
 				/** The `uses` for rows that have none. In a file that Usher has exported, these stay unlimited. */
 				uses?: number;
@@ -4208,6 +4344,10 @@ export interface operations {
 				tickets?: number;
 				/** The `tickets_per_use` for rows that have none. */
 				tickets_per_use?: number;
+				/** Only reads the list, and shows how. Its codes and the event's limits are not checked. */
+				dry_run?: boolean;
+				/** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
+				decimal?: components["parameters"]["DecimalMark"];
 				/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
 				dates?: components["parameters"]["DateOrder"];
 				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
@@ -4450,6 +4590,8 @@ export interface operations {
 				format?: "json" | "ndjson" | "csv" | "xlsx";
 				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
 				bom?: components["parameters"]["BOM"];
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 				/** For CSV and XLSX: a row for each entry of the ledgers, in place of one for each ticket. */
 				ledger?: boolean;
 				/** The consistency level of the read. */
@@ -4498,10 +4640,12 @@ export interface operations {
 				event_id?: string;
 				/** Validates the bookings without importing them. */
 				dry_run?: boolean;
-				/** The currency for amounts without one. */
+				/** The currency of amounts without one, and of shared signs such as `kr`. By default, the event's. */
 				currency?: string;
 				/** The time zone for times without one. By default, the one that the file names, or else the event's. */
 				timezone?: string;
+				/** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
+				decimal?: components["parameters"]["DecimalMark"];
 				/** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
 				dates?: components["parameters"]["DateOrder"];
 				/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
@@ -4670,6 +4814,36 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	refundKept: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	correctTender: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	recordDispute: {
 		parameters: {
 			query?: never;
@@ -4688,7 +4862,7 @@ export interface operations {
 	listDisputes: {
 		parameters: {
 			query?: {
-				/** Only this event. A multi-event booking counts for its first event. */
+				/** Only this event. A multi-event booking counts for each of its events. */
 				event_id?: string;
 				/** Only disputes with this status. */
 				status?: "open" | "won" | "lost";
@@ -4770,6 +4944,24 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	changeHoldAtCounter: {
+		parameters: {
+			query?: {
+				/** The name of a channel whose seats the change may add. */
+				channel?: string;
+			};
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				hold_id: components["parameters"]["HoldID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	quoteAtCounter: {
 		parameters: {
 			query?: {
@@ -4792,14 +4984,16 @@ export interface operations {
 				from?: string;
 				/** Defaults to now. */
 				to?: string;
-				/** The most entries to list: by default 100, and all in CSV. The items always cover the whole span. */
+				/** The most entries to list: by default 100, and all in a file. The items always cover the whole span. */
 				limit?: number;
 				/** An alternative to the `Accept` header. */
-				format?: "json" | "csv";
-				/** For CSV: lists the entries in place of the items. */
+				format?: "json" | "csv" | "xlsx";
+				/** For CSV and XLSX: lists the entries in place of the items. */
 				entries?: boolean;
 				/** Starts CSV with a byte order mark, for Excel. */
 				bom?: boolean;
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 			};
 			header?: never;
 			path?: never;
@@ -4815,12 +5009,14 @@ export interface operations {
 				seller?: string;
 				/** Only closings whose `to` is at most this. Send the `from` of the last item to get the next page. */
 				until?: string;
-				/** By default 100, and all in CSV. */
+				/** By default 100, and all in a file. */
 				limit?: number;
 				/** An alternative to the `Accept` header. */
-				format?: "json" | "csv";
+				format?: "json" | "csv" | "xlsx";
 				/** Starts CSV with a byte order mark, for Excel. */
 				bom?: boolean;
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 			};
 			header?: never;
 			path?: never;
@@ -4902,6 +5098,8 @@ export interface operations {
 				format?: "json" | "ndjson" | "csv" | "html" | "xlsx";
 				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
 				bom?: components["parameters"]["BOM"];
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
@@ -5004,6 +5202,8 @@ export interface operations {
 				format?: components["parameters"]["ReportFormat"];
 				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
 				bom?: components["parameters"]["BOM"];
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
@@ -5031,6 +5231,8 @@ export interface operations {
 				format?: components["parameters"]["ReportFormat"];
 				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
 				bom?: components["parameters"]["BOM"];
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
@@ -5052,6 +5254,8 @@ export interface operations {
 				format?: components["parameters"]["ReportFormat"];
 				/** Starts CSV with a byte order mark, which Excel needs to read it as UTF-8. */
 				bom?: components["parameters"]["BOM"];
+				/** Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release. */
+				readable?: components["parameters"]["Readable"];
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
@@ -5346,6 +5550,23 @@ export interface operations {
 	onSale: {
 		parameters: {
 			query?: {
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	saleSummary: {
+		parameters: {
+			query?: {
+				/** Limits `history` to the last so many minutes. By default it covers the whole sale. */
+				minutes?: number;
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
