@@ -160,6 +160,7 @@ func (e *Engine) awaitMovePayment(ctx context.Context, ref *catalog.Event, move 
 		return info.State == boxoffice.MoveDone || info.State == boxoffice.MoveNotNeeded || info.State == boxoffice.MoveUnpaid
 	}
 	if !ended() {
+		replicas.Pause(ctx) // the retry of a search still has its turn
 		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {
 			return pendingError(pending)
 		}
