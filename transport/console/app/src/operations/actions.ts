@@ -28,6 +28,7 @@ const sentences = (): Record<string, string> => ({
 
   'POST /v1/reservations': t('Held seats'),
   'POST /v1/counter/reservations': t('Held seats at the counter'),
+  'PATCH /v1/counter/reservations/{hold_id}': t('Changed held seats at the counter'),
   'PATCH /v1/reservations/{hold_id}': t('Changed held seats'),
   'DELETE /v1/reservations/{hold_id}': t('Released held seats'),
   'POST /v1/reservations/{hold_id}/extend': t('Held seats for longer'),
