@@ -81,7 +81,7 @@ func (r seatRange) name(i int) string {
 
 // These match cells that look like several seats or rows, but are not read so.
 var (
-	likeSeats   = regexp.MustCompile(`\d\pL? ?(?:[-–—,;]|to|bis) ?\pL?\d|^\d+[ |+]\d`)
+	likeSeats   = regexp.MustCompile(`\d\pL? ?(?:[-–—,;]|to|bis) ?\pL?\d|^\d+[ |+]\d|^\d+/\d+/\d`)
 	letterRange = regexp.MustCompile(`^\p{Lu}{1,2}(?: ?[-–—] ?| to | bis )\p{Lu}{1,2}$`)
 )
 
@@ -114,6 +114,9 @@ func (in *sheetReader) numbers(row table.Row, cell string) []string {
 	for i := range ranges {
 		if len(ranges) == 1 && count > 1 {
 			ranges[i].skipTo(count)
+		}
+		if r := ranges[i]; r.first > 100 && r.last < 100 && r.last > r.first%100 { // as in page numbers
+			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was counted down to %d: if it goes up, write the last number in full", sheet.Quote(cell), r.last))
 		}
 		n += ranges[i].len()
 	}

@@ -47,6 +47,7 @@ func TestUnderstood(t *testing.T) {
 		"range of ids":     {"seat_id,section,row,number,category\nL-A-1-3,S,A,1-3,x\nB1-B2,S,B,1-2,x\n", "S/A: 1=L-A-1 2=L-A-2 3=L-A-3; S/B: 1=B1 2=B2", nil},
 		"row-seat":         {"section,row,number,category\nS,1,1-1,x\nS,1,1-2,x\nS,2,2-1,x\nS,2,2-2,x\n", "S/1: 1-1=S-1-1-1 1-2=S-1-1-2; S/2: 2-1=S-2-2-1 2-2=S-2-2-2", []string{`line 2: numbers such as "1-1" were treated as single seats`}},
 		"not a range":      {"section,row,number,category\nS,A,1-9 not 5,x\nS,B-D,1-2,x\n", "S/A: 1-9 not 5=S-A-1-9_not_5; S/B-D: 1=S-B-D-1 2=S-B-D-2", []string{`line 2: number "1-9 not 5" was treated as one seat`, `line 3: row "B-D" was treated as one row`}},
+		"short end":        {"section,row,number,category\nS,A,101-99,x\n", "S/A: 101=S-A-101 100=S-A-100 99=S-A-99", []string{`line 2: number "101-99" was counted down`}},
 		"merged stand":     {"stand,block,row,number,category\nW,1,A,1,x\n,2,A,1,x\n", "W 1/A: 1=W_1-A-1; 2/A: 1=2-A-1", []string{`line 1: columns`, `line 3: column "stand" is empty`}},
 		"place of a range": {"section,row,number,category,x,y\nS,A,1-2,x,5,5\n", "S/A: 1=S-A-1 2=S-A-2", []string{`line 2: x and y were ignored: they give one position, but number "1-2" is 2 seats`}},
 
