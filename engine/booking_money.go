@@ -75,8 +75,8 @@ func (e *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection) (
 }
 
 // RefundKept refunds money that a cancellation has kept, such as its fee. It waits for the provider as CancelBooking does. Without
-// Amount it is not an error if nothing is kept. Errors: ErrUnknownBooking, ErrBookingChanged, *InvalidError (also while a chargeback
-// is open), idempotency errors, and consensus errors.
+// Amount it is not an error if nothing is kept. Errors: ErrUnknownBooking, ErrBookingChanged, *InvalidError (also if a chargeback
+// is open, or would replace the refund), idempotency errors, and consensus errors.
 func (e *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking, error) {
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {

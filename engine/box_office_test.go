@@ -203,7 +203,7 @@ func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 
 	must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm"}))(t)
 	awaitMoney(t, c.e, upgraded.BookingID, engine.PaymentRefunded)
-	if r := must(c.e.Event(t.Context(), c.event))(t).Refunds; *r != (engine.RefundCounts{Total: 1, Done: 1}) {
+	if r := must(c.e.Event(t.Context(), c.event))(t).Refunds; *r != (engine.RefundCounts{Total: 1, Done: 1, Owed: 1}) {
 		t.Errorf("the refunds are %+v", *r)
 	}
 	if b := must(c.e.BookingByID(t.Context(), imported.BookingID))(t); b.ToReturn == nil || *b.ToReturn != paid || b.Refunded != nil {

@@ -14,7 +14,7 @@ import (
 // newShop returns a server with the README's event, a club with standing room, and two nights at an inn.
 func newShop(t *testing.T) *testServer {
 	t.Helper()
-	h := newServer(t, noEvent, provider("external", must(payment.NewExternal())), provider("stripe", fakeStripe(t)))
+	h := newServer(t, noEvent, withCounter, provider("external", must(payment.NewExternal())), provider("stripe", fakeStripe(t)))
 	h.put("/v1/charts/metalist", string(sample.Metalist), "Content-Type: text/csv").is(201)
 	h.put("/v1/charts/club", `{"categories":[{"name":"Standing"}],"areas":[{"area_id":"pit","name":"Pit","category":"Standing","capacity":200}]}`).is(201)
 	h.put("/v1/charts/inn", "seat_id,section,row,number\n204,Rooms,2,204\n", "Content-Type: text/csv").is(201)
@@ -58,7 +58,11 @@ func (h *testServer) tryExample(method, path, rest string) {
 		defer h.delete("/v1/reservations/" + id)
 		ids := []string{"hold_7f3k", id, `"fencing_token": 7`, fmt.Sprintf(`"fencing_token": %v`, hold.at("fencing_token")), "token=7", fmt.Sprint("token=", hold.at("fencing_token"))}
 		if strings.Contains(example, "book_9x2m") {
-			booking := h.post("/v1/bookings", `{"hold_id":"`+id+`","payment":{"method":"sandbox"}}`).is(201)
+			paid := `{"method":"sandbox"}`
+			if strings.HasSuffix(path, "/tender") {
+				paid = `{"method":"cash"}`
+			}
+			booking := h.payWith(id, paid).is(201)
 			defer h.delete(booking.location()) // a preview's response does not name it
 			ids = append(ids, "book_9x2m", booking.str("booking_id"))
 		}

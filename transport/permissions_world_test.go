@@ -75,7 +75,7 @@ func (w *rightsWorld) payout() asked {
 // ofKeptCash asks about a sale in cash that was cancelled without a refund.
 func ofKeptCash(route, body string) func(*rightsWorld) asked {
 	return func(w *rightsWorld) asked {
-		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{w.seat()}, HolderID: w.holder}))
+		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{w.seat(), w.seat()}, HolderID: w.holder})) // one has a price
 		w.booking = must(w.e.Book(w.Context(), engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "cash"})).BookingID
 		must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: w.booking, KeepAll: true}))
 		return asked{path: "/v1/bookings/" + w.booking + route, body: body}

@@ -67,10 +67,18 @@ func TestKeptFollowsAChargeback(t *testing.T) {
 			o.wantKept(id, c.kept, c.kept)
 			o.wantMoney("the report's kept", new(o.report("").Total.Kept), c.kept)
 		}
-		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: euros(1000)}))
-		o.wantKept(id, 3000, 3000)
-		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))
-		o.wantKept(id, 0, 0)
+		if _, err := o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}); !errors.As(err, new(*engine.InvalidError)) {
+			t.Errorf("a refund that the chargeback would replace: %v", err)
+		}
+
+		// This chargeback is used up by the refund of the cancellation.
+		id = o.sell(method, "A-2")
+		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: euros(2000)}))
+		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: euros(1500)}))
+		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: euros(500)}))
+		o.wantKept(id, 1000, 1000)
+		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeWon}))
+		o.wantKept(id, 1000, 1000)
 	}
 }
 
@@ -120,6 +128,8 @@ func TestErasureRemovesTheNotesOfChargebacks(t *testing.T) {
 		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[i], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[i]}))
 	}
 	o.ok(o.Erase(t.Context(), engine.EraseRequest{Email: "cy@example.org"}))
+	enginetest.Drain(t, o.Engine)
+	o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[0], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[0]})) // sent again
 	for i, want := range []string{"(erased)", "(erased)", "fraudulent"} {
 		if d := o.read(ids[i]).Disputes[0]; d.Reason != want || d.Status != payment.DisputeLost || d.Amount.Amount != 6000 {
 			t.Errorf("the dispute with %q is %+v", notes[i], d)
@@ -220,4 +230,17 @@ func TestNewChartKeepsTheCurrencyOfSales(t *testing.T) {
 	if _, err := o.ChangeChart(t.Context(), engine.ChartChange{EventID: o.event, ChartID: ev.ChartID, Prices: ev.Prices}); !errors.As(err, new(*engine.InvalidError)) {
 		t.Errorf("prices in dollars: %v", err)
 	}
+}
+
+func TestMoveIntoAChannelCanBeUndone(t *testing.T) {
+	o := open(t)
+	o.event = o.anotherNight(func(s *engine.EventSpec) {
+		s.Channels = map[string]engine.Channel{"fans": {Key: "key-of-the-fans", SeatIDs: []string{"A-1"}}}
+		s.ChannelPrices = map[string]engine.ChannelPrices{"fans": {Prices: map[string]engine.Money{o.report(report.ByCategory).Items[0].Key: *euros(2000)}}}
+	}).EventID
+	id := o.sell("cash", "A-2")
+	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-2": "A-1"}, Channel: "fans"}))
+	o.wantKept(id, 2000, 0)
+	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-1": "A-2"}, PaymentMethod: "cash"}))
+	o.wantKept(id, 6000, 0)
 }

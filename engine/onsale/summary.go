@@ -23,7 +23,7 @@ type Summary struct {
 	// Tickets and Bookings count sales, also those that were cancelled since, but no imports and no sales whose payment has failed.
 	Tickets            int `json:"tickets"`
 	Bookings           int `json:"bookings"`
-	TicketsLastMinute  int `json:"tickets_last_minute"`
+	TicketsLastMinute  int `json:"tickets_last_minute"` // sold in the last 60 s, like the next
 	BookingsLastMinute int `json:"bookings_last_minute"`
 
 	Demand *Demand `json:"demand,omitempty"` // nil without a waiting room
@@ -59,7 +59,7 @@ type Point struct {
 
 // Line counts the people in a waiting room.
 type Line struct {
-	Waiting        int `json:"waiting"` // in the lobby and in line
-	Inside         int `json:"inside"`
-	AdmittedMinute int `json:"admitted_last_minute"`
+	Waiting        int `json:"waiting"`              // in the lobby and in line
+	Inside         int `json:"inside"`               // with a valid admission
+	AdmittedMinute int `json:"admitted_last_minute"` // in the 60 s before
 }

@@ -108,7 +108,8 @@ func (o *order) reprice(next []*ticket) (fees int64) {
 	for i, old := range o.tickets {
 		t := next[i]
 		enters := takesChannelSeat(o.with(valid), next[i:i+1])
-		if today.of(t) == today.of(old) || !enters && t.kind == old.kind && today.general(t) == today.general(old) {
+		joined := old.place.channel != "" && old.channel == ""
+		if today.of(t) == today.of(old) || !enters && !joined && t.kind == old.kind && today.general(t) == today.general(old) {
 			continue
 		}
 		if o.imported {

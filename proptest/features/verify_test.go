@@ -137,7 +137,7 @@ func (w *world) verifyDebts(n *night) {
 	ev := must(w.e.Event(staff, n.id))
 	owing := where(orders, func(o *order) bool {
 		b := w.feed.bookings[o.bookingID]
-		return o.owed() > 0 && !b.CancelledAt.Before(*ev.CancelledAt) && b.Ledger.OfEvent(n.id).Paid > 0
+		return o.owed() > 0 && b.Ledger.OfEvent(n.id).Paid > 0
 	})
 	// An order that also waits for its provider is unfinished in Total.
 	waiting := where(owing, func(o *order) bool { return o.payments[0].dispute == payment.DisputeOpen })

@@ -68,6 +68,11 @@ func AccountOf(v txn.View, booking uint32) *Account {
 	}
 	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return cmp.Or(at(x).Compare(at(y)), rank(x)-rank(y)) })
 	a.Ledger = ledger.New(string(a.Currency[:]), a.entries)
+	if l := a.Ledger; l.Kept > max(l.Net, 0) { // a chargeback exceeds its own payment
+		all := refunds{entries: a.entries}
+		all.limitKept(l.Kept, l.Paid-l.ChargedBack)
+		a.entries, a.Ledger = all.entries, ledger.New(l.Currency, all.entries)
+	}
 	// A shop's backend need not record its payouts, so only the counter's debts keep a payment from being refunded.
 	if a.State == inventory.MoneyReturned && slices.ContainsFunc(a.Debts, func(d Debt) bool { return isTender(d.Method) }) {
 		a.State = inventory.MoneyReturning

@@ -86,19 +86,32 @@ func PlanKeptRefund(v txn.View, booking uint32, amount *payment.Money) (entries 
 	}
 	for _, n := range slices.Backward(Payments(v, booking)) {
 		p := paymentOf(v, n, ledger.Sale)
-		shown, stored := ledgerOf(v, &p).Kept, v.Seats().Kept(v.No, n)
-		part := min(left, shown)
+		l := ledgerOf(v, &p)
+		part := min(left, l.Kept)
 		if left -= part; part == 0 {
 			continue
 		}
+		if replacesNextRefund(l) {
+			return nil, input.Invalid("amount", "cannot be refunded, because a lost chargeback would replace the refund")
+		}
 		if !p.byShop && p.Money != inventory.MoneyElsewhere {
-			if err := checkRefundable("amount", part, *Money(shown, p.Currency)); err != nil {
+			if err := checkRefundable("amount", part, *Money(l.Kept, p.Currency)); err != nil {
 				return nil, err
 			}
 		}
-		// The log still counts what a chargeback has taken of the kept money, and will set that off against this refund.
-		refund := journal.Entry{Payment: n, Kind: journal.Refund, Reason: journal.OfKept, Amount: part + stored - shown, From: stored}
+		refund := journal.Entry{Payment: n, Kind: journal.Refund, Reason: journal.OfKept, Amount: part, From: v.Seats().Kept(v.No, n)}
 		entries = slices.Insert(entries, 0, refund)
 	}
 	return entries, nil
+}
+
+// replacesNextRefund reports whether the chargebacks of one payment exceed the refunds that they have replaced.
+func replacesNextRefund(l *ledger.Ledger) bool {
+	left := l.ChargedBack
+	for _, e := range l.Entries {
+		if e.Type == ledger.Refund && e.State == ledger.Cancelled {
+			left -= e.Amount
+		}
+	}
+	return left > 0
 }

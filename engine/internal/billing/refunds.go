@@ -108,7 +108,7 @@ func (r *refunds) limitKept(kept, left int64) {
 	}
 	kept = max(min(kept, left), 0)
 	for i := 0; i < len(r.entries); i++ {
-		if e := r.entries[i]; e.Type == ledger.Kept {
+		if e := r.entries[i]; e.Type == ledger.Kept && e.State != ledger.Cancelled {
 			if e.Amount > kept {
 				i = r.split(i, kept)
 				r.entries[i].State = ledger.Cancelled

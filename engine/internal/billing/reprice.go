@@ -67,10 +67,10 @@ func (p *Pricer) Reprice(before, after ticket.List, feesPaid int64) (_ ticket.Li
 }
 
 // newPrice returns today's price of a changed ticket before discount and fees, and whether the old one's differs. If it does not,
-// the ticket keeps the price that it was bought at. So does one that leaves its channel for a place with the same general price.
+// the ticket keeps the price that it was bought at. So does one that leaves the channel of its sale for a place with the same general price.
 func (p *Pricer) newPrice(was, is *ticket.Ticket, in ticketChannels) (price int64, differs bool) {
 	price, general := p.priceOf(is, in.after), p.priceOf(is, "")
-	if was.Type == is.Type && (was.Seat == is.Seat || p.priceOf(was, "") == general && (!in.takes || price == general)) {
+	if was.Type == is.Type && (was.Seat == is.Seat || !in.joined && p.priceOf(was, "") == general && (!in.takes || price == general)) {
 		return 0, false
 	}
 	return price, price != p.priceOf(was, in.before)

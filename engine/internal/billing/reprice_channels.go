@@ -12,6 +12,7 @@ import (
 type ticketChannels struct {
 	before, after string
 	takes         bool // it takes a free seat or place of that channel
+	joined        bool // an earlier move has brought it into the channel before
 }
 
 // SetChannels works out the channels of a booking's tickets, for an exchange that takes some seats and places from a channel. hold is
@@ -71,5 +72,6 @@ func (p *Pricer) addEarlierMoves(ev *inventory.Event, hold uint32, tickets ticke
 			in.before = name
 			counted[t.Seat]++
 		}
+		in.joined = in.before != "" && t.Seat != ticket.Place(t.Key) && in.before != p.soldThrough(new(ticket.Sold(t.Key)))
 	}
 }

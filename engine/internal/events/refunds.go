@@ -21,7 +21,7 @@ type Refunds struct{ Total, Done, Failed, Owed int }
 func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
 	c := &Refunds{}
 	for next, last := uint32(1), uint32(1); next <= last; {
-		var bundles []shard.Txn
+		var bundles []bundle
 		err := txn.Local(ctx, ref, func(v txn.View) error {
 			last = v.Inventory().Bookings()
 			for end := min(next+records.ScanAtOnce-1, last); next <= end; next++ {
@@ -50,13 +50,21 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 // askRefunds is how long to wait for the node that refunds.
 const askRefunds = time.Second
 
-// add counts a booking with the payments for its moves, unless nothing was paid for it, or it was cancelled before the event. It
-// appends a bundle that staff refund, since only its first event knows whether they have.
-func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []shard.Txn) []shard.Txn {
+// bundle is a multi-event booking in the group that decides about it.
+type bundle struct {
+	group   int
+	number  uint32
+	earlier bool // it was cancelled before the event
+}
+
+// add counts a booking with the payments for its moves, unless nothing was paid for it. One that was cancelled before the event
+// counts only while it is owed. add appends a bundle that staff refund, since only its first event knows whether they have.
+func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundle) []bundle {
 	s, ev := v.Seats(), v.Inventory()
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
-	if cancelled && b.CancelledAt < at || s.PaidFor(v.No, n) != 0 {
+	earlier := cancelled && b.CancelledAt < at
+	if s.PaidFor(v.No, n) != 0 {
 		return bundles
 	}
 	taken, back, byHand := false, cancelled, make([]uint32, 0, 2)
@@ -70,41 +78,41 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []shard.Txn) []sha
 	}
 	switch r, _ := s.Bundle(b.Bundle); {
 	case !taken:
-	case !cancelled || !back && r.Home == 0: // otherwise another group refunds it
+	case !cancelled || !earlier && !back && r.Home == 0: // otherwise another group refunds it
 		c.Total++
 	case len(byHand) > 0 && r.Home != 0:
-		return append(bundles, shard.Txn{Home: r.Home, Bundle: r.At})
+		return append(bundles, bundle{int(r.Home), r.At, earlier})
 	case len(byHand) > 0 && b.Bundle != 0:
-		return append(bundles, shard.Txn{Home: uint16(v.Group), Bundle: b.Bundle})
+		return append(bundles, bundle{v.Group, b.Bundle, earlier})
 	default:
-		c.addFinished(slices.ContainsFunc(byHand, func(record uint32) bool { return billing.Owes(v, record) }))
+		c.addFinished(earlier, slices.ContainsFunc(byHand, func(record uint32) bool { return billing.Owes(v, record) }))
 	}
 	return bundles
 }
 
 // addFinished counts a booking for which no provider has anything left to do.
-func (c *Refunds) addFinished(owed bool) {
+func (c *Refunds) addFinished(earlier, owed bool) {
 	if owed {
 		c.Owed++
-	} else {
+	} else if !earlier {
 		c.Total, c.Done = c.Total+1, c.Done+1
 	}
 }
 
 // addBundle counts a bundle that add has appended. It is owed unless its group tells otherwise.
-func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, home shard.Txn) error {
+func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundle) error {
 	var b shard.BundleInfo
-	if err := txn.Group(ref.Replicas, int(home.Home), func(s *shard.State) { b, _ = s.Bundle(home.Bundle) }); err != nil || b.State != shard.BundleCancelled {
+	if err := txn.Group(ref.Replicas, at.group, func(s *shard.State) { b, _ = s.Bundle(at.number) }); err != nil || b.State != shard.BundleCancelled {
 		c.Owed++
 		return nil
 	}
-	first, err := ref.Catalog.ByNumber(ctx, int(home.Home), b.Parts[0].Event)
+	first, err := ref.Catalog.ByNumber(ctx, at.group, b.Parts[0].Event)
 	if err != nil {
 		return err
 	}
 	return txn.Local(ctx, first, func(v txn.View) error {
 		n := b.Parts[0].Booking
-		c.addFinished(n > v.Inventory().Bookings() || billing.Owes(v, n))
+		c.addFinished(at.earlier, n > v.Inventory().Bookings() || billing.Owes(v, n))
 		return nil
 	})
 }

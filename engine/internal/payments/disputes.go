@@ -140,7 +140,9 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 	case q.Amount != nil:
 		r.Amount = q.Amount.Amount
 	}
-	r.Status, r.Reason = statuses[q.Status], cmp.Or(q.Reason, r.Reason)
+	if r.Status = statuses[q.Status]; r.Reason != dispute.ErasedReason {
+		r.Reason = cmp.Or(q.Reason, r.Reason)
+	}
 	return r, nil
 }
 

@@ -50,6 +50,22 @@ test('a new price and a cancellation arrive over the websocket', async (t) => {
   await ada.inspect('cancelled-event');
 });
 
+test('a fee in dinars is rounded as on the server, and cash is not refunded until it is paid out', async (t) => {
+  const event = await theatre.night({ prices: { cat1: { amount: 12_250, currency: 'KWD' } }, fees: { service: { per: 'ticket', percent: 2.5 } } });
+  const { hold_id } = await usher.reserve({ event_id: event, seat_ids: ['A-1'], holder_id: 'ada' });
+  const { booking_id } = await usher.book({ hold_id, payment: { method: 'cash' } });
+  const bo = await arrive(t, 'bo', event);
+  await bo.sees(bo.page.locator('usher-seat-map [part~=frame]'), /12\.560/);
+
+  await usher.cancelEvent(event, { reason: 'The roof leaks.' });
+  const ada = await arrive(t, 'ada', event, '/tickets');
+  await ada.sees(ada.page.getByText(/The seller has yet to pay KWD\s12\.560 back to you/));
+  await ada.fits('owed-cash');
+  await usher.payOut(booking_id, {});
+  await ada.page.reload();
+  await ada.sees(ada.page.getByText(/12\.560 has been refunded/));
+});
+
 test('a buyer confirms a price that has risen since the seat was chosen', async (t) => {
   const event = await theatre.night();
   const ada = await arrive(t, 'ada', event);

@@ -132,7 +132,7 @@ tags:
 
     **Prices.** After a move or a change of type, a ticket costs what it would cost if it were bought that way: its current price,
     with the fees and the voucher of the sale. The voucher counts even if it has since expired. If the old and the new place have the
-    same current price, nothing is charged or refunded, regardless of what was paid, and of a channel's price for the old one.
+    same current price, nothing is charged or refunded, regardless of what was paid, and of the prices of the channel that sold it.
     Other tickets keep their prices. A voucher for a fixed amount is spread over the tickets again, but the share of one that was
     cancelled or listed for resale is not granted a second time. An imported ticket that cost less than the event's price keeps
     that discount, and an imported booking is neither charged nor refunded fees per booking.
@@ -170,7 +170,8 @@ tags:
       [record the payout](#record-a-payout). List these bookings with `owed=true`. `refunded` includes what is owed, so subtract
       the ledger's `owed` before you show its `refunded` to a person.
     - **Kept.** A cancellation can [keep money](#cancel-some-seats). No later cancellation refunds it, not even that of the event.
-      Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment.
+      Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment. A chargeback
+      counts against the valid tickets first, since it will replace their refund.
     - **Several events.** Each event has entries for its share. Money that is kept counts for the first events first.
     - **Refunds from before cluster version 11** are one entry per payment, with a time and a reason only if the booking was cancelled.
       Those of `external` payments count as paid out.
@@ -797,7 +798,8 @@ paths:
       summary: Refund kept money
       description: |
         Refunds money that a cancellation has kept, such as its fee. It goes back like any refund: through the provider, or as `owed`.
-        The [ledger](#the-ledger) gets a refund with the reason `waived`. While a chargeback is open, the request is rejected.
+        The [ledger](#the-ledger) gets a refund with the reason `waived`. The request is rejected while a chargeback is open, or a lost one
+        would replace the refund.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
