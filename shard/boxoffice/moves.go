@@ -48,7 +48,7 @@ func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *
 // beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followMoves does the rest.
 func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, channel string, out *shard.Result) {
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
-	o.seats.HoldAndPay(now, &shard.Pay{
+	o.seats.HoldAndPayIn(now, &shard.Pay{
 		Event: r.Event, Amount: p.Amount, Currency: p.Currency, Method: p.Method, Options: p.Options, Grace: p.Grace, Seller: p.Seller,
 	}, take, channel, holder, p.TTL, out)
 	if out.Err != nil {
