@@ -278,10 +278,12 @@ const (
 
 // RefundCounts is the refund progress of a cancelled event, counting one refund per priced booking.
 type RefundCounts struct {
-	Total  int `json:"total"`          // excludes Owed, so Done and Failed add up to it without anybody's help
+	Total  int `json:"total"`          // excludes imports and Owed, so Done and Failed add up to it without anybody's help
 	Done   int `json:"done"`           // fully refunded
 	Failed int `json:"failed"`         // the provider rejects them, and an operator must act: OpenPayments says why. Usher keeps retrying
-	Owed   int `json:"owed,omitempty"` // staff have yet to pay them out. Then they count in Total and Done
+	Owed   int `json:"owed,omitempty"` // staff have yet to pay them out
+	// WithShop is the part of Done that a shop has collected itself, and was told to refund. It has recorded no payout for them.
+	WithShop int `json:"with_shop,omitempty"`
 }
 
 // ChannelCount counts a channel's seats: Available + Held + Booked == Total.

@@ -87,7 +87,7 @@ func ExampleEngine_CancelEvent() {
 	fmt.Printf("%s: %+v\n", event.Status, *event.Refunds)
 	fmt.Println(orExit(e.BookingByID(ctx, booking.BookingID)).PaymentStatus)
 	// Output:
-	// cancelled: {Total:1 Done:1 Failed:0 Owed:0}
+	// cancelled: {Total:1 Done:1 Failed:0 Owed:0 WithShop:0}
 	// refunded
 }
 

@@ -3,6 +3,8 @@ package transport
 import (
 	"fmt"
 	"testing"
+
+	"github.com/usherhq/usher/engine/payment"
 )
 
 func TestCashIsCorrectedToCard(t *testing.T) {
@@ -46,4 +48,14 @@ func TestOwedCashIsNotDone(t *testing.T) {
 	h.get(testEvent + "?consistency=linearizable").is(200).fields(fields{"refunds.done": 0, "refunds.total": 0, "refunds.owed": 1})
 	h.post(path+"/payout", `{}`).is(200).field("payment_status", "refunded")
 	h.get(testEvent + "?consistency=linearizable").is(200).fields(fields{"refunds.done": 1, "refunds.total": 1}).lacks("owed")
+}
+
+func TestShopsOwnRefundsAreCountedApart(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, provider("external", must(payment.NewExternal())))
+	path := h.payWith(h.hold("s0"), `{"method":"external","reference":"1"}`).is(201).location()
+	h.settled(path)
+	h.post(testEvent+"/cancel", `{"reason":"flood"}`).is(202)
+	h.delete(path).is(200).field("payment_status", "refunded").has(`"owed":{`)
+	h.get(testEvent + "?consistency=linearizable").is(200).fields(fields{"refunds.done": 1, "refunds.total": 1, "refunds.with_shop": 1})
 }

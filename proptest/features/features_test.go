@@ -46,13 +46,15 @@ func TestFeaturesFromSeeds(t *testing.T) {
 // TestFeaturesWhileAnEventIsCancelled scans the tickets for one night before the cancellation of the other has reached it.
 func TestFeaturesWhileAnEventIsCancelled(t *testing.T) {
 	t.Parallel()
-	chance.Seeds(t, 2, 60, chance.Once("event ends: two nights"), inBubble(t, func(w *world) error {
+	chance.Seeds(t, 2, 60, chance.Once("event ends: two nights", "event owes: two nights"), inBubble(t, func(w *world) error {
 		w.open()
 		for range 20 {
 			w.buy()
 		}
 		w.catchUp()
 		w.cancelEvent(chance.Pick(w, w.nights...))
+		w.verify()
+		w.payOut()
 		return w.Verify()
 	}))
 }
@@ -91,8 +93,8 @@ func reach() chance.Tally {
 		"resold":            {"area", "voucher", "import"},
 		"reissue":           {"area", "inside", "two nights"},
 		"check-in":          {"area", "import", "two nights"},
-		"event ends":        {"two nights", "import", "resale"},
-		"event owes":        {"two nights", "import"},
+		"event ends":        {"import", "resale"},
+		"event owes":        {"import"},
 		"dispute":           {"two nights", "kept money"},
 		"refund kept":       {"two nights", "import"},
 		"correct tender":    {"two nights"},

@@ -141,7 +141,9 @@ func (w *world) verifyDebts(n *night) {
 	})
 	// An order that also waits for its provider is unfinished in Total.
 	waiting := where(owing, func(o *order) bool { return o.payments[0].dispute == payment.DisputeOpen })
-	need(len(owing)-len(waiting) <= ev.Refunds.Owed && ev.Refunds.Owed <= len(owing), "%s has the refunds %+v, and owes %d", n.id, *ev.Refunds, len(owing))
+	counted, ofShop := ev.Refunds.Owed+ev.Refunds.WithShop, where(owing, func(o *order) bool { return o.total(external).refunded > 0 })
+	need(len(owing)-len(waiting) <= counted && counted <= len(owing) && ev.Refunds.WithShop <= len(ofShop),
+		"%s has the refunds %+v, and owes %d", n.id, *ev.Refunds, len(owing))
 	for _, o := range owing {
 		w.saw("event owes", o)
 	}

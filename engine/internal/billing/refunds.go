@@ -166,13 +166,30 @@ func Tender(name string) (journal.Reason, error) {
 	return 0, nil
 }
 
-// IsRefundedByHand reports whether no provider makes the refunds of a booking record.
-func IsRefundedByHand(v txn.View, n uint32) bool {
-	method, _, _ := bytes.Cut(v.Inventory().BookingPayment(n), []byte(":"))
-	return v.Inventory().Booking(n).Money == inventory.MoneyElsewhere || v.Catalog.CollectedByShop(string(method))
+// Refunder says who makes the refunds of a payment.
+type Refunder uint8
+
+// The refunders, from the one that needs the least attention.
+const (
+	ByProvider Refunder = iota
+	ByShop              // a shop's backend, which follows the feed and need not record its payouts
+	ByStaff             // at the counter, or in the system that a booking was imported from
+)
+
+// RefunderOf returns who refunds a booking record.
+func RefunderOf(v txn.View, n uint32) Refunder {
+	switch method, _, _ := bytes.Cut(v.Inventory().BookingPayment(n), []byte(":")); {
+	case v.Inventory().Booking(n).Money == inventory.MoneyElsewhere:
+		return ByStaff
+	case !v.Catalog.CollectedByShop(string(method)):
+		return ByProvider
+	case isTender(string(method)):
+		return ByStaff
+	}
+	return ByShop
 }
 
-// Owes reports whether such a record has a refund that has yet to be paid out. For the usual ones it builds no ledger.
+// Owes reports whether a record that no provider refunds has a refund that has yet to be paid out. For the usual ones it builds no ledger.
 func Owes(v txn.View, n uint32) bool {
 	entries, b := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}

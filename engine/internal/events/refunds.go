@@ -2,7 +2,6 @@ package events
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/billing"
@@ -15,7 +14,7 @@ import (
 )
 
 // Refunds counts the refunds of a cancelled event, as engine.RefundCounts does.
-type Refunds struct{ Total, Done, Failed, Owed int }
+type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
 
 // CountRefunds counts the refunds of an event that was cancelled at this time, in unix ms.
 func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
@@ -50,60 +49,66 @@ func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog
 // askRefunds is how long to wait for the node that refunds.
 const askRefunds = time.Second
 
-// bundle is a multi-event booking in the group that decides about it.
-type bundle struct {
-	group   int
-	number  uint32
-	earlier bool // it was cancelled before the event
+// refund is that of a booking for which no provider has anything left to do.
+type refund struct {
+	ofEvent bool             // Usher has recorded its payment, and it was not cancelled before the event
+	owedBy  billing.Refunder // ByProvider: nothing is owed
 }
 
-// add counts a booking with the payments for its moves, unless nothing was paid for it. One that was cancelled before the event
-// counts only while it is owed. add appends a bundle that staff refund, since only its first event knows whether they have.
+// bundle is a multi-event booking in the group that decides about it. Only that group knows whether it is still owed.
+type bundle struct {
+	refund
+	group  int
+	number uint32
+}
+
+// add counts a booking with the payments for its moves, or appends it to bundles.
 func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundle) []bundle {
 	s, ev := v.Seats(), v.Inventory()
-	b := ev.Booking(n)
-	cancelled := b.State == inventory.BookingCancelled
-	earlier := cancelled && b.CancelledAt < at
 	if s.PaidFor(v.No, n) != 0 {
 		return bundles
 	}
-	taken, back, byHand := false, cancelled, make([]uint32, 0, 2)
+	b := ev.Booking(n)
+	cancelled := b.State == inventory.BookingCancelled
+	r, back := refund{}, true
 	for _, record := range append(s.ExtraPayments(v.No, n), n) {
 		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
-			taken, back = true, back && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
-			if billing.IsRefundedByHand(v, record) {
-				byHand = append(byHand, record)
+			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && (!cancelled || b.CancelledAt >= at)
+			back = back && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
+			if by := billing.RefunderOf(v, record); cancelled && by > r.owedBy && (b.Bundle != 0 || billing.Owes(v, record)) {
+				r.owedBy = by
 			}
 		}
 	}
-	switch r, _ := s.Bundle(b.Bundle); {
-	case !taken:
-	case !cancelled || !earlier && !back && r.Home == 0: // otherwise another group refunds it
+	switch of, _ := s.Bundle(b.Bundle); {
+	case r.ofEvent && (!cancelled || !back && of.Home == 0): // otherwise another group refunds it
 		c.Total++
-	case len(byHand) > 0 && r.Home != 0:
-		return append(bundles, bundle{int(r.Home), r.At, earlier})
-	case len(byHand) > 0 && b.Bundle != 0:
-		return append(bundles, bundle{v.Group, b.Bundle, earlier})
+	case r.owedBy == billing.ByProvider || b.Bundle == 0:
+		c.count(r)
+	case of.Home != 0:
+		return append(bundles, bundle{r, int(of.Home), of.At})
 	default:
-		c.addFinished(earlier, slices.ContainsFunc(byHand, func(record uint32) bool { return billing.Owes(v, record) }))
+		return append(bundles, bundle{r, v.Group, b.Bundle})
 	}
 	return bundles
 }
 
-// addFinished counts a booking for which no provider has anything left to do.
-func (c *Refunds) addFinished(earlier, owed bool) {
-	if owed {
+func (c *Refunds) count(r refund) {
+	switch {
+	case r.ofEvent && r.owedBy == billing.ByShop:
+		c.Total, c.Done, c.WithShop = c.Total+1, c.Done+1, c.WithShop+1
+	case r.owedBy != billing.ByProvider:
 		c.Owed++
-	} else if !earlier {
+	case r.ofEvent:
 		c.Total, c.Done = c.Total+1, c.Done+1
 	}
 }
 
-// addBundle counts a bundle that add has appended. It is owed unless its group tells otherwise.
+// addBundle counts a bundle. It is owed unless its group tells otherwise.
 func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundle) error {
 	var b shard.BundleInfo
 	if err := txn.Group(ref.Replicas, at.group, func(s *shard.State) { b, _ = s.Bundle(at.number) }); err != nil || b.State != shard.BundleCancelled {
-		c.Owed++
+		c.count(at.refund)
 		return nil
 	}
 	first, err := ref.Catalog.ByNumber(ctx, at.group, b.Parts[0].Event)
@@ -111,8 +116,10 @@ func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundle) 
 		return err
 	}
 	return txn.Local(ctx, first, func(v txn.View) error {
-		n := b.Parts[0].Booking
-		c.addFinished(at.earlier, n > v.Inventory().Bookings() || billing.Owes(v, n))
+		if n := b.Parts[0].Booking; n <= v.Inventory().Bookings() && !billing.Owes(v, n) {
+			at.owedBy = billing.ByProvider
+		}
+		c.count(at.refund)
 		return nil
 	})
 }

@@ -304,7 +304,7 @@ paths:
       description: |
         Permanently cancels an event. All further claims get 409 `event_cancelled`. Holds are released, and bookings are cancelled
         and fully refunded. This continues in the background after the response, and survives server failures.
-        [`GET`](#read-an-event) reports progress in `refunds` until all refunds are complete. Those that no provider makes are
+        [`GET`](#read-an-event) reports progress in `refunds` until all refunds are complete. Those of the counter and of imports are
         `owed` until you pay them out. A failed refund needs manual action;
         [open payments](/docs/operations/payments#alarms) shows the cause.
 
@@ -1063,8 +1063,9 @@ components:
           description: 'Refund progress for a [cancelled](#cancel-an-event) event, counting one refund per priced booking. Absent if there is nothing to refund.'
           required: [total, done, failed]
           properties:
-            total: {type: integer, format: int64, description: 'Without `owed`, so `done` and `failed` add up to it as soon as the providers have responded.'}
-            owed: {type: integer, format: int64, description: 'Refunds that you have yet to [pay out](/docs/api/bookings#record-a-payout). Each then counts in `total` and `done`. Absent if it is 0.'}
+            total: {type: integer, format: int64, description: 'Without imports and `owed`, so `done` and `failed` add up to it as soon as the providers have responded.'}
+            owed: {type: integer, format: int64, description: 'Refunds that you have yet to [pay out](/docs/api/bookings#record-a-payout). Absent if it is 0.'}
+            with_shop: {type: integer, format: int64, description: 'The part of `done` that was paid as `external`, and has no recorded payout: the feed has told your shop to refund it. Absent if it is 0.'}
             done: {type: integer, format: int64}
             failed: {type: integer, format: int64, description: Refunds that the payment provider is rejecting. Usher keeps retrying them.}
         channels:

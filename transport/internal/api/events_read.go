@@ -96,7 +96,7 @@ func settledName(e *engine.Event) string {
 		name += ".v"
 	}
 	if r := e.Refunds; r != nil {
-		name += fmt.Sprintf(".%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed)
+		name += fmt.Sprintf(".%d.%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed, r.WithShop)
 	}
 	if e.Audience != "" { // the cache has one response for all callers, and gives it only to those for whom the name is the same
 		name += fmt.Sprintf(".%.16x", sha256.Sum256([]byte(e.Audience)))

@@ -135,9 +135,9 @@ func printStatus(t *term.Term, e *engine.Event) {
 		t.Line("event %s is open", e.EventID)
 	}
 	if r := e.Refunds; r != nil {
-		t.Printf("refunds: %d of %d done, %d failed\n", r.Done, r.Total+r.Owed, r.Failed)
-		if r.Owed > 0 {
-			t.Line("%d still to pay out: usher bookings list --event %s --owed", r.Owed, e.EventID)
+		t.Printf("refunds: %d of %d done, %d failed\n", r.Done-r.WithShop, r.Total+r.Owed, r.Failed)
+		if owed := r.Owed + r.WithShop; owed > 0 {
+			t.Line("%d still to pay out: usher bookings list --event %s --owed", owed, e.EventID)
 		}
 	}
 }

@@ -72,9 +72,10 @@ export function Cancelled(tab: EventTabProps) {
   const [asking, setAsking] = useState(false);
   const { sold } = placesOf(event);
   const running = Boolean(refunds && (sold > 0 || refunds.done + refunds.failed < refunds.total));
+  const done = (refunds?.done ?? 0) - (refunds?.with_shop ?? 0);
   const total = (refunds?.total ?? 0) + (refunds?.owed ?? 0);
   useEffect(() => {
-    const timer = running || refunds?.owed ? setTimeout(() => onChange(), running ? PROGRESS_EVERY : PAYOUTS_EVERY) : undefined;
+    const timer = running || done < total ? setTimeout(() => onChange(), running ? PROGRESS_EVERY : PAYOUTS_EVERY) : undefined;
     return () => clearTimeout(timer);
   }, [running, event]); // eslint-disable-line react-hooks/exhaustive-deps -- onChange is a new function each time
   return (
@@ -83,10 +84,10 @@ export function Cancelled(tab: EventTabProps) {
         items={[
           [t('When'), event.cancelled_at && formatDateTime(event.cancelled_at, event.timezone)],
           [t('Reason'), event.cancel_reason],
-          [t('Refunds'), refunds && total > 0 && t('{done} of {total} done', { done: refunds.done, total })],
+          [t('Refunds'), refunds && total > 0 && t('{done} of {total} done', { done, total })],
         ]}
       />
-      {refunds && total > 0 && <Meter label={t('Refunds')} value={refunds.done} max={total} />}
+      {refunds && total > 0 && <Meter label={t('Refunds')} value={done} max={total} />}
       <Debt event={event} />
       {refunds && refunds.failed > 0 && (
         <Notice tone="bad">{plural('The payment provider rejects {n} refund. Usher keeps trying; an admin finds the cause in Operations.', 'The payment provider rejects {n} refunds. Usher keeps trying; an admin finds the cause in Operations.', refunds.failed)}</Notice>
@@ -101,7 +102,7 @@ export function Cancelled(tab: EventTabProps) {
 
 /** What staff have yet to pay out for an event, also from before its cancellation. */
 function Debt({ event: { event_id, refunds } }: Pick<EventTabProps, 'event'>) {
-  const { value: report } = useLoad((signal) => call('GET', '/v1/events/{event_id}/report', { path: { event_id }, signal }), [event_id, refunds?.owed]);
+  const { value: report } = useLoad((signal) => call('GET', '/v1/events/{event_id}/report', { path: { event_id }, signal }), [event_id, refunds?.owed, refunds?.with_shop]);
   const owed = (report ? [report, ...report.other_currencies ?? []] : []).map(({ total }) => total.owed).filter(({ amount }) => amount > 0);
   if (owed.length === 0) return null;
   return (
