@@ -75,7 +75,8 @@ func (w *rightsWorld) payout() asked {
 // ofKeptCash asks about a sale in cash that was cancelled without a refund.
 func ofKeptCash(route, body string) func(*rightsWorld) asked {
 	return func(w *rightsWorld) asked {
-		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{w.seat(), w.seat()}, HolderID: w.holder})) // one has a price
+		paying := engine.TicketRequest{SeatID: w.seat(), Type: "paying"}
+		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{paying.SeatID}, Tickets: []engine.TicketRequest{paying}, HolderID: w.holder}))
 		w.booking = must(w.e.Book(w.Context(), engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "cash"})).BookingID
 		must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: w.booking, KeepAll: true}))
 		return asked{path: "/v1/bookings/" + w.booking + route, body: body}
@@ -100,9 +101,9 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 
 	h.putChart("hall", hallChart(seats))
 	h.putChart("small", hallChart(2))
-	room := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
+	room, price := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}, engine.Money{Amount: 5000, Currency: "EUR"}
 	w.event = w.create(engine.EventSpec{VenueID: "hall", PriceSettings: engine.PriceSettings{
-		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
+		TicketTypes: map[string]map[string]engine.Money{"crew": {}, "paying": {"gold": price, "grey": price}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
 	w.arena = w.create(engine.EventSpec{VenueID: "arena"})
 	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room})
