@@ -96,8 +96,8 @@ test('a cancellation states its refunds first', async (t) => {
   assert.equal((await server.call('GET', `/v1/bookings/${card.booking_id}`)).ledger.refunded, 8000);
   await admin.inspect('events-cancelled');
   await admin.follow('Show orders');
-  await admin.page.getByRole('table').getByText('To pay out').waitFor();
-  assert.equal(await admin.page.getByRole('table').getByText('Cancelled').count(), 1);
+  await admin.page.getByRole('table').getByText('To pay out').visible().waitFor();
+  assert.equal(await admin.page.getByRole('table').getByText('Cancelled').visible().count(), 1);
 });
 
 test('staff who are limited to some events are offered nothing that covers whole venues', async (t) => {

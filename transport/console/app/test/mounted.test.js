@@ -55,7 +55,7 @@ test('the page, the docs and the console work below a path, and request nothing 
   await linksStayInside(admin);
   await Promise.all([page.waitForEvent('websocket').then((socket) => socket.waitForEvent('framereceived')), admin.open(`/events/${HAMLET}/map`)]);
   await admin.open(`/events/${HAMLET}/orders`);
-  assert.ok((await admin.download('Export CSV')).text.includes(booking_id));
+  assert.ok((await admin.download('Export for programs')).text.includes(booking_id));
   await admin.open('/charts/playhouse/design');
   await Designer.on(page);
 

@@ -113,7 +113,7 @@ test('an admin signs a door phone in with a QR code, and revokes it', async (t) 
   await admin.press('Done');
   const [session] = await sessionsOf(server);
   assert.deepEqual([session.role, session.venues, Math.round((Date.parse(session.expires_at) - Date.now()) / 86_400_000)], ['door', ['playhouse'], 7]);
-  await admin.sees(session.session_id);
+  await admin.page.getByText(session.session_id).waitFor({ state: 'attached' }); // under Details
   server.usher('console', '--name', 'Linus', '--role', 'viewer');
   await admin.sees('Link not opened yet');
   await admin.inspect('sessions');
