@@ -2604,11 +2604,14 @@ type EventRefunds struct {
 	// Failed Refunds that the payment provider is rejecting. Usher keeps retrying them.
 	Failed int64 `json:"failed"`
 
-	// Owed Refunds that you have yet to pay out. Each then counts in `total` and `done`. Absent if it is 0.
+	// Owed Refunds that you have yet to pay out. Absent if it is 0.
 	Owed *int64 `json:"owed,omitempty"`
 
-	// Total Without `owed`, so `done` and `failed` add up to it as soon as the providers have responded.
+	// Total Without imports and `owed`, so `done` and `failed` add up to it as soon as the providers have responded.
 	Total int64 `json:"total"`
+
+	// WithShop The part of `done` that was paid as `external`, and has no recorded payout: the feed has told your shop to refund it. Absent if it is 0.
+	WithShop *int64 `json:"with_shop,omitempty"`
 }
 
 // EventSeats Seat counts by status.

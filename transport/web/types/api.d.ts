@@ -3024,10 +3024,12 @@ export interface components {
             cancel_reason?: string;
             /** Refund progress for a cancelled event, counting one refund per priced booking. Absent if there is nothing to refund. */
             refunds?: {
-                /** Without `owed`, so `done` and `failed` add up to it as soon as the providers have responded. */
+                /** Without imports and `owed`, so `done` and `failed` add up to it as soon as the providers have responded. */
                 total: number;
-                /** Refunds that you have yet to pay out. Each then counts in `total` and `done`. Absent if it is 0. */
+                /** Refunds that you have yet to pay out. Absent if it is 0. */
                 owed?: number;
+                /** The part of `done` that was paid as `external`, and has no recorded payout: the feed has told your shop to refund it. Absent if it is 0. */
+                with_shop?: number;
                 done: number;
                 /** Refunds that the payment provider is rejecting. Usher keeps retrying them. */
                 failed: number;
