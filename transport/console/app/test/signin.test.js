@@ -113,7 +113,8 @@ test('an admin signs a door phone in with a QR code, and revokes it', async (t) 
   await admin.press('Done');
   const [session] = await sessionsOf(server);
   assert.deepEqual([session.role, session.venues, Math.round((Date.parse(session.expires_at) - Date.now()) / 86_400_000)], ['door', ['playhouse'], 7]);
-  await admin.page.getByText(session.session_id).waitFor({ state: 'attached' }); // under Details
+  await admin.page.getByRole('row').filter({ hasText: 'playhouse', hasNotText: 'Link not opened yet' }).getByText('Details').click();
+  await admin.sees(session.session_id);
   server.usher('console', '--name', 'Linus', '--role', 'viewer');
   await admin.sees('Link not opened yet');
   await admin.inspect('sessions');
