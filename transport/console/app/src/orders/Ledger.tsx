@@ -17,7 +17,7 @@ export function entryName({ type, reason }: Entry): string {
 
 function EntryState({ entry }: { entry: Entry }) {
   if (entry.state === 'succeeded') return entry.paid_out_at ? <Badge tone="good">{t('Paid out')}</Badge> : null;
-  return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{entry.type === 'kept' ? t('Gone back') : t('Not made')}</Badge> }[entry.state];
+  return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{entry.type === 'kept' ? t('No longer kept') : t('Not made')}</Badge> }[entry.state];
 }
 
 /** The amounts that count add up to the ledger's net. The others are in brackets. */
