@@ -63,6 +63,7 @@ func TestChartGuessesCanBeChanged(t *testing.T) {
 		has(`{"header":"Seat","field":"number","samples":["Left","A1-A10","Right"]}`, `{"option":"ranges","value":true,"example":"A1-A10"}`)
 	h.put(path+"&ranges=false", csv, noType).is(200).field("seats", 2)
 	h.put(path+"&split=false", "Seat\nA1\nB1\n", noType).is(200).field("rows", 1)
+	h.put(path+"&headings=false", "Seat\nA1\nGangway\nB1\n", noType).is(200).field("sections", 1)
 	h.put(path+"&headings=false", csv, noType).fails(422, "bad_chart").count("problems", 3).field("problems_total", 10).
 		has("7 more like it", `{"option":"headings","value":false,"example":"Left"}`)
 	h.put(path+"&ranges=some", csv, noType).invalid("ranges")
