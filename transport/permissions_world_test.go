@@ -75,8 +75,7 @@ func (w *rightsWorld) payout() asked {
 // ofKeptCash asks about a sale in cash that was cancelled without a refund.
 func ofKeptCash(route, body string) func(*rightsWorld) asked {
 	return func(w *rightsWorld) asked {
-		paying := engine.TicketRequest{SeatID: w.seat(), Type: "paying"}
-		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.event, SeatIDs: []string{paying.SeatID}, Tickets: []engine.TicketRequest{paying}, HolderID: w.holder}))
+		hold := must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: w.priced, SeatIDs: []string{"s0"}, HolderID: w.holder}))
 		w.booking = must(w.e.Book(w.Context(), engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "cash"})).BookingID
 		must(w.e.CancelBooking(w.Context(), engine.CancelRequest{BookingID: w.booking, KeepAll: true}))
 		return asked{path: "/v1/bookings/" + w.booking + route, body: body}
@@ -103,8 +102,9 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	h.putChart("small", hallChart(2))
 	room, price := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}, engine.Money{Amount: 5000, Currency: "EUR"}
 	w.event = w.create(engine.EventSpec{VenueID: "hall", PriceSettings: engine.PriceSettings{
-		TicketTypes: map[string]map[string]engine.Money{"crew": {}, "paying": {"gold": price, "grey": price}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
+		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
+	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price}})
 	w.arena = w.create(engine.EventSpec{VenueID: "arena"})
 	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room})
 	w.drawn = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "22:00", ChartID: "small", OnsaleAt: new(w.clock.Now().Add(time.Minute)), WaitingRoom: &room})
@@ -147,6 +147,7 @@ type rightsWorld struct {
 	admitted     string // this one's token
 	drawn        string // has had its draw
 	invited      string // lets only invited people join
+	priced       string // has a price for s0
 	full         string // has no free seats
 	sold         string // the first booking
 
@@ -243,7 +244,7 @@ func (w *rightsWorld) state() string {
 	}
 	if w.booking != "" {
 		b, err := w.e.BookingByID(ctx, w.booking)
-		note([]any{b.Status, b.Email, b.Tickets, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
+		note([]any{b.Status, b.Email, b.PaymentMethod, b.Tickets, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
 	}
 	if w.changed != "" {
 		ev, err := w.e.Event(ctx, w.changed)
