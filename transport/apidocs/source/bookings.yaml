@@ -797,7 +797,7 @@ paths:
       x-right: run
       summary: Refund kept money
       description: |
-        Refunds money that a cancellation has kept, such as its fee. It goes back like any refund: through the provider, or as `owed`.
+        Refunds money that a cancellation has kept, such as its fee. Like any refund, it is made by the provider, or is `owed`.
         The [ledger](#the-ledger) gets a refund with the reason `waived`. The request is rejected while a chargeback is open, or a lost one
         would replace the refund.
       parameters:
