@@ -34,8 +34,10 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		}
 		select {
 		case <-more:
-		case <-look.C:
-			g.appliedBySnapshot()
+		case <-look.C: // one waiter checks for all, because Raft's statistics are costly
+			if period := time.Now().UnixNano() / int64(appliedCheck); g.lastLook.Swap(period) != period {
+				g.appliedBySnapshot()
+			}
 		case <-g.ctx.Done():
 			return outcome.ErrClosed
 		case <-ctx.Done():

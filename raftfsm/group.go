@@ -79,6 +79,7 @@ type Group struct {
 	wasLeader     bool          // as of maintain's last tick
 	leaderChanges leaderChanges // only for maintain's goroutine
 	lag           atomic.Uint64
+	lastLook      atomic.Int64  // the period of appliedCheck in which WaitApplied last checked the snapshots
 	installed     atomic.Uint64 // the log up to here may have entries that were never committed, see noteInstall
 	opened        time.Time
 	ctx           context.Context // ends with stop
