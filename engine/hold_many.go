@@ -92,11 +92,7 @@ type holdCall struct {
 	deliver func(i int, r HoldResult)
 	open    []*claims.Batch // that are being filled, one for each group
 	last    *claims.Batch   // the newest that was proposed
-	running sync.WaitGroup  // all goroutines of the call
-
-	mu      sync.Mutex
-	queue   []func() // see later
-	workers int
+	workers
 }
 
 // claimCaller is a call's context with the caller of a request.
@@ -309,35 +305,4 @@ func (call *holdCall) alone(i int) {
 			call.deliver(i, HoldResult{Hold: &h})
 		}
 	})
-}
-
-// maxWorkers limits the goroutines of one call for work that waits.
-const maxWorkers = 256
-
-// later runs work that may wait on another goroutine.
-func (call *holdCall) later(work func()) {
-	call.mu.Lock()
-	defer call.mu.Unlock()
-	if call.workers == maxWorkers {
-		call.queue = append(call.queue, work)
-		return
-	}
-	call.workers++
-	call.running.Go(func() {
-		for ; work != nil; work = call.nextWork() {
-			work()
-		}
-	})
-}
-
-// nextWork returns nil if the worker must end.
-func (call *holdCall) nextWork() (work func()) {
-	call.mu.Lock()
-	defer call.mu.Unlock()
-	if len(call.queue) == 0 {
-		call.workers--
-		return nil
-	}
-	work, call.queue = call.queue[0], call.queue[1:]
-	return work
 }

@@ -45,9 +45,13 @@ func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	got, err := joinRoom(ctx, room, entrant, &r)
+	var got waitroom.Joined
+	guest, err := checkedGuest(ctx, room, entrant, &r)
+	if err == nil {
+		got, err = room.Join(ctx, guest)
+	}
 	if err == nil && got.Ticket == 0 {
-		err = joinRejection(room, entrant.Nights) // the room takes no new holders for these events
+		err = whyNoTicket(ctx, room, &guest)
 	}
 	e.metrics.Joins(1, countIf(got.New), err)
 	if err != nil {
@@ -61,23 +65,26 @@ func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	return p, replicas.Applied(err)
 }
 
-// joinRoom gives an entrant a place. In an invitation-only room it checks the invitation.
-func joinRoom(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Joined, error) {
+// checkedGuest returns what to send for an entrant. In an invitation-only room it checks the invitation.
+func checkedGuest(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
 	if !r.Invited {
-		return r.Join(ctx, entrant)
+		return waitroom.Guest{Entrant: entrant}, nil
 	}
 	guest, err := guestOf(entrant, q)
 	if err != nil {
-		return waitroom.Joined{}, err
+		return guest, err
 	}
-	if err := checkGuest(ctx, r, &guest); err != nil {
-		return waitroom.Joined{}, err
+	return guest, checkGuest(ctx, r, &guest)
+}
+
+// whyNoTicket returns the error for a guest to whom the log has given no ticket.
+func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error {
+	if r.Invited { // perhaps somebody else has used the code meanwhile
+		if err := checkGuest(ctx, r, g); err != nil {
+			return err
+		}
 	}
-	got, err := r.JoinInvited(ctx, guest)
-	if err == nil && got.Ticket == 0 { // perhaps somebody else has used the code meanwhile
-		err = checkGuest(ctx, r, &guest)
-	}
-	return got, err
+	return joinRejection(r, g.Nights)
 }
 
 // checkGuest returns why a guest's code is rejected, or nil.
@@ -154,7 +161,7 @@ type Joined struct {
 	New    bool // the holder had no place before
 }
 
-// JoinMany joins many holders at once, at most 1,048,576. It is meant for gateways and benchmarks. The
+// JoinMany joins many holders at once, at most 1,048,576. It is meant for imports and benchmarks. The
 // EventID of each request must be empty or eventID. Results are in the order of rs; the order of these
 // holders in the line is not defined.
 //

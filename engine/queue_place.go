@@ -100,16 +100,34 @@ func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place
 	if err != nil {
 		return Place{}, err
 	}
-	t, info := &s.Ticket, &s.Room
-	p := Place{
-		Ticket: room.TicketID(n), Tier: room.Tier(t.Lane), RatePerMinute: queue.PerMinute(info), Entrant: hex.EncodeToString(t.Entrant[:]),
-		Drawn: int(t.Place), Phase: queue.PhaseNames[info.Phase], NothingLeft: !t.Possible, SaleOver: t.Over, OpensAt: localtime.Optional(info.Config.OpensAt),
+	p, err := e.commonPlace(ctx, room, &s)
+	p.setTicket(room, &s, n)
+	return p, err
+}
+
+// commonPlace returns what is the same for all tickets of a room that want the same nights.
+func (e *Engine) commonPlace(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
+	info := &s.Room
+	p = Place{
+		RatePerMinute: queue.PerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
 		ServerTime: unixMilli(s.Now),
 	}
-	p.State, p.Reason = queueState(t.State)
 	if info.State == waitroom.Paused || info.State == waitroom.Closed {
 		p.Paused, p.PausedReason = true, info.Reason
 	}
+	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, s.Ticket.Nights)
+	if !room.Shared() {
+		p.Events = nil
+	}
+	return p, err
+}
+
+// setTicket completes a result of commonPlace for ticket n.
+func (p *Place) setTicket(room *queue.Room, s *queue.TicketView, n uint32) {
+	t, info := &s.Ticket, &s.Room
+	p.Ticket, p.Tier, p.Entrant = room.TicketID(n), room.Tier(t.Lane), hex.EncodeToString(t.Entrant[:])
+	p.Drawn, p.NothingLeft, p.SaleOver = int(t.Place), !t.Possible, t.Over
+	p.State, p.Reason = queueState(t.State)
 	switch p.State {
 	case QueueLobby:
 		p.InLobby, p.Message = int(info.InLobby), info.Message
@@ -119,17 +137,12 @@ func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place
 	default:
 		p.NothingLeft, p.SaleOver = false, false
 	}
-	p.ETA = (*Span)(queue.Estimate(&s))
+	p.ETA = (*Span)(queue.Estimate(s))
 	if p.State == QueueAdmitted {
 		until := unixMilli(t.Deadline)
 		p.ExpiresAt, p.SessionStarted = &until, t.State == waitroom.InShop
 		p.AdmissionToken = room.Token(info.KeyNo, n, t.Entrant, t.Deadline)
 	}
-	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, t.Nights)
-	if !room.Shared() {
-		p.Events = nil
-	}
-	return p, err
 }
 
 // queueState converts a ticket's state in the log to the one in the API, with its reason.

@@ -22,16 +22,14 @@ const maxSenders = 2
 
 var errJoinAnswer = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
 
-// joiner is one call of Join.
+// joiner is one join that waits for its result.
 type joiner struct {
-	entrant waitroom.Entrant
-	code    string // this and holder: only in an invitation-only room
-	holder  string
-	key     apikey.ID // the caller's
-	got     waitroom.Joined
-	err     error
-	state   joinState // guarded by joinQueue.mu
-	done    chan struct{}
+	guest waitroom.Guest
+	key   apikey.ID // the caller's
+	got   waitroom.Joined
+	err   error
+	state joinState // guarded by joinQueue.mu
+	done  chan struct{}
 }
 
 type joinState uint8
@@ -40,6 +38,7 @@ const (
 	joinWaits     joinState = iota
 	joinTaken               // it may be in the log
 	joinAbandoned           // its caller gave up before it was taken
+	joinDone                // it has its result
 )
 
 var joiners = reuse.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
@@ -51,19 +50,17 @@ type joinQueue struct {
 	senders int // goroutines: 0…maxSenders
 }
 
-// add queues a joiner. start reports that the caller must start another sender.
-func (q *joinQueue) add(j *joiner, limit int) (start bool, err error) {
+// add queues the first n joiners, as many as fit. start reports that the caller must start another sender.
+func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if len(q.waiting) >= limit {
-		return false, replicas.NotApplied(outcome.ErrOverload)
-	}
-	q.waiting = append(q.waiting, j)
-	if q.senders == maxSenders {
-		return false, nil
+	n = min(len(all), max(0, limit-len(q.waiting)))
+	q.waiting = append(q.waiting, all[:n]...)
+	if n == 0 || q.senders == maxSenders {
+		return n, false
 	}
 	q.senders++
-	return true, nil
+	return n, true
 }
 
 // take returns the joiners for the next command, which has one API key: that of the first. nil means that the sender must end.
@@ -89,33 +86,27 @@ func (q *joinQueue) take() []*joiner {
 func (q *joinQueue) giveUp(j *joiner, why error) (waitroom.Joined, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if j.state == joinWaits {
+	switch j.state {
+	case joinWaits:
 		j.state = joinAbandoned
 		return waitroom.Joined{}, replicas.NotApplied(why)
-	}
-	select {
-	case <-j.done:
+	case joinDone:
 		return j.got, j.err
 	default:
 		return waitroom.Joined{}, replicas.MaybeApplied(why)
 	}
 }
 
-// Join gives an entrant a place, or returns the place that it already has. Joins of many callers
-// share a command.
-func (r *Room) Join(ctx context.Context, entrant waitroom.Entrant) (waitroom.Joined, error) {
-	return r.JoinInvited(ctx, waitroom.Guest{Entrant: entrant})
-}
-
-// JoinInvited is Join for an invitation-only room.
-func (r *Room) JoinInvited(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
+// Join gives a guest a place, or returns the place that it already has. Only an invitation-only room reads more than its Entrant.
+// Joins of many callers share a command.
+func (r *Room) Join(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
-	j.entrant, j.code, j.holder, j.got, j.err, j.state = guest.Entrant, guest.Code, guest.Holder, waitroom.Joined{}, nil, joinWaits
+	j.guest, j.got, j.err, j.state = guest, waitroom.Joined{}, nil, joinWaits
 	j.key = r.q.Replicas.APIKey(ctx)
-	start, err := r.joins.add(j, r.q.MaxWaiting)
-	if err != nil {
+	added, start := r.joins.add(r.q.MaxWaiting, j)
+	if added == 0 {
 		joiners.Put(j)
-		return waitroom.Joined{}, err
+		return waitroom.Joined{}, replicas.NotApplied(outcome.ErrOverload)
 	}
 	if start {
 		r.q.joins.start(r)
@@ -127,6 +118,54 @@ func (r *Room) JoinInvited(ctx context.Context, guest waitroom.Guest) (waitroom.
 		return got, err
 	case <-ctx.Done():
 		return r.joins.giveUp(j, ctx.Err())
+	}
+}
+
+// Joins is a batch of joins, each with its own caller and result. They share commands with all other joins of the room.
+type Joins struct {
+	room *Room
+	all  []joiner
+}
+
+// NewJoins returns an empty batch with room for n joins.
+func (r *Room) NewJoins(n int) *Joins { return &Joins{r, make([]joiner, 0, n)} }
+
+// Add adds the join of the caller in ctx.
+func (b *Joins) Add(ctx context.Context, guest waitroom.Guest) {
+	b.all = append(b.all, joiner{guest: guest, key: b.room.q.Replicas.APIKey(ctx)})
+}
+
+// Guest returns what was added as join i.
+func (b *Joins) Guest(i int) *waitroom.Guest { return &b.all[i].guest }
+
+// Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
+func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
+	r, done, list := b.room, make(chan struct{}, len(b.all)), make([]*joiner, len(b.all))
+	for i := range list {
+		list[i], b.all[i].done = &b.all[i], done
+	}
+	added, start := r.joins.add(r.q.MaxWaiting, list...)
+	if start {
+		r.q.joins.start(r)
+	}
+	left := added
+	for left > 0 && ctx.Err() == nil {
+		select {
+		case <-done:
+			left--
+		case <-ctx.Done():
+		}
+	}
+	for i, j := range list {
+		switch {
+		case i >= added:
+			each(i, waitroom.Joined{}, replicas.NotApplied(outcome.ErrOverload))
+		case left > 0:
+			got, err := r.joins.giveUp(j, ctx.Err())
+			each(i, got, err)
+		default:
+			each(i, j.got, j.err)
+		}
 	}
 }
 
@@ -148,14 +187,14 @@ func (s *joinSenders) start(r *Room) {
 		return
 	}
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
-		answer(batch, nil, replicas.NotApplied(outcome.ErrClosed))
+		r.joins.answer(batch, nil, replicas.NotApplied(outcome.ErrClosed))
 	}
 }
 
 func (r *Room) sendWaiting() {
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
 		joined, err := r.sendBatch(batch)
-		answer(batch, joined, replicas.AsClosed(err))
+		r.joins.answer(batch, joined, replicas.AsClosed(err))
 	}
 }
 
@@ -164,22 +203,26 @@ func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	if r.Invited {
 		guests := make([]waitroom.Guest, len(batch))
 		for i, j := range batch {
-			guests[i] = waitroom.Guest{Entrant: j.entrant, Code: j.code, Holder: j.holder}
+			guests[i] = j.guest
 		}
 		return r.JoinGuests(ctx, guests)
 	}
 	entrants := make([]waitroom.Entrant, len(batch))
 	for i, j := range batch {
-		entrants[i] = j.entrant
+		entrants[i] = j.guest.Entrant
 	}
 	return r.JoinAll(ctx, entrants)
 }
 
-func answer(batch []*joiner, joined []waitroom.Joined, err error) {
+func (q *joinQueue) answer(batch []*joiner, joined []waitroom.Joined, err error) {
+	q.mu.Lock()
 	for i, j := range batch {
-		if j.err = err; err == nil {
+		if j.state, j.err = joinDone, err; err == nil {
 			j.got = joined[i]
 		}
+	}
+	q.mu.Unlock()
+	for _, j := range batch {
 		j.done <- struct{}{}
 	}
 }

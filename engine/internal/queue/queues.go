@@ -122,6 +122,16 @@ func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32
 	return room, id.Number, err
 }
 
+// Cached is RoomOfTicket for a valid ticket of a room that was read before. It returns nil for any other.
+func (q *Queues) Cached(ticket string) (*Room, uint32) {
+	if id, ok := publicid.Parse(publicid.QueueTicket, ticket); ok {
+		if room := q.cachedRoom(id.Group, id.Event); room != nil && id.MadeWith(&room.tickets) {
+			return room, id.Number
+		}
+	}
+	return nil, 0
+}
+
 // roomByNumber returns the room with a number, for ids of tickets.
 func (q *Queues) roomByNumber(ctx context.Context, group int, no uint32) (*Room, error) {
 	if room := q.cachedRoom(group, no); room != nil {

@@ -89,17 +89,29 @@ func (f *fan) visit() {
 	})
 }
 
+// usesBatches is true for every other fan, who calls the engine as a gateway's link does.
+func (f *fan) usesBatches() bool { return f.holder[len(f.holder)-1]%2 == 1 }
+
 func (f *fan) join() {
-	p, _ := mustCall(f.holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
-		return e.Join(ctx, engine.JoinRequest{EventID: roomEvent.id, HolderID: f.holder})
+	p, _ := mustCall(f.holder+" joins", func(ctx context.Context, e *engine.Engine) (p engine.Place, err error) {
+		r := engine.JoinRequest{EventID: roomEvent.id, HolderID: f.holder}
+		if !f.usesBatches() {
+			return e.Join(ctx, r)
+		}
+		e.JoinEach(ctx, []context.Context{ctx}, []engine.JoinRequest{r}, func(_ int, got engine.Place, failed error) { p, err = got, failed })
+		return p, err
 	})
 	f.update(p)
 }
 
 func (f *fan) poll() {
 	admitted := lastAdmitted
-	p := read(f.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
-		return e.QueuePlace(ctx, f.place.Ticket)
+	p := read(f.holder+" polls", func(ctx context.Context, e *engine.Engine) (p engine.Place, err error) {
+		if !f.usesBatches() {
+			return e.QueuePlace(ctx, f.place.Ticket)
+		}
+		e.QueuePlaces(ctx, []string{f.place.Ticket}, func(_ int, got engine.Place, failed error) { p, err = got, failed })
+		return p, err
 	})
 	if p.State == engine.QueueWaiting && p.Drawn < admitted {
 		fail("waiting room", "%s still waits at place %d, after place %d was admitted", f.holder, p.Drawn, admitted)

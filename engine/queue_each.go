@@ -1,0 +1,223 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/queue"
+	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// JoinEach is Join for the requests of many callers, at a fraction of its cost. rs[i] is made by CallerFrom(callers[i]), and nothing
+// else of that context is used. Unless there is a context for each request, all requests get an *InvalidError.
+//
+// answer is called once for each request, with its index and what Join would return. So a request that is rejected, or whose event
+// has no leader, neither fails nor delays the others. answer may be called on several goroutines at the same time, should not
+// block, and must not change what a place points to. JoinEach returns after the last call.
+func (e *Engine) JoinEach(ctx context.Context, callers []context.Context, rs []JoinRequest, answer func(i int, p Place, err error)) {
+	c := &joinCall{placesCall{e: e, ctx: ctx, method: "JoinEach", answer: answer}, callers, rs}
+	err := e.check(ctx)
+	if err == nil && (len(callers) != len(rs) || slices.Contains(callers, nil)) {
+		err = input.Invalid("callers", "must have a context for each of the %d requests", len(rs))
+	}
+	var rooms byRoom[*catalog.Room, int]
+	for i := range rs {
+		if err != nil {
+			c.deliver(i, Place{}, err)
+		} else if room := e.cachedRoom(rs[i].EventID); room != nil {
+			rooms.add(room, i)
+		} else {
+			c.alone(i)
+		}
+	}
+	rooms.run(&c.workers, c.join)
+}
+
+// QueuePlaces is QueuePlace for many tickets, of any waiting rooms. It calls answer as JoinEach does.
+func (e *Engine) QueuePlaces(ctx context.Context, tickets []string, answer func(i int, p Place, err error)) {
+	c := &placesCall{e: e, ctx: ctx, method: "QueuePlaces", answer: answer}
+	var rooms byRoom[*queue.Room, queued]
+	err := e.check(ctx)
+	for i, ticket := range tickets {
+		if err != nil {
+			c.deliver(i, Place{}, err)
+		} else if room, n := e.queues.Cached(ticket); room != nil {
+			rooms.add(room, queued{index: i, ticket: n})
+		} else {
+			c.later(i, func() (Place, error) { return e.QueuePlace(ctx, ticket) })
+		}
+	}
+	rooms.run(&c.workers, func(room *queue.Room, list []queued) {
+		c.read(room, list, e.replicas.AwaitFreshness(ctx, room.Group), func(err error) error { return err })
+	})
+}
+
+// cachedRoom returns the waiting room of an event that everybody may see, or nil if finding it might have to wait.
+func (e *Engine) cachedRoom(eventID string) *catalog.Room {
+	if ref := e.catalog.Cached(eventID); ref != nil && !ref.Settings.Unpublished {
+		return ref.Room.Load()
+	}
+	return nil
+}
+
+// byRoom groups a call's items by waiting room. A call has few rooms.
+type byRoom[Room comparable, Item any] struct {
+	rooms []Room
+	items [][]Item
+}
+
+func (b *byRoom[Room, Item]) add(room Room, item Item) {
+	at := slices.Index(b.rooms, room)
+	if at < 0 {
+		at, b.rooms, b.items = len(b.rooms), append(b.rooms, room), append(b.items, nil)
+	}
+	b.items[at] = append(b.items[at], item)
+}
+
+// run serves all rooms at the same time, and waits for them and for the workers.
+func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
+	defer w.running.Wait()
+	for at, room := range b.rooms {
+		if at < len(b.rooms)-1 {
+			w.running.Go(func() { serve(room, b.items[at]) })
+		} else {
+			serve(room, b.items[at])
+		}
+	}
+}
+
+// placesCall is a call of QueuePlaces, or a part of a joinCall.
+type placesCall struct {
+	e       *Engine
+	ctx     context.Context
+	method  string
+	answer  func(i int, p Place, err error)
+	workers workers
+}
+
+// queued is an item of a call whose ticket is known.
+type queued struct {
+	index  int
+	ticket uint32
+	isNew  bool
+}
+
+func (c *placesCall) deliver(i int, p Place, err error) {
+	if c.answer != nil { // its panic is in the log, and nobody waits for the error
+		_ = c.e.guard.Run(c.method, "answer", func() error { c.answer(i, p, err); return nil })
+	}
+}
+
+// later delivers the result of an item that may wait for the leader.
+func (c *placesCall) later(i int, result func() (Place, error)) {
+	c.workers.later(func() {
+		p, err := result()
+		c.deliver(i, p, err)
+	})
+}
+
+// placesPerView bounds how long a call keeps the log from being applied.
+const placesPerView = 128
+
+// read delivers the places of a room's tickets, or err unless that is nil. wrap gives errors their outcome.
+func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
+	var s queue.TicketView
+	var tickets [placesPerView]waitroom.TicketInfo
+	var found [placesPerView]bool
+	for part := range slices.Chunk(list, placesPerView) {
+		if clear(found[:]); err == nil {
+			_ = room.View(func(r *waitroom.Room, now int64) { // after an error, placeOf decides
+				s.Room, s.Now = r.Info(now), now
+				for k, q := range part {
+					tickets[k], found[k] = r.Ticket(q.ticket, now)
+				}
+			})
+		}
+		var common Place
+		known := false // common is for the nights of s.Ticket
+		for k, q := range part {
+			if err != nil {
+				c.deliver(q.index, Place{}, wrap(err))
+				continue
+			}
+			known = known && found[k] && tickets[k].Nights == s.Ticket.Nights
+			if s.Ticket = tickets[k]; found[k] && !known {
+				var failed error
+				common, failed = c.e.commonPlace(c.ctx, room, &s)
+				known = failed == nil
+			}
+			if !known {
+				c.later(q.index, func() (Place, error) {
+					p, err := c.e.placeOf(c.ctx, room, q.ticket)
+					p.New = q.isNew
+					return p, wrap(err)
+				})
+				continue
+			}
+			p := common
+			p.New = q.isNew
+			p.setTicket(room, &s, q.ticket)
+			c.deliver(q.index, p, nil)
+		}
+	}
+}
+
+// joinCall is a call of JoinEach.
+type joinCall struct {
+	placesCall
+	callers []context.Context
+	rs      []JoinRequest
+}
+
+// alone passes request i to Join, which asks the leader before it rejects anything.
+func (c *joinCall) alone(i int) {
+	c.later(i, func() (Place, error) { return c.e.Join(WithCaller(c.ctx, CallerFrom(c.callers[i])), c.rs[i]) })
+}
+
+// join sends the requests with these indexes together.
+func (c *joinCall) join(room *catalog.Room, indexes []int) {
+	// What this replica lets a visitor do, every caller may do.
+	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
+	batch, sent := room.NewJoins(len(indexes)), indexes[:0]
+	for _, i := range indexes {
+		var guest waitroom.Guest
+		entrant, err := c.e.entrant(visitor, room, &c.rs[i], "")
+		if err == nil {
+			guest, err = checkedGuest(visitor, room, entrant, &c.rs[i])
+		}
+		if err != nil {
+			c.alone(i)
+			continue
+		}
+		batch.Add(c.callers[i], guest)
+		sent = append(sent, i)
+	}
+	joined, fresh := make([]queued, 0, len(sent)), 0
+	var rejected []int
+	batch.Send(c.ctx, func(k int, got waitroom.Joined, err error) {
+		switch {
+		case err != nil:
+			c.reject(sent[k], err)
+		case got.Ticket == 0:
+			rejected = append(rejected, k)
+		default:
+			joined, fresh = append(joined, queued{sent[k], got.Ticket, got.New}), fresh+countIf(got.New)
+		}
+	})
+	if len(joined)+len(rejected) == 0 {
+		return
+	}
+	c.e.metrics.Joins(len(joined), fresh, nil)
+	c.read(room.Room, joined, c.e.replicas.AwaitWrites(c.ctx, room.Group), replicas.Applied)
+	for _, k := range rejected { // this replica now has the state that has rejected them
+		c.reject(sent[k], whyNoTicket(visitor, room, batch.Guest(k)))
+	}
+}
+
+func (c *joinCall) reject(i int, err error) {
+	c.e.metrics.Joins(1, 0, err)
+	c.deliver(i, Place{}, err)
+}
