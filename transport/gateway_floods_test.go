@@ -54,9 +54,9 @@ func TestGatewayBatchesGrowWithTheBacklog(t *testing.T) {
 		if got := batchesFor(10); got != 10 {
 			t.Errorf("on an idle link, 10 calls went in %d batches, want each at once", got)
 		}
-		batchesFor(90)
-		if got := batchesFor(300); got < 5 || got > 7 {
-			t.Errorf("on a busy link, the calls of 30 ms went in %d batches, want one every 5 ms", got)
+		batchesFor(700)
+		if got := batchesFor(1200); got < 5 || got > 7 {
+			t.Errorf("on a busy link, the calls of 120 ms went in %d batches, want one every 20 ms", got)
 		}
 	})
 }

@@ -86,7 +86,7 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 			return err
 		}
 	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
-		c.Claims = s.answers
+		c.Batches = s.answers
 	}
 	return relay.New(c)
 }

@@ -180,8 +180,8 @@ func IsQuickClaim(method, target string, h request.Header, body string) bool {
 	return method == http.MethodPost && target == ClaimPath && h.Values(people.Header) == nil && h.Values("If-Match") == nil && len(body) <= budget.Small
 }
 
-// ErrNotAsync means that a claim must take its route, because the audit log records it.
-var ErrNotAsync = errors.New("usher: the claim cannot be decided asynchronously")
+// ErrNotAsync means that a call must take its route, as a claim that the audit log records.
+var ErrNotAsync = errors.New("usher: the call cannot be decided asynchronously")
 
 // ReadClaim decodes an admitted claim and checks its scope, for HoldAsync. It may return ErrNotAsync.
 func ReadClaim(c *Request) (r engine.HoldRequest, err error) {

@@ -12,35 +12,42 @@ import (
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/people"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// JoinPath is the pattern at which holders join a queue.
-const JoinPath = "/v1/events/{event_id}/queue"
+// The patterns at which holders join a queue, and read their place.
+const (
+	JoinPath  = "/v1/events/{event_id}/queue"
+	PlacePath = "/v1/queue/{ticket}"
+)
+
+// QueuePermission is what both need.
+const QueuePermission = access.Buy
 
 func (a *API) queueRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", JoinPath, access.Buy, joinInScope, readJoin, a.join, joinReply),
-		dispatch.Define("GET", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readTicket, a.place, parts.OK),
-		dispatch.Define("DELETE", "/v1/queue/{ticket}", access.Buy, scope.QueueTicket, readLeave, parts.WithoutResult(a.Engine.LeaveQueue), parts.NoContent),
+		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
+		dispatch.Define("GET", PlacePath, QueuePermission, scope.None, readTicket, a.place, placeReply), // checkPlace checks the scope
+		dispatch.Define("DELETE", PlacePath, access.Buy, scope.QueueTicket, readLeave, parts.WithoutResult(a.Engine.LeaveQueue), parts.NoContent),
 		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, parts.OK).Unaudited(),
 	}
 }
 
-// placed is the answer about a queue ticket.
+// placed is the response about a queue ticket.
 type placed struct {
 	engine.Place
-	RedirectURL string `json:"redirect_url,omitempty"` // only if the ticket is admitted and the request has a return_url
+	returnURL string // of the request
 }
 
-func placedOf(p engine.Place, returnURL string) placed {
-	out := placed{Place: answer.Place(p)}
-	if returnURL != "" && p.State == engine.QueueAdmitted {
-		out.RedirectURL = withToken(returnURL, p)
+func (p *placed) appendJSON(to []byte) []byte {
+	to = answer.AppendPlace(to, &p.Place)
+	if p.returnURL != "" && p.State == engine.QueueAdmitted {
+		to = append(jsonw.String(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
 	}
-	return out
+	return to
 }
 
 type joinRequest struct {
@@ -67,14 +74,18 @@ func joinInScope(c *Request, r joinRequest) error {
 }
 
 func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
-	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
-		return placed{}, err
-	}
-	if err := a.checkJoiner(ctx, people.Join, r.HolderID, r.EventID); err != nil {
+	if err := a.checkJoin(ctx, &r); err != nil {
 		return placed{}, err
 	}
 	p, err := a.Engine.Join(ctx, r.JoinRequest)
-	return placedOf(p, r.returnURL), err
+	return placed{p, r.returnURL}, err
+}
+
+func (a *API) checkJoin(ctx context.Context, r *joinRequest) error {
+	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
+		return err
+	}
+	return a.checkJoiner(ctx, people.Join, r.HolderID, r.EventID)
 }
 
 // checkJoiner applies the bot check and the rate limit of joins, which also limits the guessing of invitations.
@@ -87,7 +98,7 @@ func (a *API) checkJoiner(ctx context.Context, action people.Action, holderID, e
 
 // joinReply responds 201 with a new place, or 200 with the place that the holder already has.
 func joinReply(p placed) Response {
-	r := parts.Created("/v1/queue/"+p.Ticket, p)
+	r := dispatch.Rendered(http.StatusCreated, "/v1/queue/"+p.Ticket, p.appendJSON)
 	if !p.New {
 		r.Status = http.StatusOK
 	}
@@ -109,11 +120,18 @@ func (a *API) place(ctx context.Context, r ticketRequest) (placed, error) {
 	if err != nil {
 		return placed{}, err
 	}
-	if err := a.checkReturn(ctx, p.EventID, r.returnURL); err != nil {
-		return placed{}, err
-	}
-	return placedOf(p, r.returnURL), nil
+	return placed{p, r.returnURL}, a.checkPlace(ctx, p.EventID, r.returnURL)
 }
+
+// checkPlace is scope.QueueTicket for a place that has been read already, and checks the return URL.
+func (a *API) checkPlace(ctx context.Context, eventID, returnURL string) error {
+	if !scope.Of(ctx).Reaches(eventID) {
+		return engine.ErrUnknownTicket
+	}
+	return a.checkReturn(ctx, eventID, returnURL)
+}
+
+func placeReply(p placed) Response { return dispatch.Rendered(http.StatusOK, "", p.appendJSON) }
 
 func readLeave(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: leaving twice changes nothing
@@ -154,7 +172,8 @@ func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error 
 	if returnURL == "" {
 		return nil
 	}
-	event, err := a.Engine.Event(engine.WithConsistency(ctx, engine.Stale), eventID) // the allowed URLs never change, so this read may be stale
+	level := min(engine.ConsistencyFrom(ctx), engine.Stale) // the allowed URLs never change
+	event, err := a.Engine.Event(engine.WithConsistency(ctx, level), eventID)
 	if err != nil {
 		return err
 	}

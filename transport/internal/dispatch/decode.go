@@ -106,7 +106,7 @@ func (r *Request) Deny(err error) {
 
 // checkSubject returns an error if the body must not be read.
 func (r *Request) checkSubject() error {
-	if r.denied == nil && r.params[0] != "" && r.pipeline.Subject != nil {
+	if r.denied == nil && r.params[0] != "" && !r.SubjectFound && r.pipeline.Subject != nil {
 		r.denied = r.pipeline.Subject(r)
 	}
 	return r.denied

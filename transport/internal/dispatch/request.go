@@ -53,6 +53,8 @@ type Request struct {
 	WritesFirst bool
 	// Counted says that the rate limit counts the request in another pass through the pipeline.
 	Counted bool
+	// SubjectFound says that what the path names is known to exist and to be in scope, so Config.Subject is not asked.
+	SubjectFound bool
 	// Backlog returns a channel while the client is behind with reading earlier responses. Reads wait until it is closed. Backlog
 	// may be nil.
 	Backlog func() <-chan struct{}

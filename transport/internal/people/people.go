@@ -107,6 +107,9 @@ func (c *Checker) Asks(caller engine.Caller, to Action) bool {
 	return i == nil && !c.trusted || i != nil && (i.Role == access.Buyer || i.Role == access.Nobody)
 }
 
+// IsQuick reports whether Check verifies a solution by itself, without waiting for a service.
+func IsQuick(solution string) bool { return isPass(solution) || isWork(solution) }
+
 // Check returns nil if the caller may do this for the holder. Its error contains the challenge to solve.
 func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string) error {
 	caller := engine.CallerFrom(ctx)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 	"net/http"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -30,13 +30,15 @@ type exchange struct {
 	call    link.Call
 	header  request.HeaderList
 
-	ctx      context.Context
-	caller   context.Context // ctx with the caller, if that is known already
-	answered atomic.Bool     // only for claims that are decided together
+	ctx    context.Context
+	caller context.Context // ctx with the caller, if that is known already
 }
 
+var exchanges = sync.Pool{New: func() any { return new(exchange) }}
+
 func (l *session) newExchange(r link.Record) (x *exchange, err error) {
-	x = &exchange{session: l, id: r.ID, ctx: l.ctx}
+	x = exchanges.Get().(*exchange)
+	x.session, x.id, x.ctx = l, r.ID, l.ctx
 	if x.call, err = link.DecodeCall(r.Payload, &x.header); err != nil {
 		return nil, err
 	}
@@ -44,6 +46,13 @@ func (l *session) newExchange(r link.Record) (x *exchange, err error) {
 		return nil, problem.BadField("query", "is malformed")
 	}
 	return x, nil
+}
+
+// free lets another call use the exchange.
+func (x *exchange) free() {
+	x.header.Reset()
+	x.Request, x.session, x.call, x.ctx, x.caller = dispatch.Request{}, nil, link.Call{}, nil, nil
+	exchanges.Put(x)
 }
 
 // begin prepares a pass through the pipeline. It returns false if the target is malformed.
@@ -58,7 +67,9 @@ func (x *exchange) begin() bool {
 }
 
 func (x *exchange) serve(ctx context.Context) error {
-	x.ctx = ctx
+	if x.ctx = ctx; x.caller != nil {
+		x.caller = engine.WithCaller(ctx, engine.CallerFrom(x.caller))
+	}
 	x.session.Pipeline.Serve(&x.Request)
 	return nil
 }

@@ -3,7 +3,7 @@
 //	relay     accepts links, and ends them
 //	session   one link, and the requests in flight on it
 //	exchange  carries one call through the pipeline
-//	claims    lets the engine decide the claims of many buyers together
+//	batch     gives the claims, joins and reads of places of one message to the engine together
 //	queries   what a gateway asks for itself
 //	tunnel    subscriptions that are served here for a gateway's clients
 //
@@ -47,9 +47,9 @@ type Config struct {
 	Pipeline *dispatch.Pipeline
 	Live     *live.Server
 	Callers  Callers
-	// Claims decides claims together. It is nil if the engine cannot, or if Callers may wait even with a context that has ended.
-	Claims *api.API
-	Engine *backend.Backend
+	// Batches serves calls together. It is nil if the engine cannot, or if Callers may wait even with a context that has ended.
+	Batches *api.API
+	Engine  *backend.Backend
 	// Lines and CatchUp are nil on a node, whose Engine has both.
 	Lines   lines.Source
 	CatchUp func(context.Context) error

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -27,7 +28,8 @@ type session struct {
 	ctx     context.Context // ends with the link
 	queries map[string]query
 	working sync.WaitGroup
-	leaving atomic.Bool // KindGoAway has been sent
+	leaving atomic.Bool  // KindGoAway has been sent
+	batched atomic.Int32 // calls in batches that have no response yet
 
 	mu      sync.Mutex
 	cancels map[uint64]context.CancelFunc // of the requests that have a goroutine, and of tunnels
@@ -50,7 +52,18 @@ func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 			return
 		}
 		l.receive(records)
-	}, func() time.Duration { return 0 }) // the responses to a batch are ready together
+	}, l.linger)
+}
+
+// manyBatched is the number of calls in batches from which responses are collected for a millisecond. Otherwise a core that is
+// free would send the responses to one batch a few at a time.
+const manyBatched = 64
+
+func (l *session) linger() time.Duration {
+	if l.batched.Load() < manyBatched {
+		return 0
+	}
+	return time.Millisecond
 }
 
 // drain tells the gateway when the Server stops. The gateway closes the link once its calls have their responses.
@@ -70,7 +83,7 @@ func (l *session) drain() {
 }
 
 func (l *session) receive(records []link.Record) {
-	var claims []*exchange
+	var claims, joins, places []*exchange
 	for _, r := range records {
 		switch {
 		case r.Kind == link.KindCancel:
@@ -84,16 +97,36 @@ func (l *session) receive(records []link.Record) {
 		case r.Kind == link.KindTunnel:
 			l.openTunnel(r)
 		case r.Kind == link.KindCall:
-			if x, err := l.newExchange(r); err != nil {
+			switch x, err := l.newExchange(r); {
+			case err != nil:
 				l.fail(r.ID, err)
-			} else if l.isClaim(x) {
-				claims = append(claims, x)
-			} else {
+			case l.Batches == nil || l.batched.Load() >= maxInFlight:
+				l.start(x.id, x.serve)
+			case api.IsQuickClaim(x.Method, x.call.Target, x.Header, x.Text):
+				claims = l.addTo(claims, x)
+			case api.IsQuickJoin(&x.Request):
+				joins = l.addTo(joins, x)
+			case api.IsQuickPlace(&x.Request):
+				places = l.addTo(places, x)
+			default:
 				l.start(x.id, x.serve)
 			}
 		}
 	}
-	l.decide(claims)
+	if claims != nil {
+		l.serveTogether(claims, (*batch).claim)
+	}
+	if joins != nil {
+		l.working.Go(func() { l.serveTogether(joins, (*batch).join) })
+	}
+	if places != nil {
+		l.working.Go(func() { l.serveTogether(places, (*batch).readPlaces) })
+	}
+}
+
+func (l *session) addTo(calls []*exchange, x *exchange) []*exchange {
+	l.batched.Add(1)
+	return append(calls, x)
 }
 
 // start serves a request on a goroutine of its own. Unless serve returns an error, it has responded.

@@ -33,6 +33,7 @@ type session struct {
 	lastID  uint64
 	pending map[uint64]func(link.Record) // must not block; gets the zero Record if the link breaks
 	calls   int                          // of clients, in flight
+	load    load
 }
 
 var (
@@ -40,13 +41,6 @@ var (
 	errLoop    = errors.New("it is this gateway, or behind it")
 	// errNotSent means that a request has had no effect, and can go to the next upstream.
 	errNotSent = errors.New("the link has ended")
-)
-
-// A batch costs each replica a log entry, a sync and a round of messages, whatever its size. So a link collects calls for a
-// millisecond for each busyCalls that are in flight, up to maxLinger: batches grow when the nodes fall behind.
-const (
-	busyCalls = 16
-	maxLinger = 5 * time.Millisecond
 )
 
 // httpGrace is how long calls by HTTP may outlast a link that was retired. A node that stops waits less for them.
@@ -136,7 +130,7 @@ func (s *session) linger() time.Duration {
 	s.u.metrics.batches.Inc()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return min(time.Duration(s.calls/busyCalls)*time.Millisecond, maxLinger)
+	return s.load.linger(time.Now(), s.calls)
 }
 
 func (s *session) receive(records []link.Record) {
@@ -174,7 +168,9 @@ func (s *session) drop(why error) error {
 func (s *session) countCalls(change int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.calls += change; s.calls == 0 && s.usable.Err() != nil {
+	s.calls += change
+	s.load.note(s.calls)
+	if s.calls == 0 && s.usable.Err() != nil {
 		s.conn.Close()
 	}
 }

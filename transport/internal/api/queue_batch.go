@@ -1,0 +1,126 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/budget"
+	"github.com/usherhq/usher/transport/internal/people"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// A gateway's link brings hundreds of joins and reads of places at once. JoinAll and ReadPlaces take them through the same steps
+// as their routes, with one call of Usher's own engine. No step before that call may wait, or one buyer would delay the others.
+
+// Respond gets the response to request i of a batch, or its error. That is [ErrNotAsync] if the request has had no effect, and must
+// take its route. The request is not used afterwards. Respond is called once for each request, from any goroutine.
+type Respond func(i int, res Response, err error)
+
+// IsQuickJoin reports whether a request is for JoinAll. The reasons are those of IsQuickClaim.
+func IsQuickJoin(c *Request) bool {
+	return c.Method == http.MethodPost && c.Resource.Pattern == JoinPath && c.Header.Values("If-Match") == nil && len(c.Text) <= budget.Small
+}
+
+// IsQuickPlace reports whether a request is for ReadPlaces, which reads all at the default consistency.
+func IsQuickPlace(c *Request) bool {
+	query := c.URL.RawQuery
+	return c.Method == http.MethodGet && c.Resource.Pattern == PlacePath && (query == "" || strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&"))
+}
+
+// JoinAll serves joins that the pipeline has admitted, and returns when all have their response. It skips nil requests.
+func (a *API) JoinAll(ctx context.Context, all []*Request, respond Respond) {
+	type pending struct {
+		index     int
+		returnURL string
+	}
+	sent, callers, rs := make([]pending, 0, len(all)), make([]context.Context, 0, len(all)), make([]engine.JoinRequest, 0, len(all))
+	public := "" // the last event that was found
+	for i, c := range all {
+		if c == nil {
+			continue
+		}
+		id := c.Path("event_id")
+		if !c.Caller.Identity.Reaches(id) || id != public && !a.isPublicHere(ctx, id) {
+			respond(i, Response{}, ErrNotAsync) // the route asks the leader before it rejects
+			continue
+		}
+		public = id
+		r, err := a.readQuickJoin(c)
+		if err != nil {
+			respond(i, Response{}, err)
+			continue
+		}
+		sent, callers, rs = append(sent, pending{i, r.returnURL}), append(callers, c.Context()), append(rs, r.JoinRequest)
+	}
+	a.Engine.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
+		var res Response
+		if err == nil {
+			res = joinReply(placed{p, sent[k].returnURL})
+		}
+		respond(sent[k].index, res, err)
+	})
+}
+
+// isPublicHere reports whether this replica shows an event to everybody.
+func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
+	_, err := a.Engine.SeatVersion(engine.WithConsistency(engine.WithCaller(ctx, engine.BuyerCaller("")), engine.Local), eventID)
+	return err == nil
+}
+
+// readQuickJoin decodes and checks a join for a published event in the caller's scope.
+func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
+	solution, challenged := request.First(c.Header.Values(people.Header)), a.People.Asks(c.Caller, people.Join)
+	if challenged && !people.IsQuick(solution) {
+		return r, ErrNotAsync
+	}
+	c.SubjectFound = true
+	r = readJoin(c)
+	if err := c.Decoded(); err != nil {
+		return r, err
+	}
+	if err := joinInScope(c, r); err != nil {
+		return r, err
+	}
+	ctx := forReturnURL(c, r.returnURL)
+	if challenged {
+		ctx = people.With(ctx, solution, c.ResponseHeader())
+	}
+	return r, a.checkJoin(ctx, &r)
+}
+
+// forReturnURL returns a context in which checkReturn does not wait.
+func forReturnURL(c *Request, returnURL string) context.Context {
+	if returnURL == "" {
+		return c.Context()
+	}
+	return engine.WithConsistency(c.Context(), engine.Local)
+}
+
+// ReadPlaces is JoinAll for reads of places.
+func (a *API) ReadPlaces(ctx context.Context, all []*Request, respond Respond) {
+	indexes, tickets, returnURLs := make([]int, 0, len(all)), make([]string, 0, len(all)), make([]string, 0, len(all))
+	for i, c := range all {
+		if c == nil {
+			continue
+		}
+		r := readTicket(c)
+		if err := c.Decoded(); err != nil {
+			respond(i, Response{}, err)
+			continue
+		}
+		indexes, tickets, returnURLs = append(indexes, i), append(tickets, r.ticket), append(returnURLs, r.returnURL)
+	}
+	a.Engine.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
+		var res Response
+		if err == nil {
+			if a.checkPlace(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {
+				res = placeReply(placed{p, returnURLs[k]})
+			} else {
+				err = ErrNotAsync // the route asks the leader before it rejects
+			}
+		}
+		respond(indexes[k], res, err)
+	})
+}

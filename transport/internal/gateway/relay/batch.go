@@ -1,0 +1,135 @@
+package relay
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+)
+
+// batch has the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated,
+// limited and measured by the pipeline, and has its own response.
+type batch struct {
+	*session
+	begun time.Time
+	times *timing.Context // the calls wait together
+	calls []*exchange
+	done  []atomic.Bool // after a panic the engine may still decide some
+}
+
+// serveTogether begins a batch. Its calls are counted in batched.
+func (l *session) serveTogether(calls []*exchange, serve func(*batch)) {
+	b := &batch{l, time.Now(), timing.Measure(l.ctx), calls, make([]atomic.Bool, len(calls))}
+	defer func() {
+		if v := recover(); v != nil {
+			err := problem.OfPanic(v)
+			for i := range calls {
+				b.respond(i, dispatch.Response{}, err)
+			}
+		}
+	}()
+	serve(b)
+}
+
+// noWait is a context that has ended. A token of an unknown key makes a node ask the leader, and a batch must not wait for that.
+var noWait = func() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}()
+
+// admit takes the calls through the pipeline up to their routes. Those that it has responded to are nil in the result.
+func (b *batch) admit(needs access.Right) []*dispatch.Request {
+	admitted := make([]*dispatch.Request, len(b.calls))
+	for i, x := range b.calls {
+		x.Times = b.times
+		if err := x.admit(needs); err != nil {
+			b.respond(i, dispatch.Response{}, err)
+		} else {
+			admitted[i] = &x.Request
+		}
+	}
+	return admitted
+}
+
+func (x *exchange) admit(needs access.Right) error {
+	if x.session.Pipeline.StartSpan(&x.Request) {
+		return api.ErrNotAsync // a batch has no spans
+	}
+	caller, _, err := x.session.Callers.OfCall(noWait, x.call.Client, &x.Request)
+	if err != nil {
+		return api.ErrNotAsync
+	}
+	x.caller = engine.WithCaller(x.ctx, caller)
+	return x.session.Pipeline.Admit(&x.Request, needs)
+}
+
+// respond is an [api.Respond].
+func (b *batch) respond(i int, res dispatch.Response, err error) {
+	if err != api.ErrNotAsync {
+		b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return res, err })
+	} else if x := b.take(i); x != nil {
+		span := x.Span
+		x.begin()
+		x.Counted, x.Span = x.Counted || x.caller != nil, span
+		b.start(x.id, x.serve)
+	}
+}
+
+func (b *batch) respondWith(i int, respond func(*dispatch.Request) (dispatch.Response, error)) {
+	if x := b.take(i); x != nil {
+		b.Pipeline.Run(&x.Request, respond)
+		b.Pipeline.End(&x.Request, time.Since(b.begun))
+		x.free()
+	}
+}
+
+// take returns call i, but only once.
+func (b *batch) take(i int) *exchange {
+	if b.done[i].Swap(true) {
+		return nil
+	}
+	b.batched.Add(-1)
+	return b.calls[i]
+}
+
+func (b *batch) join() { b.Batches.JoinAll(b.times, b.admit(api.QueuePermission), b.respond) }
+
+func (b *batch) readPlaces() { b.Batches.ReadPlaces(b.times, b.admit(api.QueuePermission), b.respond) }
+
+// claim does not wait for the engine.
+func (b *batch) claim() {
+	indexes, callers, rs := make([]int, 0, len(b.calls)), make([]context.Context, 0, len(b.calls)), make([]engine.HoldRequest, 0, len(b.calls))
+	for i, c := range b.admit(api.ClaimPermission) {
+		if c == nil {
+			continue
+		}
+		if r, err := api.ReadClaim(c); err != nil {
+			b.respond(i, dispatch.Response{}, err)
+		} else {
+			indexes, callers, rs = append(indexes, i), append(callers, c.Context()), append(rs, r)
+		}
+	}
+	b.Batches.HoldAsync(b.times, callers, rs, func(k int, r *engine.HoldRequest, res engine.HoldResult) {
+		switch i := indexes[k]; {
+		case res.Err == nil:
+			b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return api.HoldCreated(*res.Hold), nil })
+		case b.Batches.MaySearch(*r, res.Err): // at most a few each second
+			go b.rejectClaim(i, *r, res.Err, true)
+		default:
+			b.rejectClaim(i, *r, res.Err, false)
+		}
+	})
+}
+
+func (b *batch) rejectClaim(i int, r engine.HoldRequest, err error, search bool) {
+	b.respondWith(i, func(c *dispatch.Request) (dispatch.Response, error) {
+		return dispatch.Response{}, b.Batches.Refusal(c.Context(), r, err, search)
+	})
+}

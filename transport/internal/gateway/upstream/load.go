@@ -1,0 +1,33 @@
+package upstream
+
+import "time"
+
+// A batch costs each replica a log entry, a sync and a round of messages, whatever its size: as much as a few hundred joins. So a
+// link collects calls for a millisecond for each busyCalls that are in flight, up to busyLinger. Batches then grow with the crowd,
+// and when the nodes fall behind. Beyond that the time grows half as fast, since it also bounds the rate of a fixed number of callers.
+const (
+	busyCalls  = 16
+	busyLinger = 5 * time.Millisecond
+	maxLinger  = 20 * time.Millisecond
+	// loadMemory is how long a peak counts. Just after the responses to a large batch nothing is in flight, but the crowd is still there.
+	loadMemory = 100 * time.Millisecond
+)
+
+// load has the most calls that were in flight on a link, in the current period of loadMemory and in the one before.
+type load struct {
+	peak, before int
+	began        time.Time
+}
+
+func (l *load) note(inFlight int) { l.peak = max(l.peak, inFlight) }
+
+// linger returns how long to collect calls for the next batch.
+func (l *load) linger(now time.Time, inFlight int) time.Duration {
+	if age := now.Sub(l.began); age >= 2*loadMemory {
+		*l = load{peak: inFlight, began: now}
+	} else if age >= loadMemory {
+		*l = load{peak: inFlight, before: l.peak, began: now}
+	}
+	d := time.Duration(max(l.peak, l.before)/busyCalls) * time.Millisecond
+	return min(d, max(busyLinger, d/2), maxLinger)
+}
