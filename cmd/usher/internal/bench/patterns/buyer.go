@@ -16,8 +16,6 @@ import (
 const (
 	leaseFor = time.Second
 	maxTurns = 8 // how often a thinking buyer lets others run, at most
-	// In a sale that lasts for some time, a buyer thinks for thinkMin plus up to thinkMore.
-	thinkMin, thinkMore = 50 * time.Millisecond, 100 * time.Millisecond
 )
 
 // buyer is one buyer of one sale. What a buyer wants depends only on the buyer's number.
@@ -79,7 +77,11 @@ func (b *buyer) shop() (err error) {
 
 // pick chooses seats and returns the version of the map they were chosen from.
 func (b *buyer) pick() (seats []int, version uint64, err error) {
-	v, err := b.board.look(b.ctx, b.known)
+	from := b.board
+	if b.known == 0 {
+		from = b.first
+	}
+	v, err := from.look(b.ctx, b.known)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -105,7 +107,7 @@ func (b *buyer) names(seats []int) []string {
 
 func (b *buyer) think() {
 	if b.kind.over > 0 {
-		time.Sleep(thinkMin + time.Duration(b.rng.Int64N(int64(thinkMore))))
+		time.Sleep(b.cmd.Think/2 + time.Duration(b.rng.Int64N(int64(b.cmd.Think))))
 		return
 	}
 	for range 1 + b.rng.IntN(maxTurns) {

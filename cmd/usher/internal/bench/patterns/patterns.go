@@ -19,14 +19,16 @@ import (
 type Cmd struct {
 	harness.Flags
 
-	Buyers     int           `json:"buyers" default:"18000" placeholder:"N" help:"How many buyers come. Each wants 2.3 seats on average."`
-	Clients    int           `json:"clients" default:"1024" placeholder:"N" help:"How many buyers shop at once."`
-	Inside     int           `json:"inside" default:"64" placeholder:"N" help:"How many buyers the waiting room admits at once, in the sale that has one."`
-	Tries      int           `json:"tries" default:"5" placeholder:"N" help:"After how many attempts a buyer gives up."`
-	Stale      time.Duration `json:"-" default:"10ms" placeholder:"D" help:"How old a buyer's seat map may be."`
-	Over       time.Duration `json:"-" default:"12s" placeholder:"D" help:"How long each of the two sales takes that compare buyers with and without the heat map; 0s: leave them out."`
-	HeatChance float64       `json:"heat_chance" default:"0.6" placeholder:"P" help:"The chance to get a seat below which buyers with the heat map look for other seats."`
-	Rounds     int           `json:"rounds" default:"1" placeholder:"N" help:"How often to hold all sales. The report has the medians."`
+	Buyers     int             `json:"buyers" default:"18000" placeholder:"N" help:"How many buyers come. Each wants 2.3 seats on average."`
+	Clients    int             `json:"clients" default:"1024" placeholder:"N" help:"How many buyers shop at once."`
+	Inside     int             `json:"inside" default:"64" placeholder:"N" help:"How many buyers the waiting room admits at once, in the sale that has one."`
+	Tries      int             `json:"tries" default:"5" placeholder:"N" help:"After how many attempts a buyer gives up."`
+	Stale      time.Duration   `json:"-" default:"10ms" placeholder:"D" help:"How old a buyer's seat map may be."`
+	Over       time.Duration   `json:"-" default:"12s" placeholder:"D" help:"How long each of the two sales takes that compare buyers with and without the heat map; 0s: leave them out."`
+	HeatChance float64         `json:"heat_chance" default:"0.6" placeholder:"P" help:"The chance to get a seat below which buyers with the heat map look for other seats."`
+	Think      time.Duration   `json:"-" default:"100ms" placeholder:"D" help:"How long buyers take on average from choosing seats to claiming them, in sales that last --over."`
+	MapEvery   []time.Duration `json:"-" placeholder:"D" help:"Compare how often live maps are updated instead of the patterns: one sale for each interval, e.g. 50ms,1s,2s."`
+	Rounds     int             `json:"rounds" default:"1" placeholder:"N" help:"How often to hold all sales. The report has the medians."`
 }
 
 // Help describes how the buyers behave, because the results mean nothing without that.
@@ -47,7 +49,9 @@ The patterns differ in what a buyer asks for:
 
 A buyer who is too slow for a lease tries again. The waiting room admits --inside buyers at a time, each with a signed token. In all other sales --clients buyers shop at once.
 
-The heat map counts by the second, and these sales are over sooner. So two more sales compare buyers with and without it: buyers come evenly over the time --over, think for 50 to 150 ms, and look at the seats meanwhile. One crowd takes the seats it has chosen. The other uses the heat map: it avoids sections with a chance below --heat-chance, and looks at up to 8 places until one has that chance. If none has, it takes the best of them.`
+The heat map counts by the second, and these sales are over sooner. So two more sales compare buyers with and without it: buyers come evenly over the time --over, think for 0.5 to 1.5 times --think, and look at the seats meanwhile. One crowd takes the seats it has chosen. The other uses the heat map: it avoids sections with a chance below --heat-chance, and looks at up to 8 places until one has that chance. If none has, it takes the best of them.
+
+--map-every shows what older maps cost in rejected claims. It holds only the sale without the heat map, once for each interval. Buyers first choose from a map that is updated at that interval. A buyer who is rejected gets a current one, as from a server.`
 }
 
 // Run measures and reports; it fails on any error and on any seat sold twice.
@@ -66,6 +70,11 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 }
 
 func (c *Cmd) validate() error {
+	for _, every := range c.MapEvery {
+		if err := cmp.Or(harness.InRange("--map-every", every, time.Millisecond, time.Minute), harness.InRange("--over", c.Over, every, harness.MaxDuration)); err != nil {
+			return err
+		}
+	}
 	return cmp.Or(
 		harness.InRange("--buyers", c.Buyers, 1, 1_000_000),
 		harness.InRange("--clients", c.Clients, 1, harness.MaxClients),
@@ -73,14 +82,21 @@ func (c *Cmd) validate() error {
 		harness.InRange("--tries", c.Tries, 1, 100),
 		harness.InRange("--stale", c.Stale, 0, time.Minute),
 		harness.InRange("--over", c.Over, 0, harness.MaxDuration),
+		harness.InRange("--think", c.Think, time.Millisecond, time.Minute),
 		harness.InRange("--heat-chance", c.HeatChance, 0, 1),
 		harness.InRange("--rounds", c.Rounds, 1, 100),
 	)
 }
 
 // saleKinds returns the sales of a round, in order.
-func (c *Cmd) saleKinds() []saleKind {
-	kinds := []saleKind{
+func (c *Cmd) saleKinds() (kinds []saleKind) {
+	for _, every := range c.MapEvery {
+		kinds = append(kinds, saleKind{name: "every " + every.String(), mode: engine.ModeDirect, over: c.Over, mapEvery: every})
+	}
+	if kinds != nil {
+		return kinds
+	}
+	kinds = []saleKind{
 		{name: "direct", mode: engine.ModeDirect},
 		{name: "skip_locked", mode: engine.ModeSkipLocked},
 		{name: "optimistic", mode: engine.ModeOptimistic},

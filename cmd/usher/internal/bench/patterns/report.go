@@ -13,7 +13,7 @@ import (
 // report has the medians of all rounds, and the sums of all faults.
 type report struct {
 	Bench    string `json:"bench"`
-	Patterns []line `json:"patterns"`
+	Patterns []line `json:"patterns,omitempty"`
 	// FanOut is by how much substitutes raise the share of buyers who leave with seats:
 	// skip_locked minus direct.
 	FanOut float64 `json:"fan_out_adds_conversion"`
@@ -23,11 +23,14 @@ type report struct {
 	Heat        []line  `json:"heat,omitempty"`
 	HeatRetries float64 `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
 	HeatAdds    float64 `json:"heat_adds_conversion,omitempty"`
+	// Maps has the sales of --map-every, which replace all others.
+	Maps []line `json:"maps,omitempty"`
 
 	Cmd
 	Seats   int     `json:"seats"`
 	StaleMS float64 `json:"stale_ms"`
 	OverS   float64 `json:"over_s"`
+	ThinkS  float64 `json:"think_s"`
 }
 
 // line has the results of one kind of sale.
@@ -112,14 +115,20 @@ func median(x []float64) float64 {
 
 // sumUp makes the report of all rounds.
 func (c *Cmd) sumUp(h *stadium, kinds []saleKind, held [][]line) *report {
-	r := &report{Bench: "patterns", Cmd: *c, Seats: h.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds()}
+	r := &report{Bench: "patterns", Cmd: *c, Seats: h.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds(), ThinkS: c.Think.Seconds()}
 	for i, k := range kinds {
 		line := medianLine(k.name, held[i])
-		if k.over > 0 {
+		switch {
+		case k.mapEvery > 0:
+			r.Maps = append(r.Maps, line)
+		case k.over > 0:
 			r.Heat = append(r.Heat, line)
-		} else {
+		default:
 			r.Patterns = append(r.Patterns, line)
 		}
+	}
+	if r.Maps != nil {
+		return r
 	}
 	direct, skip := &r.Patterns[0], &r.Patterns[1]
 	r.FanOut, r.FanOutFirst = rounded(skip.Conversion-direct.Conversion, 4), rounded(skip.FirstTry-direct.FirstTry, 4)
@@ -135,7 +144,7 @@ func (c *Cmd) sumUp(h *stadium, kinds []saleKind, held [][]line) *report {
 
 // Verdict returns the first fault of any sale.
 func (r *report) Verdict() error {
-	for _, l := range slices.Concat(r.Patterns, r.Heat) {
+	for _, l := range slices.Concat(r.Patterns, r.Heat, r.Maps) {
 		if err := l.Verdict(); err != nil {
 			return fmt.Errorf("%s: %w", l.Pattern, err)
 		}
@@ -145,6 +154,12 @@ func (r *report) Verdict() error {
 
 // Print writes the report as text.
 func (r *report) Print(t *term.Term) {
+	if r.Maps != nil {
+		t.Printf("%d buyers for %d seats over %v s, who think for %v s, by how often their maps are updated; %s, %s\n",
+			r.Buyers, r.Seats, r.OverS, r.ThinkS, r.Setup(), term.Counted(r.Rounds, "round"))
+		r.printTimed(t, r.Maps)
+		return
+	}
 	t.Printf("%d buyers for %d seats, %d at once (%d behind the waiting room), maps up to %v ms old, %d tries; %s, %s\n",
 		r.Buyers, r.Seats, r.Clients, r.Inside, r.StaleMS, r.Tries, r.Setup(), term.Counted(r.Rounds, "round"))
 	printLines(t, r.Patterns)
@@ -153,16 +168,21 @@ func (r *report) Print(t *term.Term) {
 		return
 	}
 	t.Printf("the same crowd over %v s, with direct; buyers with the heat map avoid seats with a chance below %v\n", r.OverS, r.HeatChance)
-	printLines(t, r.Heat)
-	for _, l := range r.Heat {
-		if l.Duration > r.OverS+paceSlack {
-			t.Printf("  %s: the machine was too slow, so buyers came later than they should; give a longer --over\n", l.Pattern)
-		}
-	}
+	r.printTimed(t, r.Heat)
 	t.Printf("  the heat map avoids %.0f %% of the attempts after the first, and adds %.1f percentage points to the buyers who leave with seats\n", 100*r.HeatRetries, 100*r.HeatAdds)
 }
 
-// paceSlack is how many seconds the sale may go on after the last buyer came.
+// printTimed prints sales that should have lasted for --over.
+func (r *report) printTimed(t *term.Term, lines []line) {
+	printLines(t, lines)
+	for _, l := range lines {
+		if l.Duration > r.OverS+float64(r.Tries)*r.ThinkS+paceSlack {
+			t.Printf("  %s: the machine was too slow, so buyers came later than they should; give a longer --over\n", l.Pattern)
+		}
+	}
+}
+
+// paceSlack is how many seconds the sale may go on after the last buyer should have left.
 const paceSlack = 2
 
 func printLines(t *term.Term, lines []line) {

@@ -16,6 +16,8 @@ type saleKind struct {
 	mode engine.Mode
 	over time.Duration // how long buyers keep arriving, evenly; 0: all come at once
 	heat bool          // buyers read the heat
+
+	mapEvery time.Duration // between two updates of the map for first attempts; 0: they use the sale's board
 }
 
 // sale is one event on sale, with its buyers.
@@ -26,6 +28,7 @@ type sale struct {
 	kind   saleKind
 	event  *harness.Event
 	board  *board
+	first  *board // for first attempts
 	gate   *admissions
 	places chan struct{} // one for each buyer behind the waiting room
 	visits visits

@@ -131,6 +131,9 @@ func (h *stadium) open(ctx context.Context, c *Cmd, k saleKind, gate *admissions
 		stadium: h, cmd: c, kind: k, event: event, gate: gate, places: make(chan struct{}, c.Inside),
 		board: &board{house: h, event: event.ID, stale: c.Stale},
 	}
+	if s.first = s.board; k.mapEvery > 0 { // a rejected buyer's newer map must not help the others
+		s.first = &board{house: h, event: event.ID, stale: k.mapEvery}
+	}
 	_, err := s.board.look(ctx, 0)
 	return s, err
 }
