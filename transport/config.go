@@ -92,6 +92,9 @@ type Limits struct {
 	QueueBytes int
 	// Tick is the minimum interval between two frames about the same event.
 	Tick time.Duration
+	// LiveFrames is how many updates of seat maps all websockets together get a second. Events share it fairly. Beyond it, clients
+	// get fewer and larger deltas. A buyer's own changes are neither counted nor delayed.
+	LiveFrames int
 	// CacheBytes is how many bytes of rendered JSON are kept, for seat maps, charts and heat reports.
 	CacheBytes int
 	// RequestBytes is how much memory the calls in flight may take, and ResponseBytes how much the responses that clients
@@ -123,6 +126,7 @@ func DefaultLimits() Limits {
 		Subscriptions: 64,
 		QueueBytes:    1 << 20,
 		Tick:          50 * time.Millisecond,
+		LiveFrames:    5000,
 		CacheBytes:    256 << 20,
 		RequestBytes:  256 << 20,
 		ResponseBytes: 256 << 20,
@@ -156,6 +160,7 @@ func (c Config) withDefaults() Config {
 	c.Limits.Subscriptions = or(c.Limits.Subscriptions, d.Subscriptions)
 	c.Limits.QueueBytes = or(c.Limits.QueueBytes, d.QueueBytes)
 	c.Limits.Tick = or(c.Limits.Tick, d.Tick)
+	c.Limits.LiveFrames = or(c.Limits.LiveFrames, d.LiveFrames)
 	c.Limits.CacheBytes = or(c.Limits.CacheBytes, d.CacheBytes)
 	c.Limits.RequestBytes = or(c.Limits.RequestBytes, d.RequestBytes)
 	c.Limits.ResponseBytes = or(c.Limits.ResponseBytes, d.ResponseBytes)
@@ -241,7 +246,7 @@ func (c Config) validateOptions() error {
 	for name, v := range map[string]int64{
 		"Connections": int64(l.Connections), "Subscriptions": int64(l.Subscriptions), "QueueBytes": int64(l.QueueBytes),
 		"Tick": int64(l.Tick), "CacheBytes": int64(l.CacheBytes), "ChartUploads": int64(l.ChartUploads),
-		"Exports": int64(l.Exports), "FeedWaits": int64(l.FeedWaits),
+		"Exports": int64(l.Exports), "FeedWaits": int64(l.FeedWaits), "LiveFrames": int64(l.LiveFrames),
 		"RequestBytes": int64(l.RequestBytes), "ResponseBytes": int64(l.ResponseBytes), "OpenFiles": int64(l.OpenFiles),
 		"Drain": int64(l.Drain), "VersionWait": int64(l.VersionWait),
 	} {

@@ -32,6 +32,19 @@ info:
     event's subscribers once; new subscribers are notified after their snapshot. The response to a subscription is current unless a
     `stale` frame immediately follows it.
 
+    ## Update rate
+
+    You get up to 20 deltas a second. When a server has more subscribers than its [budget for frames](/docs/reference/limits#live-maps)
+    can serve at that rate, they take turns, and get fewer and larger deltas. No change is lost. Changes of the heat wait for your turn
+    too, so several can arrive together.
+
+    Your own changes do not wait, and neither does the map after a rejected claim. Your maps are updated immediately:
+
+    - after the response to a [call](#calls) on the websocket;
+    - after your holder has claimed, released or booked seats over HTTP on the same server, with a buyer token or `Usher-Holder`;
+    - when a hold, holder or waiting list entry that you subscribe to changes;
+    - after a [`priority`](#set-the-priority) frame. Send one after an HTTP write that may have reached another server.
+
     ## Prices, dates and cancellations
 
     The topic `settings` reports each change of an event's settings, and its cancellation. The first frame has only the current
@@ -139,6 +152,7 @@ channels:
       subscribeTicket: {$ref: '#/components/messages/subscribeTicket'}
       unsubscribe: {$ref: '#/components/messages/unsubscribe'}
       focus: {$ref: '#/components/messages/focus'}
+      priority: {$ref: '#/components/messages/priority'}
       auth: {$ref: '#/components/messages/auth'}
       recognised: {$ref: '#/components/messages/recognised'}
       token: {$ref: '#/components/messages/token'}
@@ -180,6 +194,7 @@ operations:
     - {$ref: '#/channels/live/messages/subscribeTicket'}
     - {$ref: '#/channels/live/messages/unsubscribe'}
     - {$ref: '#/channels/live/messages/focus'}
+    - {$ref: '#/channels/live/messages/priority'}
     - {$ref: '#/channels/live/messages/auth'}
   tell:
     action: send
@@ -407,6 +422,27 @@ components:
               seat_ids: {type: array, minItems: 1, maxItems: 64, items: {type: string}}
               section: {type: string, description: 'An alternative to `seat_ids`.'}
       examples: [{name: seat, payload: {id: 7, focus: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1]}}}]
+    priority:
+      title: Set the priority
+      summary: 'Says how much the client needs a current seat map, and brings that up to date. The server responds with `ok`.'
+      description: |
+        Send `low` while the buyer waits or pays, or the page is hidden. A [crowded server](#update-rate) then updates the map up to five
+        times less often, in favor of buyers who are choosing seats. Each subscription to seats begins as `normal`. Without one, the
+        frame has no effect. Older releases respond with `bad_request`; send them no more of these frames.
+      payload:
+        type: object
+        additionalProperties: false
+        required: [id, priority]
+        properties:
+          id: {$ref: '#/components/schemas/ID'}
+          priority:
+            type: object
+            additionalProperties: false
+            required: [event_id, level]
+            properties:
+              event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
+              level: {type: string, enum: [normal, low]}
+      examples: [{name: low, payload: {id: 8, priority: {event_id: 'metalist:2030-05-01:19:30', level: low}}}]
     auth:
       title: Authenticate
       summary: 'Sends a key''s secret or a buyer token. The server responds with `ok` and the `caller`, or with the error `unauthenticated`, which leaves the connection unchanged.'

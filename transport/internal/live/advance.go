@@ -1,7 +1,6 @@
 package live
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -36,9 +35,10 @@ func (h *hub) advance() error {
 		h.ring() // for changes before w began
 	}
 	if len(h.pending) == 0 && cursor.Version == h.version {
+		h.sendTurns()
 		return nil
 	}
-	if len(h.pending) == 0 && len(h.subs) == 0 {
+	if len(h.pending) == 0 && h.turns.len() == 0 {
 		h.version, h.areas = cursor.Version, nil // no subscriptions
 		return nil
 	}
@@ -81,11 +81,11 @@ func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
 // the event has moved to another chart.
 func (h *hub) restart(cursor engine.Cursor) {
 	h.epoch, h.version, h.areas = cursor.Epoch, cursor.Version, nil
-	for _, s := range h.subs {
-		s.since, s.place = nil, 0
+	for _, s := range h.turns.all() {
+		h.turns.remove(s)
 		h.pending = append(h.pending, s)
 	}
-	h.subs = nil
+	h.turns.backlog = backlog{}
 	h.heat.restart()
 }
 
@@ -121,16 +121,18 @@ func (h *hub) sortNewcomers(cursor engine.Cursor) newcomers {
 	return n
 }
 
-// sendUpdates brings followers and newcomers to changes.Version. The deltas are in the order in which advance asked for
-// them.
+// sendUpdates brings newcomers, and the followers whose turn it is, to changes.Version. The deltas are in the order in which advance
+// asked for them.
 func (h *hub) sendUpdates(n newcomers, snapshot *engine.SeatMap, changes engine.Changes) {
 	h.pending = n.remaining
-	h.version = changes.Version
-	if current := newDelta(h.eventID, changes.Deltas[0]); !current.empty() {
-		for _, s := range h.inTurns() {
-			current.send(s)
-		}
+	if changes.Version != h.version {
+		h.turns.backlog.add(changes.Deltas[0], h.turns.oldest(h.version))
+		h.turns.round++
+		h.turns.countDelta()
+		h.version = changes.Version
+		clear(h.deltas)
 	}
+	h.sendTurns()
 	for i, version := range n.versions {
 		h.sendSince(n.recovering[version], changes.Deltas[1+i])
 	}
@@ -182,32 +184,9 @@ func (h *hub) sendSnapshots(subs []*sub, m *engine.SeatMap, since engine.Delta) 
 	}
 }
 
-// inTurns returns the followers forwards and backwards in turns, so that nobody is always the last to learn of a change.
-// A random order would be as fair, but neighbors in subs tend to be neighbors in memory, also in the kernel's.
-func (h *hub) inTurns() iter.Seq2[int, *sub] {
-	if h.backwards = !h.backwards; h.backwards {
-		return slices.Backward(h.subs)
-	}
-	return slices.All(h.subs)
-}
-
-// removeFollower reports whether s was in subs.
-func (h *hub) removeFollower(s *sub) bool {
-	if s.place == 0 {
-		return false
-	}
-	last := len(h.subs) - 1
-	moved := h.subs[last]
-	h.subs[s.place-1], moved.place = moved, s.place
-	h.subs[last], s.place = nil, 0
-	h.subs = h.subs[:last]
-	return true
-}
-
 func (h *hub) addFollower(s *sub) {
 	s.since = nil
-	h.subs = append(h.subs, s)
-	s.place = len(h.subs)
+	h.turns.add(s, h.version)
 	h.stale.sendIfStale(s)
 }
 
@@ -215,14 +194,15 @@ func (h *hub) addFollower(s *sub) {
 // text form of a delta and the text frame beside a binary one are the same for all subscriptions. All other forms
 // contain the subscription's id.
 type broadcast struct {
-	label   string
-	fresh   bool
-	shared  bool // the text form does not contain the id
-	nothing bool
-	text    func(id uint64) []byte
-	binary  func(id uint64) []byte
-	areas   func() []byte // makes the text frame that follows the binary one; nil if there is none
-	frames  map[form]frame
+	label    string
+	fresh    bool
+	shared   bool // the text form does not contain the id
+	deferred bool // see frame
+	nothing  bool
+	text     func(id uint64) []byte
+	binary   func(id uint64) []byte
+	areas    func() []byte // makes the text frame that follows the binary one; nil if there is none
+	frames   map[form]frame
 }
 
 // form identifies a text or binary frame for one subscription id, or the text frame beside a binary one.
@@ -295,7 +275,7 @@ func (b *broadcast) sendForm(s *sub, key form, fresh bool, build func() frame) {
 	f, ok := b.frames[key]
 	if !ok {
 		f = build()
-		f.seats, f.fresh = true, fresh
+		f.seats, f.fresh, f.deferred = true, fresh, b.deferred
 		b.frames[key] = f
 	}
 	if f.message == nil {

@@ -88,20 +88,26 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 	return f.serveWaiting(h)
 }
 
-// sendToAll is the round for all followers, once in Timing.Heat.
+// sendToAll is the round for all followers, once in Timing.Heat. In a crowd, its changes and looks wait for each follower's turn.
 func (f *heatFeed) sendToAll(h *hub) error {
 	everybody := slices.Collect(maps.Keys(f.subs))
 	sights, viewers, err := f.readLooks(everybody)
 	if err != nil {
 		return err
 	}
-	change := f.frames.Next()
-	if len(change.Seats)+len(change.Sections) > 0 || viewers != f.viewers {
-		f.sendChange(everybody, textFrame("heat", wire.AppendHeatChange(nil, h.eventID, change, viewers)))
+	change, deferred := f.frames.Next(), h.server.Crowded()
+	changed := len(change.Seats)+len(change.Sections) > 0 || viewers != f.viewers
+	if changed {
+		shared := textFrame("heat", wire.AppendHeatChange(nil, h.eventID, change, viewers))
+		shared.deferred = deferred
+		f.sendChange(everybody, shared)
 	}
 	f.viewers = viewers
 	f.sendWholeHeat(h, everybody)
-	sights.send(h.eventID)
+	if sent := sights.send(h.eventID, deferred); deferred && (changed || sent) {
+		h.turns.round++
+		h.ring()
+	}
 	clear(f.waiting)
 	f.due = false
 	return nil
@@ -121,7 +127,7 @@ func (f *heatFeed) serveWaiting(h *hub) error {
 	if err != nil {
 		return err
 	}
-	sights.send(h.eventID)
+	sights.send(h.eventID, false)
 	clear(f.waiting)
 	return nil
 }
@@ -171,8 +177,9 @@ type seatHeats struct {
 	heat []engine.HeatLook
 }
 
-// send sends each subscription its look, unless the client has it already. Equal looks share a frame.
-func (v seatHeats) send(eventID string) {
+// send sends each subscription its look, unless the client has it already. Equal looks share a frame. It reports whether there
+// were any.
+func (v seatHeats) send(eventID string, deferred bool) bool {
 	now, made := time.Now(), map[engine.HeatLook]frame{}
 	for i, s := range v.subs {
 		look := v.heat[i]
@@ -184,8 +191,10 @@ func (v seatHeats) send(eventID string) {
 			f = jsonFrame("heat", lookMessage{lookBody{eventID, look}})
 			made[look] = f
 		}
+		f.deferred = deferred && s.heat.lookSent // a buyer is waiting for the first look at a new focus
 		s.heat.lookSent, s.heat.look, s.heat.lookSentAt = s.conn.sendHeat(s, f), look, now
 	}
+	return len(made) > 0
 }
 
 // start begins to read the event's heat, for the first follower.

@@ -34,7 +34,7 @@ const reasonDeleted = "the event was deleted"
 var errMoved = errors.New("live: the event has another epoch now")
 
 // hub sends an event's changes to all its followers. One goroutine reads each change once. Invariant between ticks:
-// every subscription in subs that is not behind has been sent the event up to exactly version of epoch.
+// every follower has been sent the event up to exactly its own version of epoch, and the backlog has all changes from there to version.
 type hub struct {
 	server  *Server
 	eventID string
@@ -49,21 +49,22 @@ type hub struct {
 	epoch    string
 	version  uint64
 	areas    []engine.AreaFree // all areas at version; nil while not known
-	subs     []*sub
-	pending  []*sub // not in subs yet: they need a snapshot, or the changes since their version
+	turns    turns
+	deltas   map[uint64]*broadcast // to version, by the version at which they begin
+	pending  []*sub                // not followers yet: they need a snapshot, or the changes since their version
 	holds    holdSweep
 	holders  holderFeed
 	settings settingsFeed
 	heat     heatFeed
 	stale    staleFeed
-
-	backwards bool // the order of the last delta; see inTurns
 }
 
 // op is a request to a hub about one subscription.
 type op struct {
 	verb verb
 	sub  *sub
+
+	priority priority // only for prioritize
 
 	// Only for look.
 	focus    engine.HeatFocus
@@ -78,6 +79,8 @@ const (
 	rejoin      // the subscription lost frames and needs a snapshot
 	leave
 	look // the client has a new focus
+	prioritize
+	hurry // see sub.hurry
 )
 
 func newHub(l *Server, eventID string, cursor engine.Cursor, w backend.Watcher) *hub {
@@ -88,6 +91,8 @@ func newHub(l *Server, eventID string, cursor engine.Cursor, w backend.Watcher) 
 		inbox:   newInbox[op](),
 		epoch:   cursor.Epoch,
 		version: cursor.Version,
+		turns:   turns{prompt: map[*sub]prompt{}},
+		deltas:  map[uint64]*broadcast{},
 	}
 	// A hub reads this replica's memory, and never waits for the leader.
 	h.ctx, h.stop = context.WithCancel(engine.WithConsistency(l.ctx, engine.Local))
@@ -154,12 +159,12 @@ func (h *hub) closeAll(reason string) {
 			s.conn.close(CloseRestart, reason)
 		}
 	}
-	for _, s := range h.subs {
+	for _, s := range h.turns.all() {
 		s.conn.close(CloseRestart, reason)
 	}
 }
 
-// tick brings all subscriptions to the event's current version.
+// tick reads the event's current version, and sends what is due.
 func (h *hub) tick() error {
 	h.handleOps()
 	if err := h.stale.look(h); err != nil { // first, because the reads that follow may fail
@@ -194,6 +199,10 @@ func (h *hub) handleOp(o op) {
 	h.heat.handleOp(o)
 	switch {
 	case o.verb == look:
+	case o.verb == prioritize:
+		h.setPriority(o.sub, o.priority)
+	case o.verb == hurry:
+		h.turns.makePrompt(o.sub)
 	case o.sub.topic == topicHolder && o.verb == join:
 		h.holders.add(h, o.sub)
 	case o.sub.topic == topicHolder:
@@ -209,7 +218,7 @@ func (h *hub) handleOp(o op) {
 	case o.verb == leave:
 		h.leave(o.sub)
 	case o.verb == rejoin:
-		if h.removeFollower(o.sub) { // otherwise it already waits for a snapshot, or has left
+		if h.turns.remove(o.sub) { // otherwise it already waits for a snapshot, or has left
 			o.sub.since = nil
 			h.pending = append(h.pending, o.sub)
 		}
@@ -218,9 +227,9 @@ func (h *hub) handleOp(o op) {
 	}
 }
 
-// leave removes a subscription, whether it is in subs or pending.
+// leave removes a subscription, whether it is a follower or pending.
 func (h *hub) leave(s *sub) {
-	if h.removeFollower(s) {
+	if h.turns.remove(s) {
 		return
 	}
 	if i := slices.Index(h.pending, s); i >= 0 {

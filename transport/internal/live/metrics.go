@@ -15,6 +15,7 @@ type metrics struct {
 	closes        *prometheus.CounterVec
 	tick          prometheus.Histogram
 	roomTick      prometheus.Histogram
+	throttled     prometheus.Counter
 }
 
 func newMetrics(r prometheus.Registerer) (*metrics, error) {
@@ -37,6 +38,9 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		}),
 		dropped: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "usher_live_dropped_frames_total", Help: "Frames dropped from full queues.",
+		}),
+		throttled: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "usher_live_throttled_ticks_total", Help: "Ticks in which the budget for frames left some subscribers of an event waiting.",
 		}),
 		resyncs: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "usher_live_resyncs_total", Help: "Slow readers that got a fresh snapshot in place of what they missed.",
@@ -65,7 +69,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{
-		m.connections, m.subscriptions, m.hubs, m.rooms, frames, m.sentBytes, m.dropped, m.resyncs, m.closes, m.tick, m.roomTick,
+		m.connections, m.subscriptions, m.hubs, m.rooms, frames, m.sentBytes, m.dropped, m.resyncs, m.closes, m.tick, m.roomTick, m.throttled,
 	} {
 		if err := r.Register(c); err != nil {
 			return nil, err

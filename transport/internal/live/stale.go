@@ -67,7 +67,7 @@ func (f *staleFeed) frame(eventID string) frame {
 }
 
 func (f *staleFeed) sendAll(h *hub, said frame) {
-	for _, s := range h.subs {
+	for _, s := range h.turns.all() {
 		said.sub = s
 		s.conn.send(said)
 	}

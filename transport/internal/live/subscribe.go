@@ -23,7 +23,7 @@ const (
 	topicHolder   topic = "holder"
 )
 
-// clientFrame is a client's request: to subscribe, to unsubscribe or to set a focus, about exactly one thing. Or it says who
+// clientFrame is a client's request: to subscribe, to unsubscribe or to set a focus or a priority, about exactly one thing. Or it says who
 // the client is.
 type clientFrame struct {
 	id         uint64
@@ -37,6 +37,7 @@ type clientFrame struct {
 	since      *knownVersion
 	heat       bool          // also follow the event's heat
 	sight      *engine.Sight // what the client looks at; nil if the request is not a focus
+	priority   *priority     // nil if the request is not a priority
 	token      string        // a key or a buyer's token; "" if the request is none of them
 	text       []byte        // the frame itself, while it is handled
 	handedOver bool          // a gateway has made the frame; see handOver
@@ -57,6 +58,8 @@ func parseRequest(body *request.Fields) (clientFrame, *uint64, error) {
 	switch verb {
 	case "focus":
 		req.readFocus(body.Object(verb))
+	case "priority":
+		req.readPriority(body.Object(verb))
 	case "auth":
 		req.readToken(body.Object(verb))
 	default:
@@ -67,17 +70,17 @@ func parseRequest(body *request.Fields) (clientFrame, *uint64, error) {
 
 func readVerb(body *request.Fields) (string, error) {
 	found := ""
-	for _, verb := range []string{"subscribe", "unsubscribe", "focus", "auth"} {
+	for _, verb := range []string{"subscribe", "unsubscribe", "focus", "priority", "auth"} {
 		if !body.Has(verb) {
 			continue
 		}
 		if found != "" {
-			return "", problem.BadField(verb, "a frame must have exactly one of subscribe, unsubscribe, focus and auth")
+			return "", problem.BadField(verb, "a frame must have exactly one of subscribe, unsubscribe, focus, priority and auth")
 		}
 		found = verb
 	}
 	if found == "" {
-		return "", problem.BadField("subscribe", "a frame must have exactly one of subscribe, unsubscribe, focus and auth")
+		return "", problem.BadField("subscribe", "a frame must have exactly one of subscribe, unsubscribe, focus, priority and auth")
 	}
 	return found, nil
 }
@@ -167,6 +170,8 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 		err = c.authenticate(req)
 	case req.sight != nil:
 		err = c.focus(req)
+	case req.priority != nil:
+		c.setPriority(req)
 	case !req.subscribe:
 		c.unsubscribe(req.key())
 		if req.topic == topicSeats {
@@ -249,6 +254,9 @@ func (c *conn) subscribe(req clientFrame) error {
 		s.lastState = entry.Status
 		c.send(waitlistFrame(&s.id, entry))
 	}
+	if s.followsSeats() {
+		c.addSeatSub(s)
+	}
 	s.hub.post(op{verb: join, sub: s})
 	return nil
 }
@@ -276,6 +284,9 @@ func (c *conn) unsubscribe(key string) {
 	}
 	delete(c.subs, key)
 	c.stopFrames(s)
+	if s.followsSeats() {
+		c.removeSeatSub(s)
+	}
 	switch {
 	case s.tunnel != nil:
 		s.tunnel.Close()

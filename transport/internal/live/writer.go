@@ -67,6 +67,21 @@ func (c *conn) hurryWriter() {
 	go c.write()
 }
 
+// flushDeferred makes sure that the queued frames are sent, and reports whether there are any.
+func (c *conn) flushDeferred(urgent bool) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case len(c.queue) == 0:
+		return false
+	case urgent:
+		c.hurryWriter()
+	default:
+		c.wakeWriter()
+	}
+	return true
+}
+
 // takeTurn writes, unless another goroutine has done so since the connection was queued.
 func (c *conn) takeTurn() {
 	c.mu.Lock()

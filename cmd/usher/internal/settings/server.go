@@ -20,6 +20,7 @@ type ServerFlags struct {
 	HTTPSFlags    `group:"HTTPS and proxies"`
 	LimitFlags    `group:"Limits"`
 	MemoryFlags   `group:"Limits"`
+	LiveFrames    int           `group:"Limits" placeholder:"N" help:"Updates of live seat maps per second, for all websockets together (5000). In a larger crowd, each gets fewer and larger updates."`
 	SlowRequest   time.Duration `group:"Logs and traces" default:"1s" placeholder:"D" help:"Log requests that take at least this long (1s), with their request id and where the time went; 0: never."`
 	TraceFlags    `group:"Logs and traces"`
 }
@@ -41,6 +42,10 @@ func (f *ServerFlags) Server(stripeKey string) (cfg transport.Config, err error)
 		return cfg, err
 	}
 	cfg.Limits.RequestBytes, cfg.Limits.ResponseBytes = int(f.RequestMemory), int(f.ResponseMemory)
+	if f.LiveFrames < 0 {
+		return cfg, fmt.Errorf("--live-frames %d is negative", f.LiveFrames)
+	}
+	cfg.Limits.LiveFrames = f.LiveFrames
 	cfg.Limits.Callers, err = f.Limits()
 	return cfg, err
 }
