@@ -165,6 +165,7 @@ export class Usher {
       backoff: o.backoff ?? {},
       check: o.check,
       beforeWrite: o.beforeWrite,
+      afterHttpWrite: () => this.#live?.refreshMaps(), // it may have reached another server than the websocket
       // A proxy that needs the application's own headers, such as Authorization, cannot see calls on the websocket.
       calls: () => (o.headers ? undefined : this.#live?.calls),
     });

@@ -208,6 +208,11 @@ export class Checkout {
     return this.admission === null || this.admission.isOpen();
   }
 
+  /** Whether the buyer is picking seats, for a new hold or for a change of one. */
+  get isChoosing() {
+    return Boolean(this.changing.pending) || (this.isOpen() && (this.phase === 'choosing' || this.phase === 'holding'));
+  }
+
   /** @param {number} i @returns {boolean} whether changes of this seat come from this buyer */
   isOwn(i) {
     return this.held.seats.includes(i) || ((this.phase === 'holding' || this.changing.pending) && this.choosing.choice.selection.has(i)) || this.tickets.some((t) => t.seats.includes(this.chart.ids[i]));

@@ -26,6 +26,7 @@ export const CHECKIN_ID = text('a checkin_id: a string such as "chk_…"');
 export const TICKET = text('the ticket of a place in a queue: a string such as "tick_…"');
 export const TICKET_ID = text('a ticket_id such as "tkt_…", or the signed text of a ticket');
 export const TEXT = { wants: 'a string', is: (/** @type {unknown} */ v) => typeof v === 'string' };
+export const PRIORITY = { wants: '"normal" or "low"', is: (/** @type {unknown} */ v) => v === 'normal' || v === 'low' };
 export const FUNCTION = { wants: 'a function', is: isFunction };
 export const OBJECT = { wants: 'an object', is: isObject };
 export const CHART = { wants: 'a chart: an object, or text in a format that Usher reads', is: (/** @type {unknown} */ v) => isObject(v) || isText(v) };

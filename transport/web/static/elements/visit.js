@@ -228,6 +228,7 @@ export class Visit {
   #changed() {
     this.crowd?.update();
     if (this.checkout && !this.signal.aborted) {
+      this.live.setPriority(this.event.event_id, this.checkout.isChoosing ? 'normal' : 'low');
       const { seat_ids, ...chosen } = this.checkout.choice.request();
       const request = { event_id: this.o.eventId, ...(seat_ids && { seats: seat_ids.map((seat_id) => ({ seat_id })) }), ...chosen };
       this.o.report('select', request, JSON.stringify(request));
