@@ -145,7 +145,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	onSockets := socketCallers{s.callers, limiter}
 	s.pipeline = dispatch.New(dispatch.Config{
 		Engine: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,
-		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider),
+		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite,
 	})
 	s.answers = api.New(api.Config{
 		Engine: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
@@ -165,6 +165,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		Subscriptions: s.limits.Subscriptions,
 		QueueBytes:    s.limits.QueueBytes,
 		Tick:          s.limits.Tick,
+		Frames:        s.limits.LiveFrames,
 		Drain:         s.limits.Drain,
 		Budget:        shared,
 	}, s.log, ofEngine, cfg.Registerer); err != nil {

@@ -31,6 +31,8 @@ type Config struct {
 	Closed func() bool
 	// Subject rejects a request whose path names something that does not exist for its caller. It precedes the body.
 	Subject func(*Request) error
+	// Served is called when Serve has sent a response. It may be nil.
+	Served func(*Request)
 }
 
 // Pipeline serves requests. Once its routes are added, it may be used from many goroutines at once.
@@ -48,6 +50,9 @@ func (p *Pipeline) Serve(r *Request) {
 	start := time.Now()
 	p.StartSpan(r)
 	p.Run(r, p.respond)
+	if p.Served != nil {
+		p.Served(r)
+	}
 	p.End(r, time.Since(start))
 }
 

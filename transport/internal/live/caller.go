@@ -84,6 +84,7 @@ func (c *conn) authenticate(req clientFrame) error {
 func (c *conn) become(caller engine.Caller) {
 	before := engine.CallerFrom(c.ctx)
 	c.ctx = engine.WithCaller(c.life, caller)
+	c.indexHolder()
 	if !keepsReach(before.Identity, caller.Identity) || caller.Holder != "" && caller.Holder != before.Holder {
 		c.endPrivate(errOther)
 	}

@@ -229,6 +229,7 @@ func (c *conn) answered(ctx context.Context, id uint64, frame calls.Frame) {
 	q.bytes -= q.underWay[id]
 	delete(q.underWay, id)
 	q.stuck = false
+	c.hurryMaps()
 	q.signalRoom()
 	c.queueAnswer(answer)
 	q.closed = q.closing != nil && len(q.underWay) == 0

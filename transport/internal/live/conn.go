@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -42,6 +43,8 @@ type conn struct {
 	// following is held while subs is used.
 	following sync.Mutex
 	subs      map[string]*sub // by clientFrame.key
+	seatSubs  []*sub          // those to seats; changed under mu too
+	indexedAs string          // its holder in Server.watchers
 
 	// Used only by the reader.
 	uncount   func()                        // says that the websocket has ended, or has another caller
@@ -78,11 +81,13 @@ type closeFrame struct {
 // sub is one subscription. With ticket set it follows a queue ticket and has no hub. With holdID set it follows a hold,
 // with entryID an entry of a waiting list, otherwise a topic of an event.
 type sub struct {
-	// A broadcast reads only these four, which share a cache line.
+	// A broadcast reads only these, which share a cache line.
 	conn          *conn
 	id            uint64
 	unsubscribed  bool // guarded by conn.mu: it gets no more frames
 	needsSnapshot bool // guarded by conn.mu: frames were dropped, so it gets no deltas before its next snapshot
+	responded     bool // guarded by conn.mu; see noteOwnChange
+	follower
 
 	caller    context.Context // has the caller who subscribed
 	hub       *hub
@@ -94,7 +99,7 @@ type sub struct {
 	holderID  string            // of topicHolder; canonical
 	key       string            // in conn.subs
 	heat      *heatFollow       // nil if the client did not ask for the event's heat
-	place     int               // used by the hub: its index in subs plus 1; 0 if it is not there
+	hurriedAt atomic.Int64      // Unix nanoseconds; 0 unless a hurry is in the hub's inbox
 	since     *knownVersion     // used by the hub: the version that the client has; nil if it has none
 	last      HoldBody          // used by the hub: what the client was last sent about the hold
 	lastState engine.WaitStatus // used by the hub: what the client was last sent about the entry
@@ -157,9 +162,9 @@ func (c *conn) enqueue(f frame) {
 		return
 	}
 	c.queue = append(c.queue, f)
-	if c.bytes += f.size; f.urgent {
+	if c.bytes += f.size; f.urgent || c.noteOwnChange(f) {
 		c.hurryWriter()
-	} else {
+	} else if !f.deferred {
 		c.wakeWriter()
 	}
 }

@@ -28,6 +28,8 @@ type frame struct {
 	fresh   bool   // complete: it makes up for all frames that were dropped before
 	heat    bool   // about heat: dropped first
 	urgent  bool   // it does not wait for broadcasts to other websockets
+
+	deferred bool // it does not wake the writer: flushDeferred must follow
 }
 
 func textFrame(label string, payload []byte) frame {

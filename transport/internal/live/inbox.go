@@ -18,10 +18,15 @@ func newInbox[T any]() inbox[T] { return inbox[T]{rung: make(chan struct{}, 1)} 
 
 // post adds a request and wakes the hub. Any goroutine may call it.
 func (b *inbox[T]) post(op T) {
+	b.postQuietly(op)
+	b.ring()
+}
+
+// postQuietly adds a request for the hub's next tick.
+func (b *inbox[T]) postQuietly(op T) {
 	b.mu.Lock()
 	b.ops = append(b.ops, op)
 	b.mu.Unlock()
-	b.ring()
 }
 
 // ring wakes the hub.

@@ -8,6 +8,8 @@
 //	calls      the calls of the API that come over it
 //	subscribe  reads the client's other requests; focus: the request that says what the client looks at
 //	hub        one goroutine for each event: reads each change once (advance) and sends it to all followers
+//	turns      which followers get a delta in a tick, by their priority and the event's share of the framebudget
+//	own        lets a buyer's own changes skip the wait for a turn
 //	heatfeed   sends how contested the seats are, once a second; its frames are dropped first when a queue is full
 //	holders    tells each follower of a holder which holds, bookings and entries of the waiting list the holder has
 //	settings   sends an event's prices, date and cancellation
@@ -15,8 +17,8 @@
 //	           front (ticketfollow), and sends everyone in a lobby the same frame (roomfacts)
 //	inbox      the requests of connections to a hub of either kind
 //
-// After each tick of a hub, all its followers have the hub's version. So one prepared frame serves them all, and no follower can
-// miss a change.
+// A follower's delta begins at the version that it was last sent, so it cannot miss a change. Followers with the same version
+// share one prepared frame.
 package live
 
 import (
@@ -55,6 +57,7 @@ type Limits struct {
 	Subscriptions int           // subscriptions of one websocket, and events that it may look at
 	QueueBytes    int           // bytes that may wait to be sent to one websocket
 	Tick          time.Duration // the minimum interval between two frames about the same event
+	Frames        int           // updates of seat maps a second, for all websockets together
 	Drain         time.Duration // how long Close waits for calls in flight
 	Budget        budget.Budget // for websockets, long frames, calls and their responses
 }
@@ -81,6 +84,9 @@ type Server struct {
 	writers writers
 	poller  socket.Poller
 	tokens  tokenWatch
+
+	frames   frameBudget
+	watchers watchers
 
 	ctx     context.Context // Close ends it
 	cancel  context.CancelFunc

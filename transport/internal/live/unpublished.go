@@ -13,13 +13,13 @@ func (h *hub) dropOutsiders() error {
 	if published, err := h.server.engine.Published(h.ctx, h.eventID); published || err != nil {
 		return err
 	}
-	for _, s := range slices.Concat(h.pending, h.subs, h.settings.all()) {
+	for _, s := range slices.Concat(h.pending, h.turns.all(), h.settings.all()) {
 		ctx, _ := h.server.callers.Now(s.caller) // with an error, it has a caller without a key
 		_, err := h.server.engine.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
 			var sent engine.Cursor
-			if s.place > 0 && s.topic == topicSeats {
-				sent = engine.Cursor{Epoch: h.epoch, Version: h.version}
+			if s.inLane != nil {
+				sent = engine.Cursor{Epoch: h.epoch, Version: s.version}
 			}
 			h.handleOp(op{verb: leave, sub: s})
 			go s.conn.drop(s, sent, err) // the connection's reader may be waiting for the engine

@@ -51,6 +51,7 @@ export class Http {
    * @param {import('./token.js').Token} [o.token]  authenticates the calls
    * @param {(check: import('./solve.js').Check) => Promise<string>} [o.check]  shows the widget of a bot protection service
    * @param {(method: string, path: string) => Promise<void>} [o.beforeWrite]
+   * @param {() => void} [o.afterHttpWrite]
    */
   constructor(o) {
     this.o = o;
@@ -85,6 +86,7 @@ export class Http {
       const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : '';
       const error = await this.#attempt((elsewhere || this.o.base) + target, target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
+      if (isWrite && !calls) this.o.afterHttpWrite?.();
       if (error instanceof Response) return error;
       const mayRepeat = call.again?.(error) ?? true;
       // An attempt that is rejected up front says nothing about an earlier one.

@@ -1,8 +1,9 @@
 import { jitter } from './backoff.js';
 import { Calls } from './calls.js';
-import { ENTRY_ID, EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, TEXT, TICKET, check, maybe } from './check.js';
+import { ENTRY_ID, EVENT_ID, FUNCTION, HANDLERS, HOLD_ID, OBJECT, PRIORITY, TEXT, TICKET, check, maybe } from './check.js';
 import { decodeFrame } from './frames.js';
 import { PackedMap } from './packed.js';
+import { Priorities } from './priority.js';
 import { Standby } from './standby.js';
 import { UsherError } from './errors.js';
 import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
@@ -166,6 +167,7 @@ export class Live {
 
   #staggers;
   #mapsCanWait = false;
+  #priorities = new Priorities((frame) => this.#send(frame), () => this.nextId++);
   /** Whether the reconnect is waiting for a Retry-After. */
   #turnedAway = false;
   /** The rank with which the client last connected or began to wait. */
@@ -211,6 +213,23 @@ export class Live {
     if (at) this.foci.set(eventId, focus);
     else if (!this.foci.delete(eventId)) return;
     this.#send({ id: focus.id, focus: focus.body });
+  }
+
+  /**
+   * Says how much an event's map is needed: `low` while the buyer waits or pays, and `normal` while they choose seats. A crowded server
+   * updates maps with a low priority less often. In a hidden tab, the priority is always low.
+   *
+   * @param {string} eventId
+   * @param {'normal'|'low'} level
+   */
+  setPriority(eventId, level) {
+    check('setPriority(eventId, level)', [eventId, EVENT_ID], [level, PRIORITY]);
+    if (this.#priorities.set(eventId, level) && this.topics.has(`event ${eventId}`)) this.#priorities.send(eventId);
+  }
+
+  /** @internal Sends the priorities of all maps, which brings them up to date. */
+  refreshMaps() {
+    for (const topic of this.topics.values()) if (topic instanceof EventTopic) this.#priorities.send(topic.value);
   }
 
   /**
@@ -428,6 +447,7 @@ export class Live {
   #subscribe(topic) {
     topic.awaiting = true;
     this.#send({ id: topic.id, subscribe: topic.request() });
+    if (topic instanceof EventTopic && this.#priorities.of(topic.value) === 'low') this.#priorities.send(topic.value);
   }
 
   /** @param {object} message */
@@ -478,6 +498,7 @@ export class Live {
   }
 
   #opened() {
+    this.#priorities.opened();
     clearTimeout(this.timers.answer);
     this.timers.good = setTimeout(() => (this.failures = 0), GOOD_MS);
     this.#setState('live');
@@ -610,6 +631,7 @@ export class Live {
     if (!target?.addEventListener) return;
     const wake = () => {
       for (const topic of this.#allTickets) topic.standby?.step();
+      this.refreshMaps();
       if (globalThis.document?.visibilityState === 'hidden') return;
       if (this.state === 'live') this.#probe();
       else if (this.state === 'reconnecting' && !this.socket && !this.#turnedAway) this.#connect();
@@ -648,7 +670,7 @@ export class Live {
 
   /** @param {any} message */
   #text(message) {
-    if (this.calls.take(message)) return;
+    if (this.#priorities.take(message) || this.calls.take(message)) return;
     const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, settings, holder, queue, announcement, stale, fresh, error, ok, auth } = message;
     if (snapshot) this.#event(id, snapshot)?.resetFrom(snapshot);
     else if (recovered) this.#event(id, recovered)?.resume(recovered);
