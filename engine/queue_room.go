@@ -283,6 +283,30 @@ func (e *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	return d, nil
 }
 
+// DrawChunk returns a chunk of the draw that a progress document names, for [progress.DrawnPlace]. It never changes, and is empty if
+// the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, and
+// read errors.
+func (e *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
+	ctx = orBackground(ctx)
+	_, room, err := e.eventRoom(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	err = e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { // the document may be another node's
+		var id string
+		err := room.View(func(r *waitroom.Room, now int64) {
+			if id = queue.DrawID(r, r.Info(now).Epoch); id == drawID {
+				data = queue.DrawChunk(r, chunk)
+			}
+		})
+		if err == nil && id == "" {
+			return ErrDrawNotDone
+		}
+		return err
+	})
+	return data, err
+}
+
 // entrantsAtOnce is how many tickets are read under one lock of the room.
 const entrantsAtOnce = 4096
 

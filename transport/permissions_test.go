@@ -82,6 +82,7 @@ var rights = []right{
 	{call: "GET /v1/events/{event_id}/seats", ask: event("/seats"), want: everybody},
 	{call: "GET /v1/events/{event_id}/heat", ask: event("/heat"), want: everybody},
 	{call: "GET /v1/events/{event_id}/room/draw", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/draw"} }, want: everybody},
+	{call: "GET /v1/events/{event_id}/room/draw/{draw_id}/{chunk}", ask: (*rightsWorld).drawChunk, want: everybody, only: "http api"},
 	{call: "GET /v1/events/{event_id}/room/progress", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/progress"} }, want: everybody},
 	{call: "GET /v1/events/{event_id}/room/entrants", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.drawn + "/room/entrants"} }, want: everybody, only: "http"},
 

@@ -218,6 +218,19 @@ func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint
 	return 0
 }
 
+// DrawnPlaces fills places with those that the draw gave the tickets after the first skip, and returns the part that it has filled:
+// nothing before the draw is done, or beyond its last ticket. A ticket that took no part has 0. The places never change.
+func (r *Room) DrawnPlaces(skip uint32, places []uint32) []uint32 {
+	if r.phase != Line || skip >= r.scanned {
+		return nil
+	}
+	places = places[:min(len(places), int(r.scanned-skip))]
+	for i := range places {
+		places[i] = r.ticket(skip+uint32(i)+1).slot + 1 // noSlot becomes 0
+	}
+	return places
+}
+
 // Redraw repeats a draw from its seed and its list of entrants. It writes each entrant's place to
 // the list, and returns the list's digest.
 func Redraw(seed [32]byte, list []DrawEntry) (digest [32]byte) {

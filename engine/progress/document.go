@@ -2,7 +2,8 @@
 // is the same for everybody, so any cache can serve it, and the nodes' work does not grow with the number of people who wait.
 //
 // Get a [Document] from Engine.Progress, or decode the response of GET /v1/events/{event_id}/room/progress into one. Get the
-// [Ticket] from the holder's place, once after the draw. docs/reference/waiting-room.md says when to read which.
+// [Ticket] from the holder's place, and after a draw complete it with [DrawnPlace].
+// docs/reference/waiting-room.md says when to read which.
 package progress
 
 import (
@@ -25,6 +26,8 @@ type Document struct {
 	InLobby       int        `json:"in_lobby"`          // how many holders wait for the draw
 	Waiting       int        `json:"waiting"`           // how many wait in line
 	RatePerMinute int        `json:"rate_per_minute"`   // how many are admitted in a minute
+
+	DrawID string `json:"draw_id,omitempty"` // names the result of the draw once it is complete; see ChunkPath
 
 	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder
 	PollSeconds     int `json:"poll_seconds"`      // the longest safe interval between two reads of the document

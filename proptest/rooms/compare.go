@@ -111,15 +111,22 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	want := waitroom.DrawInfo{Commitment: sha256.Sum256(m.Seed[:])}
 	var list []waitroom.DrawEntry
+	var places []uint32 // by ticket
 	if m.DrawAt != 0 && m.Phase == waitroom.Line {
 		want.Done, want.Seed, want.Entrants, want.Digest, want.At = true, m.Seed, uint32(len(m.Listed)), m.Digest, m.DrawAt
 		for _, n := range m.Listed {
 			t := m.ticket(n)
 			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Place: t.Place})
+			places = append(append(places, make([]uint32, int(n)-1-len(places))...), t.Place)
 		}
 	}
 	if got := r.Draw(); got != want {
 		return fmt.Errorf("its draw is\n%+v\nmodel\n%+v", got, want)
+	}
+	for skip := 0; skip <= len(places); skip += 3 {
+		if got, want := r.DrawnPlaces(uint32(skip), make([]uint32, 3)), places[skip:min(skip+3, len(places))]; !slices.Equal(got, want) {
+			return fmt.Errorf("the drawn places after ticket %d are %v, model %v", skip, got, want)
+		}
 	}
 	var got []waitroom.DrawEntry
 	for from := uint32(1); from != 0; {

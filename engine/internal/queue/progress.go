@@ -67,7 +67,7 @@ func (r *Room) Progress(maxAge time.Duration, publicID func(event uint32) (strin
 func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Report {
 	info, outline := room.Info(now), room.Outline(now, r.outline)
 	d := newDocument(&info, now)
-	d.Clock = int64(outline.Clock)
+	d.Clock, d.DrawID = int64(outline.Clock), DrawID(room, info.Epoch)
 	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
 	var listed []int
 	for i, event := range info.Events {

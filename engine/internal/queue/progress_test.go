@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -19,6 +20,7 @@ var update = flag.Bool("update", false, "rewrite the test vectors of package pro
 // compare checks what each holder computes from the document against the room.
 func (s *sale) compare(t rapid.TB) {
 	d, info, allListed := s.document(), s.Info(s.now), len(s.ids) == saleNights
+	s.compareDraw(t, d)
 	for n := uint32(1); n <= s.joined; n++ {
 		exact, _ := s.Ticket(n, s.now)
 		if exact.State > waitroom.Admitted {
@@ -47,6 +49,40 @@ func (s *sale) compare(t rapid.TB) {
 		if eta := Estimate(&TicketView{exact, info, s.now}); got == want && !reflect.DeepEqual(d.ETA(k), eta) {
 			t.Fatalf("a wait of %v for %+v, want %v", d.ETA(k), exact, eta)
 		}
+	}
+}
+
+// compareDraw checks that the chunks have the places of the draw's entrants and no others, and only once it is complete.
+func (s *sale) compareDraw(t rapid.TB, d *progress.Document) {
+	var chunk []byte
+	draw, found := s.Draw(), uint32(0)
+	for n := uint32(1); n <= s.joined; n++ {
+		if n%progress.ChunkTickets == 1 {
+			chunk = DrawChunk(s.Room, progress.ChunkOf(n))
+		}
+		if got := progress.DrawnPlace(chunk, n); got != 0 {
+			found++
+			if exact, _ := s.Ticket(n, s.now); got != int(exact.Place) {
+				t.Fatalf("the chunk has place %d for %+v", got, exact)
+			}
+		}
+	}
+	if found != draw.Entrants || draw.Done != (d.DrawID != "") {
+		t.Fatalf("the draw %q has %d places: %+v", d.DrawID, found, draw)
+	}
+}
+
+func TestEachDrawHasItsOwnID(t *testing.T) {
+	drawn := func(entrants uint64, restored bool) string {
+		s := newSale(entrants, 60)
+		if s.join(10, false); restored {
+			orPanic(0, s.rooms.BeginEra([32]byte{1}))
+		}
+		s.run(3)
+		return s.document().DrawID
+	}
+	if id := drawn(1, false); id != drawn(1, false) || id == drawn(1, true) || id == drawn(2, false) {
+		t.Errorf("want the id %q on every replica, but not after a restore or for other entrants", id)
 	}
 }
 

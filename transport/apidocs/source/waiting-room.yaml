@@ -381,6 +381,24 @@ paths:
               schema: {$ref: '#/components/schemas/Draw'}
               example: {commitment: 51c2f41e84e9ddde1e897c9115e4e70b30e80f756a7b9267da41d0f831bf658d, done: false, entrants: 0}
       x-errors: [unknown_event, no_waiting_room]
+  /v1/events/{event_id}/room/draw/{draw_id}/{chunk}:
+    get:
+      operationId: drawChunk
+      tags: [Waiting room]
+      x-right: see
+      summary: Read a chunk of the draw
+      description: |
+        Returns the drawn places of 1,024 queue tickets, in which buyers [look up their own](/docs/reference/waiting-room#drawn-places).
+        The response is immutable and can be cached for a year.
+      parameters:
+      - {$ref: '#/components/parameters/RoomEventID'}
+      - {name: draw_id, in: path, required: true, description: 'From the progress document.', schema: {type: string}, example: 5d1f0c7be2a94c6f8b3e7a1d9c04f2e6}
+      - {name: chunk, in: path, required: true, description: 'The number of the chunk, from 0.', schema: {type: string}, example: '0'}
+      responses:
+        '200':
+          description: A big-endian 32-bit place for each ticket, or 0 if it took no part. The last chunk may be shorter.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      x-errors: [unknown_event, no_waiting_room, draw_not_done, not_found]
   /v1/events/{event_id}/room/entrants:
     get:
       operationId: entrants
@@ -473,6 +491,7 @@ components:
         nothing_left: {type: boolean, description: 'The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.'}
         sale_over: {type: boolean, description: 'The sale has ended for all requested events, so nobody else is admitted for them.'}
         in_lobby: {type: integer, format: int64, description: 'The number of people in the lobby. Only in state `lobby`.'}
+        epoch: {type: string, description: 'The epoch of the waiting room, for [looking up the drawn place](/docs/reference/waiting-room#drawn-places). Only in state `lobby`.'}
         admission_token: {type: string, description: 'The token to send in the `Admission-Token` header. Only while `admitted`.'}
         expires_at: {type: string, format: date-time, description: 'While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.'}
         session_started: {type: boolean, description: 'The session was started by the first hold or by [`start`](/docs/api/waiting-room#verify-an-admission).'}
@@ -699,6 +718,7 @@ components:
         in_lobby: {type: integer, format: int64, description: 'The number of people who wait for the draw.'}
         waiting: {type: integer, format: int64, description: 'The number of people in line.'}
         rate_per_minute: {type: integer, format: int64, description: 'Admissions per minute.'}
+        draw_id: {type: string, description: 'Names the [chunks with the drawn places](/docs/reference/waiting-room#drawn-places). Absent until the draw is complete.'}
         first_use_seconds: {type: integer, format: int64, description: 'How long an admitted buyer has to start the session.'}
         poll_seconds: {type: integer, format: int64, description: 'The longest safe interval between two reads of this document.'}
         spread_seconds: {type: integer, format: int64, description: 'Buyers read their drawn place at a random moment within this time after `opens_at`.'}

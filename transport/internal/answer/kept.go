@@ -18,6 +18,7 @@ type State struct {
 	Version uint64
 	Stale   time.Duration // the time since this node last heard from a leader; 0 if it has one
 	Private bool          // not everybody may see it
+	Uniform bool          // of an event: see engine.Event
 }
 
 // Values of Cache-Control.
@@ -25,6 +26,7 @@ const (
 	Private     = "private, no-store"   // not everybody may see the response
 	Unshared    = "private, no-cache"   // only the client may keep it, and must revalidate it
 	Revalidated = "no-cache, max-age=0" // any cache may, and must revalidate it. Fastly ignores no-cache
+	Immutable   = "public, max-age=31536000, immutable"
 )
 
 // covers reports whether a response of state s may be given while the resource is in state now.

@@ -327,7 +327,7 @@ func (a *API) wantChart(c *Request) *answer.Wanted {
 		},
 	}
 	if sum != "" {
-		want.Caching = "public, max-age=31536000, immutable"
+		want.Caching = answer.Immutable
 	}
 	if format == "compact" {
 		suffix = ".compact"

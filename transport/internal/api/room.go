@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
@@ -33,6 +34,9 @@ func (a *API) roomRoutes() []Route {
 	}
 	if read := backend.Method(a.Engine, "Progress", a.Engine.Core.Progress); read != nil {
 		routes = append(routes, a.cached(path+"/progress", func(c *Request) *answer.Wanted { return a.wantProgress(read, c.Path("event_id")) }))
+	}
+	if read := backend.Method(a.Engine, "DrawChunk", a.Engine.Core.DrawChunk); read != nil {
+		routes = append(routes, drawChunkRoute(read))
 	}
 	if read := backend.Method(a.Engine, "OnSale", a.Engine.Core.OnSale); read != nil {
 		routes = append(routes, dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, parts.ReadID("event_id"), a.withStaleness(read), parts.OK))
@@ -132,6 +136,32 @@ func drawReply(draw engine.Draw) Response {
 		r.Header = http.Header{"Cache-Control": {drawFresh}}
 	}
 	return r
+}
+
+// DrawChunkPath is the pattern of the chunks in which a draw is published.
+const DrawChunkPath = "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}"
+
+var drawChunkHeader = http.Header{"Cache-Control": {answer.Immutable}}
+
+// drawChunkRoute makes each chunk anew. That takes microseconds, and keeping thousands would evict seat maps and charts.
+func drawChunkRoute(read func(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)) Route {
+	return dispatch.Public(DrawChunkPath, access.See, func(c *Request) (Response, error) {
+		if err := c.Decoded(); err != nil {
+			return Response{}, err
+		}
+		chunk, _ := strconv.Atoi(c.Path("chunk"))
+		if strconv.Itoa(chunk) != c.Path("chunk") { // caches would keep every spelling
+			return Response{}, problem.BadField("chunk", "must be a whole number without leading zeros")
+		}
+		data, err := read(c.Context(), c.Path("event_id"), c.Path("draw_id"), chunk)
+		switch {
+		case err != nil:
+			return Response{}, err
+		case len(data) == 0:
+			return Response{}, &problem.Problem{Kind: problem.NotFound, Detail: "the waiting room has no such draw, or the draw has no such chunk"}
+		}
+		return Response{Status: http.StatusOK, Type: "application/octet-stream", Header: drawChunkHeader, Body: data}, nil
+	})
 }
 
 // entrants streams the draw's entrants as CSV.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -163,8 +164,29 @@ func checkDraw() {
 			fail("waiting room", "%s has place %d, but the draw of %d entrants gives %d", f.holder, f.place.Drawn, len(list), want)
 		}
 	}
+	checkDrawChunk(drawn)
 	if len(list) > 1 {
 		count("draw verified")
+	}
+}
+
+// checkDrawChunk looks the fans up as their clients would: the document and the chunk may come from different nodes. drawn has the
+// places by entrant.
+func checkDrawChunk(drawn map[string]int) {
+	doc := read("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
+		return e.Progress(ctx, roomEvent.id)
+	})
+	if doc.DrawID == "" { // that node is behind
+		return
+	}
+	chunk := read("a chunk of the draw", func(ctx context.Context, e *engine.Engine) ([]byte, error) {
+		return e.DrawChunk(ctx, roomEvent.id, doc.DrawID, 0)
+	})
+	for _, f := range fans {
+		n, _ := progress.TicketNumber(f.place.Ticket)
+		if got, want := progress.DrawnPlace(chunk, n), drawn[f.place.Entrant]; got != want {
+			fail("waiting room", "%s has drawn place %d, but the chunk has %d", f.holder, want, got)
+		}
 	}
 }
 

@@ -1,0 +1,36 @@
+package queue
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// DrawID names the result of a room's draw; "" until there is one. It is the same on all replicas. The epoch is new for each room and
+// after each restore, and the rest tells apart the draws of two copies of a data directory.
+func DrawID(room *waitroom.Room, epoch [16]byte) string {
+	d := room.Draw()
+	if !d.Done {
+		return ""
+	}
+	sum := sha256.Sum256(binary.BigEndian.AppendUint64(slices.Concat(epoch[:], d.Digest[:]), uint64(d.At)))
+	return hex.EncodeToString(sum[:16])
+}
+
+// DrawChunk encodes a chunk of a room's draw. It is empty if the draw has no such chunk.
+func DrawChunk(room *waitroom.Room, chunk int) []byte {
+	if chunk < 0 || chunk > math.MaxUint32/progress.ChunkTickets {
+		return nil
+	}
+	places := room.DrawnPlaces(uint32(chunk)*progress.ChunkTickets, make([]uint32, progress.ChunkTickets))
+	data := make([]byte, 4*len(places))
+	for i, place := range places {
+		binary.BigEndian.PutUint32(data[4*i:], place)
+	}
+	return data
+}
