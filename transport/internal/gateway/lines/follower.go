@@ -17,6 +17,7 @@ type urgency uint8
 
 const (
 	current urgency = iota
+	drawn           // only the draw has changed it, so a chunk has it
 	paced           // it may have changed, along with many others
 	atOnce
 )

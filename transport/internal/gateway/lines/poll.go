@@ -127,6 +127,7 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*follower) {
 		changed[n] = true
 	}
 	r.unsettled = false
+	anyDrawn := false
 	for _, f := range r.followers {
 		if !f.live() {
 			continue
@@ -136,9 +137,14 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*follower) {
 		switch f.due {
 		case atOnce:
 			urgent, r.unsettled = append(urgent, f), true
+		case drawn:
+			r.unsettled, anyDrawn = true, true
 		case paced:
 			later, r.unsettled = append(later, f), true
 		}
+	}
+	if anyDrawn {
+		r.startDrawLookup()
 	}
 	slices.SortFunc(later, func(a, b *follower) int { return cmp.Compare(a.place.Drawn, b.place.Drawn) })
 	share := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
@@ -153,7 +159,7 @@ func (r *room) markDue(f *follower, u *engine.LineUpdate, changed bool) {
 	case u.Gap:
 		f.outdate(u.Version, paced)
 	case f.due == current && f.state == engine.QueueLobby && r.doc.Phase == "line":
-		f.outdate(r.doc.Version, paced)
+		f.outdate(r.doc.Version, drawn)
 	}
 	if f.origin != r.origin {
 		f.due = max(f.due, paced)

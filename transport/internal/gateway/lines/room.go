@@ -31,6 +31,7 @@ type room struct {
 	lobby     int                  // the last size of the lobby before it was empty
 	skew      time.Duration        // the upstream's clock minus this one
 	since     uint64               // the version after which the next poll asks for changes
+	lookingUp bool                 // chunks of the draw are being read
 	unsettled bool                 // the next poll must review the followers, even if it brings no news
 }
 
