@@ -13,6 +13,7 @@ export class OnSale {
   front = 1;
   drawn = 50_000;
   opensAt = 0;
+  ticket = 'tick_1';
   /** Overrides fields of the document. */
   fields = {};
   requests = [];
@@ -47,7 +48,7 @@ export class OnSale {
   }
 
   place() {
-    const own = { ...this.#shared(), ticket: 'tick_1', event_id: 'e', entrant: 'ab' };
+    const own = { ...this.#shared(), ticket: this.ticket, event_id: 'e', entrant: 'ab' };
     if (own.phase === 'before') return { ...own, state: 'lobby', in_lobby: 100_000 };
     const ahead = this.drawn - this.front;
     return ahead < 0 ? { ...own, state: 'admitted', admission_token: 'ua1' } : { ...own, state: 'waiting', drawn_place: this.drawn, position: ahead + 1, ahead };
@@ -56,7 +57,7 @@ export class OnSale {
   client(options) {
     const fetch = async (url, init) => {
       const last = new URL(url).pathname.split('/').at(-1);
-      const route = { queue: 'join', tick_1: 'place' }[last] ?? last;
+      const route = { queue: 'join', [this.ticket]: 'place' }[last] ?? (url.includes('/draw/') ? 'chunk' : last);
       this.requests.push({ route, url, at: this.now, ...init });
       return this.routes[route]();
     };

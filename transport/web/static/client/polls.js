@@ -39,20 +39,29 @@ export class Polls {
     });
   }
 
+  /** Returns a place from a chunk of the draw; 0 if that fails, or it has none. @param {{path: string, offset: number}} where @returns {Promise<number>} */
+  drawnPlace({ path, offset }) {
+    return inTime(async (signal) => {
+      const response = await this.http.send('GET', path, { signal, attempts: 1, anonymous: true, shared: true, immutable: true });
+      if (response.headers.get('Content-Type') !== 'application/octet-stream') return 0; // such as a proxy's login page
+      return new DataView(await response.arrayBuffer()).getUint32(offset);
+    }, DEADLINE / 2).catch(() => 0); // leaves time to read the place instead
+  }
+
   /** Returns a full server's Retry-After in milliseconds, else 0. Browsers hide the response to a rejected handshake. @returns {Promise<number>} */
   retryAfter() {
     return inTime((signal) => this.http.send('GET', '/v1/live', { signal, attempts: 1, anonymous: true })).then(() => 0, (error) => error.retryAfter ?? 0);
   }
 }
 
-/** @template T @param {(signal: AbortSignal) => Promise<T>} call @returns {Promise<T>} */
-function inTime(call) {
+/** @template T @param {(signal: AbortSignal) => Promise<T>} call @param {number} [deadline] @returns {Promise<T>} */
+function inTime(call, deadline = DEADLINE) {
   const late = new AbortController();
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       reject(new UsherError({ code: 'timeout', retryable: true, detail: 'the server did not respond in time' }));
       late.abort();
-    }, DEADLINE);
+    }, deadline);
     call(late.signal).then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

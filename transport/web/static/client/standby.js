@@ -1,4 +1,5 @@
 import { pollDelay } from './backoff.js';
+import { chunkOf } from './draw.js';
 import { CROWD, estimate, outlookOf } from './progress.js';
 
 /** @typedef {import('./queue.js').Place} Place */
@@ -25,7 +26,7 @@ const identityOf = (/** @type {import('./progress.js').Progress} */ doc) => [doc
  * Times are in milliseconds on the server's clock.
  */
 export class Standby {
-  /** The place as a server reported it last. @type {Place|null} */
+  /** The place as a server reported it last, or as the published draw has it. @type {Place|null} */
   #place = null;
   /** @type {import('./progress.js').Progress|null} */
   #doc = null;
@@ -113,6 +114,7 @@ export class Standby {
     const began = Date.now();
     const polling = this.#inCrowd && (!connected() || (alone() && !this.#doc)); // with a document, `far` decides
     if (polling) await this.#readProgress();
+    if (polling) await this.#lookUpDraw();
     if (!connected() && !this.#closed && this.#needsPlace()) await this.#readPlace();
     this.#busy = false;
     if (this.#closed) return;
@@ -148,6 +150,36 @@ export class Standby {
     return this.#place?.state === 'lobby' && this.#doc ? Date.parse(this.#doc.opens_at ?? '') || 0 : Infinity;
   }
 
+  /**
+   * When to stop waiting for the draw to be published: admissions begin while it runs. That is within half of the time for the first use.
+   * A place without an epoch is from a server that publishes none.
+   */
+  get #drawDeadline() {
+    const firstUse = this.#place?.epoch ? this.#doc?.first_use_seconds ?? 0 : 0;
+    return this.#opensAt + 500 * (1 + this.#slot) * Math.min(firstUse / 2, isHidden() ? firstUse - THROTTLED : Infinity);
+  }
+
+  /** Takes the drawn place from its chunk. If that fails, the ticket stays in the lobby, so its place is read. */
+  async #lookUpDraw() {
+    const [doc, place] = [this.#doc, this.#place];
+    if (!doc || !place || !this.far || this.#closed || this.#rereadAt < Infinity || this.#now < this.#opensAt + this.#spread) return;
+    const where = chunkOf(doc, place);
+    const drawn_place = where && (await this.o.polls.drawnPlace(where));
+    const outlook = drawn_place && outlookOf(doc, { ...place, drawn_place });
+    if (!outlook || place !== this.#place) return;
+    this.#place = { ...place, state: 'waiting', drawn_place, position: outlook.position, in_lobby: undefined, epoch: undefined };
+    this.o.topic.state = 'waiting';
+    this.#noteTurn(outlook);
+    if (!outlook.passed) this.#reportEstimate();
+  }
+
+  /** @param {import('./progress.js').Outlook} outlook */
+  #noteTurn({ passed, near, position }) {
+    this.passed = passed;
+    this.near ||= near || (position > 0 && position <= CROWD);
+    if (passed) this.#checkedAt = 0;
+  }
+
   async #readProgress() {
     if (!this.#place || this.#now < this.#notBefore.progress) return;
     try {
@@ -171,9 +203,8 @@ export class Standby {
     if (old && identityOf(old) !== identityOf(doc)) this.#rereadAt = Math.min(this.#rereadAt, this.#now + this.#spread);
     const outlook = this.#outlook;
     if (!outlook || this.#rereadAt < Infinity) return;
-    this.passed = outlook.passed;
-    this.near ||= outlook.near || (outlook.position > 0 && outlook.position <= CROWD);
-    this.#checkedAt = outlook.passed ? 0 : Math.max(this.#checkedAt, Math.min(at, this.#now - age));
+    this.#checkedAt = Math.max(this.#checkedAt, Math.min(at, this.#now - age));
+    this.#noteTurn(outlook);
     if (!outlook.passed && at > Date.parse(this.#place?.server_time ?? '')) this.#reportEstimate();
   }
 
@@ -182,7 +213,7 @@ export class Standby {
     if (!place || !waits(place) || now < this.#notBefore.place) return false;
     if (!this.far) return Boolean(doc) && now - this.#checkedAt > 2 * STEP; // the websocket may be hard to get back
     if (now >= this.#rereadAt || now - this.#checkedAt > this.#pollEvery + CACHE_SLACK) return true;
-    return now >= this.#opensAt + this.#spread && (doc?.phase === 'line' || (doc?.phase === 'drawing' && place.phase === 'before'));
+    return now >= this.#opensAt + this.#spread && (doc?.phase === 'line' || (doc?.phase === 'drawing' && place.phase === 'before' && now >= this.#drawDeadline));
   }
 
   async #readPlace() {
@@ -214,7 +245,8 @@ export class Standby {
     const interval = polling && this.#inCrowd ? Math.min(Math.max(this.#pollEvery, STEP), Math.max(lead / 20, 3000)) : STEP;
     const due = polling ? Math.min(this.#rereadAt, this.#opensAt + this.#spread) - now : Infinity;
     const overdue = (1000 - due / 4) * (1 + Math.random()); // backs off while the draw or the server takes its time
-    const delay = Math.min(Math.max(pollDelay(interval) - spent, 1000), due > 0 ? Math.ceil(due) : overdue);
+    const limit = polling && this.#drawDeadline > now ? Math.ceil(this.#drawDeadline - now) : Infinity;
+    const delay = Math.min(Math.max(pollDelay(interval) - spent, 1000), due > 0 ? Math.ceil(due) : Math.min(overdue, limit));
     this.#timers.forEach(clearTimeout);
     this.#timers = [setTimeout(() => this.step(), delay)];
     // A countdown that stood at zero until the next poll would make people reload.

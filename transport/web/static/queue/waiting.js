@@ -131,7 +131,8 @@ export class WaitingRoom {
   async #learnDraw() {
     if (!this.event.waiting_room.lobby || !this.event.onsale_at || this.draw?.seed) return; // without an opening time there is no draw
     try {
-      this.draw = await this.usher.draw(this.event.event_id, { attempts: 2 });
+      const options = { attempts: 2, shared: true }; // the whole lobby asks, and a token would cost each buyer a preflight
+      this.draw = await this.usher.draw(this.event.event_id, options);
       this.onChange();
     } catch (error) {
       if (!(error instanceof UsherError)) throw error; // the page works without the draw's data
