@@ -147,6 +147,8 @@ type Event struct {
 	// Audience is empty if all callers get these settings. Otherwise it names the callers who do, and only they may be given a
 	// cached copy.
 	Audience string `json:"-"`
+	// Uniform means that no caller gets other settings, so a cache need not tell callers apart.
+	Uniform bool `json:"-"`
 }
 
 // Published reports whether everybody may see an event. It waits for no leader, unless the caller may not see the event. Error:
@@ -175,6 +177,7 @@ func (e *Engine) describe(ctx context.Context, ref *catalog.Event, reader txn.Re
 	if err := reader.View(ctx, ref, func(v txn.View) error {
 		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
+		ev.Uniform = isUniform(v.Event)
 		if withChannels {
 			ev.Channels = channelCounts(v.Inventory())
 		}
@@ -221,10 +224,14 @@ func eventOf(v txn.View, now time.Time) Event {
 	return ev
 }
 
+func isUniform(ref *catalog.Event) bool {
+	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices()
+}
+
 // pricesFor returns the price settings that a caller may see, and the Event.Audience.
 func pricesFor(i *access.Identity, ref *catalog.Event) (PriceSettings, string) {
 	switch s := &ref.Settings; {
-	case !s.Unpublished && !s.HasPrivatePrices():
+	case isUniform(ref):
 		return s.StaffPrices(), ""
 	case i.IsStaffOf(ref.ID):
 		return s.StaffPrices(), "staff"

@@ -16,13 +16,15 @@ type cdn struct {
 	kept   map[string]reply
 }
 
-// fastly knows only private and max-age, and keeps all else for an hour.
+// fastly knows only private, s-maxage and max-age, and keeps all else for an hour.
 // https://www.fastly.com/documentation/guides/full-site-delivery/caching/about-cache-control-headers
-func fastly(h http.Header) bool { return !hasDirective(h, "private|max-age=0") }
+func fastly(h http.Header) bool { return !hasDirective(h, "private|max-age=0$") }
 
 // cloudflare has a rule that makes the API eligible. CloudFront without a minimum TTL does the same.
 // https://developers.cloudflare.com/cache/concepts/cache-control/
-func cloudflare(h http.Header) bool { return !hasDirective(h, "private|no-store|no-cache|max-age=0") }
+func cloudflare(h http.Header) bool {
+	return h.Get("CDN-Cache-Control") != "" || !hasDirective(h, "private|no-store|no-cache|max-age=0$")
+}
 
 // forcedTTL is a cache whose operator has overridden Cache-Control. It still follows RFC 9111, 4.1.
 func forcedTTL(h http.Header) bool { return strings.Join(h["Vary"], ",") != "*" }
@@ -77,12 +79,33 @@ func TestCachesKeepNothingThatMustBeCurrent(t *testing.T) {
 	page.Handle("/page.js", files.New("page.js", nil))
 	for _, c := range newServer(t, config(func(c *Config) { c.Page = page })).unchecked().behindEach(fastly, cloudflare) {
 		for _, path := range []string{
-			"/v1/events", testEvent, "/v1/charts/hall", "/v1/events/none", "/missing.js", "/page.js",
+			"/v1/events", "/v1/charts/hall", "/v1/events/none", "/missing.js", "/page.js",
 			testEvent + "?consistency=linearizable", testSeats + "?format=packed&consistency=linearizable",
 		} {
 			a := c.get(path)
 			_, kept := c.kept[path]
 			a.require(!kept, "it is kept, with Cache-Control: %s", a.header.Get("Cache-Control"))
+		}
+	}
+}
+
+func TestCachesKeepThePublicEventForASecond(t *testing.T) {
+	h := newServer(t)
+	hidden := "/v1/events/" + h.event("2030-06-01", `,"unpublished":true`)
+	reserved := "/v1/events/" + h.event("2030-06-02", `,"ticket_types":{"crew":{}},"reserved_types":{"crew":{}}`)
+	_, shop, _ := h.key(`{"name":"web","role":"shop"}`)
+	for _, c := range h.behindEach(fastly, cloudflare) {
+		for _, path := range []string{testEvent, hidden, reserved} {
+			c.get(path, shop).is(200)
+		}
+		c.get(hidden).fails(404, "unknown_event")
+		c.get(reserved).is(200).require(len(c.kept) == 0, "a response for staff is kept, or one that they must not get")
+
+		a := c.get(testEvent).is(200)
+		a.require(len(c.kept) == 1, "it is not kept")
+		for _, a := range []reply{a, c.origin.get(testEvent, "If-None-Match: "+a.header.Get("ETag")).is(304)} {
+			vary := a.hasHeader("Cache-Control", "max-age=0, s-maxage=1").hasHeader("CDN-Cache-Control", "max-age=1").header["Vary"]
+			a.require(strings.HasSuffix(vary[len(vary)-1], "Authorization, "+SessionHeader), "nginx would give it to staff: Vary is %q", vary)
 		}
 	}
 }

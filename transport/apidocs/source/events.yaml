@@ -164,6 +164,9 @@ paths:
       tags: [Events]
       x-right: see
       summary: Read an event
+      description: |
+        [Shared caches](/docs/operations/gateways#behind-a-cdn) may keep the response to a caller without credentials for a second.
+        `consistency=leader` bypasses them.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/Consistency'}

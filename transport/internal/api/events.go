@@ -29,7 +29,7 @@ func (a *API) eventRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, venues, parts.OK).Costly(),
 		a.cached("/v1/events", a.wantEvents),
-		a.cached("/v1/events/{event_id}", a.wantEvent),
+		a.cached("/v1/events/{event_id}", a.wantEvent).Then(currentForKnownCallers),
 		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, e.CreateEvent, eventCreated).Costly(),
 		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, change, eventChanged),
 		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, changeChart, parts.AsIs).Costly(),

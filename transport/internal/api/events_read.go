@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/answer"
 	"github.com/usherhq/usher/transport/internal/api/parts"
 )
@@ -79,7 +80,7 @@ func pageState(page *engine.EventPage, own bool) (at answer.State) {
 
 // stateOf returns what an event's response shows.
 func stateOf(e *engine.Event) answer.State {
-	return answer.State{Name: settledName(e), Version: e.Version, Private: e.Audience != ""}
+	return answer.State{Name: settledName(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }
 
 // settledName returns a name for what an event's response shows besides its seats. Everything else follows from these
@@ -153,8 +154,34 @@ func (a *API) wantEvent(c *Request) *answer.Wanted {
 			stale = ".stale"
 		}
 		h.Set("ETag", `"`+at.Name+"."+answer.Itoa(at.Version)+".event"+stale+`"`)
+		if level == engine.Stale && at.Uniform && !at.Private {
+			shareBriefly(h)
+		}
 	}
 	return want
+}
+
+// cdnCaching is the header of RFC 9213, in its canonical form.
+const cdnCaching = "Cdn-Cache-Control"
+
+// shareBriefly lets shared caches keep a response for a second, for callers without credentials. Cloudflare raises max-age to four
+// hours by default, but passes Cache-Control on as it is if it has a header of its own:
+// https://developers.cloudflare.com/cache/concepts/cdn-cache-control/
+func shareBriefly(h http.Header) {
+	h.Set("Cache-Control", "max-age=0, s-maxage=1") // with "public", gateways would give their copies to staff
+	h.Set(cdnCaching, "max-age=1")
+	h.Set("Vary", "Accept-Encoding, Authorization, Usher-Session") // nginx 1.22 reads only one line
+}
+
+// currentForKnownCallers undoes shareBriefly for a caller with credentials, whose next read must show its writes.
+func currentForKnownCallers(c *Request, res Response) (Response, error) {
+	i := c.Caller.Identity
+	if known := c.Caller.Name != "" || i != nil && i.Role != access.Nobody; known && res.Header[cdnCaching] != nil {
+		res.Header = res.Header.Clone()
+		res.Header.Set("Cache-Control", answer.Revalidated)
+		res.Header.Del(cdnCaching)
+	}
+	return res, nil
 }
 
 func readVenueFilter(c *Request) (f engine.VenueFilter) {

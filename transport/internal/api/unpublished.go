@@ -29,6 +29,7 @@ func private(res Response) Response {
 		res.Header = http.Header{}
 	}
 	res.Header.Set("Cache-Control", answer.Private)
+	res.Header.Del(cdnCaching)
 	if stream := res.Stream; stream != nil {
 		res.Stream = func(w http.ResponseWriter, r *http.Request) error { return stream(privateWriter{w}, r) }
 	}

@@ -119,7 +119,7 @@ func (c *Checker) problem(body []byte) (code string, err error) {
 }
 
 // plainHeaders are headers of HTTP itself, which say nothing about the API, and the request id, which is described once for all.
-var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
+var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Cdn-Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
 	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "X-Request-Id"}
 
 func (c *Checker) response(at string, x *Exchange) error {

@@ -243,7 +243,7 @@ export class Usher {
    */
   async event(eventId, o = {}) {
     check('event(eventId, o)', [eventId, EVENT_ID], [o, OPTIONS]);
-    return this.#http.json('GET', `/v1/events/${segment(eventId)}`, { ...o, shared: true });
+    return this.#http.json('GET', `/v1/events/${segment(eventId)}`, { ...o, shared: true, ownWrites: true });
   }
 
   /**

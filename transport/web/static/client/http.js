@@ -14,6 +14,7 @@ import { Checks } from './solve.js';
  * @property {(error: UsherError) => boolean} [again]  whether the call may be retried after this error; default: yes
  * @property {boolean} [overHttp]        never over the websocket: the response may be cached, or the websocket cannot carry it
  * @property {boolean} [shared]          the response is the same for everyone, so the API-only listener serves it too
+ * @property {boolean} [ownWrites]       a CDN may keep the response, but it must show this client's writes. Not with `query`
  * @property {boolean} [immutable]       the response never changes, so a browser need not revalidate its copy
  * @property {boolean} [anonymous]       over HTTP, without token, cookies or the application's headers: needs no preflight, and any cache may serve it
  */
@@ -31,6 +32,9 @@ const UNHEARD = new Set(['unauthenticated', 'check_required']);
 
 /** How long to wait for the API-only listener before falling back to the main one, in milliseconds. */
 const READS_TIMEOUT = 5000;
+
+/** How old a response can be that caches may keep for a second, in milliseconds: they count whole seconds, and a gateway adds to that. */
+const CACHE_LAG = 2500;
 
 /**
  * Sends API calls and retries them. A call uses the websocket if one is open, and HTTP otherwise. It either returns the server's final
@@ -61,6 +65,14 @@ export class Http {
     this.readsFailed = false;
   }
 
+  /** When the server last accepted or rejected a write, other than one to a queue, which a whole crowd makes. */
+  #wroteAt = -Infinity;
+
+  /** Returns the target for HTTP, where a cache may have a response from before the last write. @param {string} target @param {CallOptions} call */
+  #pastCaches(target, { ownWrites, consistency }) {
+    return ownWrites && !consistency && Math.abs(Date.now() - this.#wroteAt) < CACHE_LAG ? `${target}?consistency=leader` : target;
+  }
+
   /**
    * @param {string} method
    * @param {string} path
@@ -85,7 +97,8 @@ export class Http {
       // After an error the call is retried over HTTP, where it may reach another server.
       const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : '';
-      const error = await this.#attempt((elsewhere || this.o.base) + target, target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
+      const error = await this.#attempt((elsewhere || this.o.base) + this.#pastCaches(target, call), target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
+      if (isWrite && error.status > 0 && error.status < 500 && !/\/queue(\/|$)/.test(path)) this.#wroteAt = Date.now();
       if (isWrite && !calls) this.o.afterHttpWrite?.();
       if (error instanceof Response) return error;
       const mayRepeat = call.again?.(error) ?? true;
