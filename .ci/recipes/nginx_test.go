@@ -170,6 +170,14 @@ func TestNginxCache(t *testing.T) {
 	b.cached("GET /v1/events/" + event + "/heat")
 	b.cached("GET "+seatsURL+"?format=packed", admin)
 
+	// Staff never get the visitors' copy of an event, nor one of their own.
+	for range 2 {
+		b.cached("GET /v1/events/" + event)
+		if got := b.expect(200, "GET /v1/events/"+event, "", admin).Header.Get("Usher-Cache"); got != "MISS" {
+			t.Errorf("staff read the event with Usher-Cache: %s", got)
+		}
+	}
+
 	// What only staff may see is not stored for the next caller.
 	m.run("usher chart import hall.csv --chart-id secret --key-file ops.key")
 	m.run("usher event create --chart-id secret --venue-id hall --event-date 2030-06-01 --unpublished --key-file ops.key")

@@ -112,3 +112,31 @@ test('a buyer has no websocket until the turn is near, then loses its gateway, a
   await ada.map.matches(night);
   assert.deepEqual(nginx.requests().filter(({ path, cache }) => cache && !/^\/v1\/(events|charts)\//.test(path)), []);
 });
+
+test('a buyer finds the drawn place in a chunk, which nginx keeps, as it keeps the event for visitors', async (t) => {
+  const ada = await ProbingBuyer.start(t, { ignoreHTTPSErrors: true });
+  const { page } = ada;
+  const venue = await Venue.start(t, { keys: true });
+  const night = await venue.night(HALL, { waiting_room: { max_active: 1, new_per_minute: 600, first_use_seconds: 20 }, onsale_at: new Date(Date.now() + 9 * 60_000) });
+  await night.call('PATCH', '/room', { state: 'paused' });
+  await callAll(venue, upTo(CROWD).map((n) => ({ call: `POST ${night.path}/queue`, body: { holder_id: `rival-${n}` } })));
+  const shop = await venue.server.createKey('shop', { venues: ['venue'] });
+  const { address } = await startGateway(t, venue.server, 'one');
+  const nginx = await startNginx(t, [address, address]);
+
+  await page.goto(`${nginx.origin}/?event=${night.id}#token=${buyerToken(shop, { holder_id: 'ada', venues: ['venue'] })}`);
+  await ada.press('join');
+  await ada.queueIs('lobby');
+  await night.change({ onsale_at: new Date() });
+  await ada.queueIs('waiting');
+  const { position } = await ada.place(night);
+  if (position > 1) await ada.reads('.position strong', position.toLocaleString('en'));
+  const chunk = nginx.requests().find(({ path }) => /\/room\/draw\/|^\/v1\/queue\//.test(path))?.path ?? '';
+  assert.match(chunk, /\/draw\/\w+\/1$/);
+  assert.deepEqual(nginx.requests().filter(({ path, credentials }) => credentials && [chunk, night.path].includes(path)), []);
+
+  const cacheOf = async (path, headers = {}) => (await page.request.get(nginx.origin + path, { headers })).headers()['usher-cache'];
+  for (const path of [chunk, night.path]) await until(`${path} from the cache`, async () => (await cacheOf(path)) === 'HIT');
+  const staff = { Authorization: `Bearer ${shop.secret}` };
+  assert.deepEqual([await cacheOf(night.path, staff), await cacheOf(night.path, staff)], ['MISS', 'MISS']);
+});
