@@ -58,6 +58,7 @@ type Place struct {
 	NothingLeft  bool       `json:"nothing_left,omitempty"`  // nothing is left of the wanted events at the moment
 	SaleOver     bool       `json:"sale_over,omitempty"`     // the sale of all wanted events has ended: nobody is admitted for them any more
 	InLobby      int        `json:"in_lobby,omitempty"`      // how many holders wait for the draw
+	Epoch        string     `json:"epoch,omitempty"`         // Room.Epoch, while the holder is in the lobby: whose published draw will have the place
 
 	AdmissionToken string     `json:"admission_token,omitempty"` // for HoldRequest; empty until the holder is admitted
 	ExpiresAt      *time.Time `json:"expires_at,omitempty"`      // the end of the session or, before it has begun, the latest time to begin it
@@ -130,7 +131,7 @@ func (p *Place) setTicket(room *queue.Room, s *queue.TicketView, n uint32) {
 	p.State, p.Reason = queueState(t.State)
 	switch p.State {
 	case QueueLobby:
-		p.InLobby, p.Message = int(info.InLobby), info.Message
+		p.InLobby, p.Message, p.Epoch = int(info.InLobby), info.Message, hex.EncodeToString(info.Epoch[:])
 	case QueueWaiting:
 		ahead, position := int(t.Position)-1, int(t.Position)
 		p.Ahead, p.Position, p.Message = &ahead, &position, info.Message

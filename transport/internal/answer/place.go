@@ -45,6 +45,7 @@ func AppendPlace(to []byte, p *engine.Place) []byte {
 	if p.InLobby != 0 {
 		to = jsonw.Int(to, `,"in_lobby":`, p.InLobby)
 	}
+	to = optionalText(to, `,"epoch":`, p.Epoch)
 	to = optionalText(to, `,"admission_token":`, p.AdmissionToken)
 	if p.ExpiresAt != nil {
 		to = jsonw.Time(to, `,"expires_at":`, *p.ExpiresAt)

@@ -28,7 +28,8 @@ type Mirrors struct {
 
 // NewMirrors returns empty mirrors, which fill as they are read.
 func NewMirrors(u *upstream.Upstream, cacheBytes int, log *slog.Logger) *Mirrors {
-	return &Mirrors{Upstream: u, Lines: lines.New(source{u}, log), seats: mirror.New(source{u}, &u.Writes, log), cache: newCache(u, cacheBytes)}
+	c := newCache(u, cacheBytes)
+	return &Mirrors{Upstream: u, Lines: lines.New(drawSource{source{u}, c}, log), seats: mirror.New(source{u}, &u.Writes, log), cache: c}
 }
 
 // Close closes the mirrors and their upstream. It does nothing if m is nil.

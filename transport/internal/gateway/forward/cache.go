@@ -47,7 +47,10 @@ func newCache(u *upstream.Upstream, max int) *cache {
 	return &cache{upstream: u, max: max, entries: map[cacheKey]*entry{}}
 }
 
-type cacheKey struct{ target, coding string }
+type cacheKey struct {
+	target, coding string
+	immutable      bool // a response is never revalidated
+}
 
 // entry is guarded by cache.mu.
 type entry struct {
@@ -87,7 +90,7 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 		query, err := url.ParseQuery(r.URL.RawQuery)
 		target, usual = target+"?"+query.Encode(), err == nil
 	}
-	return cacheKey{target, accept.Encoding(r.Header.Values("Accept-Encoding"), answer.Zstd, answer.Gzip)}, usual && wantsJSON
+	return cacheKey{target: target, coding: accept.Encoding(r.Header.Values("Accept-Encoding"), answer.Zstd, answer.Gzip)}, usual && wantsJSON
 }
 
 // get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
@@ -125,11 +128,11 @@ func (c *cache) lookUp(key cacheKey, needs uint64) (cached, *fetch) {
 	defer c.mu.Unlock()
 	e := c.entries[key]
 	if e == nil {
-		e = &entry{key: cacheKey{strings.Clone(key.target), key.coding}}
+		e = &entry{key: cacheKey{strings.Clone(key.target), key.coding, key.immutable}}
 		c.entries[e.key], e.place = e, c.recent.PushFront(e)
 	}
 	c.recent.MoveToFront(e.place)
-	if e.copy.writes >= needs && time.Since(e.copy.checked) < freshFor {
+	if key.immutable && e.copy.shareable || e.copy.writes >= needs && time.Since(e.copy.checked) < freshFor {
 		return e.copy, nil
 	}
 	if e.pending == nil {

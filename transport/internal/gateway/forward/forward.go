@@ -3,6 +3,7 @@
 //	forward   decides where each call is served
 //	backend   the mirrors, in place of an engine
 //	cache     public responses that all callers share
+//	draw      the chunks of published draws
 //	stream    uploads and downloads
 //	throttle  repeats the nodes' rate-limit rejections, so that floods end here
 package forward
@@ -68,6 +69,8 @@ func (f *Forwarder) handlerOf(t dispatch.Route) handler {
 		return f.stream
 	case t.Pattern == api.SeatsPath && t.Method == http.MethodGet:
 		return f.seats
+	case t.Pattern == api.DrawChunkPath:
+		return f.drawChunk
 	case t.Needs == access.See:
 		return f.shared
 	case t.Method != http.MethodGet && (strings.HasPrefix(t.Pattern, "/v1/keys") || strings.HasSuffix(t.Pattern, "/origins")):

@@ -75,6 +75,9 @@ func (f *follower) compute(d *progress.Document, lobby int) engine.Place {
 		EventID: night.EventID, NothingLeft: night.NothingLeft, SaleOver: night.SaleOver,
 		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
 	}
+	if f.state == engine.QueueLobby {
+		p.Epoch = f.origin.epoch.Value()
+	}
 	if f.series {
 		p.Events = f.place.Events
 	}

@@ -1,7 +1,8 @@
 // Package lines mirrors waiting rooms on a gateway, for the room hub of package live.
 //
-// A [Mirror] fetches a place when somebody subscribes to it (mirror.go), once after the draw, and when the upstream says that
-// its ticket has changed (poll.go). Everything else is computed from the progress document (follower.go). So a person who only
+// A [Mirror] fetches a place when somebody subscribes to it (mirror.go), and when the upstream says that its ticket has changed
+// (poll.go). Drawn places come from the published draw (draw.go).
+// Everything else is computed from the progress document (follower.go). So a person who only
 // waits costs the nodes nothing. The hub reads memory, and never waits for the upstream (room.go).
 package lines
 

@@ -73,6 +73,7 @@ export function feed(o) {
         const event = o.event.areas?.length && (await o.usher.event(o.event.event_id, { attempts: 1 }));
         if (current) return;
         if (event) o.onAreas(event.areas.map((a) => a.free));
+        if (event && event.version < seats.version) etag = ''; // a cache had an older one, so the next poll reads it again
       }
       o.onState('polling');
     } catch (error) {
