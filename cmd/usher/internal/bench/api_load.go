@@ -155,6 +155,7 @@ type httpCaller struct {
 func (h httpCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	in := bufio.NewReaderSize(c, 4<<10)
 	var out, body []byte
+	var res harness.Response
 	for {
 		var claim apiClaim
 		var ok bool
@@ -169,11 +170,10 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		if _, err := c.Write(out); err != nil {
 			return err
 		}
-		status, response, err := readHTTP(in)
-		if err != nil {
+		if err := res.Read(in); err != nil {
 			return err
 		}
-		if err := l.granted(claim, status, response, w); err != nil || h.once {
+		if err := l.granted(claim, res.Status, res.Body, w); err != nil || h.once {
 			return err
 		}
 	}
@@ -185,29 +185,6 @@ func appendPost(to []byte, path, headers string, body []byte) []byte {
 	to = append(to, "Content-Type: application/json\r\nContent-Length: "...)
 	to = strconv.AppendInt(to, int64(len(body)), 10)
 	return append(append(to, "\r\n\r\n"...), body...)
-}
-
-// readHTTP reads a response that has a Content-Length.
-func readHTTP(in *bufio.Reader) (status int, body []byte, err error) {
-	length := 0
-	for first := true; ; first = false {
-		line, err := in.ReadSlice('\n')
-		if err != nil {
-			return 0, nil, err
-		}
-		if first && len(line) > 12 {
-			status, _ = strconv.Atoi(string(line[9:12]))
-		}
-		if n, ok := bytes.CutPrefix(line, []byte("Content-Length: ")); ok {
-			length, _ = strconv.Atoi(string(bytes.TrimSpace(n)))
-		}
-		if len(line) == 2 {
-			break
-		}
-	}
-	body = make([]byte, length)
-	_, err = io.ReadFull(in, body)
-	return status, body, err
 }
 
 // appendCall appends a call whose id is the claim's place in a list.
@@ -247,6 +224,7 @@ type batchCaller struct{ size int }
 func (b batchCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	in, claims := bufio.NewReaderSize(c, 4<<10), make([]apiClaim, b.size)
 	var out, body []byte
+	var res harness.Response
 	for {
 		body = append(body[:0], `{"calls":[`...)
 		for claims = claims[:0]; len(claims) < b.size; {
@@ -264,15 +242,15 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		if _, err := c.Write(out); err != nil {
 			return err
 		}
-		status, responses, err := readHTTP(in)
-		if err != nil {
+		if err := res.Read(in); err != nil {
 			return err
 		}
+		responses := res.Body
 		for i, claim := range claims {
 			at := bytes.Index(responses, idField)
 			id, one, ok := readResponse(responses)
 			if !ok || id != i {
-				return fmt.Errorf("%d: %.300s", status, responses)
+				return fmt.Errorf("%d: %.300s", res.Status, responses)
 			}
 			if err := l.granted(claim, one, responses, w); err != nil {
 				return err
@@ -332,9 +310,10 @@ func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
 	if _, err := io.WriteString(c, request); err != nil {
 		return err
 	}
-	status, body, err := readHTTP(in)
-	if err == nil && status != 101 {
-		err = fmt.Errorf("the websocket was refused with %d: %s", status, body)
+	var res harness.Response
+	err := res.Read(in)
+	if err == nil && res.Status != 101 {
+		err = fmt.Errorf("the websocket was refused with %d: %s", res.Status, res.Body)
 	}
 	return err
 }

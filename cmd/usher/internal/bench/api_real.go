@@ -2,12 +2,7 @@ package bench
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
-	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/engine/access"
@@ -53,24 +48,12 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 	return wave, nil
 }
 
-// loopbackTLS returns the configurations of a server and of clients that trust it. The key is of the type that usher cert and
-// --acme-domain use.
+// loopbackTLS returns the configurations of a server and of clients that trust it.
 func loopbackTLS() (server, client *tls.Config, err error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	cert, key, err := harness.Certificate()
 	if err != nil {
 		return nil, nil, err
 	}
-	template := &x509.Certificate{DNSNames: []string{"usher"}, NotAfter: time.Now().Add(24 * time.Hour)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		return nil, nil, err
-	}
-	leaf, err := x509.ParseCertificate(der)
-	if err != nil {
-		return nil, nil, err
-	}
-	roots := x509.NewCertPool()
-	roots.AddCert(leaf)
-	server = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}}}
-	return server, &tls.Config{RootCAs: roots, ServerName: "usher"}, nil
+	pair, err := tls.X509KeyPair(cert, key)
+	return &tls.Config{Certificates: []tls.Certificate{pair}}, harness.Trusting(cert), err
 }

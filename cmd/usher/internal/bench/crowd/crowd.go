@@ -32,13 +32,17 @@ type Cmd struct {
 	Nodes         int           `json:"nodes" default:"3" placeholder:"N" help:"Nodes: 1, 3 or 5 (3). A single one is not killed."`
 	Gateways      int           `json:"gateways" default:"2" placeholder:"N" help:"Gateways (2). A single one is not killed. With 0, people connect to the nodes."`
 	Callers       int           `json:"callers" default:"1024" placeholder:"N" help:"Calls in flight while people join, connect, fetch places, or claim in the claims scenario (1024)."`
+	TLS           bool          `json:"tls,omitempty" name:"tls" help:"Connect to the gateways over TLS, with a full handshake for each connection."`
+	NodeBinary    string        `json:"node_binary,omitempty" placeholder:"FILE" help:"Run the nodes from this usher, such as another release. Default: this one."`
+	GatewayBinary string        `json:"gateway_binary,omitempty" placeholder:"FILE" help:"Run the gateways from this usher. Default: this one."`
+	Profiles      string        `json:"-" placeholder:"DIR" help:"Save a CPU profile of each node and gateway for each phase in this directory."`
 	Dir           string        `json:"-" placeholder:"DIR" help:"A new or empty directory for the processes' data and logs. It is kept. Default: a temporary directory."`
 	term.JSONFlag `json:"-"`
 }
 
 // Help explains the scenarios.
 func (*Cmd) Help() string {
-	return `Nodes, gateways and the load are processes of this binary on loopback, without TLS. It needs Linux. Every person has a buyer token. docs/operations/capacity.md has results.
+	return `Nodes, gateways and the load are processes on loopback. It needs Linux. Every person has a buyer token. docs/operations/capacity.md has results.
 
 onsale: People join the lobby, are drawn, and wait. Those without a websocket fetch their place once, and connect when the progress document says that their turn is near; each load process acts as their CDN. Admitted buyers pick a pair on the live map, claim it and pay. Halfway, one gateway and the leader are killed. At the end, all connected people follow the seats. The command fails if a place was lost, a seat was sold twice, or anybody's map is wrong.
 
@@ -89,6 +93,7 @@ func (c *Cmd) validate() error {
 		harness.Fault(c.Seats%2 != 0, "--seats %d: want an even number, since everybody buys a pair", c.Seats),
 		harness.Fault(c.Nodes != 1 && c.Nodes != 3 && c.Nodes != 5, "--nodes %d: want 1, 3 or 5", c.Nodes),
 		harness.InRange("--gateways", c.Gateways, 0, 100),
+		harness.Fault(c.Gateways == 0 && (c.TLS || c.GatewayBinary != ""), "--gateways 0: --tls and --gateway-binary need a gateway"),
 		harness.InRange("--callers", c.Callers, 1, 4096),
 	)
 	if c.Scenario == "claims" {

@@ -27,7 +27,7 @@ func (l *loads) start(ctx context.Context, f *fleet.Fleet, n int) error {
 		}
 		// theirs stays open too, so that a crash is reported by the fleet, with the log, and not as an EOF.
 		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
-		p, err := f.Start(name, theirs, "bench", "crowd-load")
+		p, err := f.Start("", name, theirs, "bench", "crowd-load")
 		if err != nil {
 			return err
 		}

@@ -1,7 +1,11 @@
 package crowd
 
 import (
+	"cmp"
 	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/people"
@@ -38,7 +42,18 @@ func delayOf(samples []time.Duration) delay {
 }
 
 // measure runs steps as a phase. Its costs are divided by *units, which is read afterwards and may point into x.tally.
-func (x *sale) measure(name, unit string, units *int64, steps func()) phase {
+func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) {
+	if x.Profiles == "" || x.err != nil {
+		return x.timed(name, unit, units, steps)
+	}
+	x.profiles++
+	prefix := filepath.Join(x.Profiles, strings.ReplaceAll(fmt.Sprintf("%02d %s %s", x.profiles, name, unit), " ", "-"))
+	err := slices.Concat(x.nodes, x.gateways).Profile(prefix, func() { p = x.timed(name, unit, units, steps) })
+	x.err = cmp.Or(x.err, err)
+	return p
+}
+
+func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
 	if x.tell(people.Report, 0); x.err != nil {
 		return phase{}
 	}
@@ -101,7 +116,17 @@ type heading struct {
 func (s *site) heading() heading { return heading{"crowd", *s.Cmd, len(s.loads.Tier)} }
 
 func (h heading) setup() string {
-	return fmt.Sprintf("%s, %s, %d load processes", term.Counted(h.Nodes, "node"), term.Counted(h.Gateways, "gateway"), h.Loads)
+	nodes, gateways := term.Counted(h.Nodes, "node"), term.Counted(h.Gateways, "gateway")
+	if h.NodeBinary != "" {
+		nodes += " of " + h.NodeBinary
+	}
+	if h.GatewayBinary != "" {
+		gateways += " of " + h.GatewayBinary
+	}
+	if h.TLS {
+		gateways += " with TLS"
+	}
+	return fmt.Sprintf("%s, %s, %d load processes", nodes, gateways, h.Loads)
 }
 
 func (h heading) printCrowd(t *term.Term) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
@@ -49,10 +50,14 @@ func (s *site) newSale(ctx context.Context, crowd size, servers fleet.Tier, lobb
 	if lobby {
 		x.setRoom("paused")
 	}
-	x.order(people.Order{Step: people.Begin, Plan: people.Plan{
+	plan := people.Plan{
 		Servers: servers.Addrs(), Shop: s.shop, EventID: event.EventID, Seats: s.Seats, People: crowd.people, Connected: crowd.connected,
 		Callers: max(1, s.Callers/len(s.loads.Tier)),
-	}})
+	}
+	if slices.Contains(s.gateways, servers[0]) {
+		plan.Certificate = s.certificate
+	}
+	x.order(people.Order{Step: people.Begin, Plan: plan})
 	return x
 }
 

@@ -25,14 +25,15 @@ type site struct {
 	term *term.Term
 	dir  string
 
-	nodes, gateways fleet.Tier
-	loads           loads
-	shop            access.Created
-	events          int // so far
+	nodes, gateways  fleet.Tier
+	loads            loads
+	shop             access.Created
+	certificate      []byte // of the gateways, with --tls
+	events, profiles int    // so far
 }
 
 func (s *site) start(ctx context.Context, f *fleet.Fleet) (err error) {
-	if s.nodes, err = f.Nodes(ctx, s.Nodes); err != nil {
+	if s.nodes, err = f.Nodes(ctx, s.NodeBinary, s.Nodes); err != nil {
 		return err
 	}
 	if s.shop, err = s.createKey(ctx, "shop"); err != nil {
@@ -62,7 +63,19 @@ func (s *site) startGateways(ctx context.Context, f *fleet.Fleet) (err error) {
 		}
 		upstreams = fleet.Tier{leader}
 	}
-	s.gateways, err = f.Gateways(ctx, s.Gateways, upstreams, s.keyFile("gateway"))
+	flags := []string{"--key-file", s.keyFile("gateway")}
+	if s.TLS {
+		var key []byte
+		if s.certificate, key, err = harness.Certificate(); err != nil {
+			return err
+		}
+		certFile, keyFile := filepath.Join(s.dir, "tls.crt"), s.keyFile("tls")
+		if err := errors.Join(os.WriteFile(certFile, s.certificate, 0o600), os.WriteFile(keyFile, key, 0o600)); err != nil {
+			return err
+		}
+		flags = append(flags, "--tls-cert", certFile, "--tls-key", keyFile)
+	}
+	s.gateways, err = f.Gateways(ctx, s.GatewayBinary, s.Gateways, upstreams, flags...)
 	return err
 }
 

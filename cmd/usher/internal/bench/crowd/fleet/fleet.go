@@ -1,8 +1,9 @@
-// Package fleet runs processes of this binary on loopback, and measures what they use. No process outlives its [Fleet], or the
+// Package fleet runs processes of usher on loopback, and measures what they use. No process outlives its [Fleet], or the
 // process that started it. It needs Linux: see [Supported].
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -47,9 +48,9 @@ type Process struct {
 	exited chan struct{}
 }
 
-// Start runs this binary with args. stdio is its standard input and output; with nil, its output goes to its log.
-func (f *Fleet) Start(name string, stdio *os.File, args ...string) (*Process, error) {
-	binary, err := os.Executable()
+// Start runs a binary, or this one for "". stdio is its standard input and output; with nil, its output goes to its log.
+func (f *Fleet) Start(binary, name string, stdio *os.File, args ...string) (*Process, error) {
+	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +62,7 @@ func (f *Fleet) Start(name string, stdio *os.File, args ...string) (*Process, er
 		return nil, err
 	}
 	defer log.Close()
-	cmd := exec.Command(binary, args...)
+	cmd := exec.Command(cmp.Or(binary, self), args...)
 	cmd.Stdout, cmd.Stderr = log, log
 	if stdio != nil {
 		cmd.Stdin, cmd.Stdout = stdio, stdio

@@ -36,12 +36,12 @@ func (t Tier) Addrs() (addrs []string) {
 
 // Nodes starts a cluster, and waits until it is ready. It has one group for events, since the heartbeats of idle groups would
 // hide what a sale costs.
-func (f *Fleet) Nodes(ctx context.Context, n int) (Tier, error) {
+func (f *Fleet) Nodes(ctx context.Context, binary string, n int) (Tier, error) {
 	peers, err := f.freeAddresses(n)
 	if err != nil {
 		return nil, err
 	}
-	return f.servers(ctx, "node", n, func(i int, name string) []string {
+	return f.servers(ctx, binary, "node", n, func(i int, name string) []string {
 		return []string{
 			"serve", "--data", filepath.Join(f.dir, name), "--groups", "1", "--node-id", name, "--raft-listen", peers[i],
 			"--bootstrap-expect", fmt.Sprint(n), "--voters", fmt.Sprint(n), "--join", strings.Join(peers, ","), "--insecure-peers",
@@ -50,13 +50,13 @@ func (f *Fleet) Nodes(ctx context.Context, n int) (Tier, error) {
 }
 
 // Gateways starts n gateways, and waits until each has reached an upstream.
-func (f *Fleet) Gateways(ctx context.Context, n int, upstreams Tier, keyFile string) (Tier, error) {
-	return f.servers(ctx, "gateway", n, func(int, string) []string {
-		return []string{"gateway", "--upstream", "http://" + strings.Join(upstreams.Addrs(), ",http://"), "--key-file", keyFile}
+func (f *Fleet) Gateways(ctx context.Context, binary string, n int, upstreams Tier, flags ...string) (Tier, error) {
+	return f.servers(ctx, binary, "gateway", n, func(int, string) []string {
+		return append([]string{"gateway", "--upstream", "http://" + strings.Join(upstreams.Addrs(), ",http://")}, flags...)
 	})
 }
 
-func (f *Fleet) servers(ctx context.Context, kind string, n int, args func(i int, name string) []string) (Tier, error) {
+func (f *Fleet) servers(ctx context.Context, binary, kind string, n int, args func(i int, name string) []string) (Tier, error) {
 	addrs, err := f.freeAddresses(2 * n)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func (f *Fleet) servers(ctx context.Context, kind string, n int, args func(i int
 	tier := make(Tier, n)
 	for i := range tier {
 		name, addr, admin := fmt.Sprint(kind, "-", i+1), addrs[2*i], addrs[2*i+1]
-		tier[i], err = f.Start(name, nil, slices.Concat(args(i, name), []string{"--listen", addr, "--admin-listen", admin}, noAddressLimits)...)
+		tier[i], err = f.Start(binary, name, nil, slices.Concat(args(i, name), []string{"--listen", addr, "--admin-listen", admin}, noAddressLimits)...)
 		if err != nil {
 			return nil, err
 		}

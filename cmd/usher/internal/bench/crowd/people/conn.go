@@ -3,6 +3,7 @@ package people
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -12,7 +13,6 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
-	"github.com/valyala/fasthttp"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
@@ -33,7 +33,10 @@ func (s *share) dial() (net.Conn, error) {
 	for order := rand.Perm(len(s.Servers)); ; order = order[1:] {
 		c, err := d.DialContext(s.ctx, "tcp", s.Servers[order[0]])
 		if err == nil {
-			return &countedConn{c, &s.received}, nil
+			if c = (&countedConn{c, &s.received}); s.tls != nil {
+				c = tls.Client(c, s.tls)
+			}
+			return c, nil
 		}
 		if len(order) == 1 || !syserr.ConnRefused(err) {
 			return nil, err
@@ -76,28 +79,28 @@ func (c call) rejected(status int, body []byte) error {
 
 func retryDelay() time.Duration { return 250*time.Millisecond + rand.N(500*time.Millisecond) }
 
-// httpConn is an HTTP/1.1 connection that is opened when needed. With net/http, the load would cost more than the servers.
+// httpConn is an HTTP/1.1 connection that is opened when needed.
 type httpConn struct {
 	share    *share
 	conn     net.Conn
 	in       *bufio.Reader
 	out      []byte
-	response fasthttp.Response
+	response harness.Response
 }
 
 // do makes a call, and retries it while servers are unavailable. token may be empty. The body is valid until the next call.
 func (c *httpConn) do(token string, r call) ([]byte, error) {
 	for start := time.Now(); ; {
 		err := c.roundTrip(token, r)
-		switch status := c.response.StatusCode(); {
+		switch status := c.response.Status; {
 		case err != nil:
 			c.close()
 		case status/100 == 2:
-			return c.response.Body(), nil
+			return c.response.Body, nil
 		case status == http.StatusServiceUnavailable:
-			err = r.rejected(status, c.response.Body())
+			err = r.rejected(status, c.response.Body)
 		default:
-			return nil, r.rejected(status, c.response.Body())
+			return nil, r.rejected(status, c.response.Body)
 		}
 		if time.Since(start) > maxWait || !term.Sleep(c.share.ctx, retryDelay()) {
 			return nil, err
@@ -107,6 +110,9 @@ func (c *httpConn) do(token string, r call) ([]byte, error) {
 }
 
 func (c *httpConn) roundTrip(token string, r call) (err error) {
+	if c.response.Last {
+		c.close()
+	}
 	if c.conn == nil {
 		if c.conn, err = c.share.dial(); err != nil {
 			return err

@@ -44,6 +44,7 @@ type Order struct {
 type Plan struct {
 	Process, Processes int
 	Servers            []string       // HOST:PORT
+	Certificate        []byte         // of the servers, if they have TLS
 	Shop               access.Created // signs the buyers' tokens
 	EventID            string
 	Seats              int

@@ -5,6 +5,7 @@ package people
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/gob"
 	"fmt"
 	"sync"
@@ -51,6 +52,7 @@ type share struct {
 	leave   context.CancelFunc
 	running sync.WaitGroup
 
+	tls    *tls.Config // nil: plain HTTP
 	chart  *chart.Index
 	people []*person // by number
 	away   away
@@ -69,6 +71,9 @@ func (p *person) holder() string { return harness.FanName(uint32(p.No)) }
 func newShare(ctx context.Context, plan Plan) *share {
 	s := &share{Plan: plan, chart: chart.NewIndex(harness.Stadium(plan.Seats))}
 	s.ctx, s.leave = context.WithCancel(ctx)
+	if plan.Certificate != nil {
+		s.tls = harness.Trusting(plan.Certificate)
+	}
 	for no := plan.Process; no < plan.People; no += plan.Processes {
 		s.people = append(s.people, &person{Record: Record{No: no}})
 	}
