@@ -23,11 +23,13 @@ type APICmd struct {
 
 	Over     []string      `json:"-" enum:"http,api-port,batch,websocket" default:"http,api-port,batch,websocket" placeholder:"WAY" help:"What to measure, one after the other: http, api-port (the same requests to --api-listen), batch, websocket. Default: all."`
 	Clients  int           `json:"clients" default:"64" placeholder:"N" help:"HTTP connections, each with one claim at a time."`
-	InFlight int           `json:"in_flight" default:"1000" placeholder:"N" help:"Claims in one batch, and claims in flight on the websocket."`
+	InFlight int           `json:"in_flight" default:"1000" placeholder:"N" help:"Claims in one batch, and claims in flight on a websocket."`
+	Senders  int           `json:"senders,omitempty" placeholder:"N" help:"Connections that send batches, or websockets. Default: 2 for batches, and 1 websocket."`
 	Seats    int           `json:"seats" default:"90000" placeholder:"N" help:"Seats of an event. When one event is sold out, the next goes on sale."`
 	Duration time.Duration `json:"-" default:"5s" placeholder:"D" help:"How long to measure each, up to 1m."`
 	WithKey  bool          `json:"with_key,omitempty" name:"with-key" help:"Call as a shop with a key. To see what keys cost, run with and without it in turns."`
 	Real     bool          `json:"real,omitempty" help:"Claim pairs of seats as in a real on-sale: with an admission, a fee, a ticket type, an idempotency key, a per-holder limit and the orphan rule."`
+	Best     bool          `json:"best,omitempty" help:"With --real: ask for the best available seats instead of naming them."`
 	TLS      string        `json:"tls" name:"tls" enum:"off,kept,new,resumed" default:"off" placeholder:"HOW" help:"Use HTTPS: kept (connections are reused), new (each claim over http and api-port has a new connection and a full handshake), resumed (the same with session resumption). Default: off."`
 }
 
@@ -69,7 +71,7 @@ func (c *APICmd) Run(ctx context.Context, t *term.Term) error {
 		return err
 	}
 	cfg := engine.Config{Payments: map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}}
-	return harness.Run(ctx, t, &c.Flags, c.InFlight+c.Clients, cfg, func(e *engine.Engine) (*apiReport, error) {
+	return harness.Run(ctx, t, &c.Flags, c.batchSenders()*c.InFlight+c.Clients, cfg, func(e *engine.Engine) (*apiReport, error) {
 		return c.measure(ctx, e)
 	})
 }
@@ -78,10 +80,15 @@ func (c *APICmd) validate() error {
 	return cmp.Or(
 		harness.InRange("--clients", c.Clients, 1, 4096),
 		harness.InRange("--in-flight", c.InFlight, 1, 1000),
+		harness.InRange("--senders", c.Senders, 0, 64),
+		harness.Fault(c.Best && !c.Real, "--best needs --real"),
 		harness.InRange("--seats", c.Seats, minSeats(c.Real), harness.MaxSeats),
 		harness.InRange("--duration", c.Duration, 1, time.Minute),
 	)
 }
+
+func (c *APICmd) batchSenders() int { return cmp.Or(c.Senders, 2) }
+func (c *APICmd) websockets() int   { return cmp.Or(c.Senders, 1) }
 
 // newLoad creates the events and the key that the claims need.
 func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err error) {
@@ -99,7 +106,7 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 		return l, err
 	}
 	sale, err := newRealStage(ctx, e, harness.Stadium(c.Seats&^1), 1)
-	l.Stage, l.sale = sale.Stage, &apiSale{sale, shop}
+	l.Stage, l.sale = sale.Stage, &apiSale{sale, shop, c.Best}
 	return l, err
 }
 
@@ -147,9 +154,9 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 				load.address = listeners[1].Addr().String()
 				rep.APIPort, err = load.run(ctx, c.Duration, c.Clients, single)
 			case "batch":
-				rep.Batch, err = load.run(ctx, c.Duration, 2, batchCaller{c.InFlight})
+				rep.Batch, err = load.run(ctx, c.Duration, c.batchSenders(), batchCaller{c.InFlight})
 			case "websocket":
-				rep.Websocket, err = load.run(ctx, c.Duration, 1, socketCaller{c.InFlight})
+				rep.Websocket, err = load.run(ctx, c.Duration, c.websockets(), socketCaller{c.InFlight})
 			}
 			if err != nil || load.Err() != nil { // the report has the error of a call
 				return err
@@ -172,6 +179,8 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 func (r *apiReport) Print(t *term.Term) {
 	what := "Claims of one seat each"
 	switch {
+	case r.Best:
+		what = "Real claims of the best available pair each"
 	case r.Real:
 		what = "Real claims of a pair of seats each"
 	case r.WithKey:
@@ -187,8 +196,8 @@ func (r *apiReport) Print(t *term.Term) {
 	}{
 		{term.Counted(r.Clients, "HTTP connection"), r.HTTP},
 		{"the same to --api-listen", r.APIPort},
-		{fmt.Sprintf("2 × batches of %d", r.InFlight), r.Batch},
-		{fmt.Sprintf("1 websocket, %d in flight", r.InFlight), r.Websocket},
+		{fmt.Sprintf("%d × batches of %d", r.batchSenders(), r.InFlight), r.Batch},
+		{fmt.Sprintf("%s, %d in flight", term.Counted(r.websockets(), "websocket"), r.InFlight), r.Websocket},
 	} {
 		if s := way.speed; s != nil {
 			t.Printf("  %-28s %9.0f /s   %s, CPU %.1f µs\n", way.name, s.ClaimsPerSecond, s.Latency.Text(), s.CPUPerClaim)

@@ -17,7 +17,7 @@ import (
 )
 
 // apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
-// and of a response only the id and the status are read. Each client is one goroutine with one connection.
+// and of a response only the id, the status and the seats are read. Each client is one goroutine with one connection.
 type apiLoad struct {
 	*harness.Stage
 	*harness.Load // of the way that is being measured
@@ -62,7 +62,9 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 			return nil, err
 		}
 		l.Run(ctx, clients, d-l.Elapsed, work)
-		l.Rewind()
+		if served := l.wave[:min(l.Rewind(), len(l.wave))]; l.Err() == nil {
+			pprof.Do(ctx, pprof.Labels("phase", "admit"), func(context.Context) { l.Fail(l.sale.record(served)) })
+		}
 	}
 	t := l.Totals()
 	l.claims += t.Wins
@@ -105,7 +107,6 @@ type apiClaim struct {
 	event *harness.Event
 	seat  int
 	buyer *apiBuyer // of a real claim, instead of event and seat
-	begun time.Time
 }
 
 // claim picks the next free seat, and appends the body of a claim for it. It returns false if the time is up or all
@@ -120,7 +121,7 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 			l.Stop()
 			return to, apiClaim{}, false
 		}
-		return append(to, l.wave[n].body...), apiClaim{buyer: &l.wave[n], begun: time.Now()}, true
+		return append(to, l.wave[n].body...), apiClaim{buyer: &l.wave[n]}, true
 	}
 	event, seat := l.Seat(n)
 	if event == nil {
@@ -130,17 +131,17 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 	to = append(append(to, `{"event_id":"`...), event.ID...)
 	to = append(append(to, `","seat_ids":["`...), l.SeatIDs[seat]...)
 	to = append(to, `"],"holder_id":"client","ttl_seconds":3600}`...)
-	return to, apiClaim{event: event, seat: seat, begun: time.Now()}, true
+	return to, apiClaim{event: event, seat: seat}, true
 }
 
 // granted records the response to a claim.
-func (l *apiLoad) granted(c apiClaim, status int, response []byte, w harness.Worker) error {
+func (l *apiLoad) granted(c apiClaim, status int, response []byte) error {
 	if status != 201 {
 		return fmt.Errorf("%d: %.300s", status, response)
 	}
-	w.Count(time.Since(c.begun), 1, 0)
 	if b := c.buyer; b != nil {
-		l.Grant(b.event, b.seats)
+		_, seats, _ := bytes.Cut(response, seatsField)
+		b.got = string(seats[:max(0, bytes.IndexByte(seats, ']'))])
 	} else if !l.dry {
 		c.event.Grant(c.seat)
 	}
@@ -162,7 +163,7 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		if body, claim, ok = l.claim(body[:0]); !ok {
 			return nil
 		}
-		headers := l.headers
+		begun, headers := time.Now(), l.headers
 		if claim.buyer != nil {
 			headers = claim.buyer.headers
 		}
@@ -173,8 +174,11 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		if err := res.Read(in); err != nil {
 			return err
 		}
-		if err := l.granted(claim, res.Status, res.Body, w); err != nil || h.once {
+		if err := l.granted(claim, res.Status, res.Body); err != nil {
 			return err
+		}
+		if w.Count(time.Since(begun), 1, 0); h.once {
+			return nil
 		}
 	}
 }
@@ -197,18 +201,18 @@ func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 	return append(to, '}'), claim, ok
 }
 
-var idField, statusField = []byte(`{"id":`), []byte(`,"status":`)
+var idField, statusField, seatsField = []byte(`{"id":`), []byte(`,"status":`), []byte(`seat_ids":[`)
 
-// readResponse reads the id and the status of the first response in text.
-func readResponse(text []byte) (id, status int, ok bool) {
+// readResponse reads the id and the status of the first response in text, and returns what follows them.
+func readResponse(text []byte) (id, status int, rest []byte, ok bool) {
 	at := bytes.Index(text, idField)
 	if at < 0 {
-		return 0, 0, false
+		return 0, 0, nil, false
 	}
 	id, text = leadingNumber(text[at+len(idField):])
 	text, ok = bytes.CutPrefix(text, statusField)
-	status, _ = leadingNumber(text)
-	return id, status, ok
+	status, rest = leadingNumber(text)
+	return id, status, rest, ok
 }
 
 func leadingNumber(text []byte) (n int, rest []byte) {
@@ -226,6 +230,7 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	var out, body []byte
 	var res harness.Response
 	for {
+		begun := time.Now()
 		body = append(body[:0], `{"calls":[`...)
 		for claims = claims[:0]; len(claims) < b.size; {
 			longer, claim, ok := l.appendCall(body, len(claims))
@@ -247,16 +252,16 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		}
 		responses := res.Body
 		for i, claim := range claims {
-			at := bytes.Index(responses, idField)
-			id, one, ok := readResponse(responses)
+			id, one, rest, ok := readResponse(responses)
 			if !ok || id != i {
 				return fmt.Errorf("%d: %.300s", res.Status, responses)
 			}
-			if err := l.granted(claim, one, responses, w); err != nil {
+			if err := l.granted(claim, one, rest); err != nil {
 				return err
 			}
-			responses = responses[at+len(idField):]
+			responses = rest
 		}
+		w.Count(time.Since(begun), len(claims), 0)
 	}
 }
 
@@ -269,11 +274,12 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		return err
 	}
 	claims, open := make([]apiClaim, s.inFlight), 0
+	begun, now := make([]time.Time, s.inFlight), time.Now()
 	var out, frame []byte
 	send := func(id int) {
 		var ok bool
 		if frame, claims[id], ok = l.appendCall(frame[:0], id); ok {
-			out = appendFrame(out, frame)
+			out, begun[id] = appendFrame(out, frame), now
 			open++
 		}
 	}
@@ -291,13 +297,15 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 		if err != nil {
 			return err
 		}
-		id, status, ok := readResponse(text)
+		id, status, rest, ok := readResponse(text)
 		if !ok || id >= len(claims) {
 			return fmt.Errorf("not a response: %.300s", text)
 		}
-		if err := l.granted(claims[id], status, text, w); err != nil {
+		if err := l.granted(claims[id], status, rest); err != nil {
 			return err
 		}
+		now = time.Now()
+		w.Count(now.Sub(begun[id]), 1, 0)
 		open--
 		send(id)
 	}
