@@ -32,6 +32,10 @@ type checks struct {
 func (c *checks) add(o *outcome) {
 	o.auditSeats(&c.Audit, engine.SeatBooked)
 	c.Maps, c.WrongMaps = c.Maps+o.maps, c.WrongMaps+o.wrongMaps
+	c.addPlaces(o)
+}
+
+func (c *checks) addPlaces(o *outcome) {
 	c.LostPlaces += max(o.room.Joined-len(o.records), len(o.records)-o.room.Joined)
 	taken := make([]bool, len(o.records)+1)
 	for _, r := range o.records {
@@ -72,10 +76,13 @@ func (o *outcome) auditSeats(sum *harness.Audit, want engine.SeatStatus) {
 
 // Verdict returns an error for any fault.
 func (c checks) Verdict() error {
+	return errors.Join(c.faults(), harness.Fault(c.Bookings == 0, "nothing was sold"))
+}
+
+func (c checks) faults() error {
 	return errors.Join(c.Audit.Verdict(),
 		harness.Fault(c.LostPlaces > 0, "%s lost", term.Counted(c.LostPlaces, "place")),
 		harness.Fault(c.WrongMaps > 0, "%s wrong at the end", term.Counted(c.WrongMaps, "seat map")),
-		harness.Fault(c.Bookings == 0, "nothing was sold"),
 	)
 }
 

@@ -4,6 +4,7 @@ package crowd
 
 import (
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/people"
 	"github.com/usherhq/usher/engine"
@@ -52,6 +53,14 @@ func TestChecksFindFaults(t *testing.T) {
 		if err := r.Verdict(); got != c.want || (err == nil) != (c.want == faults{}) {
 			t.Errorf("%s: found %+v with the verdict %v, want %+v", name, got, err, c.want)
 		}
+	}
+}
+
+func TestMapAgeCountsEachChange(t *testing.T) {
+	at := time.UnixMicro
+	changes := []people.Change{{Version: 4, At: at(900)}, {Version: 1, At: at(0)}, {Version: 2, At: at(100)}, {Version: 3, At: at(500)}, {Version: 5, At: at(950)}}
+	if age := mapAge(changes, []people.Arrival{{From: 1, To: 4, At: at(1000)}}); age.P50 != 0.5 || age.Max != 0.9 {
+		t.Errorf("got %+v, want the ages 0.1, 0.5 and 0.9 ms", age)
 	}
 }
 

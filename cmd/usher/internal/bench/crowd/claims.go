@@ -55,9 +55,7 @@ func (s *site) claims(ctx context.Context) (harness.Report, error) {
 	}
 	for i := range claimRounds * len(ways) {
 		way := ways[i%len(ways)]
-		x := s.newSale(ctx, size{people: s.Connected}, way.servers, false)
-		x.tell(people.Join, 0)
-		x.awaitRoom("the admissions", func(room engine.Room) bool { return room.Admitted == x.people })
+		x := s.admitAll(ctx, size{people: s.Connected}, way.servers)
 		enter := x.measure(way.name, "connections", &x.tally.Connections, func() { x.order(people.Order{Step: people.Enter, Websocket: way.websocket}) })
 		claim := x.measure(way.name, "claims", &x.tally.Claims, func() { x.tell(people.Claim, 0) })
 		x.readSeats()

@@ -1,6 +1,6 @@
 // Package crowd is usher bench crowd: an on-sale over real sockets, against nodes and gateways in processes of their own.
 //
-// onsale.go, scaling.go and claims.go are the three scenarios. They build on site.go, which has the processes, and sale.go,
+// onsale.go, scaling.go, claims.go and costs.go are the scenarios. They build on site.go, which has the processes, and sale.go,
 // which has the phases of a sale. checks.go judges the outcome. Package fleet runs processes, and package people is the load.
 package crowd
 
@@ -21,7 +21,7 @@ const socketsPerProcess = 12_000
 
 // Cmd has the flags of usher bench crowd.
 type Cmd struct {
-	Scenario      string        `json:"scenario" enum:"onsale,scaling,claims" default:"onsale" help:"What to measure: onsale, scaling or claims."`
+	Scenario      string        `json:"scenario" enum:"onsale,scaling,claims,costs" default:"onsale" help:"What to measure: onsale, scaling, claims or costs."`
 	People        int           `json:"people" default:"20000" placeholder:"N" help:"People in the line (20000)."`
 	Connected     int           `json:"connected" default:"2000" placeholder:"N" help:"How many of them keep a websocket open (2000)."`
 	Watchers      int           `json:"watchers" default:"200" placeholder:"N" help:"How many of the connected follow the seats throughout the sale (200)."`
@@ -50,6 +50,8 @@ scaling: Compares the nodes' CPU time for the same sale to this crowd and to a h
 
 claims: Compares the nodes' CPU time for the claims of --connected buyers, each on a connection of its own, through gateways and directly.
 
+costs: Measures one thing at a time, without failures. --people join and fetch their places, both as the page does and by ticket. --connected of them open a websocket, and as many buyers claim. Then --watchers open the page's websocket and follow the seats, while --admissions buyers a second claim for --duration.
+
 The full size needs about 12 GB of memory and 20,000 open files per process:
 
   usher bench crowd --people 1000000 --connected 80000 --gateways 8`
@@ -73,7 +75,7 @@ func (c *Cmd) Run(ctx context.Context, t *term.Term) error {
 	s := &site{Cmd: c, term: t, dir: dir}
 	var report harness.Report
 	if err = s.start(ctx, f); err == nil {
-		scenarios := map[string]func(context.Context) (harness.Report, error){"onsale": s.onsale, "scaling": s.scaling, "claims": s.claims}
+		scenarios := map[string]func(context.Context) (harness.Report, error){"onsale": s.onsale, "scaling": s.scaling, "claims": s.claims, "costs": s.costs}
 		report, err = scenarios[c.Scenario](ctx)
 	}
 	if err := cmp.Or(context.Cause(ctx), err); err != nil {
@@ -100,6 +102,14 @@ func (c *Cmd) validate() error {
 		return cmp.Or(err,
 			harness.Fault(c.Gateways == 0, "--gateways 0: the claims scenario needs a gateway"),
 			harness.InRange("--connected", c.Connected, 1, min(c.Seats/2, socketsPerProcess)),
+		)
+	}
+	if c.Scenario == "costs" {
+		return cmp.Or(err,
+			harness.InRange("--connected", c.Connected, 1, min(c.Seats/2, c.People-1)),
+			harness.InRange("--watchers", c.Watchers, 1, 1_000_000),
+			harness.InRange("--duration", c.Duration, time.Second, time.Minute), // unused admissions expire
+			harness.InRange("--seats", c.Seats, 2*c.pacedBuyers(), harness.MaxSeats),
 		)
 	}
 	buyers := int(c.Duration.Seconds()+2) * c.Admissions // in one --duration, with time to stop

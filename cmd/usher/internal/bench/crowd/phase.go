@@ -28,6 +28,9 @@ type phase struct {
 	AwayDelay delay `json:"away_admission_delay,omitzero"` // of holders who had no connection at their admission
 }
 
+// inSeconds is the unit of a phase whose cost depends on how long it lasts.
+const inSeconds = "seconds"
+
 type delay struct {
 	Admissions int `json:"admissions"`
 	harness.Latency
@@ -88,12 +91,20 @@ func ratio(a, b float64) float64 {
 func printPhases(t *term.Term, phases []phase) {
 	table := term.Table{Header: "PHASE\tSECONDS\tCOUNT\tEACH: GATEWAYS' CPU\tNODES' CPU\tLOAD'S CPU\tBYTES SENT", Indent: "  "}
 	for _, p := range phases {
-		micros := func(seconds float64) string { return fmt.Sprintf("%.1f µs", p.each(1e6*seconds)) }
-		table.Add(p.Name, fmt.Sprintf("%.1f", p.Seconds), fmt.Sprint(p.Units, " ", p.Unit),
-			micros(p.GatewayCPU), micros(p.NodeCPU), micros(p.LoadCPU), int64(p.each(float64(p.Bytes))))
+		cost := func(seconds float64) string { return fmt.Sprintf("%.1f µs", p.each(1e6*seconds)) }
+		count := fmt.Sprint(p.Units, " ", p.Unit)
+		if p.Unit == inSeconds {
+			count = fmt.Sprint(p.Deltas, " deltas")
+			cost = func(seconds float64) string { return fmt.Sprintf("%.3f cores", seconds/p.Seconds) }
+		}
+		table.Add(p.Name, fmt.Sprintf("%.1f", p.Seconds), count,
+			cost(p.GatewayCPU), cost(p.NodeCPU), cost(p.LoadCPU), int64(p.each(float64(p.Bytes))))
 	}
 	table.Print(t)
 	for _, p := range phases {
+		if p.ChunkFetches > 0 {
+			t.Printf("  %s: read from chunks of the draw, without a CDN\n", p.Name)
+		}
 		if p.Bookings == 0 {
 			continue
 		}

@@ -52,12 +52,20 @@ func (s *site) newSale(ctx context.Context, crowd size, servers fleet.Tier, lobb
 	}
 	plan := people.Plan{
 		Servers: servers.Addrs(), Shop: s.shop, EventID: event.EventID, Seats: s.Seats, People: crowd.people, Connected: crowd.connected,
-		Callers: max(1, s.Callers/len(s.loads.Tier)),
+		Callers: max(1, s.Callers/len(s.loads.Tier)), Nodes: s.nodes.Addrs(), Browsing: !lobby,
 	}
 	if slices.Contains(s.gateways, servers[0]) {
 		plan.Certificate = s.certificate
 	}
 	x.order(people.Order{Step: people.Begin, Plan: plan})
+	return x
+}
+
+// admitAll returns a sale whose people are all admitted. Those with a websocket only look at the seats.
+func (s *site) admitAll(ctx context.Context, crowd size, servers fleet.Tier) *sale {
+	x := s.newSale(ctx, crowd, servers, false)
+	x.tell(people.Join, 0)
+	x.awaitRoom("the admissions", func(room engine.Room) bool { return room.Admitted == x.people })
 	return x
 }
 
@@ -124,8 +132,12 @@ func (x *sale) wait() {
 // close ends the admissions, and waits until everybody who was admitted has paid.
 func (x *sale) close() {
 	x.setRoom("paused")
-	x.request(client.Get(x.path+"/room?consistency=linearizable"), &x.outcome.room)
+	x.readRoom()
 	x.tell(people.AwaitBuyers, x.outcome.admitted())
+}
+
+func (x *sale) readRoom() {
+	x.request(client.Get(x.path+"/room?consistency=linearizable"), &x.outcome.room)
 }
 
 // readSeats gets the true seat map from a node.
@@ -158,6 +170,9 @@ func (x *sale) compareMaps(n int) {
 }
 
 func (x *sale) recheck() { x.tell(people.Recheck, x.connected+maxSample) }
+
+// verifyPlaces bypasses the gateways, for a sample with some people of each chunk of the draw.
+func (x *sale) verifyPlaces() { x.tell(people.VerifyPlaces, max(2000, x.people/200)) }
 
 // leave sends the crowd home, and waits until the servers have noticed, so that the next sale does not pay for it.
 func (x *sale) leave() {

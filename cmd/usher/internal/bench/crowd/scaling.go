@@ -28,8 +28,10 @@ func (s *site) scaling(ctx context.Context) (harness.Report, error) {
 	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
 		x := s.newSale(ctx, size{s.People / crowd.part, s.Connected / crowd.part, s.Watchers / crowd.part, s.Polls / crowd.part}, s.front(), true)
 		x.tell(people.Join, 0)
+		x.tell(people.FollowTopics, 0)
 		x.tell(people.Connect, 0)
 		x.draw()
+		x.tell(people.AwaitLine, 0)
 		x.tell(people.FetchPlaces, 0)
 		x.tell(people.Approach, 0)
 		x.tell(people.Watch, x.watchers)

@@ -47,7 +47,7 @@ func (s *site) start(ctx context.Context, f *fleet.Fleet) (err error) {
 			return err
 		}
 	}
-	sockets := s.Connected + 60*s.Admissions // people connect a minute before their turn
+	sockets := max(s.Connected, s.Watchers) + 60*s.Admissions // people connect a minute before their turn
 	return s.loads.start(ctx, f, max(2, (sockets+socketsPerProcess-1)/socketsPerProcess))
 }
 
@@ -56,7 +56,7 @@ func (s *site) startGateways(ctx context.Context, f *fleet.Fleet) (err error) {
 		return err
 	}
 	upstreams := s.nodes
-	if s.Scenario == "claims" { // a follower would add the cost of forwarding to one side of the comparison
+	if s.Scenario == "claims" || s.Scenario == "costs" { // a follower would add the cost of forwarding to one side of a comparison
 		leader, err := s.leader(ctx)
 		if err != nil {
 			return err

@@ -11,7 +11,6 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
@@ -28,7 +27,11 @@ type browser struct {
 	position  int             // in line, as last told; 0 in the lobby and after the admission
 	watcher   bool            // follows the seats even while not buying
 	seats     seatMap
+	low       bool // the priority of the seats on this connection
+	timed     bool // reports when frames of seats arrive
 	purchase
+
+	hasSettings, hasHolder bool // on this connection
 }
 
 // open gives a person a browser. Those of the first Connected stay to the end, and the others leave when they have paid.
@@ -60,6 +63,18 @@ func (b *browser) reconnectDelay() time.Duration {
 		return 500*time.Millisecond + rand.N(1500*time.Millisecond)
 	}
 	return 2*time.Second + rand.N(8*time.Second)
+}
+
+// connectAll connects one person before the others, who then know which requests the servers take.
+func (s *share) connectAll() error {
+	people := s.first(s.Connected)
+	first := min(1, len(people))
+	for _, part := range [][]*person{people[:first], people[first:]} {
+		if err := s.each(part, s.connect); err != nil {
+			return err
+		}
+	}
+	return s.awaitTopics(people)
 }
 
 func (s *share) connect(p *person) error {
@@ -100,6 +115,10 @@ func (b *browser) session() error {
 	defer ws.Close()
 	defer context.AfterFunc(s.ctx, func() { ws.Close() })()
 	s.record(func(t *Tally) { t.Connections++ })
+	b.mu.Lock()
+	b.ws = ws
+	b.greet()
+	b.mu.Unlock()
 	for !b.Paid || b.No < s.Connected { // only this goroutine sets Paid
 		if err := b.receive(ws); err != nil {
 			s.record(func(t *Tally) { t.Drops++ })
@@ -131,27 +150,29 @@ func (b *browser) receive(ws *websocket.Conn) error {
 	case bytes.Contains(frame, []byte(`"queue":{`)):
 		b.share.fail(b.onPlace(frame))
 	default:
-		return b.onReply(ws, frame)
+		return b.onReply(frame)
 	}
 	return nil
 }
 
 // reply is a text frame that responds to a request.
 type reply struct {
-	ID, Status int
-	Body       json.RawMessage
-	Error      *struct{ Code string }
+	ID, Status       int
+	Body             json.RawMessage
+	Settings, Holder *struct{}
+	Error            *struct{ Code string }
 }
 
-func (b *browser) onReply(ws *websocket.Conn, frame []byte) error {
+func (b *browser) onReply(frame []byte) error {
 	var r reply
 	b.share.fail(json.Unmarshal(frame, &r))
 	switch {
 	case r.Error != nil:
-		b.share.fail(harness.Fault(r.Error.Code == "unknown_ticket", "%s has lost its place: %s", b.holder(), frame))
-		return fmt.Errorf("%s", frame)
+		return b.onRefusal(r.ID, r.Error.Code, frame)
+	case r.Settings != nil, r.Holder != nil:
+		b.hasSettings, b.hasHolder = b.hasSettings || r.Settings != nil, b.hasHolder || r.Holder != nil
+		b.share.record(func(t *Tally) { t.TopicFrames++ })
 	case r.ID == authID:
-		b.ws = ws
 		b.resume()
 	case r.ID == callID:
 		b.share.fail(b.onResponse(r.Status, r.Body))
@@ -159,11 +180,10 @@ func (b *browser) onReply(ws *websocket.Conn, frame []byte) error {
 	return nil
 }
 
-// resume sends what a new connection needs.
+// resume continues on a connection whose token was accepted.
 func (b *browser) resume() {
-	send(b.ws, fmt.Appendf(nil, `{"id":%d,"subscribe":{"ticket":"%s"}}`, ticketID, b.ticket))
-	if b.watcher || b.isBuying() {
-		b.subscribeSeats()
+	if !b.share.noBatch.Load() {
+		b.share.record(func(t *Tally) { t.OneStepOpens++ })
 	}
 	if b.pending != nil {
 		b.share.record(func(t *Tally) { t.Retries++ })

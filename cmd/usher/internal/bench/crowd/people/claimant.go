@@ -8,6 +8,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
+	"github.com/usherhq/usher/cmd/usher/internal/term"
 )
 
 // claimant is an admitted buyer who does nothing but claim, over a connection of its own.
@@ -24,6 +25,7 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 			return err
 		}
 		context.AfterFunc(s.ctx, func() { ws.Close() })
+		send(ws, []byte(p.authRequest()))
 		p.claimant.do = func(c call) ([]byte, error) { return callAndWait(ws, c) }
 	} else {
 		conn := &httpConn{share: s}
@@ -34,6 +36,16 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 	p.claimant.admission = string(field(place, `"admission_token":`))
 	s.record(func(t *Tally) { t.Connections++ })
 	return err
+}
+
+// keepClaiming keeps its pace however slow the responses are, up to Callers calls in flight.
+func (s *share) keepClaiming(perSecond, seconds int) error {
+	start, first := time.Now(), s.Connected+s.paced
+	s.paced += perSecond * seconds
+	return s.each(s.first(s.Connected + s.paced)[s.portion(first):], func(p *person) error {
+		term.Sleep(s.ctx, time.Duration(p.No-first+1)*time.Second/time.Duration(perSecond)-time.Since(start))
+		return s.claim(p)
+	})
 }
 
 // claim asks for a pair that nobody else wants, far from that of the buyer before.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/crowd/fleet"
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
@@ -25,16 +26,16 @@ import (
 const sourceAddresses = 16
 
 // dial connects to a random server that listens, as a load balancer would.
-func (s *share) dial() (net.Conn, error) {
+func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	d := net.Dialer{
 		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(s.Process), byte(1+rand.IntN(sourceAddresses)))},
 		Timeout:   harness.CallTimeout, KeepAlive: -1, Control: fleet.ChoosePortLate,
 	}
-	for order := rand.Perm(len(s.Servers)); ; order = order[1:] {
-		c, err := d.DialContext(s.ctx, "tcp", s.Servers[order[0]])
+	for order := rand.Perm(len(servers)); ; order = order[1:] {
+		c, err := d.DialContext(s.ctx, "tcp", servers[order[0]])
 		if err == nil {
-			if c = (&countedConn{c, &s.received}); s.tls != nil {
-				c = tls.Client(c, s.tls)
+			if c = (&countedConn{c, &s.received}); secure != nil {
+				c = tls.Client(c, secure)
 			}
 			return c, nil
 		}
@@ -82,6 +83,7 @@ func retryDelay() time.Duration { return 250*time.Millisecond + rand.N(500*time.
 // httpConn is an HTTP/1.1 connection that is opened when needed.
 type httpConn struct {
 	share    *share
+	toNodes  bool // past the gateways
 	conn     net.Conn
 	in       *bufio.Reader
 	out      []byte
@@ -109,15 +111,14 @@ func (c *httpConn) do(token string, r call) ([]byte, error) {
 	}
 }
 
-func (c *httpConn) roundTrip(token string, r call) (err error) {
+func (c *httpConn) roundTrip(token string, r call) error {
 	if c.response.Last {
 		c.close()
 	}
 	if c.conn == nil {
-		if c.conn, err = c.share.dial(); err != nil {
+		if err := c.open(); err != nil {
 			return err
 		}
-		c.in = bufio.NewReaderSize(c.conn, 2<<10)
 	}
 	c.out = fmt.Appendf(c.out[:0], "%s %s HTTP/1.1\r\nHost: localhost\r\n", r.method, r.path)
 	for _, h := range [][2]string{{"Authorization: Bearer ", token}, {"Idempotency-Key: ", r.key}, {"Admission-Token: ", r.admission}} {
@@ -138,6 +139,38 @@ func (c *httpConn) roundTrip(token string, r call) (err error) {
 	return c.response.Read(c.in)
 }
 
+func (c *httpConn) open() (err error) {
+	if s := c.share; c.toNodes {
+		c.conn, err = s.dial(s.Nodes, nil)
+	} else {
+		c.conn, err = s.dial(s.Servers, s.tls)
+	}
+	c.in = bufio.NewReaderSize(c.conn, 5<<10) // a chunk of the draw takes one read
+	return err
+}
+
+// dialCallers keeps handshakes out of the next step's cost: a load balancer has its connections open.
+func (s *share) dialCallers() error {
+	ctx, cancel := context.WithTimeout(s.ctx, maxWait)
+	defer cancel()
+	var dials errgroup.Group
+	for i := range s.callers {
+		dials.Go(func() error {
+			err := s.callers[i].open()
+			if c, ok := s.callers[i].conn.(*tls.Conn); ok {
+				return c.HandshakeContext(ctx)
+			}
+			return err
+		})
+	}
+	return dials.Wait()
+}
+
+func (c *httpConn) reset() {
+	c.close()
+	*c = httpConn{share: c.share}
+}
+
 func (c *httpConn) close() {
 	if c.conn != nil {
 		c.conn.Close()
@@ -152,15 +185,18 @@ const (
 	seatsID
 	unsubscribeID
 	callID
+	settingsID
+	holderID
+	batchID
+	priorityID
 )
 
 var writeBuffers sync.Pool
 
-// openSocket opens a websocket, and sends the buyer's token in its first frame, as a browser does. Those at the front of
-// the line show their ticket, for which a full server has websockets in reserve.
+// openSocket opens a websocket. Those at the front of the line show their ticket, for which a full server has websockets in reserve.
 func (s *share) openSocket(p *person, atFront bool) (*websocket.Conn, error) {
 	d := websocket.Dialer{
-		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial() },
+		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial(s.Servers, s.tls) },
 		Subprotocols:     []string{"usher.v1.bin"},
 		HandshakeTimeout: harness.CallTimeout, ReadBufferSize: 1 << 10, WriteBufferPool: &writeBuffers,
 	}
@@ -174,7 +210,6 @@ func (s *share) openSocket(p *person, atFront bool) (*websocket.Conn, error) {
 		}
 		return nil, err
 	}
-	send(ws, fmt.Appendf(nil, `{"id":%d,"auth":{"token":"%s"}}`, authID, p.token))
 	return ws, nil
 }
 

@@ -13,22 +13,29 @@ import (
 type Step int
 
 const (
-	Begin       Step = iota // replace the people with those of Plan
-	Join                    // everybody joins the queue
-	Connect                 // the first Plan.Connected open a websocket, and subscribe to their tickets
-	AwaitDraw               // wait until those know their drawn places
-	FetchPlaces             // the others fetch theirs
-	Approach                // wait until those of them whose turn is near have connected
-	Poll                    // fetch the progress document N times
-	KeepPolling             // from now on, fetch it N times a second
-	AwaitBuyers             // wait until the first N in line have paid, and stop polling
-	Watch                   // the first N subscribe to the seats
-	CompareMaps             // count those of the first N whose seats do not become Map
-	Recheck                 // the first N fetch their places again
-	Enter                   // everybody opens a connection, and fetches an admission token over it
-	Claim                   // everybody claims a pair over that connection
-	Leave                   // close all connections, and report the Records
-	Report                  // only respond
+	Begin        Step = iota // replace the people with those of Plan
+	Dial                     // open the connections for the next step over HTTP
+	Join                     // everybody joins the queue
+	Connect                  // the first Plan.Connected open a websocket, and subscribe to their tickets
+	FollowTopics             // those and all later websockets also subscribe to the settings and their holder
+	AwaitDraw                // wait until those know their drawn places
+	AwaitLine                // wait until the progress document shows the draw
+	FetchPlaces              // the others fetch their places, as the page does
+	FetchTickets             // they fetch them by ticket
+	Approach                 // wait until those of them whose turn is near have connected
+	Poll                     // fetch the progress document N times
+	KeepPolling              // from now on, fetch it N times a second
+	AwaitBuyers              // wait until the first N in line have paid, and stop polling
+	Watch                    // the first N subscribe to the seats
+	TimeMaps                 // about N of the connected report their Arrivals from now on
+	CompareMaps              // count those of the first N whose seats do not become Map
+	Recheck                  // the first N fetch their places again
+	VerifyPlaces             // about N of all do so at the nodes
+	Enter                    // everybody but the connected opens a connection, and fetches an admission token over it
+	Claim                    // they claim a pair over that connection
+	KeepClaiming             // the next of them do, N a second for Seconds
+	Leave                    // close all connections, and report the Records
+	Report                   // only respond
 )
 
 // Order goes to all load processes. Its numbers count the whole crowd.
@@ -36,6 +43,7 @@ type Order struct {
 	Step      Step
 	Plan      Plan
 	N         int
+	Seconds   int
 	Map       []byte // packed
 	Websocket bool   // Enter by websocket instead of HTTP
 }
@@ -45,6 +53,8 @@ type Plan struct {
 	Process, Processes int
 	Servers            []string       // HOST:PORT
 	Certificate        []byte         // of the servers, if they have TLS
+	Nodes              []string       // HOST:PORT
+	Browsing           bool           // people with a websocket never buy
 	Shop               access.Created // signs the buyers' tokens
 	EventID            string
 	Seats              int
@@ -67,11 +77,14 @@ type Record struct {
 // Counts says what people have done.
 type Counts struct {
 	Joins        int64 `json:"joins"`
-	Connections  int64 `json:"connections"` // those of single people, including reconnections
+	Connections  int64 `json:"connections"`    // those of single people, including reconnections
+	OneStepOpens int64 `json:"one_step_opens"` // websockets whose first frame had all requests
 	Drops        int64 `json:"dropped_connections"`
 	PlaceFetches int64 `json:"place_fetches"` // over HTTP
+	ChunkFetches int64 `json:"chunk_fetches"` // those of them that read a chunk of the draw
 	Polls        int64 `json:"polls"`
 	QueueFrames  int64 `json:"queue_frames"`
+	TopicFrames  int64 `json:"topic_frames"` // of settings and holders
 	Snapshots    int64 `json:"snapshots"`
 	Deltas       int64 `json:"deltas"`
 	Claims       int64 `json:"claims"`    // granted
@@ -81,11 +94,25 @@ type Counts struct {
 	Bytes        int64 `json:"bytes_sent"` // by the servers, without TCP and IP headers
 }
 
+// Change is a granted claim: the version of the seats that it made, and the node's time.
+type Change struct {
+	Version uint64
+	At      time.Time
+}
+
+// Arrival is a frame that took a watcher's map from one version to another.
+type Arrival struct {
+	From, To uint64
+	At       time.Time
+}
+
 // Tally is what has happened since the previous order.
 type Tally struct {
 	Counts
 	Delays     []time.Duration // from each admission until its holder knew, if the holder was connected before it
 	AwayDelays []time.Duration // the same for the others
+	Changes    []Change
+	Arrivals   []Arrival
 	WrongMaps  int
 	Records    []Record
 	Error      string // the first
@@ -97,6 +124,9 @@ func (t *Tally) Add(o Tally) {
 	t.Connections += o.Connections
 	t.Drops += o.Drops
 	t.PlaceFetches += o.PlaceFetches
+	t.ChunkFetches += o.ChunkFetches
+	t.TopicFrames += o.TopicFrames
+	t.OneStepOpens += o.OneStepOpens
 	t.Polls += o.Polls
 	t.QueueFrames += o.QueueFrames
 	t.Snapshots += o.Snapshots
@@ -108,6 +138,7 @@ func (t *Tally) Add(o Tally) {
 	t.Bytes += o.Bytes
 	t.WrongMaps += o.WrongMaps
 	t.Delays, t.AwayDelays = append(t.Delays, o.Delays...), append(t.AwayDelays, o.AwayDelays...)
+	t.Changes, t.Arrivals = append(t.Changes, o.Changes...), append(t.Arrivals, o.Arrivals...)
 	t.Records, t.Error = append(t.Records, o.Records...), cmp.Or(t.Error, o.Error)
 }
 

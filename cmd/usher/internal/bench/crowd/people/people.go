@@ -48,14 +48,17 @@ func (*Cmd) Run(ctx context.Context, t *term.Term) error {
 type share struct {
 	Plan
 	recorder
+	protocol
 	ctx     context.Context // ends when they leave
 	leave   context.CancelFunc
 	running sync.WaitGroup
 
-	tls    *tls.Config // nil: plain HTTP
-	chart  *chart.Index
-	people []*person // by number
-	away   away
+	tls     *tls.Config // nil: plain HTTP
+	chart   *chart.Index
+	people  []*person // by number
+	away    away
+	callers []httpConn // closed between steps, except after Dial
+	paced   int        // people of the whole crowd who have had their turn in KeepClaiming
 }
 
 // person is a member of the crowd. While it has a browser, Record is guarded by the browser's mutex.
@@ -71,6 +74,9 @@ func (p *person) holder() string { return harness.FanName(uint32(p.No)) }
 func newShare(ctx context.Context, plan Plan) *share {
 	s := &share{Plan: plan, chart: chart.NewIndex(harness.Stadium(plan.Seats))}
 	s.ctx, s.leave = context.WithCancel(ctx)
+	for range plan.Callers {
+		s.callers = append(s.callers, httpConn{share: s})
+	}
 	if plan.Certificate != nil {
 		s.tls = harness.Trusting(plan.Certificate)
 	}
@@ -82,14 +88,22 @@ func newShare(ctx context.Context, plan Plan) *share {
 
 func (s *share) do(o Order) error {
 	switch o.Step {
+	case Dial:
+		return s.dialCallers()
 	case Join:
 		return s.eachOverHTTP(s.people, s.join)
 	case Connect:
-		return s.each(s.first(s.Connected), s.connect)
+		return s.connectAll()
+	case FollowTopics:
+		return s.followTopics()
 	case AwaitDraw:
 		return s.await(s.first(s.Connected), "a drawn place", func(b *browser) bool { return b.Drawn > 0 })
+	case AwaitLine:
+		return s.awaitLine()
 	case FetchPlaces:
 		return s.fetchPlaces()
+	case FetchTickets:
+		return s.eachOverHTTP(s.unconnected(), s.readTicket)
 	case Approach:
 		return s.approach()
 	case Poll:
@@ -100,14 +114,20 @@ func (s *share) do(o Order) error {
 		return s.awaitBuyers(o.N)
 	case Watch:
 		return s.each(s.first(o.N), s.watch)
+	case TimeMaps:
+		s.timeMaps(o.N)
 	case CompareMaps:
-		return s.compareMaps(o.N, o.Map, harness.CallTimeout)
+		return s.compareMaps(o.N, o.Map, maxWait)
 	case Recheck:
 		return s.eachOverHTTP(s.first(o.N), s.recheck)
+	case VerifyPlaces:
+		return s.verifyPlaces(o.N)
 	case Enter:
-		return s.each(s.people, func(p *person) error { return s.enter(p, o.Websocket) })
+		return s.each(s.unconnected(), func(p *person) error { return s.enter(p, o.Websocket) })
 	case Claim:
-		return s.each(s.people, s.claim)
+		return s.each(s.unconnected(), s.claim)
+	case KeepClaiming:
+		return s.keepClaiming(o.N, o.Seconds)
 	case Leave:
 		s.leave()
 		s.running.Wait()
@@ -133,10 +153,10 @@ func (s *share) each(people []*person, do func(*person) error) error {
 func (s *share) eachOverHTTP(people []*person, do func(*httpConn, *person) error) error {
 	var next atomic.Int64
 	callers, ctx := errgroup.WithContext(s.ctx)
-	for range s.Callers {
+	for n := range s.callers {
 		callers.Go(func() error {
-			c := &httpConn{share: s}
-			defer c.close()
+			c := &s.callers[n]
+			defer c.reset()
 			for ctx.Err() == nil {
 				i := int(next.Add(1)) - 1
 				if i >= len(people) {

@@ -57,8 +57,23 @@ func TestLostPlacesAreNoticed(t *testing.T) {
 	if b.onPlace([]byte(`{"queue":{"state":"expired"}}`)) == nil {
 		t.Error("a ticket may expire without an admission")
 	}
-	if b.onReply(nil, []byte(`{"id":2,"error":{"code":"unknown_ticket"}}`)) == nil || s.tally.Error == "" {
+	if b.onReply([]byte(`{"id":2,"error":{"code":"unknown_ticket"}}`)) == nil || s.tally.Error == "" {
 		t.Error("an unknown ticket does not fail the run")
+	}
+}
+
+func TestOnlyNewerRequestsMayBeRejected(t *testing.T) {
+	s, browsers := offline(t, 1)
+	for _, id := range []int{batchID, priorityID} {
+		if err := browsers[0].onRefusal(id, "bad_request", nil); err != nil || s.tally.Error != "" {
+			t.Fatalf("request %d: %v", id, err)
+		}
+	}
+	if !s.noBatch.Load() || !s.noPriority.Load() {
+		t.Error("other browsers would ask again")
+	}
+	if browsers[0].onRefusal(holderID, "bad_request", nil) == nil || s.tally.Error == "" {
+		t.Error("a run passes without the holders' subscriptions")
 	}
 }
 

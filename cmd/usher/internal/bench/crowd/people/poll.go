@@ -28,6 +28,7 @@ type away struct {
 }
 
 func (a *away) fill(people []*person) {
+	a.document = nil // they have not seen it
 	a.people = slices.SortedFunc(slices.Values(people), func(p, q *person) int { return p.Drawn - q.Drawn })
 }
 
@@ -60,11 +61,10 @@ func (s *share) poll(c *httpConn) error {
 	return nil
 }
 
-// approach polls until the document shows the line, and waits for the people whom it makes connect.
-func (s *share) approach() error {
+// awaitLine polls until the document shows the line.
+func (s *share) awaitLine() error {
 	c := &httpConn{share: s}
 	defer c.close()
-	before := s.away.people
 	for start := time.Now(); string(field(s.away.document, `"phase":`)) != "line"; {
 		if time.Since(start) > maxWait || !term.Sleep(s.ctx, 50*time.Millisecond) {
 			return fmt.Errorf("the progress document does not show the draw: %.300s", s.away.document)
@@ -72,6 +72,15 @@ func (s *share) approach() error {
 		if err := s.poll(c); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// approach waits for the people whom the document makes connect.
+func (s *share) approach() error {
+	before := s.away.people
+	if err := s.awaitLine(); err != nil {
+		return err
 	}
 	return s.await(before[:len(before)-len(s.away.people)], "a connection", (*browser).isConnected)
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/bench/harness"
-	"github.com/usherhq/usher/engine"
 )
 
 // purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think.
@@ -18,9 +17,12 @@ type purchase struct {
 	pending   *call  // the claim or payment whose outcome is not known yet
 }
 
-func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid }
+func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
 
 func (b *browser) onAdmission(frame []byte) error {
+	if b.admission = string(field(frame, `"admission_token":`)); !b.isBuying() {
+		return nil
+	}
 	expires, err := time.Parse(time.RFC3339, string(field(frame, `"expires_at":`)))
 	if err != nil {
 		return err
@@ -33,11 +35,11 @@ func (b *browser) onAdmission(frame []byte) error {
 			t.AwayDelays = append(t.AwayDelays, time.Since(admitted))
 		}
 	})
-	b.admission = string(field(frame, `"admission_token":`))
 	if b.watcher {
+		b.prioritize()
 		return b.claimPair()
 	}
-	b.subscribeSeats() // the snapshot leads to the claim
+	b.request(b.seatsRequest()) // the snapshot leads to the claim
 	return nil
 }
 
@@ -69,7 +71,11 @@ func (b *browser) onResponse(status int, body []byte) error {
 	case b.pending == nil:
 		return fmt.Errorf("%s got a response without a call: %.300s", b.holder(), body)
 	case status == http.StatusServiceUnavailable, status == http.StatusAccepted:
-		b.retryLater()
+		b.retryAfter(retryDelay(), func() { // with the same idempotency key
+			if b.pending != nil {
+				send(b.ws, b.pending.frame(callID))
+			}
+		})
 	case string(field(body, `"code":`)) == "seats_unavailable":
 		s.record(func(t *Tally) { t.Conflicts++ })
 		return b.claimPair()
@@ -80,33 +86,41 @@ func (b *browser) onResponse(status int, body []byte) error {
 		if err != nil {
 			return err
 		}
+		b.prioritize()
 		b.start(call{method: http.MethodPost, path: "/v1/bookings", key: "pay-" + holdID, body: `{"hold_id":"` + holdID + `","payment":{"method":"sandbox"}}`})
 	default:
 		b.Paid, b.pending = true, nil
 		s.record(func(t *Tally) { t.Bookings++ })
 		if !b.watcher {
+			b.low = false
 			send(b.ws, fmt.Appendf(nil, `{"id":%d,"unsubscribe":{"event_id":"%s"}}`, unsubscribeID, s.EventID))
 		}
 	}
 	return nil
 }
 
-// retryLater sends the pending call again with the same idempotency key, unless a new connection has done so by then.
-func (b *browser) retryLater() {
+// retryAfter calls retry after a delay, unless a new connection has sent everything again by then.
+func (b *browser) retryAfter(delay time.Duration, retry func()) {
 	ws := b.ws
 	b.share.record(func(t *Tally) { t.Retries++ })
-	time.AfterFunc(retryDelay(), func() {
+	time.AfterFunc(delay, func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		if b.ws == ws && b.pending != nil {
-			send(ws, b.pending.frame(callID))
+		if b.ws == ws {
+			retry()
 		}
 	})
 }
 
 // granted records the seats that the response to a claim names.
 func (s *share) granted(p *person, body []byte) (holdID string, err error) {
-	var hold engine.Hold
+	var hold struct {
+		HoldID     string    `json:"hold_id"`
+		HolderID   string    `json:"holder_id"`
+		SeatIDs    []string  `json:"seat_ids"`
+		Version    uint64    `json:"version"`
+		ServerTime time.Time `json:"server_time"`
+	}
 	if err := json.Unmarshal(body, &hold); err != nil {
 		return "", err
 	}
@@ -120,7 +134,10 @@ func (s *share) granted(p *person, body []byte) (holdID string, err error) {
 		}
 		p.Seats = append(p.Seats, int(seat))
 	}
-	s.record(func(t *Tally) { t.Claims++ })
+	s.record(func(t *Tally) {
+		t.Claims++
+		t.Changes = append(t.Changes, Change{hold.Version, hold.ServerTime})
+	})
 	return hold.HoldID, nil
 }
 

@@ -2,7 +2,6 @@ package people
 
 import (
 	"bytes"
-	"fmt"
 	"net/http"
 	"strconv"
 
@@ -23,20 +22,6 @@ func (s *share) join(c *httpConn, p *person) (err error) {
 }
 
 func (p *person) placeCall() call { return call{method: http.MethodGet, path: "/v1/queue/" + p.ticket} }
-
-// fetchPlaces lets the people without a connection fetch their drawn places.
-func (s *share) fetchPlaces() error {
-	people := s.people[len(s.first(s.Connected)):]
-	err := s.eachOverHTTP(people, func(c *httpConn, p *person) error {
-		place, err := s.fetchPlace(c, p)
-		if p.notePlace(place); err == nil && p.Drawn == 0 {
-			return fmt.Errorf("no drawn place in %s", place)
-		}
-		return err
-	})
-	s.away.fill(people)
-	return err
-}
 
 func (s *share) fetchPlace(c *httpConn, p *person) ([]byte, error) {
 	s.record(func(t *Tally) { t.PlaceFetches++ })

@@ -50,12 +50,14 @@ func (m *seatMap) freePair(n int) int {
 	return found
 }
 
-func (b *browser) subscribeSeats() {
+func (b *browser) followsSeats() bool { return b.watcher || b.isBuying() }
+
+func (b *browser) seatsRequest() string {
 	since := ""
 	if b.seats.Packed != nil {
 		since = fmt.Sprintf(`,"since":{"epoch":"%s","version":%d}`, b.seats.Epoch, b.seats.Version)
 	}
-	send(b.ws, fmt.Appendf(nil, `{"id":%d,"subscribe":{"event_id":"%s"%s}}`, seatsID, b.share.EventID, since))
+	return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s"%s}}`, seatsID, b.share.EventID, since)
 }
 
 func (b *browser) onSeats(frame []byte) error {
@@ -63,15 +65,22 @@ func (b *browser) onSeats(frame []byte) error {
 	if err != nil {
 		return err
 	}
+	from := b.seats.Version
+	if err := b.seats.apply(f); err != nil {
+		return err
+	}
 	b.share.record(func(t *Tally) {
+		if b.timed {
+			t.Arrivals = append(t.Arrivals, Arrival{from, b.seats.Version, time.Now()})
+		}
 		if f.Delta == nil {
 			t.Snapshots++
 		} else {
 			t.Deltas++
 		}
 	})
-	if err := b.seats.apply(f); err != nil || !b.isBuying() || b.pending != nil {
-		return err
+	if !b.isBuying() || b.pending != nil {
+		return nil
 	}
 	return b.claimPair()
 }
@@ -82,10 +91,21 @@ func (s *share) watch(p *person) error {
 	b.mu.Lock()
 	if !b.watcher {
 		b.watcher = true
-		b.subscribeSeats()
+		b.request(b.seatsRequest())
+		b.prioritize()
 	}
 	b.mu.Unlock()
 	return s.await([]*person{p}, "a seat map", func(b *browser) bool { return b.seats.Packed != nil })
+}
+
+// timeMaps picks at random, since a server may serve its watchers in groups by their order.
+func (s *share) timeMaps(n int) {
+	for _, p := range s.first(s.Connected) {
+		b := p.browser.Load()
+		b.mu.Lock()
+		b.timed = rand.IntN(s.Connected) < n
+		b.mu.Unlock()
+	}
 }
 
 func (s *share) compareMaps(n int, want []byte, lag time.Duration) error {
