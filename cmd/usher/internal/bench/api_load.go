@@ -191,6 +191,9 @@ func appendPost(to []byte, path, headers string, body []byte) []byte {
 	return append(append(to, "\r\n\r\n"...), body...)
 }
 
+// callBytes is room for a real claim in a batch or a frame, so that buffers need not grow while the clock runs.
+const callBytes = 768
+
 // appendCall appends a call whose id is the claim's place in a list.
 func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 	to = strconv.AppendInt(append(to, `{"id":`...), int64(id), 10)
@@ -227,7 +230,7 @@ type batchCaller struct{ size int }
 
 func (b batchCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	in, claims := bufio.NewReaderSize(c, 4<<10), make([]apiClaim, b.size)
-	var out, body []byte
+	out, body := make([]byte, 0, b.size*callBytes), make([]byte, 0, b.size*callBytes)
 	var res harness.Response
 	for {
 		begun := time.Now()
@@ -275,7 +278,7 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w harness.Worker) error {
 	}
 	claims, open := make([]apiClaim, s.inFlight), 0
 	begun, now := make([]time.Time, s.inFlight), time.Now()
-	var out, frame []byte
+	out, frame := make([]byte, 0, s.inFlight*callBytes), []byte(nil)
 	send := func(id int) {
 		var ok bool
 		if frame, claims[id], ok = l.appendCall(frame[:0], id); ok {
