@@ -1,0 +1,47 @@
+// A buyer's way from the lobby to a hold, with the JavaScript client of any release. proptest/released runs it.
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+
+const [client, node, base, event_id, secret, token] = process.argv.slice(2);
+/** @type {typeof import('../../../transport/web/static/usher.js')} */
+const { Usher } = await import(pathToFileURL(client).href);
+const shop = new Usher({ base: node, token: secret });
+const ada = new Usher({ base, token });
+
+/** Waits until the test ends this process. @param {string} what @param {() => unknown} done */
+async function until(what, done) {
+  console.log(`waiting for ${what}`);
+  while (!(await done())) await sleep(20);
+}
+
+/** @param {object} error */
+const fail = (error) => assert.fail(JSON.stringify(error));
+
+await shop.setRoom(event_id, { state: 'paused' });
+const { ticket, state } = await ada.joinQueue(event_id, { holder_id: 'ada' });
+assert.equal(state, 'lobby');
+
+const told = { place: null, settings: null, holder: null, map: null, changed: new Set() };
+const live = ada.live();
+live.onState((now) => assert.notEqual(now, 'reconnecting'));
+live.watchEvent(event_id, { onSnapshot: ({ map }) => (told.map = map), onDelta: ({ seats }) => seats.forEach(([seat]) => told.changed.add(seat)), onError: fail });
+live.watchTicket(ticket, (place) => (told.place = place), fail);
+live.watchSettings(event_id, (settings) => (told.settings = settings), fail);
+live.watchHolder(event_id, 'ada', (holder) => (told.holder = holder), fail);
+await until('the subscriptions', () => Object.values(told).every(Boolean));
+
+await shop.changeEvent(event_id, { onsale_at: new Date().toISOString() });
+await until('the draw', () => told.place.position === 1);
+const overHTTP = new Usher({ base, token });
+assert.equal((await overHTTP.queue(ticket)).drawn_place, 1);
+
+await shop.setRoom(event_id, { state: 'open' });
+await until('the admission', () => told.place.admission_token);
+const admissionToken = told.place.admission_token;
+for (const [seat, usher] of [ada, overHTTP].entries()) {
+  const hold = await usher.reserve({ event_id, seat_ids: [`0-${seat}`], holder_id: 'ada' }, { admissionToken });
+  await until(`seat ${seat}`, () => told.changed.has(seat) && hold.hold_id in told.holder.holds);
+}
+await assert.rejects(overHTTP.joinQueue(event_id, { holder_id: 'bob' }), { status: 403 });
+process.exit(0);
