@@ -18,6 +18,14 @@ take_turns() {
 
 new_seed() { shuf -n 1 -i 1000000-2000000000; }
 
+# speed fails if a main benchmark takes clearly more CPU time than with the last release. It has no time budget.
+speed() {
+	local release
+	need_usher
+	release=$(.ci/released/build newest)
+	go -C cmd/compare run . --usher "$WORK/usher" --against "$release" --rounds 9
+}
+
 # sim_mutants checks that the simulator kills all its mutants. It has no time budget.
 sim_mutants() { go run ./proptest/sim -mutants . -variants 8 proptest/sim/testdata/scripts 1-200; }
 

@@ -32,6 +32,39 @@ func TestPlan(t *testing.T) {
 	}
 }
 
+func TestHeadlineLeadsWithSockets(t *testing.T) {
+	p, err := newPlan(normal).only([]string{"readme", "real"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	round := map[string]load.Figures{}
+	for i, l := range p.loads(normal) {
+		round[l.Name] = load.Figures{PerSecond: float64(i + 1)}
+	}
+	got := (&results{Rounds: []map[string]load.Figures{round}}).markdown(p)
+	for _, want := range []string{"without replicas", "|---|\n| Over a socket: named seats, batched | 1 /s | 2 /s | 3 /s |\n", "| As a library: named seats, batched |"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in\n%s", want, got)
+		}
+	}
+}
+
+func TestOnlyLikeRunsAreJoined(t *testing.T) {
+	save := func(r results) string {
+		r.Rounds = []map[string]load.Figures{{}}
+		file := filepath.Join(t.TempDir(), "run.json")
+		if err := r.write(file); err != nil {
+			t.Fatal(err)
+		}
+		return file
+	}
+	for i, other := range []results{{Started: time.Now()}, {Machine: "other"}, {Usher: "other"}, {Programs: map[string]string{"Redis": "8"}}, {Against: []string{"other"}}} {
+		if _, err := readResults([]string{save(results{}), save(other)}); (err == nil) != (i == 0) {
+			t.Errorf("%+v: %v", other, err)
+		}
+	}
+}
+
 func TestMarkdown(t *testing.T) {
 	p, err := newPlan(normal).only([]string{"claims", "one", "lease"})
 	if err != nil {
@@ -46,9 +79,9 @@ func TestMarkdown(t *testing.T) {
 	got := r.markdown(p)
 	for _, want := range []string{
 		"beside Redis 7.0.15, nginx 1.22.1.",
-		"| claims of 4,096 callers | 250 /s (200–300) | Redis, pipelined by 128: 150 /s (100–200) | 2 × (1–3) | ≥ 2 × |\n",
-		"| one caller's claim, median | 3 ms | the limit of disk and network: 2 ms | 1.5 × | ≤ 1.2 ×, missed |\n",
-		"| attempts at leases of 4,096 callers | 340,000 /s | fixed target: 680,000 /s | 0.5 × | ≥ 1 ×, missed |\n",
+		"| library: claims of 4,096 callers | 250 /s (200–300) | Redis, pipelined by 128: 150 /s (100–200) | 2 × (1–3) | ≥ 2 × |\n",
+		"| library: one caller's claim, median | 3 ms | the limit of disk and network: 2 ms | 1.5 × | ≤ 1.2 ×, missed |\n",
+		"| library: attempts at leases of 4,096 callers | 340,000 /s | fixed target: 680,000 /s | 0.5 × | ≥ 1 ×, missed |\n",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
@@ -65,7 +98,7 @@ func TestCommand(t *testing.T) {
 	if err := f.run(t.Context(), &text, &progress); err != nil {
 		t.Fatalf("%v\n%s", err, &progress)
 	}
-	if !strings.Contains(text.String(), "| one caller's claim, median | ") {
+	if !strings.Contains(text.String(), "| library: one caller's claim, median | ") {
 		t.Errorf("no row in\n%s", &text)
 	}
 	saved, err := os.ReadFile(filepath.Join(out, "compare.md"))

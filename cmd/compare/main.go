@@ -3,13 +3,16 @@
 // Command compare measures Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
 // pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
 //
-//	go -C cmd/compare run .                      # everything, three rounds, in about twelve minutes
+//	go -C cmd/compare run .                      # everything, three rounds, in about fifteen minutes
 //	go -C cmd/compare run . --quick              # one short round
 //	go -C cmd/compare run . --only real,map      # two rows
+//	go -C cmd/compare run . --only readme        # the table of the README
+//	go -C cmd/compare run . --against OLD_USHER  # this checkout beside a release
 //
 // It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
-// plan.go lists what is measured. Package load has a file for each system, and in real.lua and real.sql the real claim
+// plan.go, real.go and release.go list what is measured.
+// Package load has a file for each system, and in real.lua and real.sql the real claim
 // for Redis and PostgreSQL. Package process starts and ends programs, report makes tables and pictures.
 package main
 
@@ -21,6 +24,8 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -30,7 +35,8 @@ import (
 )
 
 type flags struct {
-	Only        []string `placeholder:"ID" help:"Measure only these: ${ids}."`
+	Only        []string `placeholder:"ID" help:"Measure only these: ${ids}; readme stands for all rows of real claims. With --against: ${benchmarks}."`
+	Against     []string `placeholder:"FILE" type:"path" help:"Compare with this older usher instead of other systems. With five rounds or more, fail if something takes clearly more CPU time. Further binaries make only plain claims, and are not judged."`
 	Rounds      int      `default:"3" placeholder:"N" help:"How often everything is measured. The tables have medians (${default})."`
 	Quick       bool     `help:"One round, with short measurements."`
 	Large       bool     `help:"Measure 48 million attempts at leases and a lobby of 10 million people, as in a large on-sale. It takes some minutes more a round."`
@@ -48,7 +54,7 @@ func main() {
 	// A second signal ends this process at once, and with it all that it started.
 	context.AfterFunc(ctx, stop)
 	var f flags
-	kong.Parse(&f, kong.Description("Measure Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge."), kong.Vars{"ids": newPlan(normal).ids()})
+	kong.Parse(&f, kong.Description("Measure Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge."), kong.Vars{"ids": newPlan(normal).ids(), "benchmarks": benchmarkIDs(benchmarks(normal))})
 	if err := f.run(ctx, os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, "compare:", err)
 		os.Exit(1)
@@ -70,33 +76,47 @@ func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 	if f.Rounds < 1 && len(f.From) == 0 {
 		return fmt.Errorf("--rounds %d: want at least 1", f.Rounds)
 	}
+	if len(f.Against) > 0 {
+		return f.runAgainst(ctx, out, progress)
+	}
 	p, err := newPlan(f.size()).only(f.Only)
 	if err != nil {
 		return err
 	}
-	var r *results
-	var failed error
-	if len(f.From) > 0 {
-		r, err = readResults(f.From)
-	} else {
-		r, failed, err = f.measure(ctx, p, progress)
-	}
-	if err != nil {
+	r, err := f.results(ctx, p.loads(f.size()), progress)
+	if r == nil {
 		return err
-	}
-	if f.JSON != "" {
-		err = r.write(f.JSON)
 	}
 	text := r.markdown(p)
 	fmt.Fprint(out, text)
 	if f.Out != "" {
 		err = errors.Join(err, r.writeOut(f.Out, text, p))
 	}
-	return errors.Join(failed, err)
+	return err
+}
+
+// results measures or reads the rounds, and saves them. It returns both results and an error if only a part failed.
+func (f *flags) results(ctx context.Context, loads []timedLoad, progress io.Writer) (r *results, err error) {
+	var failed error
+	if len(f.From) > 0 {
+		r, err = readResults(f.From)
+	} else {
+		r, failed, err = f.measure(ctx, loads, progress)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Equal(r.Against, f.Against) {
+		return nil, fmt.Errorf("these results need --against %q", strings.Join(r.Against, ","))
+	}
+	if f.JSON != "" {
+		err = r.write(f.JSON)
+	}
+	return r, errors.Join(failed, err)
 }
 
 // measure prepares the lab, and runs all rounds. failed says what had no results in some round.
-func (f *flags) measure(ctx context.Context, p *plan, progress io.Writer) (r *results, failed, err error) {
+func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writer) (r *results, failed, err error) {
 	lab, remove, err := process.NewLab(f.Data)
 	if err != nil {
 		return nil, nil, err
@@ -106,7 +126,6 @@ func (f *flags) measure(ctx context.Context, p *plan, progress io.Writer) (r *re
 	if err := f.findUsher(ctx, lab); err != nil {
 		return nil, nil, err
 	}
-	loads := p.loads(f.size())
 	missing := missingPrograms(lab, loads)
 	if len(missing) > 0 && !f.SkipMissing {
 		return nil, nil, installHelp(missing)
@@ -115,7 +134,10 @@ func (f *flags) measure(ctx context.Context, p *plan, progress io.Writer) (r *re
 	if f.Quick {
 		rounds = 1
 	}
-	r = &results{Started: time.Now().UTC().Truncate(time.Second), Machine: thisMachine(), Programs: versions(lab)}
+	r = &results{Started: time.Now().UTC().Truncate(time.Second), Machine: thisMachine(), Programs: versions(lab), Against: f.Against}
+	if version, err := lab.Version("usher", "--version"); err == nil {
+		r.Usher = strings.TrimSpace(version)
+	}
 	run := runner{lab: lab, loads: without(loads, missing), progress: progress}
 	for n := range rounds {
 		round, err := run.round(ctx, n)

@@ -108,19 +108,15 @@ func newPlan(size size) *plan {
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
-		rows: []row{
-			realRow("real", "real claims of 4,096 callers", false, false, 0),
-			realRow("real-many", "many real claims in one call", false, true, 3),
-			realRow("best", "real claims for best available, 4,096 callers", true, false, 0),
-			realRow("best-many", "many real claims for best available in one call", true, true, 0),
+		rows: append(realRows(), []row{
 			{
-				id: "claims", work: "claims of 4,096 callers", usher: usherCallers(4096, 3),
+				id: "claims", work: "library: claims of 4,096 callers", usher: usherCallers(4096, 3),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},
 			}, {
-				id: "many", work: "many claims in one call", usher: usherMany(1),
+				id: "many", work: "library: many claims in one call", usher: usherMany(1),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 5}},
 			}, {
-				id: "one", work: "one caller's claim, median", usher: usherCallers(1, 3), value: latency,
+				id: "one", work: "library: one caller's claim, median", usher: usherCallers(1, 3), value: latency,
 				rivals: []rival{{name: "the limit of disk and network", goal: 1.2}, {name: "etcd, 3 nodes", load: etcdCallers(1)}},
 			}, {
 				id: "http", work: "claims over HTTP, 1 replica", usher: http,
@@ -141,29 +137,29 @@ func newPlan(size size) *plan {
 			mapRow("map", seats),
 			mapRow("small-map", 10_000),
 			{
-				id: "lease", work: "attempts at leases of 4,096 callers", usher: usherLeases("Usher, leases", leases),
+				id: "lease", work: "library: attempts at leases of 4,096 callers", usher: usherLeases("Usher, leases", leases),
 				rivals: []rival{{name: "fixed target", target: 680_000, goal: 1}},
 			}, {
-				id: "leases", work: "many attempts at leases in one call",
+				id: "leases", work: "library: many attempts at leases in one call",
 				usher:  usherLeases("Usher, leases, attempts in a call: 256", leases, "--clients", "64", "--batch", "256"),
 				rivals: []rival{{name: "fixed target", target: 680_000, goal: 1}},
 			}, {
-				id: "queue", work: "joining a lobby", maxBytes: 48,
+				id: "queue", work: "library: joining a lobby", maxBytes: 48,
 				usher:  load.UsherBench{Args: []string{"queue", "--tickets", strconv.Itoa(tickets)}, Rate: "joins_per_second"}.Load("Usher, lobby"),
 				rivals: []rival{{name: "fixed target", target: 1_400_000, goal: 1}},
 			}, {
-				id: "hot", work: "attempts on 500 seats", usher: usherHot(500),
+				id: "hot", work: "library: attempts on 500 seats", usher: usherHot(500),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},
 			}, {
-				id: "hots", work: "many attempts on 500 seats in one call",
+				id: "hots", work: "library: many attempts on 500 seats in one call",
 				usher:  usherClaims("Usher, hot seats: 500, claims in a call: 256", "--hot", "500", "--batch", "256"),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},
 			},
 			fanOutRow(),
-		},
+		}...),
 		pictures: []picture{
 			{
-				id: "callers", title: "Claims by callers", work: "claims", x: "callers, each with one claim at a time",
+				id: "callers", title: "Claims by callers, with Usher as a library", work: "claims", x: "callers, each with one claim at a time",
 				lines: []line{
 					series("Usher, 3 replicas", ofUsher, func(n int) *load.Load { return usherCallers(n, 3) }, 1, 8, 64, 512, 4096),
 					series("Usher, 1 replica", ofUsherAlone, func(n int) *load.Load { return usherCallers(n, 1) }, 1, 8, 64, 512, 4096),
@@ -172,7 +168,7 @@ func newPlan(size size) *plan {
 					series("etcd, 3 nodes", ofEtcd, etcdCallers, 1, 8, 64, 512),
 				},
 			}, {
-				id: "seats", title: "All callers want the same seats", work: "attempts", x: "seats that 4,096 callers want",
+				id: "seats", title: "All callers want the same seats, with Usher as a library", work: "attempts", x: "seats that 4,096 callers want",
 				lines: []line{
 					series("Usher, 3 replicas", ofUsher, usherHot, 5, 500, 50_000),
 					series("Redis", ofRedis, redisHot, 5, 500, 50_000),
@@ -184,7 +180,7 @@ func newPlan(size size) *plan {
 					series("Usher, 4,096 callers", ofUsherAlone, usherEvents, 1, 8, 64),
 				},
 			}, {
-				id: "replicas", title: "Claims by replicas", work: "claims", x: "replicas, each with its own log on disk",
+				id: "replicas", title: "Claims by replicas, with Usher as a library", work: "claims", x: "replicas, each with its own log on disk",
 				lines: []line{
 					series("Usher, 4,096 callers", ofUsher, func(n int) *load.Load { return usherCallers(4096, n) }, 1, 3, 5),
 					series("etcd, 512 callers", ofEtcd, func(n int) *load.Load { return etcdNodes(n, 512) }, 1, 3, 5),
@@ -198,6 +194,10 @@ func newPlan(size size) *plan {
 func (p *plan) only(ids []string) (*plan, error) {
 	if len(ids) == 0 {
 		return p, nil
+	}
+	if i := slices.Index(ids, "readme"); i >= 0 {
+		ids = slices.Concat(ids[:i], ids[i+1:], strings.Split((&plan{rows: realRows()}).ids(), ", "))
+		ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	}
 	part := &plan{}
 	for _, r := range p.rows {
@@ -266,33 +266,6 @@ func series(name string, system int, at func(int) *load.Load, xs ...int) line {
 		l.points = append(l.points, point{x, at(x)})
 	}
 	return l
-}
-
-// realRow compares the claims of a real on-sale, of which only those that win are counted. Redis pipelines in every row,
-// because callers can share a pipeline. They cannot share a transaction, so PostgreSQL has batches only where Usher has.
-func realRow(id, work string, best, batches bool, goal float64) row {
-	what, args := "real claims", []string{"claims", "--real"}
-	if best {
-		what, args = "real claims, best available", append(args, "--best")
-	}
-	redis := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}
-	postgres := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}
-	ours, theirs := "callers: 4096", "64 clients"
-	if batches {
-		args, postgres.Connections, postgres.Batch = append(args, "--batch", "256"), 4, 256
-		ours, theirs = "in a call: 256", "256 in a transaction"
-		if best {
-			postgres.Connections = 2 // each search steps over the rows that the other open transactions have sold
-		}
-	}
-	return row{
-		id: id, work: work, headline: true,
-		usher: load.UsherBench{Args: args, Timed: true, Rate: "wins_per_second"}.Load("Usher, " + what + ", " + ours),
-		rivals: []rival{
-			{name: "Redis, pipelined by 128", load: redis.Redis("Redis, " + what), goal: goal},
-			{name: "PostgreSQL, " + theirs, load: postgres.Postgres("PostgreSQL, " + what + ", " + theirs)},
-		},
-	}
 }
 
 // mapRow compares a gateway that serves a packed seat map with nginx, which serves a file of that size.

@@ -58,16 +58,22 @@ func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	return round[r.usher.Name].Limit
 }
 
+// heading says when, where and how often something was measured.
+func (r *results) heading(beside string) string {
+	rounds := "One round"
+	if n := len(r.Rounds); n > 1 {
+		rounds = fmt.Sprintf("Medians of %d rounds in which all take turns, with the lowest and the highest", n)
+	}
+	return fmt.Sprintf("Measured on %s, on %s, beside %s. %s.\n\n", r.Started.Format("2 January 2006"), r.Machine, beside, rounds)
+}
+
 // markdown returns the tables as the manual has them.
 func (r *results) markdown(p *plan) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Measured on %s, on %s, beside %s. ",
-		r.Started.Format("2 January 2006"), r.Machine, r.systems())
-	if n := len(r.Rounds); n > 1 {
-		fmt.Fprintf(&b, "Medians of %d rounds in which all take turns, with the lowest and the highest.\n\n", n)
-	} else {
-		b.WriteString("One round.\n\n")
-	}
+	b.WriteString(r.heading(r.systems()))
+	b.WriteString("Redis and PostgreSQL are single nodes without replicas, behind a loopback socket. Usher commits on three replicas unless a row " +
+		"says otherwise. As a library, it has no socket between itself and its callers.\n\n")
+	b.WriteString(r.realTable(p))
 	if rows := r.compared(p); len(rows) > 0 {
 		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
 		b.WriteByte('\n')

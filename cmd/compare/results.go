@@ -7,8 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +23,9 @@ import (
 type results struct {
 	Started  time.Time         `json:"started"`
 	Machine  string            `json:"machine"`
-	Programs map[string]string `json:"programs"` // versions of the other systems
+	Programs map[string]string `json:"programs"`          // versions of the other systems
+	Usher    string            `json:"usher,omitempty"`   // its version
+	Against  []string          `json:"against,omitempty"` // the other binaries of Usher
 	// Rounds have the results by the names of the loads. A load that failed has none.
 	Rounds []map[string]load.Figures `json:"rounds"`
 }
@@ -34,7 +38,7 @@ func (r *results) write(path string) error {
 	return os.WriteFile(path, append(data, '\n'), 0o644)
 }
 
-// readResults joins the rounds of several runs. The machine and the versions are those of the first.
+// readResults joins the rounds of several runs, which must have the same machine and versions.
 func readResults(paths []string) (*results, error) {
 	var all *results
 	for _, path := range paths {
@@ -51,6 +55,8 @@ func readResults(paths []string) (*results, error) {
 		}
 		if all == nil {
 			all = &r
+		} else if r.Machine != all.Machine || r.Usher != all.Usher || !maps.Equal(r.Programs, all.Programs) || !slices.Equal(r.Against, all.Against) {
+			return nil, fmt.Errorf("%s and %s are from different machines or versions: report each by itself", paths[0], path)
 		} else {
 			all.Rounds = append(all.Rounds, r.Rounds...)
 		}

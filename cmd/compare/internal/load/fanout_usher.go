@@ -45,7 +45,9 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, node listening, watche
 	if err := os.WriteFile(keyFile, []byte(keys["gateway"].Secret), 0o600); err != nil {
 		return Figures{}, err
 	}
-	gateway, err := startListening(ctx, lab, "gateway", "--upstream", "http://"+node.public, "--key-file", keyFile, "--trusted-proxy", "127.0.0.1/32")
+	// The other server has no budget for frames either.
+	gateway, err := startListening(ctx, lab, "gateway", "--upstream", "http://"+node.public, "--key-file", keyFile, "--trusted-proxy", "127.0.0.1/32",
+		"--live-frames", "10000000")
 	return with(gateway.Server, err, func() (Figures, error) {
 		return fanOut{
 			server: gateway.Server, url: "ws://" + gateway.public + "/v1/live", watchers: watchers,

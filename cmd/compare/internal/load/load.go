@@ -36,6 +36,8 @@ type Figures struct {
 	RateLimit float64 `json:"limit_per_second,omitempty"`
 	// Bytes is the memory that each queue ticket or websocket takes. 0: not measured.
 	Bytes float64 `json:"bytes,omitempty"`
+	// Costs have further numbers by name, of which less is better.
+	Costs map[string]float64 `json:"costs,omitempty"`
 }
 
 // latencies returns P50 and P99 of durations.

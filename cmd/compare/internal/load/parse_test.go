@@ -3,6 +3,7 @@
 package load
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -34,10 +35,14 @@ func TestParse(t *testing.T) {
 		{"empty wrk", parseWrk, "", Figures{}},
 		{"usher", usher.parse, `{"attempts_per_second":9,"p50_ms":1.5,"p99_ms":2}`, Figures{PerSecond: 9, P50: 1.5, P99: 2}},
 		{"part of usher's report", api.parse, `{"http":{"claims_per_second":9,"p50_ms":1.5,"limit_per_second":12}}`, Figures{PerSecond: 9, P50: 1.5, RateLimit: 12}},
+		{"usher's CPU time", usher.parse, `{"attempts_per_second":9,"cpu_us_per_win":2}`, Figures{PerSecond: 9, Costs: map[string]float64{CPU: 2}}},
+		{"a crowd", parseCrowd, `{"map_age":{"p50_ms":1,"p99_ms":2},"phases":[{"name":"lobby","units":1000,"duration_s":2,"gateway_cpu_s":0.5,"node_cpu_s":0.25},
+{"name":"live maps","unit":"seconds","units":3,"duration_s":4,"gateway_cpu_s":2,"node_cpu_s":1}]}`,
+			Figures{PerSecond: 500, P50: 1, P99: 2, Costs: map[string]float64{"lobby, gateway": 500, "lobby, nodes": 250, "live maps, gateway": 0.5, "live maps, nodes": 0.25}}},
 		{"usher without the part", api.parse, `{"batch":{"claims_per_second":9}}`, Figures{}},
 	} {
 		got, err := c.parse([]byte(c.text))
-		if got != c.want || (err == nil) != (c.want != Figures{}) {
+		if !reflect.DeepEqual(got, c.want) || (err == nil) != (c.want.PerSecond > 0) {
 			t.Errorf("%s: got %+v, %v, want %+v", c.name, got, err, c.want)
 		}
 	}

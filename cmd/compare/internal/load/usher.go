@@ -4,6 +4,7 @@ package load
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -25,7 +26,12 @@ type UsherBench struct {
 	Part string
 	// Rate names the field with the rate, such as attempts_per_second.
 	Rate string
+	// Binary is another usher than the lab's, by its absolute path.
+	Binary string
 }
+
+// CPU names the cost of a claim, in microseconds of the whole process.
+const CPU = "cpu"
 
 // Load returns the measurement.
 func (u UsherBench) Load(name string) *Load {
@@ -37,7 +43,7 @@ func (u UsherBench) measure(ctx context.Context, lab *process.Lab, d time.Durati
 	if u.Timed {
 		args = append(args, "--duration", d.String())
 	}
-	out, err := lab.Output(ctx, "usher", append(args, "--json")...)
+	out, err := lab.Output(ctx, cmp.Or(u.Binary, "usher"), append(args, "--json")...)
 	if err != nil {
 		return Figures{}, err
 	}
@@ -57,6 +63,9 @@ func (u UsherBench) parse(out []byte) (Figures, error) {
 	f := Figures{
 		PerSecond: number(u.Rate), P50: number("p50_ms"), P99: number("p99_ms"), Bytes: number("bytes_per_ticket"),
 		Limit: number("limit_p50_ms"), RateLimit: number("limit_per_second"),
+	}
+	if cpu := cmp.Or(number("cpu_us_per_win"), number("cpu_us_per_claim")); cpu > 0 {
+		f.Costs = map[string]float64{CPU: cpu}
 	}
 	if f.PerSecond <= 0 {
 		return Figures{}, fmt.Errorf("usher bench reports no %s: %s", u.Rate, out)

@@ -1,0 +1,58 @@
+//go:build linux
+
+package load
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/cmd/compare/internal/process"
+)
+
+// UsherCrowd measures what a crowd costs a gateway and three nodes of a binary; "" is the lab's. The people are always those of
+// the lab's. The rate is that of joins, and the latency is the age of live maps. Costs are named "PHASE, gateway" and
+// "PHASE, nodes", and are in microseconds each, or in cores for phases that last a fixed time.
+func UsherCrowd(name, binary string, flags ...string) *Load {
+	return &Load{Name: name, Programs: []string{"usher"}, Measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		args := []string{"bench", "crowd", "--scenario", "costs", "--gateways", "1", "--duration", d.String(), "--json"}
+		if binary != "" {
+			args = append(args, "--node-binary", binary, "--gateway-binary", binary)
+		}
+		out, err := lab.Output(ctx, "usher", append(args, flags...)...)
+		if err != nil {
+			return Figures{}, err
+		}
+		return parseCrowd(out)
+	}}
+}
+
+func parseCrowd(out []byte) (Figures, error) {
+	var report struct {
+		MapAge Figures `json:"map_age"`
+		Phases []struct {
+			Name, Unit string
+			Units      float64
+			Seconds    float64 `json:"duration_s"`
+			Gateway    float64 `json:"gateway_cpu_s"`
+			Nodes      float64 `json:"node_cpu_s"`
+		}
+	}
+	if err := json.Unmarshal(out, &report); err != nil {
+		return Figures{}, fmt.Errorf("usher bench crowd: %w", err)
+	}
+	f := report.MapAge
+	f.Costs = map[string]float64{}
+	for _, p := range report.Phases {
+		scale := 1e6 / p.Units
+		if p.Unit == "seconds" {
+			scale = 1 / p.Seconds
+		}
+		f.Costs[p.Name+", gateway"], f.Costs[p.Name+", nodes"] = scale*p.Gateway, scale*p.Nodes
+		if p.Name == "lobby" {
+			f.PerSecond = p.Units / p.Seconds
+		}
+	}
+	return f, nil
+}

@@ -1,0 +1,63 @@
+//go:build linux
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/compare/internal/report"
+)
+
+const (
+	minPairs  = 5   // fewer say too little: single runs on a shared machine vary by a third
+	tolerance = 1.2 // of the median ratio
+)
+
+// isLoss reports whether ratios of new to old costs are beyond the tolerance, and above 1 in four of five pairs.
+func isLoss(ratios []float64) bool {
+	return len(ratios) >= minPairs && report.NewSpread(ratios).Median > tolerance && slices.Sorted(slices.Values(ratios))[len(ratios)/5] > 1
+}
+
+// judge returns a table for each older binary, and the losses against the first.
+func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
+	text = r.heading(strings.Join(r.Against, " and "))
+	for i, binary := range r.Against {
+		var lines [][]string
+		for _, b := range benchmarks {
+			for _, m := range b.metrics {
+				ours, theirs, ratios := r.pairs(b, m, binary)
+				ratio := report.NewSpread(ratios).Text(" ×")
+				switch judged := i == 0 && m.judged; {
+				case judged && len(ratios) == 0:
+					losses = errors.Join(losses, fmt.Errorf("%s was not measured", m.name))
+				case judged && isLoss(ratios):
+					losses = errors.Join(losses, fmt.Errorf("%s has risen to %s", m.name, ratio))
+					ratio += ", a loss"
+				}
+				if len(ratios) > 0 {
+					lines = append(lines, []string{m.name, report.NewSpread(ours).Text(m.unit), report.NewSpread(theirs).Text(m.unit), ratio})
+				}
+			}
+		}
+		if lines != nil {
+			text += report.Table([]string{"work", "this binary", binary, "ratio"}, lines) + "\n"
+		}
+	}
+	if len(r.Rounds) < minPairs {
+		text += fmt.Sprintf("Losses are judged only with at least %d rounds.\n", minPairs)
+	}
+	return text, losses
+}
+
+// pairs returns a metric of the rounds that have it for both binaries.
+func (r *results) pairs(b benchmark, m metric, binary string) (ours, theirs, ratios []float64) {
+	for _, round := range r.Rounds {
+		if now, old := m.of(round[b.name("")]), m.of(round[b.name(binary)]); now > 0 && old > 0 {
+			ours, theirs, ratios = append(ours, now), append(theirs, old), append(ratios, now/old)
+		}
+	}
+	return ours, theirs, ratios
+}

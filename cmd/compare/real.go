@@ -1,0 +1,96 @@
+//go:build linux
+
+package main
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/cmd/compare/internal/load"
+	"github.com/usherhq/usher/cmd/compare/internal/report"
+)
+
+// way is how claims reach Usher's three replicas.
+type way struct {
+	where, how string
+	bench      load.UsherBench
+	batched    bool // PostgreSQL has many claims in a transaction
+	lone       bool // a connection has one claim at a time, also with Redis
+}
+
+// overSocket has a shop with 4,000 claims in flight, about as many as Redis gets, or 64 buyers over http.
+func overSocket(over string) load.UsherBench {
+	return load.UsherBench{Args: []string{"api", "--real", "--nodes", "3", "--over", over, "--senders", "4"}, Timed: true, Part: over, Rate: "claims_per_second"}
+}
+
+func asLibrary(args ...string) load.UsherBench {
+	return load.UsherBench{Args: append([]string{"claims"}, args...), Timed: true, Rate: "wins_per_second"}
+}
+
+// realRows compare the claims of a real on-sale. Those in which every system is behind a socket come first.
+func realRows() []row {
+	const socket, library = "Over a socket", "As a library"
+	batch := way{where: socket, how: "batched", bench: overSocket("batch"), batched: true}
+	websocket := way{where: socket, how: "one per call", bench: overSocket("websocket")}
+	http := way{where: socket, how: "one per round trip", bench: overSocket("http"), lone: true}
+	holdMany := way{where: library, how: "batched", bench: asLibrary("--real", "--batch", "256"), batched: true}
+	hold := way{where: library, how: "one per call", bench: asLibrary("--real")}
+	const named, best = false, true
+	return []row{
+		batch.row("socket-many", named, 2), batch.row("socket-best-many", best, 0),
+		websocket.row("socket", named, 0), websocket.row("socket-best", best, 0),
+		http.row("socket-http", named, 0),
+		holdMany.row("real-many", named, 3), holdMany.row("best-many", best, 0),
+		hold.row("real", named, 0), hold.row("best", best, 0),
+	}
+}
+
+// row counts only claims that win. Callers can share a pipeline of Redis, as they can a websocket. They cannot share a
+// transaction, so PostgreSQL has batches only where Usher has.
+func (w way) row(id string, best bool, goal float64) row {
+	what := "named seats"
+	if best {
+		what, w.bench.Args = "best available", append(slices.Clone(w.bench.Args), "--best")
+	}
+	redis, redisName := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}, "Redis, pipelined by 128"
+	postgres, postgresName := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}, "PostgreSQL, 64 clients"
+	if w.lone {
+		redis.Connections, redis.Batch, redisName = 64, 1, "Redis, 64 clients"
+	}
+	if w.batched {
+		postgres.Connections, postgres.Batch, postgresName = 4, 256, "PostgreSQL, 256 in a transaction"
+		if best {
+			postgres.Connections = 2 // each search steps over the rows that the other open transactions have sold
+		}
+	}
+	work := w.where + ": " + what + ", " + w.how
+	return row{
+		id: id, work: work, headline: true, usher: w.bench.Load("Usher, real claims. " + work),
+		rivals: []rival{
+			{name: redisName, load: redis.Redis(redisName + ", real claims, " + what), goal: goal},
+			{name: postgresName, load: postgres.Postgres(postgresName + ", real claims, " + what)},
+		},
+	}
+}
+
+// realTable returns the table of the README, or "" if the plan has none of its rows.
+func (r *results) realTable(p *plan) string {
+	var lines [][]string
+	for _, real := range realRows() {
+		if !slices.ContainsFunc(p.rows, func(o row) bool { return o.id == real.id }) {
+			continue
+		}
+		line := []string{real.work}
+		for _, l := range []*load.Load{real.usher, real.rivals[0].load, real.rivals[1].load} {
+			cell := "not measured"
+			if rate := r.spread(l, perSecond).Median; rate > 0 {
+				cell = report.Number(rate) + " /s"
+			}
+			line = append(line, cell)
+		}
+		lines = append(lines, line)
+	}
+	if lines == nil {
+		return ""
+	}
+	return report.Table([]string{"Successful real claims", "Usher, three replicas", "Redis, no replicas", "PostgreSQL, no replicas"}, lines) + "\n"
+}

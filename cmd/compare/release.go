@@ -1,0 +1,141 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/compare/internal/load"
+)
+
+// benchmark is a load that is measured with this binary and with older ones.
+type benchmark struct {
+	id      string // for --only
+	load    func(name, binary string) *load.Load
+	time    time.Duration
+	metrics []metric
+	plain   bool // every release can run it
+	extra   bool // it runs only if --only names it
+}
+
+// metric is one number of a benchmark.
+type metric struct {
+	name, unit string
+	of         func(load.Figures) float64
+	judged     bool // a rise is a loss. Rates and latencies depend too much on what else the machine does
+}
+
+func cost(name string) func(load.Figures) float64 {
+	return func(f load.Figures) float64 { return f.Costs[name] }
+}
+
+func benchmarks(size size) []benchmark {
+	api := func(over, nodes string) load.UsherBench {
+		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Part: over, Rate: "claims_per_second"}
+	}
+	return []benchmark{
+		crowdBenchmark("crowd", size, false),
+		crowdBenchmark("crowd-tls", size, true),
+		claimsBenchmark("socket-http", "A real claim over HTTP, with the client, 1 replica", api("http", "1")),
+		claimsBenchmark("socket-many", "Real claims in batches over HTTP, with the client", api("batch", "3")),
+		claimsBenchmark("real-many", "Real claims in batches", asLibrary("--real", "--batch", "256")),
+		claimsBenchmark("real", "Real claims, one per call", asLibrary("--real")),
+		claimsBenchmark("many", "Plain claims in batches", asLibrary("--batch", "256")),
+		claimsBenchmark("claims", "Plain claims, one per call", asLibrary()),
+	}
+}
+
+func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
+	return benchmark{
+		id: id, time: 2 * time.Second, plain: !slices.Contains(bench.Args, "--real"),
+		metrics: []metric{{work + ": CPU", " µs", cost(load.CPU), true}, {work + ": rate", " /s", perSecond, false}},
+		load: func(name, binary string) *load.Load {
+			bench.Binary = binary
+			return bench.Load(name)
+		},
+	}
+}
+
+func crowdBenchmark(id string, size size, tls bool) benchmark {
+	people, connected, watchers := 30_000, 5_000, 10_000
+	if size == quick {
+		people, connected, watchers = people/10, connected/10, watchers/10
+	}
+	flags := strings.Fields(fmt.Sprintf("--people %d --connected %d --watchers %d --admissions 100", people, connected, watchers))
+	with := ""
+	if tls {
+		flags, with = append(flags, "--tls"), ", with TLS"
+	}
+	b := benchmark{id: id, time: 4 * time.Second, extra: tls, load: func(name, binary string) *load.Load { return load.UsherCrowd(name, binary, flags...) }}
+	for _, p := range []struct {
+		phase, work, unit string
+		judged            bool
+	}{
+		{"lobby", "A join", " µs", true},
+		{"places", "A place after the draw, as the page reads it", " µs", true},
+		{"tickets", "A place by its ticket", " µs", true},
+		{"connect", "Opening a websocket that follows a ticket", " µs", true},
+		{"pages", "The same with settings and holder", " µs", true},
+		{"claims", "A real claim through a gateway", " µs", true},
+		{"live maps", fmt.Sprintf("Live maps for %d,000 watchers of 100 claims a second", watchers/1000), " cores", true},
+		{"quiet maps", "The same without claims", " cores", false},
+		{"idle", "Idle", " cores", false},
+	} {
+		for _, tier := range []string{"gateway", "nodes"} {
+			b.metrics = append(b.metrics, metric{p.work + with + ": " + tier, p.unit, cost(p.phase + ", " + tier), p.judged})
+		}
+	}
+	b.metrics = append(b.metrics, metric{"Age of live maps" + with + ": p50", " ms", p50, false}, metric{"Age of live maps" + with + ": p99", " ms", p99, false})
+	return b
+}
+
+func benchmarkIDs(all []benchmark) string {
+	var ids []string
+	for _, b := range all {
+		ids = append(ids, b.id)
+	}
+	return strings.Join(ids, ", ")
+}
+
+// name identifies the benchmark's results with a binary; "" is the one that is judged.
+func (b benchmark) name(binary string) string { return b.id + ", " + cmp.Or(binary, "this binary") }
+
+// runAgainst is run for --against.
+func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
+	chosen := slices.DeleteFunc(benchmarks(f.size()), func(b benchmark) bool {
+		return !slices.Contains(f.Only, b.id) && (len(f.Only) > 0 || b.extra)
+	})
+	if len(chosen) < len(f.Only) {
+		return fmt.Errorf("--only %s: with --against there are only %s", strings.Join(f.Only, ","), benchmarkIDs(benchmarks(normal)))
+	}
+	var loads []timedLoad
+	for _, b := range chosen {
+		if f.Quick {
+			b.time /= 4
+		}
+		binaries := []string{f.Against[0], ""}
+		if b.plain {
+			binaries = append(binaries, f.Against[1:]...)
+		}
+		for _, binary := range binaries {
+			loads = append(loads, timedLoad{b.load(b.name(binary), binary), b.time})
+		}
+	}
+	r, err := f.results(ctx, loads, progress)
+	if r == nil {
+		return err
+	}
+	text, losses := r.judge(chosen)
+	fmt.Fprint(out, text)
+	if f.Out != "" {
+		err = errors.Join(err, r.writeOut(f.Out, text, &plan{}))
+	}
+	return errors.Join(err, losses)
+}
