@@ -15,7 +15,7 @@ type Query[Request, Result any] string
 const (
 	// GetPolicy is sent first, and then twice a second.
 	GetPolicy Query[PolicyRequest, Policy] = "policy"
-	// Identify authenticates an encoded Client.
+	// Identify authenticates an encoded Client, between peers without Policy.Packed.
 	Identify Query[[]byte, engine.Caller] = "identify"
 	// CatchUp returns when the upstream shows every write that any node has acknowledged.
 	CatchUp Query[struct{}, struct{}] = "catch-up"
@@ -47,13 +47,8 @@ type Policy struct {
 
 	Lineage  *engine.Lineage `json:",omitempty"` // of the cluster; nil from older releases
 	Replaced bool            `json:",omitempty"` // the node knows that its cluster was replaced
-}
 
-// TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
-type TunnelRequest struct {
-	Client []byte `json:",omitempty"` // encoded; replaces the tunnel's caller
-	Frame  []byte `json:",omitempty"` // the client's frame
-	Binary bool   `json:",omitempty"` // the client's subprotocol has binary frames
+	Packed bool `json:",omitempty"` // the upstream takes KindIdentify, and packed records in tunnels
 }
 
 type remoteError struct {

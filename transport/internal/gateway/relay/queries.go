@@ -19,7 +19,11 @@ type query func(context.Context, []byte) ([]byte, error)
 // queries returns all that a gateway may ask with its own key, by name.
 func (s *Server) queries(seats mirror.Source) map[string]query {
 	all := map[string]query{}
-	define(all, link.GetPolicy, s.Callers.Policy)
+	define(all, link.GetPolicy, func(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
+		p, err := s.Callers.Policy(ctx, r)
+		p.Packed = true
+		return p, err
+	})
 	define(all, link.Identify, func(ctx context.Context, client []byte) (engine.Caller, error) {
 		caller, err := s.Callers.OfSocket(ctx, string(client))
 		caller.Name = "" // the gateway replaces it
@@ -63,6 +67,18 @@ func (l *session) answer(r link.Record) {
 		result, err := serve(ctx, payload)
 		if err == nil {
 			l.conn.Send(link.KindResult, r.ID, result)
+		}
+		return err
+	})
+}
+
+// identify authenticates the client of a websocket.
+func (l *session) identify(r link.Record) {
+	id, client := r.ID, string(r.Payload)
+	l.start(id, func(ctx context.Context) error {
+		caller, err := l.Callers.OfSocket(ctx, client)
+		if err == nil {
+			l.conn.Send(link.KindCaller, id, link.AppendCaller(make([]byte, 0, 128), caller))
 		}
 		return err
 	})

@@ -3,7 +3,7 @@ package relay
 import (
 	"bytes"
 	"context"
-	"encoding/json"
+	"errors"
 	"sync"
 
 	"github.com/usherhq/usher/transport/internal/gateway/link"
@@ -14,13 +14,16 @@ import (
 // tunnelBacklog is how many requests may wait in a tunnel before it ends.
 const tunnelBacklog = 32
 
+var errAbandoned = errors.New("the gateway has closed the tunnel")
+
 // tunnel serves one subscription of a gateway's client. It has a goroutine only while it has requests, because every buyer's page
 // has a tunnel.
 type tunnel struct {
 	*session
-	id  uint64
-	ctx context.Context // its cause is why the tunnel has ended
-	end context.CancelCauseFunc
+	id     uint64
+	packed bool
+	ctx    context.Context // its cause is why the tunnel has ended
+	end    context.CancelCauseFunc
 
 	queueing sync.Mutex
 	requests [][]byte // the first is being served
@@ -36,11 +39,11 @@ func (l *session) openTunnel(r link.Record) {
 		l.fail(r.ID, errFull)
 		return
 	}
-	t := &tunnel{session: l, id: r.ID}
+	t := &tunnel{session: l, id: r.ID, packed: link.IsPacked(r.Payload)}
 	t.ctx, t.end = context.WithCancelCause(l.ctx)
-	l.tunnels[r.ID], l.cancels[r.ID] = t, t.stop
+	l.tunnels[r.ID], l.cancels[r.ID] = t, func() { t.end(errAbandoned) }
 	l.working.Add(1)
-	context.AfterFunc(t.ctx, t.close)
+	context.AfterFunc(t.ctx, func() { l.working.Go(t.close) })
 	t.post(r.Payload)
 }
 
@@ -99,7 +102,7 @@ func (t *tunnel) serveGuarded(request []byte) {
 
 func (t *tunnel) serve(request []byte) error {
 	var r link.TunnelRequest
-	if err := json.Unmarshal(request, &r); err != nil {
+	if err := link.DecodeTunnel(request, &r); err != nil {
 		return err
 	}
 	if t.client == nil || r.Client != nil {
@@ -121,11 +124,10 @@ func (t *tunnel) serve(request []byte) error {
 }
 
 func (t *tunnel) send(f live.TunnelFrame) {
-	payload, _ := json.Marshal(f) // strings and bytes cannot fail
-	t.conn.Send(link.KindFrame, t.id, payload)
+	t.conn.Send(link.KindFrame, t.id, link.EncodeTunnel(new(link.TunnelFrame(f)), t.packed))
 }
 
-// close tells the gateway why the tunnel has ended.
+// close tells the gateway why the tunnel has ended, unless it knows.
 func (t *tunnel) close() {
 	defer t.working.Done()
 	defer t.forget(t.id)
@@ -134,5 +136,7 @@ func (t *tunnel) close() {
 	if t.client != nil {
 		t.client.Close()
 	}
-	t.fail(t.id, context.Cause(t.ctx))
+	if why := context.Cause(t.ctx); why != errAbandoned && t.session.ctx.Err() == nil {
+		t.fail(t.id, why)
+	}
 }

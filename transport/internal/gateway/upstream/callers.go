@@ -69,7 +69,7 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 	var caller engine.Caller
 	encoded := client.Encode()
 	if err := u.attempt(ctx, true, func(s *session) (err error) {
-		caller, err = askOn(ctx, s, link.Identify, []byte(encoded))
+		caller, err = s.identify(ctx, []byte(encoded))
 		return err
 	}); err != nil {
 		return engine.Caller{Address: client.Address}, err
@@ -81,6 +81,17 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 	}
 	caller.Name = encoded
 	return caller, nil
+}
+
+func (s *session) identify(ctx context.Context, client []byte) (engine.Caller, error) {
+	if !s.firstPolicy.Packed {
+		return askOn(ctx, s, link.Identify, client)
+	}
+	result, err := s.exchange(ctx, link.KindIdentify, client)
+	if err != nil {
+		return engine.Caller{}, err
+	}
+	return link.DecodeCaller(result)
 }
 
 // Recognizer returns a function that authenticates a token on a websocket that the caller has opened.

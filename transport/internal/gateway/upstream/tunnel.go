@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"context"
-	"encoding/json"
 	"sync"
 
 	"github.com/usherhq/usher/engine"
@@ -81,13 +80,13 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 		return nil, err
 	}
 	t := tunnel{release: release}
-	payload, _ := json.Marshal(link.TunnelRequest{Client: []byte(engine.CallerFrom(ctx).Name), Frame: frame, Binary: binary}) // cannot fail
+	first := link.TunnelRequest{Client: []byte(engine.CallerFrom(ctx).Name), Frame: frame, Binary: binary}
 	err = u.attempt(ctx, false, func(s *session) (err error) {
 		t.session = s
-		t.id, err = s.begin(link.KindTunnel, payload, func(r link.Record) {
-			switch f := (live.TunnelFrame{}); {
-			case r.Kind == link.KindFrame && json.Unmarshal(r.Payload, &f) == nil:
-				receive(f)
+		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first, s.firstPolicy.Packed), func(r link.Record) {
+			switch f := (link.TunnelFrame{}); {
+			case r.Kind == link.KindFrame && link.DecodeTunnel(r.Payload, &f) == nil:
+				receive(live.TunnelFrame(f))
 			case r.Kind == link.KindError:
 				ended(errorOf(r))
 			default:
@@ -121,6 +120,5 @@ func (t tunnel) Close() {
 }
 
 func (t tunnel) send(r link.TunnelRequest) {
-	payload, _ := json.Marshal(r) // cannot fail
-	t.session.conn.Send(link.KindMore, t.id, payload)
+	t.session.conn.Send(link.KindMore, t.id, link.EncodeTunnel(&r, t.session.firstPolicy.Packed))
 }

@@ -1,0 +1,103 @@
+package link
+
+import (
+	"encoding/json"
+	"net/netip"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/gateway/pack"
+)
+
+// The records that only peers with [Policy.Packed] exchange.
+const (
+	KindIdentify Kind = 15 // an encoded Client; replaces the query Identify
+	KindCaller   Kind = 31 // its result; see AppendCaller
+)
+
+// AppendCaller appends a caller without its Name, which a gateway replaces.
+func AppendCaller(to []byte, caller engine.Caller) []byte {
+	c := pack.Codec{Data: to}
+	callerFields(&c, &caller)
+	return c.Data
+}
+
+// DecodeCaller reads the result of AppendCaller.
+func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
+	c := pack.Reader(payload)
+	callerFields(c, &caller)
+	return caller, c.Err
+}
+
+func callerFields(c *pack.Codec, caller *engine.Caller) {
+	trusted, address := caller.Identity == nil, caller.Address.AsSlice()
+	c.Flags(&trusted, &caller.MayRepeatKeyless)
+	c.Text(&caller.Holder)
+	c.Bytes(&address)
+	caller.Address, _ = netip.AddrFromSlice(address)
+	if !pack.Present(c, &caller.Identity) {
+		if !trusted { // a payload that was cut short must not mean full access
+			c.Err = pack.ErrMalformed
+		}
+		return
+	}
+	i := caller.Identity
+	c.Text((*string)(&i.Role), &i.KeyID, &i.Name, &i.Organizer, &i.Page, &i.Tier, &i.Origin)
+	c.TextLike(&i.Holder, caller.Holder)
+	c.Texts(&i.Venues)
+	c.Texts(&i.Events)
+	c.Texts(&i.Channels)
+	c.Time(&i.Expires)
+}
+
+// TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
+type TunnelRequest struct {
+	Client []byte `json:",omitempty"` // encoded; replaces the tunnel's caller
+	Frame  []byte `json:",omitempty"` // the client's frame
+	Binary bool   `json:",omitempty"` // the client's subprotocol has binary frames
+}
+
+// TunnelFrame is what comes out of a tunnel. It is packed if the tunnel's first request was.
+type TunnelFrame struct {
+	Label   string
+	Payload []byte
+	Binary  bool `json:",omitempty"`
+}
+
+// IsPacked tells the two encodings of a tunnel's records apart.
+func IsPacked(payload []byte) bool { return len(payload) > 0 && payload[0] != '{' }
+
+// TunnelRecord is a *TunnelRequest or a *TunnelFrame.
+type TunnelRecord interface{ fields(*pack.Codec) }
+
+func (r *TunnelRequest) fields(c *pack.Codec) {
+	c.Flags(&r.Binary)
+	c.Bytes(&r.Client)
+	c.Bytes(&r.Frame)
+}
+
+func (f *TunnelFrame) fields(c *pack.Codec) {
+	c.Flags(&f.Binary)
+	c.Text(&f.Label)
+	c.Bytes(&f.Payload)
+}
+
+// EncodeTunnel returns a record's payload, in JSON unless packed.
+func EncodeTunnel(r TunnelRecord, packed bool) []byte {
+	if !packed {
+		payload, _ := json.Marshal(r) // strings and bytes cannot fail
+		return payload
+	}
+	var c pack.Codec
+	r.fields(&c)
+	return c.Data
+}
+
+// DecodeTunnel reads the result of EncodeTunnel. The record may share the payload's memory.
+func DecodeTunnel(payload []byte, r TunnelRecord) error {
+	if !IsPacked(payload) {
+		return json.Unmarshal(payload, r)
+	}
+	c := pack.Reader(payload)
+	r.fields(c)
+	return c.Err
+}

@@ -1,0 +1,52 @@
+package link
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/gateway/pace"
+)
+
+// gatherResults is how long the first result of a batch waits for the others, which are computed in a row.
+const gatherResults = time.Millisecond
+
+// schedule wakes a link's writer. The records that each websocket causes wait a little for one another, unless a record of another
+// kind takes them along.
+type schedule struct {
+	pace         pace.Pace
+	timer        *time.Timer
+	woken, timed bool // for the current message
+}
+
+// add notes a record, which may be the first of its message.
+func (s *schedule) add(kind Kind, first bool, wake chan<- struct{}) {
+	if first {
+		s.woken, s.timed = false, false
+	}
+	switch wait := s.waitFor(kind); {
+	case s.woken:
+	case wait == 0:
+		if s.woken = true; s.timed {
+			s.timer.Stop()
+		}
+		ring(wake)
+	case !s.timed:
+		s.timed, s.timer = true, time.AfterFunc(wait, func() { ring(wake) })
+	}
+}
+
+func (s *schedule) waitFor(kind Kind) time.Duration {
+	switch kind {
+	case KindIdentify, KindTunnel, KindCancel:
+		return s.pace.Add()
+	case KindCaller, KindFrame:
+		return gatherResults
+	}
+	return 0
+}
+
+func ring(wake chan<- struct{}) {
+	select {
+	case wake <- struct{}{}:
+	default:
+	}
+}
