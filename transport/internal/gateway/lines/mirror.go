@@ -1,6 +1,6 @@
 // Package lines mirrors waiting rooms on a gateway, for the room hub of package live.
 //
-// A [Mirror] fetches a place when somebody subscribes to it (mirror.go), and when the upstream says that its ticket has changed
+// A [Mirror] fetches a place when somebody subscribes to it (lookups.go), and when the upstream says that its ticket has changed
 // (poll.go). Drawn places come from the published draw (draw.go).
 // Everything else is computed from the progress document (follower.go). So a person who only
 // waits costs the nodes nothing. The hub reads memory, and never waits for the upstream (room.go).
@@ -18,8 +18,6 @@ import (
 )
 
 const (
-	// fetchers is how many batches of new subscriptions may be in flight. Later ones gather meanwhile.
-	fetchers    = 4
 	callTimeout = 5 * time.Second
 	// maxTicketLen, in bytes, is more than any queue ticket has. It bounds the size of a batch.
 	maxTicketLen = 128
@@ -36,27 +34,17 @@ type Mirror struct {
 	ctx     context.Context
 	stop    context.CancelFunc
 	running sync.WaitGroup
-	lookups chan *lookup
+
+	lookups, retries *lookups
 
 	mu    sync.Mutex       // taken before room.mu
 	rooms map[string]*room // by Found.Line; each has a follower
 }
 
-// lookup is a new subscription that waits for its place.
-type lookup struct {
-	ticket string
-	done   chan struct{} // closed when the rest is set
-	found  *Found
-	err    error
-}
-
 // New returns a mirror of src. It calls src only while a ticket is followed.
 func New(src Source, log *slog.Logger) *Mirror {
-	m := &Mirror{Source: src, log: log, lookups: make(chan *lookup), rooms: map[string]*room{}}
+	m := &Mirror{Source: src, log: log, lookups: newLookups(true), retries: newLookups(false), rooms: map[string]*room{}}
 	m.ctx, m.stop = context.WithCancel(context.Background())
-	for range fetchers {
-		m.running.Go(m.serveLookups)
-	}
 	return m
 }
 
@@ -94,65 +82,17 @@ func (m *Mirror) Line(ctx context.Context, ticket string) (line backend.Line, n 
 	return r, r.add(ticket, found), nil
 }
 
-// lookUp returns nil for an unknown ticket.
-func (m *Mirror) lookUp(ctx context.Context, ticket string) (*Found, error) {
-	if len(ticket) > maxTicketLen {
-		return nil, nil
-	}
-	l := &lookup{ticket: ticket, done: make(chan struct{})}
-	select {
-	case m.lookups <- l:
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-m.ctx.Done():
-		return nil, engine.ErrClosed
-	}
-	select {
-	case <-l.done:
-		return l.found, l.err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
-
-func (m *Mirror) serveLookups() {
-	for {
-		select {
-		case <-m.ctx.Done():
-			return
-		case first := <-m.lookups:
-			batch, tickets := m.gather(first)
-			places, err := m.fetch(m.ctx, tickets)
-			for i, l := range batch {
-				if l.err = err; err == nil {
-					l.found, l.err = places.at(i)
-				}
-				close(l.done)
-			}
-		}
-	}
-}
-
-// gather returns a batch of l and the lookups that are already waiting.
-func (m *Mirror) gather(l *lookup) (batch []*lookup, tickets []string) {
-	for {
-		if batch, tickets = append(batch, l), append(tickets, l.ticket); len(batch) == maxBatch {
-			return batch, tickets
-		}
-		select {
-		case l = <-m.lookups:
-		default:
-			return batch, tickets
-		}
-	}
-}
-
 func (m *Mirror) fetch(ctx context.Context, tickets []string) (PlacesResponse, error) {
+	return m.ask(ctx, PlacesRequest{Tickets: tickets})
+}
+
+func (m *Mirror) ask(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	res, err := m.Places(ctx, PlacesRequest{tickets})
-	if err == nil && len(res.Places) != len(tickets) {
-		err = errMalformed
+	req.Packed = true
+	res, err := m.Places(ctx, req)
+	if err == nil {
+		err = res.unpack(req.Tickets)
 	}
 	return res, err
 }

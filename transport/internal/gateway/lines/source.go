@@ -38,11 +38,16 @@ type Source interface {
 // PlacesRequest names at most 1,024 queue tickets.
 type PlacesRequest struct {
 	Tickets []string `json:"tickets"`
+	// Local says that no ticket may wait for the leader, so that one which seems unknown may exist. Packed asks for
+	// PlacesResponse.Packed. Older releases ignore both.
+	Local  bool `json:"local,omitempty"`
+	Packed bool `json:"packed,omitempty"`
 }
 
 // PlacesResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
 type PlacesResponse struct {
 	Places []*Found `json:"places"`
+	Packed []byte   `json:"packed,omitempty"` // in place of Places
 	// Failed has the tickets that could not be read and may well exist, by their index.
 	Failed map[int]Failure `json:"failed,omitempty"`
 }
@@ -93,6 +98,9 @@ func (s node) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, er
 		return PlacesResponse{}, problem.BadField("tickets", "has too many elements")
 	}
 	places, errs := s.findAll(ctx, req.Tickets)
+	if !req.Local {
+		s.retry(ctx, req.Tickets, places, errs)
+	}
 	res := PlacesResponse{Places: places, Failed: map[int]Failure{}}
 	for i, err := range errs {
 		if err == nil || errors.Is(err, engine.ErrUnknownTicket) {
@@ -104,18 +112,24 @@ func (s node) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, er
 		}
 		res.Failed[i] = Failure{p.Kind, p.Detail}
 	}
+	if req.Packed {
+		res.pack(req.Tickets)
+	}
 	return res, nil
 }
 
-// findAll returns a place or an error for each ticket. Only those that this replica rejects wait for the leader: they may be
-// newer than the replica.
+// findAll returns a place or an error for each ticket, as this replica has it.
 func (s node) findAll(ctx context.Context, tickets []string) ([]*Found, []error) {
 	places, errs := make([]*Found, len(tickets)), make([]error, len(tickets))
 	local, updates := engine.WithConsistency(ctx, engine.Local), map[backend.Line]engine.LineUpdate{}
 	for i, ticket := range tickets {
 		places[i], errs[i] = s.find(local, ticket, updates)
 	}
+	return places, errs
+}
 
+// retry lets the tickets that this replica has rejected wait for the leader: they may be newer than the replica.
+func (s node) retry(ctx context.Context, tickets []string, places []*Found, errs []error) {
 	ctx, cancel := context.WithTimeout(ctx, retryTimeout)
 	defer cancel()
 	var retries errgroup.Group
@@ -135,7 +149,6 @@ func (s node) findAll(ctx context.Context, tickets []string) ([]*Found, []error)
 		})
 	}
 	_ = retries.Wait() // the errors are in errs
-	return places, errs
 }
 
 // find reads a place. updates has the state of each waiting room before the first of its places was read.

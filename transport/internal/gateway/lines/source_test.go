@@ -60,7 +60,7 @@ func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {
 					go func() {
 						began := time.Now()
 						_, _, err := w.mirror.Line(w.Context(), ticket)
-						if took := time.Since(began); !errors.Is(err, want) || took > 1100*time.Millisecond {
+						if took := time.Since(began); !errors.Is(err, want) || took > 1100*time.Millisecond || ticket == tickets[0] && took >= 20*time.Millisecond {
 							results <- fmt.Sprintf("%s: %v after %v, want %v", ticket, err, took, want)
 						} else {
 							results <- ""

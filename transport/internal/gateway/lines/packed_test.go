@@ -1,0 +1,39 @@
+package lines
+
+import (
+	"context"
+	"reflect"
+	"testing"
+
+	"github.com/usherhq/usher/transport/internal/gateway/pack/packtest"
+)
+
+func TestPackedPlacesHaveEveryField(t *testing.T) {
+	full := packtest.Full[*Found]()
+	full.Place.New = false // only of a join
+	places, tickets := []*Found{full, nil, full, {}, nil}, []string{"a", "b", full.Place.Ticket, "d", "e"}
+	res := PlacesResponse{Places: places}
+	res.pack(tickets)
+	if err := res.unpack(tickets); err != nil || !reflect.DeepEqual(res.Places, places) {
+		t.Errorf("got %+v, %v\nwant %+v", res.Places[0], err, full)
+	}
+	for n := range res.Packed {
+		if short := (PlacesResponse{Packed: res.Packed[:n]}); short.unpack(tickets) == nil {
+			t.Errorf("the first %d bytes were accepted", n)
+		}
+	}
+}
+
+// older is an upstream that knows neither Local nor Packed.
+type older struct{ Source }
+
+func (s older) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
+	return s.Source.Places(ctx, PlacesRequest{Tickets: req.Tickets})
+}
+
+func TestPlacesOfAnOlderUpstream(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.use(older{sourceOf(w.engine)})
+		w.same(w.follow(w.queueUp(3)...)...)
+	})
+}
