@@ -120,9 +120,9 @@ func (h *roomHub) noteFacts(eventID string, p engine.Place) {
 }
 
 // sendToLobby sends everyone in an event's lobby one frame. It does so at once if the facts have changed. If only the
-// number of people in the lobby has changed, it waits until Timing.Crowd has passed since the last frame.
+// number of people in the lobby has changed, it waits until Timing.Crowd has passed since the last frame, or longer in a crowd.
 func (h *roomHub) sendToLobby(eventID string, known *roomFacts, p engine.Place) {
-	crowd := p.InLobby != known.inLobby && time.Since(known.lobbySentAt) >= h.server.Timing.Crowd
+	crowd := p.InLobby != known.inLobby && time.Since(known.lobbySentAt) >= max(h.server.Timing.Crowd, time.Duration(len(h.subs))*crowdPerFollower)
 	if !crowd && !known.lobbyBehind {
 		return
 	}

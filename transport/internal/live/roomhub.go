@@ -14,11 +14,13 @@ const (
 	roomEvery = 250 * time.Millisecond
 	// crowdEvery is the minimum interval between two frames about how many are in a lobby.
 	crowdEvery = 2 * time.Second
+	// crowdPerFollower lengthens it, so that these frames are at most 500 a second.
+	crowdPerFollower = 2 * time.Millisecond
 )
 
 // roomHub tells the followers of one waiting room's tickets their tickets' state. One goroutine polls the waiting room
-// several times a second, and checks all followers after every change. Invariant between ticks: a follower that has not
-// been sent everything is one of the dirty ones, which begin at next, or its update is not due yet and deferred is
+// several times a second, and checks all followers after changes. Invariant between ticks: a follower that has not
+// been sent everything up to version is one of the dirty ones, which begin at next, or its update is not due yet and deferred is
 // true.
 type roomHub struct {
 	server *Server
@@ -27,7 +29,9 @@ type roomHub struct {
 	stop   context.CancelFunc
 	refs   int // guarded by Server.mu
 
-	inbox[roomOp]
+	admissions <-chan struct{} // see mirroredLine; nil on a node
+
+	inbox[roomOp] // read before the hub sends anything, so requests need not wake it
 
 	// Used only by the hub's goroutine.
 	subs     []*sub // followers whose ticket may still change
@@ -48,6 +52,9 @@ type roomOp struct {
 
 func newRoomHub(l *Server, line backend.Line) *roomHub {
 	h := &roomHub{server: l, line: line, inbox: newInbox[roomOp](), facts: map[string]*roomFacts{}}
+	if m, ok := line.(mirroredLine); ok {
+		h.admissions = m.Admissions()
+	}
 	// The hub reads this replica's memory, even while there is no leader.
 	h.ctx, h.stop = context.WithCancel(engine.WithConsistency(l.ctx, engine.Local))
 	return h
@@ -58,10 +65,6 @@ func (h *roomHub) run() {
 	defer h.stop()
 	ticker := time.NewTicker(h.server.Timing.Room)
 	defer ticker.Stop()
-	var admissions <-chan struct{}
-	if m, ok := h.line.(mirroredLine); ok {
-		admissions = m.Admissions()
-	}
 	for {
 		select {
 		case <-h.ctx.Done():
@@ -69,10 +72,7 @@ func (h *roomHub) run() {
 		case <-h.server.engine.Done():
 			h.closeAll(reasonClosing)
 			return
-		case <-h.rung:
-			h.handleOps()
-			continue
-		case <-admissions:
+		case <-h.admissions:
 			h.handleOps()
 			_, _ = h.sendAdmissions() // the next tick tries again, and reports an error
 			continue
@@ -115,8 +115,18 @@ func (h *roomHub) handleOps() {
 		f := o.sub.ticket
 		f.index, f.tick = len(h.subs), h.tick
 		h.compareFacts(f)
-		h.subs = append(h.subs, o.sub)
-		h.dirty = len(h.subs) // the ticket may have changed since its first frame
+		h.add(o.sub)
+	}
+}
+
+// add adds a follower as a dirty one, since its ticket may have changed after its first frame.
+func (h *roomHub) add(s *sub) {
+	if h.dirty == 0 {
+		h.next = len(h.subs)
+	}
+	h.subs = append(h.subs, s)
+	if h.dirty++; h.next+h.dirty != len(h.subs) { // the dirty ones must be adjacent
+		h.dirty = len(h.subs)
 	}
 }
 

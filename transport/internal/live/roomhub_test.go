@@ -186,6 +186,30 @@ func TestMilestonesComeOnce(t *testing.T) {
 	}
 }
 
+func TestACrowdIsCheckedLessOftenButAdmittedAtOnce(t *testing.T) {
+	h := newTestRoom(t, manyFollowers+2, 0)
+	c := newConn(h.ctx, h.server, nil, false)
+	for i := range manyFollowers + 1 {
+		h.post(roomOp{sub: h.follower(c, i+2)})
+	}
+	h.handleOps()
+	must(0, h.advance())
+	must(0, h.advance())
+	h.post(roomOp{sub: h.follower(c, manyFollowers+3)})
+	if h.handleOps(); h.dirty != 1 {
+		t.Errorf("a newcomer has %d followers checked", h.dirty)
+	}
+	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(2)}))
+	h.clock.Advance(time.Second)
+	first, second := h.subs[0].ticket, h.subs[1].ticket
+	if must(0, h.advance()); first.token == "" || second.position != 2 {
+		t.Errorf("after a tick, the first is %s, and the second at %d", first.state, second.position)
+	}
+	if must(0, h.advance()); second.position != 1 {
+		t.Errorf("after two ticks, the second is at %d", second.position)
+	}
+}
+
 // TestAdmissionsGoAheadOfTheSweep has a draw that changes the places of many more followers than a tick can tell.
 func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
 	const all, admitted = 50_000, 100

@@ -14,6 +14,8 @@ const (
 	looksPerTick  = 20_000
 	looksAtOnce   = 1_000
 	placesPerTick = 4_096
+	// manyFollowers is the number above which the hub checks all of them only in every other tick.
+	manyFollowers = 2_000
 )
 
 // ticketStatus is the state of a follower's ticket.
@@ -36,6 +38,9 @@ func (h *roomHub) advance() error {
 		return err
 	}
 	moved := version != h.version
+	if len(h.subs) > manyFollowers && h.tick%2 != 0 {
+		return h.sweep(moved && h.admissions == nil) // a mirror signals its admissions
+	}
 	h.version = version
 	if moved || h.deferred {
 		h.dirty, h.deferred = len(h.subs), false
@@ -47,19 +52,26 @@ func (h *roomHub) advance() error {
 			return err
 		}
 	}
-	return h.sweep()
+	return h.sweep(false)
 }
 
-// sweep checks as many of the dirty followers as one tick allows.
-func (h *roomHub) sweep() error {
+// sweep checks as many of the dirty followers as one tick allows. admitting says that others may have been admitted.
+func (h *roomHub) sweep(admitting bool) error {
 	budget := placesPerTick
-	if h.dirty > budget { // the sweep may need several ticks to reach the newly admitted
+	if admitting || h.dirty > budget { // the sweep may need several ticks to reach the newly admitted
 		sent, err := h.sendAdmissions()
 		if budget -= sent; err != nil {
 			return err
 		}
 	}
 	for looked := 0; h.dirty > 0 && looked < looksPerTick && budget > 0; {
+		select {
+		case <-h.admissions:
+			if _, err := h.sendAdmissions(); err != nil {
+				return err
+			}
+		default:
+		}
 		n, err := h.lookAtNext(min(h.dirty, looksAtOnce, budget, looksPerTick-looked))
 		if err != nil {
 			return err
