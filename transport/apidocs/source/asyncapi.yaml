@@ -99,6 +99,19 @@ info:
     websocket stays open for public data. Subscriptions that needed the token end with an `error`, and calls return 401
     `unauthenticated` until you send a new one.
 
+    ## Opening in one step
+
+    Send the token and all subscriptions as one [batch](#several-requests), which costs the server less than a frame for each.
+
+    ```text
+    → {"id":3,"batch":[{"id":1,"auth":{"token":"eyJhbGciOi…"}},{"id":2,"subscribe":{"ticket":"…"}}]}
+    ← {"id":1,"ok":true,"caller":{…}}
+    ← {"id":2,"queue":{"state":"waiting","position":812,…}}
+    ```
+
+    Older releases respond with `bad_request` and the batch's `id`. Send the requests one by one then, and make no calls before
+    `auth` has its response. If `auth` fails with `overloaded` or `no_quorum`, retry it and the rejected subscriptions after a random delay.
+
     ## Binary frames
 
     With the `usher.v1.bin` subprotocol, seats are sent in binary frames. Everything else is the same as in the default,
@@ -154,6 +167,7 @@ channels:
       focus: {$ref: '#/components/messages/focus'}
       priority: {$ref: '#/components/messages/priority'}
       auth: {$ref: '#/components/messages/auth'}
+      batch: {$ref: '#/components/messages/batch'}
       recognised: {$ref: '#/components/messages/recognised'}
       token: {$ref: '#/components/messages/token'}
       call: {$ref: '#/components/messages/call'}
@@ -196,6 +210,7 @@ operations:
     - {$ref: '#/channels/live/messages/focus'}
     - {$ref: '#/channels/live/messages/priority'}
     - {$ref: '#/channels/live/messages/auth'}
+    - {$ref: '#/channels/live/messages/batch'}
   tell:
     action: send
     title: Server frames
@@ -457,6 +472,17 @@ components:
           id: {$ref: '#/components/schemas/ID'}
           auth: {type: object, additionalProperties: false, required: [token], properties: {token: {type: string}}}
       examples: [{name: token, payload: {id: 1, auth: {token: eyJhbGciOi…}}}]
+    batch:
+      title: Several requests
+      summary: 'Up to 64 of the other client frames, but no calls. They are handled in order, and each gets its own response and counts toward the rate limit. The batch itself gets a response only if it is malformed.'
+      payload:
+        type: object
+        additionalProperties: false
+        required: [id, batch]
+        properties:
+          id: {$ref: '#/components/schemas/ID'}
+          batch: {type: array, minItems: 1, maxItems: 64, items: {type: object}}
+      examples: [{name: opening, payload: {id: 3, batch: [{id: 1, auth: {token: eyJhbGciOi…}}, {id: 2, subscribe: {event_id: 'metalist:2030-05-01:19:30'}}]}}]
     recognised:
       title: Authenticated
       summary: 'The response to `auth`. `caller` is the same as in [`GET /v1/caller`](/docs/api/keys#identify-the-caller).'
@@ -704,7 +730,7 @@ components:
       examples: [{name: near, payload: {queue: {ticket: tick_9x2m, event_id: 'hall:2030-05-01', state: waiting, position: 100, ahead: 99, milestone: next_100, rate_per_minute: 600, entrant: 5f0c, phase: line, server_time: '2026-12-24T10:00:00Z'}}}]
     lobby:
       title: The lobby
-      summary: 'Sent at most every 2 s, as a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id`, and leaves their other fields unchanged.'
+      summary: 'Sent at most every 2 s, and less often by a server that has more than 1,000 of its followers, as a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id`, and leaves their other fields unchanged.'
       payload:
         type: object
         required: [queue]

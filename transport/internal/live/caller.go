@@ -60,9 +60,7 @@ func (c *conn) asNow() context.Context {
 // authenticate makes the client the caller whom its token names. After an error it stays the one that it was. The caller holds
 // following.
 func (c *conn) authenticate(req clientFrame) error {
-	ctx, cancel := c.asking(c.life)
-	defer cancel()
-	caller, err := c.recognise(ctx, req.token)
+	caller, err := c.recognise(c.asking(c.life), req.token)
 	if err != nil {
 		return err
 	}

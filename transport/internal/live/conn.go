@@ -57,10 +57,13 @@ type conn struct {
 	memory    *budget.Grant    // for a long frame, while it is read and handled
 	inFrame   bool             // the rest of a frame is being read
 	hurried   bool             // that has a deadline of its own
+	begun     bool             // a frame has come
+	linger    time.Duration    // how long to wait for the next frame before the socket is parked
 
 	mu            sync.Mutex
 	writer        writerState
 	flushAgain    bool // the writer was woken while it was busy
+	opening       bool // responses wait for endOpening; only the reader sets it
 	pingDue       bool
 	readerEnded   bool
 	farewell      chan struct{} // closed when the reader ends; nil unless the writer waits for that
@@ -103,6 +106,8 @@ type sub struct {
 	since     *knownVersion     // used by the hub: the version that the client has; nil if it has none
 	last      HoldBody          // used by the hub: what the client was last sent about the hold
 	lastState engine.WaitStatus // used by the hub: what the client was last sent about the entry
+
+	revision *engine.EventRevision // used by the hub: the settings with which the reader has responded, if it has
 }
 
 // knownVersion is a client's position in an event's history.
@@ -164,7 +169,7 @@ func (c *conn) enqueue(f frame) {
 	c.queue = append(c.queue, f)
 	if c.bytes += f.size; f.urgent || c.noteOwnChange(f) {
 		c.hurryWriter()
-	} else if !f.deferred {
+	} else if !f.deferred && !c.waitsForOpening(f) {
 		c.wakeWriter()
 	}
 }

@@ -1,7 +1,6 @@
 package live
 
 import (
-	"bytes"
 	"encoding/json"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -46,14 +46,22 @@ type message struct {
 	data []byte
 }
 
-// makeFrame copies payload.
+// makeFrame copies payload, which can stay on the stack. With bytes.Clone it would escape.
 func makeFrame(kind int, label string, payload []byte) frame {
-	return frame{message: &message{kind, bytes.Clone(payload)}, size: len(payload), label: label}
+	return frame{message: &message{kind, append([]byte(nil), payload...)}, size: len(payload), label: label}
 }
 
 // payload returns what the frame was made of. data is shared, and must not be changed.
 func (f frame) payload() (data []byte, binary bool) {
 	return f.message.data, f.message.kind == websocket.BinaryMessage
+}
+
+// beginFrame opens a frame's object. id is nil unless the frame responds to a request.
+func beginFrame(to []byte, id *uint64) []byte {
+	if id == nil {
+		return append(to, '{')
+	}
+	return append(jsonw.Uint(to, `{"id":`, *id), ',')
 }
 
 // jsonFrame makes a text frame of v's JSON.

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -19,22 +20,6 @@ const (
 	ticksPerHolderPoll = 5
 	holderPollShare    = 50
 	maxHolderPause     = time.Second
-)
-
-type (
-	holderMessage struct {
-		ID     uint64     `json:"id"`
-		Holder holderBody `json:"holder"`
-	}
-	// holderBody has revisions by id. The client reads what has changed, with the calls that check its permissions.
-	holderBody struct {
-		EventID   string            `json:"event_id"`
-		HolderID  string            `json:"holder_id"`
-		Holds     map[string]string `json:"holds"`
-		Bookings  map[string]string `json:"bookings"`
-		Entries   map[string]string `json:"entries"`
-		Truncated bool              `json:"truncated,omitempty"`
-	}
 )
 
 // followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
@@ -102,9 +87,8 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	changed, err := f.watcher.Poll(h.ctx)
 	pause := max(ticksPerHolderPoll*h.server.limits.Tick, min(holderPollShare*time.Since(start), maxHolderPause))
 	for _, has := range changed {
-		body := holderBody{h.eventID, has.HolderID, revisions(has.Holds), revisions(has.Bookings), revisions(has.Entries), has.Truncated}
 		for _, s := range f.subs[has.HolderID] {
-			said := jsonFrame("holder", holderMessage{s.id, body})
+			said := holderFrame(s.id, h.eventID, &has)
 			said.sub = s
 			s.conn.send(said)
 		}
@@ -115,10 +99,23 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	return err
 }
 
-func revisions(items []engine.Holding) map[string]string {
-	byID := make(map[string]string, len(items))
-	for _, item := range items {
-		byID[item.ID] = item.Revision
+// holderFrame has revisions by id. The client reads what has changed, with the calls that check its permissions.
+func holderFrame(id uint64, eventID string, has *engine.Holdings) frame {
+	text := jsonw.String(beginFrame(make([]byte, 0, 512), &id), `"holder":{"event_id":`, eventID)
+	text = jsonw.String(text, `,"holder_id":`, has.HolderID)
+	text = appendRevisions(text, `,"holds":{`, has.Holds)
+	text = appendRevisions(text, `,"bookings":{`, has.Bookings)
+	text = appendRevisions(text, `,"entries":{`, has.Entries)
+	if has.Truncated {
+		text = append(text, `,"truncated":true`...)
 	}
-	return byID
+	return textFrame("holder", append(text, "}}"...))
+}
+
+func appendRevisions(to []byte, prefix string, items []engine.Holding) []byte {
+	to, comma := append(to, prefix...), ""
+	for _, item := range items {
+		to, comma = jsonw.String(jsonw.String(to, comma, item.ID), ":", item.Revision), ","
+	}
+	return append(to, '}')
 }

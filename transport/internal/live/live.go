@@ -3,6 +3,7 @@
 //	live       the server, which has all websockets and hubs and closes them
 //	conn       one websocket: a reader, a writer, and a queue of frames to send, bounded in bytes
 //	writers    the few goroutines that write for all websockets
+//	opening    several requests in one frame, and one write for the first responses
 //	caller     who the client is: it can send another token at any time
 //	tokens     ends the subscriptions that need a token when that token expires
 //	calls      the calls of the API that come over it
@@ -87,6 +88,7 @@ type Server struct {
 
 	frames   frameBudget
 	watchers watchers
+	timeouts timeouts
 
 	ctx     context.Context // Close ends it
 	cancel  context.CancelFunc

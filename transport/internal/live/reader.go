@@ -2,7 +2,6 @@ package live
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"io"
 	"os"
@@ -16,8 +15,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// linger is how long the reader waits for another frame before it parks the socket. A busy client so keeps its goroutine.
-const linger = 10 * time.Millisecond
+// How long the reader waits for a frame before it parks the socket. A busy client so keeps its goroutine.
+const (
+	linger      = 10 * time.Millisecond
+	firstLinger = 250 * time.Millisecond // the first frame comes a round trip after the handshake
+)
 
 // startReader starts the reader, which Server.running must count.
 func (c *conn) startReader() {
@@ -31,12 +33,14 @@ func (c *conn) startReader() {
 	c.extendRead()
 	c.socket.BeforeWait = c.beforeWait
 	c.pace = rate.NewLimiter(framesPerSecond, framesAtOnce)
+	c.linger = firstLinger
 	go c.read()
 }
 
 // read is a goroutine of the reader. It ends when it has parked the socket, and another one continues when there is
 // input. The last one ends all subscriptions and calls.
 func (c *conn) read() {
+	growStack(0)
 	parked := false
 	if c.server.RunGuarded(func() { parked = c.readFrames() }); parked {
 		return
@@ -51,13 +55,22 @@ func (c *conn) read() {
 	c.wakeWriter()
 }
 
+// growStack gives the goroutine 8 KiB of stack while that is nearly empty. Otherwise a request would have it copied twice, frame by
+// frame.
+//
+//go:noinline
+func growStack(i int) byte {
+	var room [5 << 10]byte
+	return room[i]
+}
+
 // awaitFrame waits until a frame other than a pong begins, or else parks the socket.
 func (c *conn) awaitFrame() (parked bool, err error) {
 	poller := &c.server.poller
 	for mayPark := poller.Takes(c.socket); ; {
-		lingers := mayPark && !c.socket.HasInput() && time.Until(c.readBy) > linger
+		lingers := mayPark && !c.socket.HasInput() && time.Until(c.readBy) > c.linger
 		if lingers {
-			_ = c.socket.SetReadDeadline(time.Now().Add(linger))
+			_ = c.socket.SetReadDeadline(time.Now().Add(c.linger))
 		}
 		pong, err := c.socket.SkipPong()
 		if lingers {
@@ -65,11 +78,13 @@ func (c *conn) awaitFrame() (parked bool, err error) {
 		}
 		switch {
 		case pong:
+			c.linger = 0
 			c.extendRead()
 		case !lingers || !errors.Is(err, os.ErrDeadlineExceeded):
 			return false, err
 		case !c.socket.HasInput():
-			c.decideClaims() // the deadline may have passed before the read began
+			c.beforeWait() // the deadline may have passed before the read began
+			c.linger = linger
 			if poller.Park(c.socket, c.readBy, c.read) {
 				return true, nil
 			}
@@ -89,6 +104,9 @@ func (c *conn) readFrames() (parked bool) {
 			c.awaitCloseRead(err)
 			return false
 		}
+		if c.linger = linger; !c.begun {
+			c.beginOpening()
+		}
 		paced := false
 		switch {
 		case c.ended(): // read on until the client acknowledges the close frame
@@ -101,7 +119,9 @@ func (c *conn) readFrames() (parked bool) {
 		if frame.Cap() <= keptFrame {
 			frames.Put(frame)
 		}
-		if paced && !c.pace.Allow() && c.pace.Wait(c.ctx) != nil {
+		if !paced {
+			c.endOpening()
+		} else if !c.awaitTurn() {
 			return false
 		}
 	}
@@ -115,17 +135,6 @@ func (c *conn) finish() {
 	c.uncount()
 	c.cancel()
 	c.unsubscribeAll()
-}
-
-// asking returns the context for a request that the reader handles itself. A websocket's life does not cancel it, since it is
-// the reader that notices the end, and a context that has once had a child keeps 400 bytes for more.
-func (c *conn) asking(ctx context.Context) (context.Context, context.CancelFunc) {
-	if c.sink == nil {
-		ctx = context.WithoutCancel(ctx)
-	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	stop := context.AfterFunc(c.server.ctx, cancel)
-	return ctx, func() { stop(); cancel() }
 }
 
 // takeFrame handles a frame, and reports whether that is a call.
@@ -191,6 +200,7 @@ func (c *conn) releaseFrame() {
 // as the body of an HTTP request.
 func (c *conn) beforeWait() {
 	c.decideClaims()
+	c.endOpening()
 	if c.inFrame && !c.hurried {
 		c.hurried = true
 		_ = c.ws.SetReadDeadline(time.Now().Add(request.BodyTimeout))

@@ -48,8 +48,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
 	}
-	ctx, cancel := c.asking(c.ctx)
-	defer cancel()
+	ctx := c.asking(c.ctx)
 	if err := c.server.callers.May(c.ctx, access.Buy); err != nil {
 		return err
 	}

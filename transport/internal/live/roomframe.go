@@ -5,17 +5,10 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/answer"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 )
 
 type (
-	queueMessage struct {
-		ID    *uint64   `json:"id,omitempty"` // only in the first frame, which responds to the client's request
-		Queue QueueBody `json:"queue"`
-	}
-	QueueBody struct {
-		engine.Place
-		Milestone string `json:"milestone,omitempty"`
-	}
 	lobbyMessage struct {
 		Queue lobbyBody `json:"queue"`
 	}
@@ -59,7 +52,11 @@ type (
 const ReasonUnknown = "unknown"
 
 func queueFrame(id *uint64, p engine.Place, milestone string) frame {
-	f := jsonFrame("queue", queueMessage{id, QueueBody{answer.Place(p), milestone}})
+	text := answer.AppendPlace(append(beginFrame(make([]byte, 0, 768), id), `"queue":`...), &p)
+	if milestone != "" {
+		text = append(jsonw.String(text[:len(text)-1], `,"milestone":`, milestone), '}')
+	}
+	f := textFrame("queue", append(text, '}'))
 	f.urgent = p.State == engine.QueueAdmitted
 	return f
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/jsonw"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -19,38 +20,24 @@ const (
 	maxSpread      = 60 // seconds
 )
 
-type (
-	settingsMessage struct {
-		ID       *uint64      `json:"id,omitempty"` // only in the first frame, which responds to the client's request
-		Settings settingsBody `json:"settings"`
-	}
-	settingsBody struct {
-		EventID         string          `json:"event_id"`
-		Epoch           string          `json:"epoch"`
-		SettingsVersion uint32          `json:"settings_version"`
-		Cancelled       bool            `json:"cancelled,omitempty"`
-		Event           json.RawMessage `json:"event,omitempty"`
-		SpreadSeconds   int             `json:"spread_seconds,omitempty"` // only without Event
-	}
-)
-
-// checkSettings returns an error if this server cannot follow an event's settings, so that its clients poll instead.
-func (l *Server) checkSettings(ctx context.Context, eventID string) error {
+// mirroredRevision returns the revision with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads the
+// settings once for all newcomers. After an error, clients poll instead.
+func (l *Server) mirroredRevision(ctx context.Context, eventID string) (*engine.EventRevision, error) {
 	if l.Tunnels == nil {
-		return nil
+		return nil, nil
 	}
 	s, err := l.engine.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
 	if err == nil && s.Revision.Epoch == "" {
-		return problem.BadField("subscribe.topic", "is not available until the gateway's upstream has been upgraded")
+		err = problem.BadField("subscribe.topic", "is not available until the gateway's upstream has been upgraded")
 	}
-	return err
+	return new(s.Revision), err
 }
 
 // settingsFeed tells the followers of an event's settings when these change, or the event is cancelled. A hub owns it.
 // Invariant between ticks: every subscription in subs has been sent revision.
 type settingsFeed struct {
 	subs     map[*sub]struct{}
-	pending  map[*sub]struct{} // not answered yet
+	pending  map[*sub]struct{} // not answered yet, or with sub.revision
 	revision engine.EventRevision
 	due      bool // they may have changed
 }
@@ -81,28 +68,35 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	}
 	if f.due = false; now.Newer(f.revision) {
 		f.revision = now.Revision
-		f.broadcast(h.eventID, &now)
+		broadcastSettings(f.subs, h.eventID, &now)
 	}
 	if len(f.pending) == 0 {
 		return nil
 	}
-	body := f.body(h.eventID, len(f.pending))
+	behind := map[*sub]struct{}{}
 	for s := range f.pending {
-		said := jsonFrame("settings", settingsMessage{&s.id, body})
-		said.sub, f.subs[s] = s, struct{}{}
-		s.conn.send(said)
+		if s.revision == nil {
+			said := revisionFrame(&s.id, h.eventID, f.revision, len(f.pending))
+			said.sub = s
+			s.conn.send(said)
+		} else if now.Newer(*s.revision) {
+			behind[s] = struct{}{}
+		}
+		f.subs[s], s.revision = struct{}{}, nil
 	}
+	broadcastSettings(behind, h.eventID, &now)
 	f.pending = map[*sub]struct{}{}
 	return nil
 }
 
-// broadcast sends the event to all who would read the same, in one shared frame, and only its revision to the others.
-func (f *settingsFeed) broadcast(eventID string, now *backend.Settings) {
-	body := f.body(eventID, 0)
-	body.Event = now.Event
-	whole := jsonFrame("settings", settingsMessage{Settings: body})
+// broadcastSettings sends the event to all who would read the same, in one shared frame, and only its revision to the others.
+func broadcastSettings(subs map[*sub]struct{}, eventID string, now *backend.Settings) {
+	if len(subs) == 0 {
+		return
+	}
+	whole := textFrame("settings", append(jsonw.Value(appendRevision(nil, nil, eventID, now.Revision), `,"event":`, json.RawMessage(now.Event)), "}}"...))
 	var readers []*sub
-	for s := range f.subs {
+	for s := range subs {
 		if i := scope.Of(s.caller); now.Event == nil || now.Private && (i.IsStaffOf(eventID) || len(i.Channels) > 0) {
 			readers = append(readers, s)
 		} else {
@@ -110,15 +104,26 @@ func (f *settingsFeed) broadcast(eventID string, now *backend.Settings) {
 			s.conn.send(whole)
 		}
 	}
-	short := jsonFrame("settings", settingsMessage{Settings: f.body(eventID, len(readers))})
+	short := revisionFrame(nil, eventID, now.Revision, len(readers))
 	for _, s := range readers {
 		short.sub = s
 		s.conn.send(short)
 	}
 }
 
-// body returns the revision, for so many clients who may have to read the event.
-func (f *settingsFeed) body(eventID string, readers int) settingsBody {
-	r, spread := f.revision, min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
-	return settingsBody{EventID: eventID, Epoch: r.Epoch, SettingsVersion: r.SettingsVersion, Cancelled: r.Cancelled, SpreadSeconds: spread}
+// revisionFrame has only the revision, for so many clients who may have to read the event.
+func revisionFrame(id *uint64, eventID string, r engine.EventRevision, readers int) frame {
+	spread := min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
+	text := appendRevision(make([]byte, 0, 256), id, eventID, r)
+	return textFrame("settings", append(jsonw.Int(text, `,"spread_seconds":`, spread), "}}"...))
+}
+
+// appendRevision leaves two objects open.
+func appendRevision(to []byte, id *uint64, eventID string, r engine.EventRevision) []byte {
+	to = jsonw.String(beginFrame(to, id), `"settings":{"event_id":`, eventID)
+	to = jsonw.Uint(jsonw.String(to, `,"epoch":`, r.Epoch), `,"settings_version":`, r.SettingsVersion)
+	if r.Cancelled {
+		to = append(to, `,"cancelled":true`...)
+	}
+	return to
 }

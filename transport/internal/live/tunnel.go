@@ -19,7 +19,7 @@ import (
 // Tunnels opens subscriptions upstream.
 type Tunnels interface {
 	// OpenTunnel sends a client's frame, as the caller in ctx. toHolder says that it subscribes to a holder. receive and ended are
-	// called one at a time, and must not block.
+	// called one at a time, and must neither block nor keep the payload.
 	OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(TunnelFrame), ended func(error)) (Tunnel, error)
 }
 
@@ -37,7 +37,7 @@ type Tunnel interface {
 type TunnelFrame struct {
 	Label   string
 	Payload []byte
-	Binary  bool `json:",omitempty"`
+	Binary  bool
 }
 
 // tunnel is the part of a subscription that the upstream serves.
@@ -45,10 +45,10 @@ type tunnel struct {
 	Tunnel
 	sub   *sub
 	key   string     // in conn.subs
-	first chan error // gets the result of the subscription
+	first chan error // gets the result of the subscription; nil if the reader does not wait for that
 
 	// Used only by receive and ended.
-	answered bool // first has its value
+	answered bool // the result of the subscription is known
 	silent   bool // the client has not asked, and needs no confirmation
 
 	mu      sync.Mutex
@@ -92,18 +92,23 @@ func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 	return c.subscribeUpstream(ctx, req)
 }
 
-// subscribeUpstream is subscribe through a tunnel.
+// subscribeUpstream is subscribe through a tunnel. It does not wait for the response about a holder, which comes only with
+// the upstream's next poll, if the event is known to exist. Rejections so keep the order of their requests.
 func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
 	s := &sub{conn: c, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic}
-	t := &tunnel{sub: s, key: req.key(), first: make(chan error, 1), silent: req.handedOver}
-	s.tunnel = t
+	t := &tunnel{sub: s, key: req.key(), silent: req.handedOver}
+	if s.tunnel = t; req.topic != topicHolder || !c.server.hasHub(req.eventID) {
+		t.first = make(chan error, 1)
+	}
 	if t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, req.topic == topicHolder, t.receive, t.ended); err != nil {
 		return err
 	}
-	select {
-	case err = <-t.first:
-	case <-ctx.Done():
-		err = ctx.Err()
+	if t.first != nil {
+		select {
+		case err = <-t.first:
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
 	}
 	if err != nil {
 		t.Close()
@@ -117,6 +122,12 @@ func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err erro
 	}
 	t.early, t.flowing = nil, true
 	return nil
+}
+
+func (l *Server) hasHub(eventID string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.events[eventID] != nil
 }
 
 func (t *tunnel) receive(from TunnelFrame) {
@@ -148,9 +159,9 @@ func (t *tunnel) receive(from TunnelFrame) {
 	}
 }
 
-// answer reports the result of the subscription. It returns false if that was known already.
+// answer reports the result of the subscription. It returns false if nobody waits for it any more.
 func (t *tunnel) answer(err error) (first bool) {
-	if first, t.answered = !t.answered, true; first {
+	if first, t.answered = !t.answered && t.first != nil, true; first {
 		t.first <- err
 	}
 	return first
@@ -160,6 +171,7 @@ func (t *tunnel) ended(why error) { t.end(why, true) }
 
 // end ends the subscription. broken means that the client should try again.
 func (t *tunnel) end(why error, broken bool) {
+	rejected := !t.answered
 	if t.answer(why) {
 		return
 	}
@@ -169,6 +181,9 @@ func (t *tunnel) end(why error, broken bool) {
 		defer c.following.Unlock()
 		switch {
 		case c.subs[t.key] != t.sub:
+		case rejected:
+			c.unsubscribe(t.key)
+			c.send(errorFrame(&t.sub.id, why))
 		case broken && t.sub.topic == topicHolder: // every page has one, and they must not all reconnect
 			c.unsubscribe(t.key)
 			c.send(errorFrame(&t.sub.id, fmt.Errorf("%w: %s", engine.ErrNoQuorum, reasonUpstream)))
@@ -206,7 +221,11 @@ func (l *Server) Attach(caller engine.Caller, binary bool, send func(TunnelFrame
 }
 
 // Handle handles a frame that is not a call.
-func (r *Remote) Handle(frame []byte) { r.conn.handleRequest(request.ReadObject(frame), frame) }
+func (r *Remote) Handle(frame []byte) {
+	body := request.ReadObject(frame)
+	r.conn.handleRequest(body, frame)
+	body.Free()
+}
 
 // Become replaces the caller.
 func (r *Remote) Become(caller engine.Caller) {

@@ -4,12 +4,14 @@ import (
 	"bufio"
 	"sync"
 	"time"
+
+	"github.com/usherhq/usher/transport/internal/workers"
 )
 
 // Poller waits for the input of idle sockets with one goroutine. A goroutine for each would more than double their
 // memory. The zero value is ready, and its methods are safe for concurrent use.
 type Poller struct {
-	running sync.WaitGroup
+	running workers.Group
 
 	mu     sync.Mutex
 	events *events // nil until a socket is parked
@@ -26,7 +28,7 @@ type parked struct {
 // Takes reports whether the socket is of a kind that can be parked: one with a file descriptor, on Linux.
 func (p *Poller) Takes(s *Socket) bool { return s.raw != nil }
 
-// Park calls resume on a new goroutine, once: when the socket has input or its peer has gone, at the deadline, or on
+// Park calls resume on another goroutine, once: when the socket has input or its peer has gone, at the deadline, or on
 // Wake. Until then nobody may read. If Park returns false, the caller must wait in a read instead.
 //
 // The last read must have timed out, which shows that TLS holds no input either.
@@ -74,7 +76,7 @@ func (p *Poller) wake(id uint64) {
 	if ok {
 		was.timer.Stop()
 		was.socket.makeInput()
-		go was.resume()
+		p.running.Go(was.resume)
 	}
 }
 
