@@ -87,3 +87,46 @@ test('the websocket sends the token first, and again when the server asks', asyn
   assert.deepEqual([heard, ended.map((e) => e.detail)], [['held', 'unauthenticated'], ['the key is revoked']]);
   usher.live().close();
 });
+
+/** Opens a websocket that follows a hold and an event, with a token at hand. */
+async function openWithToken(t) {
+  Socket.all = [];
+  const { usher, hold } = client('token', ['token']);
+  await hold();
+  const live = usher.live();
+  t.after(() => live.close());
+  live.watchEvent('e', {});
+  live.watchHold('hold_1', () => {});
+  Socket.all[0].open();
+  return { live, s: Socket.all[0] };
+}
+const subjects = (frames) => frames.map((f) => f.auth?.token ?? f.subscribe);
+const EVERYTHING = ['token', { hold_id: 'hold_1' }, { event_id: 'e' }];
+
+test('each connection opens with one frame', async (t) => {
+  const { live, s } = await openWithToken(t);
+  assert.deepEqual(s.sent.map((f) => subjects(f.batch)), [EVERYTHING]);
+  assert.equal(live.calls.open, false);
+  s.say({ id: s.sent[0].batch[0].id, ok: true, caller: {} });
+  assert.equal(live.calls.open, true);
+  s.fail();
+  await until(() => Socket.all.length === 2);
+  Socket.all[1].open();
+  assert.deepEqual(Socket.all[1].sent.map((f) => subjects(f.batch)), [EVERYTHING]);
+});
+
+test('an older server gets the requests one by one', async (t) => {
+  const { live, s } = await openWithToken(t);
+  s.say({ id: s.sent[0].id, error: { code: 'bad_request', message: '' } });
+  assert.deepEqual([subjects(s.sent.slice(1)), live.calls.open], [EVERYTHING, true]);
+});
+
+test('a token that a busy gateway could not check is sent again', async (t) => {
+  const { live, s } = await openWithToken(t);
+  const [auth, hold] = s.sent[0].batch;
+  s.say({ id: auth.id, error: { code: 'overloaded', message: '' } });
+  s.say({ id: hold.id, error: { code: 'unauthenticated', message: '' } });
+  assert.equal(live.calls.open, false);
+  await until(() => s.sent.length === 3);
+  assert.deepEqual(subjects(s.sent.slice(1)), EVERYTHING.slice(0, 2));
+});

@@ -106,6 +106,9 @@ const STAGGER = { buyer: [0, 0], near: [500, 2000], watcher: [2000, 10_000] };
 /** Offered with a queue ticket appended. A full server has websockets in reserve for those who are admitted or near the front. */
 const TICKET_PROTOCOL = 'usher.ticket.';
 
+/** The most requests that a server takes in one frame. */
+const MAX_BATCH = 64;
+
 /** Transient errors: a subscription that was rejected with one of these is retried. */
 const PASSING = new Set(['starting', 'no_quorum', 'overloaded', 'closing']);
 
@@ -172,6 +175,10 @@ export class Live {
   #turnedAway = false;
   /** The rank with which the client last connected or began to wait. */
   #ranked = '';
+  /** The requests of a connection's first frame, while they are gathered. @type {object[]|null} */
+  #batch = null;
+  /** The id of that frame until the server has responded, otherwise 0. */
+  #batchId = 0;
 
   /**
    * Subscribes to an event's seats: `onSnapshot` receives the whole map, and `onDelta` each change.
@@ -452,7 +459,8 @@ export class Live {
 
   /** @param {object} message */
   #send(message) {
-    if (this.socket?.readyState === 1) this.socket.send(JSON.stringify(message));
+    if (this.#batch) this.#batch.push(message);
+    else if (this.socket?.readyState === 1) this.socket.send(JSON.stringify(message));
   }
 
   // ---- connection
@@ -502,11 +510,27 @@ export class Live {
     clearTimeout(this.timers.answer);
     this.timers.good = setTimeout(() => (this.failures = 0), GOOD_MS);
     this.#setState('live');
+    this.#batchId = this.token?.value ? this.nextId++ : 0;
+    const batch = (this.#batch = this.#batchId ? [] : null);
+    this.#requestAll();
+    this.#batch = null;
+    if (batch) for (const frame of [{ id: this.#batchId, batch: batch.splice(0, MAX_BATCH) }, ...batch]) this.#send(frame);
+    this.#heard();
+  }
+
+  /** Takes a connection's first response. An older server rejects a batch, so calls have used HTTP until now. @param {boolean} rejected */
+  #batchAnswered(rejected) {
+    this.#batchId = 0;
+    if (rejected) this.#requestAll();
+    else this.calls.opened();
+  }
+
+  /** Tells a new connection who the client is, and what it watches. */
+  #requestAll() {
     const proven = this.#greet();
     for (const topic of this.topics.values()) if (topic.public || !this.token) this.#subscribe(topic); // the others follow the token
     for (const [eventId, { body }] of [...this.foci]) this.focus(eventId, body);
-    if (proven) this.calls.opened();
-    this.#heard();
+    if (proven && !this.#batchId) this.calls.opened();
   }
 
   // ---- authentication
@@ -533,7 +557,16 @@ export class Live {
     this.proof = { id: this.nextId++, token };
     this.#send({ id: this.proof.id, auth: { token } });
     for (const topic of this.topics.values()) if (topic.awaiting && !topic.public) this.#subscribe(topic);
-    if (!this.calls.open) this.calls.opened();
+    if (!this.calls.open && !this.#batchId) this.calls.opened();
+  }
+
+  /** Handles an error in response to the token. An older server does not know tokens, and needs none. @param {Refusal} error */
+  #unproven(error) {
+    if (error.code === 'unauthenticated') return void this.#renew(error);
+    if (!PASSING.has(error.code)) return;
+    const { proof } = this;
+    this.calls.open = false;
+    setTimeout(() => this.proof === proof && this.#prove(proof.token), 200 + jitter(2 + this.failures++, this.o.backoff));
   }
 
   /** Fetches and sends a new token. @param {Refusal} [refusal]  why the old one was rejected; absent if it is still valid */
@@ -672,6 +705,7 @@ export class Live {
   #text(message) {
     if (this.#priorities.take(message) || this.calls.take(message)) return;
     const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, settings, holder, queue, announcement, stale, fresh, error, ok, auth } = message;
+    if (this.#batchId && (id === this.#batchId || id === this.proof.id)) this.#batchAnswered(id === this.#batchId);
     if (snapshot) this.#event(id, snapshot)?.resetFrom(snapshot);
     else if (recovered) this.#event(id, recovered)?.resume(recovered);
     else if (delta) this.#delta(this.#event(id, delta), delta);
@@ -686,7 +720,7 @@ export class Live {
     else if (stale) this.#event(id, stale)?.lag(true, stale.seconds);
     else if (fresh) this.#event(id, fresh)?.lag(false);
     else if (auth) this.#tokenEnds(auth);
-    else if (error && id && id === this.proof.id) error.code === 'unauthenticated' && this.#renew(error); // an older server does not know tokens, and needs none
+    else if (error && id && id === this.proof.id) this.#unproven(error);
     else if (error) this.#refused(this.byId.get(id), error);
     else if (ok) this.#answered(id);
   }
