@@ -35,8 +35,7 @@ func (c *conn) focus(req clientFrame) error {
 	if s := c.subs[req.key()]; s != nil && s.tunnel != nil {
 		return s.tunnel.Send(req.text)
 	}
-	ctx, cancel := c.asking(c.ctx)
-	defer cancel()
+	ctx := c.asking(c.ctx)
 	viewer, err := c.viewer(ctx, req.eventID)
 	if err != nil {
 		return err

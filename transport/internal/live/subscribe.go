@@ -148,17 +148,19 @@ func (c *conn) handle(data []byte) (isCall bool) {
 		return true
 	}
 	c.decideClaims() // what follows may take a while
-	c.handleRequest(body, data)
+	if body.Has("batch") {
+		c.handleBatch(body)
+	} else {
+		c.handleRequest(body, data)
+	}
+	body.Free()
 	return false
 }
 
 func (c *conn) handleRequest(body *request.Fields, text []byte) {
 	req, id, err := parseRequest(body)
 	if err != nil {
-		c.send(errorFrame(id, err))
-		if c.malformed++; c.malformed >= MaxMalformed {
-			c.close(CloseMisuse, "too many malformed frames")
-		}
+		c.rejectMalformed(id, err)
 		return
 	}
 	req.text = text
@@ -198,8 +200,7 @@ func (c *conn) subscribe(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
 	}
-	ctx, cancel := c.asking(c.ctx)
-	defer cancel()
+	ctx := c.asking(c.ctx)
 	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic, since: req.since, heat: c.heatOf(req)}
 	var err error
 	if s.topic == topicHolder {
@@ -235,7 +236,7 @@ func (c *conn) subscribe(req clientFrame) error {
 		return err
 	}
 	if s.topic == topicSettings {
-		if err := c.server.checkSettings(ctx, eventID); err != nil {
+		if s.revision, err = c.server.mirroredRevision(ctx, eventID); err != nil {
 			return err
 		}
 	}
@@ -256,6 +257,9 @@ func (c *conn) subscribe(req clientFrame) error {
 	}
 	if s.followsSeats() {
 		c.addSeatSub(s)
+	}
+	if s.revision != nil {
+		c.send(revisionFrame(&s.id, eventID, *s.revision, 1))
 	}
 	s.hub.post(op{verb: join, sub: s})
 	return nil

@@ -2,6 +2,7 @@ package live
 
 import (
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"time"
@@ -26,7 +27,7 @@ const (
 func (c *conn) startWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.ping = time.AfterFunc(c.server.Timing.Ping, c.sendPing)
+	c.ping = time.AfterFunc(c.server.Timing.Ping-rand.N(c.server.Timing.Ping/2), c.sendPing) // a crowd connects at once
 	if c.writer = writerIdle; c.flushAgain {
 		c.wakeWriter()
 	}

@@ -47,6 +47,7 @@ func (f *Found) fields(c *pack.Codec, ticket string, last *Found) {
 	c.TextLike((*string)(&p.State), string(like.State))
 	c.TextLike(&p.Phase, like.Phase)
 	c.TextLike(&p.PausedReason, like.PausedReason)
+	c.TextLike(&p.Epoch, like.Epoch)
 	c.TextLike(&p.Message, like.Message)
 	c.Text(&p.Reason, &p.Tier, &p.Entrant, &p.AdmissionToken)
 	c.Texts(&p.Events)

@@ -46,7 +46,7 @@ const (
 	KindResult  Kind = 16 // a Response, or the JSON of a query's result
 	KindError   Kind = 17 // see EncodeError
 	KindRefused Kind = 18 // the request was not begun, because the upstream is stopping
-	KindFrame   Kind = 19 // a frame in a tunnel, as JSON
+	KindFrame   Kind = 19 // a TunnelFrame
 	KindGoAway  Kind = 20 // the upstream is stopping; it has no id
 )
 
@@ -79,6 +79,7 @@ type Conn struct {
 	mu     sync.Mutex
 	out    []byte
 	closed bool
+	due    schedule
 }
 
 // New returns a link, which sends and receives while Run runs.
@@ -99,12 +100,7 @@ func (c *Conn) Send(kind Kind, id uint64, payload []byte) bool {
 	if c.closed {
 		return false
 	}
-	if len(c.out) == 0 {
-		select {
-		case c.wake <- struct{}{}:
-		default:
-		}
-	}
+	c.due.add(kind, len(c.out) == 0, c.wake)
 	c.out = appendText(binary.AppendUvarint(append(c.out, byte(kind)), id), payload)
 	return true
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/workers"
 )
 
 // These bound the goroutines and the tunnels of one link. A gateway's own limits are lower.
@@ -27,7 +28,7 @@ type session struct {
 	conn    *link.Conn
 	ctx     context.Context // ends with the link
 	queries map[string]query
-	working sync.WaitGroup
+	working workers.Group
 	leaving atomic.Bool  // KindGoAway has been sent
 	batched atomic.Int32 // calls in batches that have no response yet
 
@@ -94,6 +95,8 @@ func (l *session) receive(records []link.Record) {
 			l.conn.Send(link.KindRefused, r.ID, nil)
 		case r.Kind == link.KindQuery:
 			l.answer(r)
+		case r.Kind == link.KindIdentify:
+			l.identify(r)
 		case r.Kind == link.KindTunnel:
 			l.openTunnel(r)
 		case r.Kind == link.KindCall:

@@ -138,7 +138,7 @@ func (s *session) receive(records []link.Record) {
 		switch r.Kind {
 		case link.KindGoAway:
 			s.retire()
-		case link.KindResult, link.KindError, link.KindRefused, link.KindFrame:
+		case link.KindResult, link.KindCaller, link.KindError, link.KindRefused, link.KindFrame:
 			s.mu.Lock()
 			deliver := s.pending[r.ID]
 			if r.Kind != link.KindFrame {
@@ -222,7 +222,7 @@ func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) 
 // errorOf returns the error of a record that ends an exchange.
 func errorOf(r link.Record) error {
 	switch r.Kind {
-	case link.KindResult:
+	case link.KindResult, link.KindCaller:
 		return nil
 	case link.KindRefused:
 		return errNotSent
