@@ -3,7 +3,6 @@ package observe
 import (
 	"math/rand/v2"
 	"net/http"
-	"strings"
 	"sync"
 
 	"github.com/usherhq/usher/transport/internal/request"
@@ -35,12 +34,20 @@ func GivenID(h request.Header) string {
 // need no escaping in headers, JSON or logs, and cannot spell an e-mail address.
 func IsID(text string) bool {
 	for i := range len(text) {
-		if c := text[i]; (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && strings.IndexByte("-_.:+/=", c) < 0 {
+		if !inID[text[i]] {
 			return false
 		}
 	}
 	return text != "" && len(text) <= MaxID
 }
+
+// inID is a table because comparisons would be mispredicted for a random id, which each relayed call has.
+var inID = func() (in [256]bool) {
+	for _, c := range "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.:+/=" {
+		in[c] = true
+	}
+	return in
+}()
 
 // OnlyID returns a header with the id of a response, for a websocket's handshake, which ignores w's header.
 func OnlyID(w http.ResponseWriter) http.Header { return http.Header{IDHeader: w.Header()[IDHeader]} }

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"encoding/binary"
 	"fmt"
 	"iter"
 	"net/http"
@@ -31,6 +32,7 @@ func First(values []string) string {
 type HeaderList struct {
 	lines []headerLine
 	room  [3]headerLine // for the usual headers of a frame
+	names uint64        // has the nameBit of each line: most lookups are for headers that are absent
 }
 
 type headerLine struct {
@@ -43,11 +45,15 @@ func (h *HeaderList) Add(name, value string) {
 	if h.lines == nil {
 		h.lines = h.room[:0]
 	}
+	h.names |= nameBit(name)
 	h.lines = append(h.lines, headerLine{name, [1]string{value}})
 }
 
 // Values returns the values of a header.
 func (h *HeaderList) Values(name string) (values []string) {
+	if h.names&nameBit(name) == 0 {
+		return nil
+	}
 	for i := range h.lines {
 		switch line := &h.lines[i]; {
 		case line.name != name:
@@ -63,7 +69,7 @@ func (h *HeaderList) Values(name string) (values []string) {
 // Reset removes all lines, and keeps their memory.
 func (h *HeaderList) Reset() {
 	clear(h.lines)
-	h.lines = h.lines[:0]
+	h.lines, h.names = h.lines[:0], 0
 }
 
 // HTTPHeader returns h, which is an http.Header or a *HeaderList, as an http.Header.
@@ -72,9 +78,14 @@ func HTTPHeader(h Header) http.Header {
 	if !ok {
 		return h.(http.Header)
 	}
-	all := make(http.Header, len(list.lines))
-	for _, line := range list.lines {
-		all.Add(line.name, line.value[0])
+	all, values := make(http.Header, len(list.lines)), make([]string, len(list.lines))
+	for i, line := range list.lines {
+		name := http.CanonicalHeaderKey(line.name)
+		earlier := all[name]
+		if earlier == nil {
+			earlier = values[i : i : i+1]
+		}
+		all[name] = append(earlier, line.value[0])
 	}
 	return all
 }
@@ -124,7 +135,14 @@ func HeaderText(h Header, name string, max int) (string, error) {
 	return text, nil
 }
 
+// Printable reports whether s has only printable ASCII characters.
 func Printable(s string) bool {
+	const each = 0x0101010101010101
+	for ; len(s) >= 8; s = s[8:] { // any other byte gets its top bit set by one of the two operations
+		if w := binary.LittleEndian.Uint64([]byte(s[:8])); ((w-' '*each)|(w+each))&(0x80*each) != 0 {
+			return false
+		}
+	}
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] > '~' {
 			return false
