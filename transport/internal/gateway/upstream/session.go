@@ -28,6 +28,7 @@ type session struct {
 	usable  context.Context // ends when the link takes no more requests
 	unuse   context.CancelCauseFunc
 	working context.Context // ends when calls by HTTP are to be given up
+	waiters sync.Pool       // of *waiter
 
 	mu      sync.Mutex
 	lastID  uint64
@@ -198,15 +199,29 @@ func (s *session) abandon(id uint64) {
 	s.conn.Send(link.KindCancel, id, nil)
 }
 
-// exchange sends a request and returns its result. Errors: errNotSent, errBroken, the context's, and the upstream's.
-func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) ([]byte, error) {
+// waiter gets the record that ends an exchange.
+type waiter struct {
+	ended   chan link.Record
+	deliver func(link.Record)
+}
+
+func newWaiter() *waiter {
 	ended := make(chan link.Record, 1)
-	id, err := s.begin(kind, payload, func(r link.Record) {
+	return &waiter{ended, func(r link.Record) {
 		if r.Kind != link.KindFrame {
 			r.Payload = bytes.Clone(r.Payload)
 			ended <- r
 		}
-	})
+	}}
+}
+
+// exchange sends a request and returns its result. Errors: errNotSent, errBroken, the context's, and the upstream's.
+func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) ([]byte, error) {
+	w, ok := s.waiters.Get().(*waiter)
+	if !ok {
+		w = newWaiter()
+	}
+	id, err := s.begin(kind, payload, w.deliver)
 	if err != nil {
 		return nil, err
 	}
@@ -214,7 +229,8 @@ func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) 
 	case <-ctx.Done():
 		s.abandon(id)
 		return nil, ctx.Err()
-	case r := <-ended:
+	case r := <-w.ended:
+		s.waiters.Put(w) // only now: one that is abandoned may still get its record
 		return r.Payload, errorOf(r)
 	}
 }
