@@ -1,25 +1,26 @@
 package transport
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
-	"os"
-	"strings"
-	"sync"
 	"time"
 
-	"github.com/valyala/fasthttp"
+	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/front"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// ServeAPI serves the API on l until ctx ends or l fails. It is faster per request than Serve, because it uses fasthttp
-// instead of net/http. Its rules, limits and responses are the same as Handler's, so it needs the same protection. It
+// ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. All short calls take the fast path that Serve has for
+// writes and for the most frequent reads, even with Config.Callers.
+// Its rules, limits and responses are the same as Handler's, so it needs the same protection. It
 // does not serve the page, websockets, batches, streamed lists or chart uploads; a request for one of these gets a
 // problem document that names the listener of Serve.
 //
@@ -36,105 +37,105 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	defer watchConns(s.conns)()
 	s.places.api.Store(tcpAddr(l))
 	defer s.places.api.Store(nil)
-	var open sync.Map // of net.Conn
-	server := &fasthttp.Server{
-		Handler:        s.serveFast,
-		ErrorHandler:   s.unreadable,
-		HeaderReceived: beforeBody,
-		ExpectHandler:  s.expect,
-		Logger:         debugLog{s},
-		ConnState: func(c net.Conn, state fasthttp.ConnState) {
-			switch state {
-			case fasthttp.StateNew:
-				open.Store(c, nil)
-				s.conns.Opened(c)
-			case fasthttp.StateActive, fasthttp.StateIdle:
-				s.conns.SetBusy(c, state == fasthttp.StateActive)
-			default:
-				open.Delete(c)
-				s.conns.Closed(c)
-			}
-		},
-
-		// The limits of Serve.
-		ReadBufferSize: maxHeaderBytes + 4<<10, // net/http allows that much more
-		ReadTimeout:    readHeaderTimeout,
-		WriteTimeout:   writeTimeout,
-		IdleTimeout:    idleTimeout,
-
-		// The pipeline reads the rest of a longer body, once it knows the route and the caller.
-		StreamRequestBody:  true,
-		MaxRequestBodySize: shortBody,
-
-		CloseOnShutdown:              true,
-		DisablePreParseMultipartForm: true,
-		LazyRequestTime:              true,
-		NoDefaultServerHeader:        true,
-		NoDefaultContentType:         true,
-		SecureErrorLogMessage:        true,
-	}
+	behind := s.httpServer(http.HandlerFunc(s.serveAPIHTTP), writeTimeout)
+	behind.ConnState = trackConns(s.conns)
+	server := front.New(behind, s.conns, s.serveAPIFront)
+	server.Malformed, server.Linger = s.rejectMalformed, s.linger
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(s.secured(l, "http/1.1")) }()
 	select {
 	case err := <-failed:
-		_ = l.Close()
-		return errors.Join(err, s.endAPI(server, &open))
+		if s.shutDown(server); !errors.Is(err, net.ErrClosed) {
+			return err
+		}
 	case <-ctx.Done():
-		err := s.endAPI(server, &open)
-		return errors.Join(err, <-failed)
+		s.shutDown(server)
+		<-failed
+	}
+	return nil
+}
+
+// serveAPIFront takes every route, since this listener sends no streams.
+func (s *Server) serveAPIFront(x *front.Exchange) {
+	f := s.newFrontConn(x)
+	defer f.free()
+	if f.apiOnly = true; f.match() && f.readHeader() {
+		f.page = s.places.mainFor(f.host)
+		f.serve()
 	}
 }
 
-// endAPI waits up to Limits.Drain for requests in flight, then cuts the rest off.
-func (s *Server) endAPI(server *fasthttp.Server, open *sync.Map) error {
-	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
-	defer cancel()
-	err := server.ShutdownWithContext(ctx)
-	if !errors.Is(err, context.DeadlineExceeded) {
-		return err
+// serveAPIHTTP serves what the front has left.
+func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
+	delete(r.Header, link.ClientHeader) // gateways use the main listener
+	c := newHTTPConn(w, r, s.authenticateOnAPIPort)
+	c.server, c.apiOnly = s, true
+	if s.pipeline.Match(&c.Request) {
+		s.callers.describe(r, &c.Request)
+	} else if outsideAPI(&c.Request) {
+		c.Resource = s.page
 	}
-	s.log.Warn("calls were cut off at shutdown", "after", s.limits.Drain)
-	open.Range(func(c, _ any) bool {
-		_ = c.(net.Conn).Close()
-		return true
-	})
-	return server.Shutdown()
+	if s.cors(&c.Request, s.places.mainFor(r.Host), c.addHeader) {
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
+	c.r = new(*r) // net/http must find its own Body, to know whether the client still waits for 100 Continue
+	c.serve(s.pipeline)
 }
 
-// debugLog gets what fasthttp says about connections that fail.
-type debugLog struct{ s *Server }
-
-func (l debugLog) Printf(format string, args ...any) {
-	l.s.log.Debug("the API-only listener: " + fmt.Sprintf(format, args...))
+// authenticateOnAPIPort leaves what Config.Callers reads of the body for the route.
+func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error) {
+	if s.callers.check != nil && r.ContentLength != 0 {
+		body, peeked := r.Body, new(bytes.Buffer)
+		r.Body = io.NopCloser(io.TeeReader(io.LimitReader(body, request.MaxList), peeked))
+		defer func() { r.Body = io.NopCloser(io.MultiReader(peeked, body)) }()
+	}
+	return s.callers.authenticateDirect(r, s.places.mainFor(r.Host))
 }
 
-// toMain refuses a request that has come to host, and names the main listener if the client can know it.
-func (s *Server) toMain(kind problem.Kind, why, host string) *problem.Problem {
-	detail := why + "; send it to the main listener"
+// notOnAPIPort refuses a request that has come to host, and names the main listener if the client can know it.
+func (s *Server) notOnAPIPort(host string) error {
+	detail := "this listener serves only API calls, and no stream, batch or websocket; send it to the main listener"
 	if main := s.places.mainFor(host); main != "" {
 		detail += ", " + main
 	}
-	return &problem.Problem{Kind: kind, Detail: detail}
+	return &problem.Problem{Kind: problem.NotFound, Detail: detail}
 }
 
-// unreadable responds to a request that could not be read completely. fasthttp then closes the connection.
-func (s *Server) unreadable(c *fasthttp.RequestCtx, err error) {
+// rejectMalformed responds to a request that could not be parsed.
+func (s *Server) rejectMalformed(x *front.Exchange, status int) {
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP"}
-	switch _, long := errors.AsType[*fasthttp.ErrSmallBuffer](err); {
-	case long:
-		p.Status, p.Detail = http.StatusRequestHeaderFieldsTooLarge, fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)
-	case errors.Is(err, os.ErrDeadlineExceeded) && inHeaders(c, err):
-		_ = conns.Below(c.Conn()).Close() // as net/http: a browser would take a response for that to the request it sends later
-	case errors.Is(err, os.ErrDeadlineExceeded):
-		p = &problem.Problem{Kind: problem.BodyTooSlow, Detail: fmt.Sprintf("the body did not arrive within %v", request.BodyTimeout)}
+	if status == http.StatusRequestHeaderFieldsTooLarge {
+		p.Status, p.Detail = status, fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)
 	}
-	f := &fastConn{directConn: directConn{server: s, socket: c.Conn()}, c: c}
-	f.Conn, f.Method, f.Header = f, http.MethodPost, &f.header // the method is not known, so the response has an outcome
+	f := s.newFrontConn(x)
+	defer f.free()
 	s.pipeline.Refuse(&f.Request, p)
 }
 
-// inHeaders reports whether a timeout is that for the headers. fasthttp says so only if some of them have come. Otherwise
-// the connection is new, and too young for the timeout of a body.
-func inHeaders(c *fasthttp.RequestCtx, err error) bool {
-	return strings.Contains(err.Error(), "request headers") || time.Since(c.ConnTime()) < request.BodyTimeout
+// lingerTime is how long a client may go on sending a body that is not read.
+const lingerTime = 2 * time.Second
+
+// linger discards what still arrives: closing a socket with unread input resets the connection, and the response could be lost.
+func (s *Server) linger(c net.Conn) {
+	_ = c.SetReadDeadline(time.Now().Add(lingerTime))
+	discardPaced(c, s.discards)
+}
+
+// A server discards at most discardRate bytes per second, in steps of discardStep. Without a limit, rejected bodies would keep all
+// CPUs copying.
+const (
+	discardRate = 64 << 20
+	discardStep = 64 << 10
+)
+
+// discardPaced reads until an error, or until the pace allows no more within lingerTime.
+func discardPaced(from io.Reader, pace *rate.Limiter) {
+	ctx, cancel := context.WithTimeout(context.Background(), lingerTime)
+	defer cancel()
+	for {
+		if _, err := io.CopyN(io.Discard, from, discardStep); err != nil || pace.WaitN(ctx, discardStep) != nil {
+			return
+		}
+	}
 }

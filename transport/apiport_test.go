@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -153,6 +154,11 @@ func TestAPIPortClaimsLikeTheMainListener(t *testing.T) {
 				sameOnBoth(h, port, method, "/v1/reservations", "", append([]string{"Access-Control-Request-Method: POST"}, more...)...)
 			}
 		}
+		main := h.mainPort() // only now: with it, the API-only listener allows the origin of its page
+		for _, more := range headers {
+			sameOnBoth(h, main, "POST", "/v1/reservations", reservation("s1"), more...)
+			sameOnBoth(h, main, "OPTIONS", "/v1/reservations", "", append([]string{"Access-Control-Request-Method: POST"}, more...)...)
+		}
 	}
 }
 
@@ -167,6 +173,13 @@ func TestAPIPortRejectsLikeTheMainListener(t *testing.T) {
 		a := sameOnBoth(h, port, c.method, c.path, c.body)
 		a.require(a.status >= 400, "want an error")
 	}
+}
+
+func TestAPIPortIgnoresTheHeadersOfGateways(t *testing.T) {
+	h, _, buyer := limitedServer(t, CallerLimits{HolderCalls: 1})
+	port, headers := h.apiPort(), []string{buyer("ann"), link.ClientHeader + ": x", link.CountedHeader + ": 1"}
+	port.get("/v1/caller", headers...).is(200)
+	h.eventually("the buyer is limited", func() bool { return port.get("/v1/caller", headers...).status == 429 })
 }
 
 func TestSaleOverTheAPIPort(t *testing.T) {

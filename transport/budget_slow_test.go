@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/budget"
 
 	"github.com/gorilla/websocket"
+	"github.com/usherhq/usher/transport/internal/front"
 )
 
 func liveHeap() int {
@@ -64,7 +65,6 @@ func TestVisitorsCannotFillTheHeap(t *testing.T) {
 	}
 }
 
-// TestBothListenersTimeOutAlike cannot run in a bubble, because fasthttp has goroutines that never end.
 func TestBothListenersTimeOutAlike(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
@@ -79,7 +79,7 @@ func TestBothListenersTimeOutAlike(t *testing.T) {
 				}
 			})
 		}
-		for _, length := range []int{9, 2 * shortBody} {
+		for _, length := range []int{9, 2 * front.MaxBody} {
 			all.Go(func() {
 				c := l.connect()
 				must(fmt.Fprintf(c, "%s%*s", head("POST", "/v1/reservations", fmt.Sprint("Content-Length: ", length)), length-1, ""))

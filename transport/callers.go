@@ -50,6 +50,11 @@ func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 	if r.Header[link.ClientHeader] != nil {
 		return relayedCallers{c}.ofRequest(r)
 	}
+	return c.authenticateDirect(r, "")
+}
+
+// authenticateDirect is authenticate for a request that no gateway has relayed. page is as for [origins.judge].
+func (c *callers) authenticateDirect(r *http.Request, page string) (context.Context, error) {
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
 		caller, err := c.inSession(r.Context(), r.Header, id)
 		if addr, known := sender.Of(r, c.proxies); known {
@@ -58,7 +63,7 @@ func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 		return engine.WithCaller(r.Context(), caller), err
 	}
 	caller, err := c.of(r)
-	if err == nil && c.origins.confines(r.Header, r.Host, "") {
+	if err == nil && c.origins.confines(r.Header, r.Host, page) {
 		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
 	}
 	return engine.WithCaller(r.Context(), caller), err

@@ -20,7 +20,7 @@
 package transport
 
 // For developers of this package: it has the listeners (server, apiport), their adapters to the request pipeline (httpconn,
-// fastconn), authentication (callers, ownauth, sockets, operators, relay) and CORS (origin). The packages below do not know the Server:
+// frontconn), authentication (callers, ownauth, sockets, operators, relay) and CORS (origin). The packages below do not know the Server:
 //
 //	internal/dispatch  the pipeline that every API request passes, and Define, which makes a route
 //	internal/api       the routes under /v1, in a file for each resource

@@ -45,9 +45,7 @@ const (
 
 func TestMain(m *testing.M) {
 	testkit.Waiting(8)
-	// fasthttp has one goroutine that updates the date forever, and each of its servers cleans up for ten more seconds.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
-		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"), goleak.Cleanup(allSeen))
+	goleak.VerifyTestMain(m, goleak.Cleanup(allSeen))
 }
 
 // testServer is a Server on an in-memory engine, with a client for one of its listeners.
@@ -225,7 +223,7 @@ func (h *testServer) mainPort() *testServer {
 	return h.run(func(ctx context.Context, l net.Listener) error { return h.server.Serve(ctx, l, nil) })
 }
 
-// apiPort returns a client for the API-only listener. It does not work in a bubble. A gateway has only its main port.
+// apiPort returns a client for the API-only listener. A gateway has only its main port.
 func (h *testServer) apiPort() *testServer {
 	if h.server != h.node {
 		return h.mainPort()

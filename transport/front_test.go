@@ -15,6 +15,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/request"
 )
 
 // countingPort is mainPort, with the number of its requests that have reached net/http.
@@ -28,7 +29,7 @@ func (h *testServer) countingPort() (*testServer, *atomic.Int32) {
 	return h.mainPort(), &n
 }
 
-// TestFrontReadsLikeNetHTTP sends the same requests to Handler and to Serve's port, where they share a connection with claims.
+// TestFrontReadsLikeNetHTTP sends the same requests to Handler and to Serve's port, where they share a connection with others.
 func TestFrontReadsLikeNetHTTP(t *testing.T) {
 	h := newServer(t, seats(600), config(func(c *Config) {
 		c.AllowedOrigins, c.Limits.VersionWait = []string{"https://shop.example"}, time.Millisecond
@@ -55,12 +56,60 @@ func TestFrontReadsLikeNetHTTP(t *testing.T) {
 			}
 		}
 		port.post("/v1/reservations", strings.Replace(reservation(fmt.Sprint("s", i)), testEventID, hidden, 1), admin)
+		port.get("/v1/caller", admin)
 		h.block(i)
 		port.get(room+"/room/progress", caller[0]) // changes with time, so it is only counted
 	}
 	if got := int(slow.Load()); got != len(callers) {
-		t.Errorf("net/http got %d requests, want only the %d claims", got, len(callers))
+		t.Errorf("net/http got %d requests, want only the %d reads of the caller", got, len(callers))
 	}
+}
+
+// TestFrontServesABuyer sends what a browser sends, with each body in a write of its own.
+func TestFrontServesABuyer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log lines
+		h := newServer(t, logTo(&log), allowOrigins("https://shop.example"))
+		_, event := h.roomEvent("2030-07-01", "", `{"max_active":10,"new_per_minute":600}`)
+		port, slow := h.countingPort()
+		c := port.connect()
+		send := func(method, path, body string, missing int, headers ...string) reply {
+			must(fmt.Fprint(c, head(method, path, append(headers, "Connection: keep-alive", fmt.Sprint("Content-Length: ", len(body)+missing),
+				`sec-ch-ua-platform: "Linux"`, "content-type: application/json", "Origin: https://shop.example", "Sec-Fetch-Site: cross-site")...)))
+			if body != "" {
+				must(fmt.Fprint(c, body))
+			}
+			return readResponse(t, c).hasHeader("Access-Control-Allow-Origin", "https://shop.example")
+		}
+		send("OPTIONS", event+"/queue", "", 0, "Access-Control-Request-Method: POST").is(204)
+		ticket := send("POST", event+"/queue", `{"holder_id":"ann"}`, 0).is(201).location()
+		send("GET", ticket, "", 0).is(200).hasHeader("Cache-Control", neverStored)
+		send("POST", "/v1/reservations?unknown=1", head("GET", testSeats, noKey), 0).fails(400, "bad_request")
+		send("DELETE", send("POST", "/v1/reservations", reservation("s1"), 0).is(201).location(), "", 0).is(204)
+		start := time.Now()
+		late := send("POST", "/v1/reservations", reservation("s2"), 1).fails(408, "body_timeout")
+		late.require(late.raw.Close && time.Since(start) == request.BodyTimeout, "want a closed connection after the timeout")
+		synctest.Wait()
+		late.require(strings.Contains(log.String(), "receive_ms="), "want the wait in the log: %s", &log)
+		if n := slow.Load(); n != 0 {
+			t.Errorf("net/http got %d requests", n)
+		}
+	})
+}
+
+func TestFrontRejectsLikeNetHTTP(t *testing.T) {
+	h := newServer(t)
+	plain, port := h.unchecked(), h.mainPort()
+	for _, c := range badCalls {
+		sameOnBoth(plain, port, c.method, c.path, c.body)
+	}
+	for _, header := range []string{noKey, "Origin: https://evil.example", "Sec-WebSocket-Protocol: other"} {
+		sameOnBoth(plain, port, "GET", livePath, "", "Connection: Upgrade", "Upgrade: websocket", header)
+	}
+	c, body := port.connect(), reservation("s1")
+	must(fmt.Fprint(c, head("POST", "/v1/reservations", fmt.Sprint("Content-Length: ", len(body)+1)), body))
+	check(c.(*net.TCPConn).CloseWrite())
+	readResponse(t, c).invalid("body")
 }
 
 func TestFrontOverTLS(t *testing.T) {
@@ -74,6 +123,8 @@ func TestFrontOverTLS(t *testing.T) {
 		a := sameOnBoth(http2, http1, "GET", path, "", "Host: shop.example", "Accept-Encoding: identity")
 		a.is(200).hasHeader("Strict-Transport-Security", strictTransport).require(a.raw.ProtoMajor == 1, "want HTTP/1.1")
 	}
+	sameOnBoth(http2, http1, "POST", "/v1/reservations", reservation("none"), "Host: shop.example").hasHeader("Strict-Transport-Security", strictTransport)
+	http1.reserve("s1").is(201)
 }
 
 func TestFrontLimitsEachAddress(t *testing.T) {

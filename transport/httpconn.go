@@ -23,6 +23,7 @@ type httpConn struct {
 	r            *http.Request
 	authenticate func(*http.Request) (context.Context, error)
 	server       *Server // nil on the operations listener
+	apiOnly      bool    // the request has come to the API-only listener
 
 	// Memory for the values of addHeader: the request id, nosniff, and the three headers of CORS.
 	values [5]string
@@ -116,7 +117,12 @@ func (c *httpConn) Breaker() func() {
 // longAgo is a deadline that has passed.
 var longAgo = time.Unix(1, 0)
 
-func (*httpConn) CanStream() error { return nil }
+func (c *httpConn) CanStream() error {
+	if c.apiOnly {
+		return c.server.notOnAPIPort(c.r.Host)
+	}
+	return nil
+}
 
 func (c *httpConn) Send() error {
 	err := c.write()
@@ -128,6 +134,9 @@ func (c *httpConn) Send() error {
 
 func (c *httpConn) write() error {
 	res := &c.Response
+	if res.Stream != nil && c.apiOnly {
+		return c.CanStream()
+	}
 	res.MoveBelow(c.Base())
 	if res.Type == problem.Type {
 		problem.ResetHeader(c.w.Header())

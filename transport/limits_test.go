@@ -36,7 +36,7 @@ func TestReleasedHoldsAreLimited(t *testing.T) {
 	})
 }
 
-// The burst is ten calls, and the API-only listener passes each of these through the pipeline twice.
+// The burst is ten calls.
 func TestExpectCountsOnce(t *testing.T) {
 	h, _, buyer := limitedServer(t, CallerLimits{HolderCalls: 1})
 	port, ann := h.apiPort(), buyer("ann")

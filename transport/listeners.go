@@ -29,7 +29,7 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	public.ConnState = trackConns(s.conns)
 	servers := []portServer{public}
 	if s.callers.check == nil { // Config.Callers may look at anything in an http.Request
-		servers[0] = front.New(public, s.conns, s.serveHot)
+		servers[0] = front.New(public, s.conns, s.serveFront)
 	}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
 	if ops != nil {
@@ -69,23 +69,26 @@ type portServer interface {
 	Close() error
 }
 
-// drain shuts the HTTP servers down and closes the websockets. Requests that take longer than Limits.Drain are cut off.
+// drain shuts the HTTP servers down and closes the websockets.
 func (s *Server) drain(servers []portServer) {
-	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
-	defer cancel()
 	var ending sync.WaitGroup
 	for _, server := range servers {
-		ending.Go(func() {
-			if err := server.Shutdown(ctx); err != nil {
-				s.log.Warn("requests were cut off at shutdown", "after", s.limits.Drain, "error", err)
-				_ = server.Close()
-			}
-		})
+		ending.Go(func() { s.shutDown(server) })
 	}
 	s.closeSockets() // http.Server does not close hijacked connections
 	ending.Wait()
 	s.mirrors.Close()
 	s.pipeline.Observer.Close()
+}
+
+// shutDown waits up to Limits.Drain for the requests in flight, and then cuts them off.
+func (s *Server) shutDown(server portServer) {
+	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
+	defer cancel()
+	if err := server.Shutdown(ctx); err != nil {
+		s.log.Warn("requests were cut off at shutdown", "after", s.limits.Drain, "error", err)
+		_ = server.Close()
+	}
 }
 
 func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/conns"
+	"github.com/usherhq/usher/transport/internal/front"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -69,7 +70,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	}
 }
 
-// TestBothListenersTreatRequestsAlike has what the two HTTP libraries would handle differently.
+// TestBothListenersTreatRequestsAlike has requests that the fronts leave to net/http.
 func TestBothListenersTreatRequestsAlike(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
@@ -81,7 +82,7 @@ func TestBothListenersTreatRequestsAlike(t *testing.T) {
 		l.announce("POST", "/v1/reservations", 1<<20, admin).fails(413, "too_large")
 		l.post("/v1/reservations", strings.Repeat(" ", 1<<20)).fails(401, "unauthenticated") // its client reads only when all is sent
 
-		c, body := l.connect(), reservation(fmt.Sprint("s", i))+strings.Repeat(" ", 2*shortBody)
+		c, body := l.connect(), reservation(fmt.Sprint("s", i))+strings.Repeat(" ", 2*front.MaxBody)
 		must(fmt.Fprint(c, head("POST", "/v1/reservations", admin, "Expect: 100-continue", fmt.Sprint("Content-Length: ", len(body)))))
 		readResponse(t, c).is(100)
 		must(fmt.Fprint(c, body))

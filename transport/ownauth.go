@@ -33,9 +33,7 @@ func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger
 		if err == nil {
 			return caller, nil
 		}
-		if !errors.Is(err, errWithheld) { // the check runs again when the body has come
-			rejections.add(err)
-		}
+		rejections.add(err)
 		return engine.Caller{Address: caller.Address}, withoutText(err)
 	}
 }

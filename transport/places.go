@@ -10,7 +10,14 @@ import (
 // places are the addresses of this process's listeners, nil while they are not served.
 type places struct {
 	main, api atomic.Pointer[net.TCPAddr]
-	secure    bool // both speak HTTPS
+	secure    bool                     // both speak HTTPS
+	last      atomic.Pointer[neighbor] // each call of the API-only listener needs one, and nearly always the same
+}
+
+// neighbor has the arguments and the result of places.beside.
+type neighbor struct {
+	host, origin string
+	at, other    *net.TCPAddr
 }
 
 func tcpAddr(l net.Listener) *net.TCPAddr {
@@ -20,7 +27,15 @@ func tcpAddr(l net.Listener) *net.TCPAddr {
 
 // mainFor returns the origin of the main listener, for a client that has reached the one for the API as host. It returns ""
 // if the client did not come directly: then it knows neither port.
-func (p *places) mainFor(host string) string { return p.beside(host, p.api.Load(), p.main.Load()) }
+func (p *places) mainFor(host string) string {
+	n, api, main := p.last.Load(), p.api.Load(), p.main.Load()
+	if n == nil || n.host != host || n.at != api || n.other != main {
+		host = strings.Clone(host)
+		n = &neighbor{host, p.beside(host, api, main), api, main}
+		p.last.Store(n)
+	}
+	return n.origin
+}
 
 // readsFor returns the origin of the API-only listener, for a client that has reached the main one as host. It returns
 // "" if the client did not come directly, or if not all who reach the main listener can reach the other one.

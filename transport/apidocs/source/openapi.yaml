@@ -40,7 +40,7 @@ info:
     [the audit log](/docs/api/keys#read-the-audit-log).
 
     **Compression.** Large responses (events, seats, heat and charts) are compressed with gzip or Zstandard if the client accepts
-    it. The [API-only listener](/docs/operations/server#api-only-listener) serves single claims faster.
+    it.
 
     **CORS.** Pages on other websites may call the API if their origin is listed in
     [`--allowed-origin`](/docs/operations/server#flags), or [by a venue](/docs/api/integrations#set-the-allowed-origins). The server's

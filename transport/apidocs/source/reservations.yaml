@@ -186,7 +186,7 @@ tags:
 
     System calls dominate the cost of a claim over HTTP, so send as few requests as you can. Claims of any kind that arrive in one
     [batch](/docs/api/batch) or over one [websocket](/docs/api/live) are decided together, at a fraction of the cost. For individual
-    requests, use the faster [API-only listener](/docs/operations/server#api-only-listener). `usher bench api` measures each option
+    requests, keep connections open and stay on the [fast path](/docs/operations/server#api-only-listener). `usher bench api` measures each option
     on your machine. With `--real --tls new`, every simulated buyer sends a token and an admission over a new TLS connection.
 paths:
   /v1/reservations:

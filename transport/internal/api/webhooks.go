@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -31,7 +30,7 @@ type webhook struct {
 func readWebhook(c *Request) webhook {
 	*c.Query() = request.Query{} // an operator may have given the provider a URL with any query
 	body, _ := c.RawBody(request.MaxBody, request.BodyTimeout)
-	return webhook{c.Path("method"), request.HTTPHeader(c.Header), bytes.Clone(body)} // a provider may keep the body, and fasthttp reuses it
+	return webhook{c.Path("method"), request.HTTPHeader(c.Header), body}
 }
 
 // providerWebhook succeeds only once the webhook is in the log. If that fails, the response is a 503, which providers retry.

@@ -98,11 +98,8 @@ func (t *Tracker) Find(c net.Conn) *Conn {
 	return e
 }
 
-// Context returns a context that ends soon after the client has closed the connection during a request. It is for fasthttp
-// and package front, which do not watch a connection while a handler runs. Only the connection's goroutine calls it.
-func (t *Tracker) Context(c net.Conn) context.Context { return t.Find(c).Context() }
-
-// Context is [Tracker.Context] without the lookup.
+// Context returns a context that ends soon after the client has closed the connection during a request. It is for
+// package front, which does not watch a connection while it serves a request. Only the connection's goroutine calls it.
 func (e *Conn) Context() context.Context {
 	if e == nil {
 		return context.Background()

@@ -42,7 +42,8 @@ const (
 // held is what a request has taken from the budget. Each field may be nil.
 type held struct {
 	memory, slot *budget.Grant
-	turn         *turn // of a costly call, or of a large body while it is parsed
+	unread       *budget.Grant // of a long response, until Send returns
+	turn         *turn         // of a costly call, or of a large body while it is parsed
 }
 
 // Party returns whose shares the request uses.
@@ -245,7 +246,7 @@ func (r *Request) send() (err error) {
 // CountUnread counts a long response until Send returns.
 func (r *Request) CountUnread() {
 	if res := &r.Response; res.size() > budget.Small {
-		r.Unread = r.pipeline.Budget.Responses.Unread(r.Party(), r.Conn.Breaker(), append(res.Parts, res.Body)...)
+		r.held.unread = r.pipeline.Budget.Responses.Unread(r.Party(), r.Conn.Breaker(), append(res.Parts, res.Body)...)
 	}
 }
 
@@ -253,6 +254,6 @@ func (r *Request) giveBack() {
 	r.held.turn.end()
 	r.held.memory.Release()
 	r.held.slot.Release()
-	r.Unread.Release()
-	r.held, r.Unread = held{}, nil
+	r.held.unread.Release()
+	r.held = held{}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/timing"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/budget"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -70,8 +69,6 @@ type Request struct {
 	Response Response
 	Failure  error // that Response describes; nil after a success
 	Sent     int   // the status that was sent; 0 until then
-	// Unread counts a long response until Send returns. An adapter that writes it later takes the grant, and leaves nil.
-	Unread *budget.Grant
 
 	pipeline *Pipeline
 	ctx      context.Context

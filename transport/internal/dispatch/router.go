@@ -143,6 +143,12 @@ func (res *Resource) route(method string) *Route {
 	return nil
 }
 
+// IsLong reports whether the route for a method was marked by [Route.Long].
+func (res *Resource) IsLong(method string) bool {
+	t := res.route(method)
+	return t != nil && t.long
+}
+
 // noRoute returns the 404 or 405 for a request without a route.
 func (r *Request) noRoute() error {
 	var allowed []string

@@ -1,6 +1,7 @@
 package front
 
 import (
+	"bytes"
 	"crypto/tls"
 	"io"
 	"net"
@@ -30,6 +31,11 @@ type conn struct {
 	unread   []byte    // has been read from the socket, and is neither served nor passed on
 	headBy   time.Time // the deadline of a head that was passed on incomplete; otherwise zero
 	idleFrom time.Time // the start of the idle timeout, if the front has set that as the read deadline; otherwise zero
+
+	afterPost  bool // the last request was a POST
+	passedPost bool // so was the last one that net/http got
+
+	responding atomic.Bool // net/http has begun to write the current response
 }
 
 // unframed is conn.left once the connection is net/http's alone.
@@ -40,9 +46,10 @@ const idleSlack = 100 * time.Millisecond
 
 // The phases of a connection.
 const (
-	passing int32 = iota // net/http has the request
-	waiting              // the front waits for a request
-	serving              // the front has the request
+	passing  int32 = iota // net/http has the request
+	waiting               // the front waits for a request
+	serving               // the front has the request
+	upgraded              // the front has given the socket to a websocket, and net/http must not touch it
 	closed
 )
 
@@ -75,6 +82,7 @@ func (c *conn) changed(state http.ConnState) {
 	case http.StateActive:
 		c.headBy = time.Time{}
 	case http.StateIdle:
+		c.responding.Store(false)
 		if c.between = c.left == 0; !c.between {
 			c.left = unframed
 		}
@@ -88,6 +96,8 @@ func (c *conn) changed(state http.ConnState) {
 
 func (c *conn) Read(to []byte) (int, error) {
 	switch {
+	case c.phase.Load() == upgraded:
+		return 0, io.EOF
 	case c.between:
 		c.between = false
 		if err := c.serveRequests(to); err != nil {
@@ -137,7 +147,11 @@ func (c *conn) watch(scratch []byte) error {
 
 // serveRequests serves requests until unread begins with one for net/http, and sets left. unread may then be a part of buffer.
 func (c *conn) serveRequests(buffer []byte) error {
-	defer c.phase.Store(passing)
+	defer func() {
+		if c.phase.Load() != upgraded {
+			c.phase.Store(passing)
+		}
+	}()
 	c.idleFrom = time.Time{}
 	for {
 		if c.phase.Store(waiting); c.server.stopping.Load() {
@@ -154,15 +168,21 @@ func (c *conn) serveRequests(buffer []byte) error {
 		if !c.phase.CompareAndSwap(waiting, serving) {
 			return io.EOF
 		}
-		sent, err := c.offer(h)
+		c.afterPost = string(h.method) == http.MethodPost
+		if c.afterPost || h.upgrade {
+			growStack(0)
+		}
+		sent, err := c.offer(&h)
 		if err != nil {
 			return err
 		}
 		if sent.IsZero() {
-			c.left = int64(h.size) + h.body
+			if c.left, c.passedPost = int64(h.size)+h.body, c.afterPost; h.upgrade || h.last {
+				c.left = unframed
+			}
 			return nil
 		}
-		c.unread = c.unread[h.size:]
+		c.unread = c.unread[h.size+int(h.body):]
 		c.tracked.SetBusy(false)
 		if sent.Sub(c.idleFrom) > idleSlack {
 			c.idleFrom = sent
@@ -171,25 +191,39 @@ func (c *conn) serveRequests(buffer []byte) error {
 	}
 }
 
+// growStack gives the goroutine the 16 KiB of stack that a write or a handshake needs. The runtime would otherwise double it at the
+// deepest call, and adjust three times as many frames. Call it with 0.
+//
+//go:noinline
+func growStack(i int) byte {
+	if i == 0 {
+		return 0
+	}
+	var frame [6 << 10]byte
+	frame[i/2] = 1
+	return frame[i]
+}
+
 const (
 	maxReads  = 16 // for one head, which is scanned again after each
 	headBegun = 4  // bytes after which net/http starts the time for a head: old clients send a CRLF after a body
 )
 
-// readHead reads until unread begins with a head, or with something that net/http has to judge. It fails only if nothing
-// arrives before the read deadline.
+// readHead reads until unread begins with a head, or with something that net/http has to judge. It fails only if no head
+// begins before the read deadline.
 func (c *conn) readHead(buffer []byte) (head, error) {
 	if len(c.unread) == 0 {
-		c.unread = nil // not kept while the connection is idle
-		var from io.Reader = c.Conn
-		if c.direct != nil {
-			from = c.direct
-		}
-		n, err := io.ReadAtLeast(from, buffer, 1)
-		if err != nil {
-			return head{}, err
-		}
-		c.unread = buffer[:n:len(buffer)]
+		c.unread = buffer[:0:len(buffer)] // a larger one is not kept while the connection is idle
+	}
+	least := 1
+	if c.reused {
+		least = headBegun
+	}
+	if err := c.fill(least); err != nil {
+		return head{}, err
+	}
+	if c.afterPost { // as net/http
+		c.unread = c.unread[headBegun-len(bytes.TrimLeft(c.unread[:headBegun], "\r\n")):]
 	}
 	most := c.server.http.MaxHeaderBytes
 	for reads := 1; ; reads++ {
@@ -198,28 +232,47 @@ func (c *conn) readHead(buffer []byte) (head, error) {
 			c.headBy = time.Time{}
 			return h, nil
 		}
-		if c.reused && c.headBy.IsZero() && len(c.unread) >= headBegun { // the time for the first head runs from the start of the connection
-			c.headBy, c.idleFrom = time.Now().Add(c.server.http.ReadHeaderTimeout), time.Time{}
-			_ = c.SetReadDeadline(c.headBy)
+		if c.reused && c.headBy.IsZero() { // the time for the first head runs from the start of the connection
+			c.headBy = time.Now().Add(c.server.http.ReadHeaderTimeout)
+			c.limitRead(c.headBy)
 		}
-		if h.size == unusual || len(c.unread) >= most || reads == maxReads || !c.readMore() {
+		// net/http's own read repeats an error.
+		if h.size == unusual || len(c.unread) >= most || reads == maxReads || c.fill(len(c.unread)+1) != nil {
+			if c.passedPost { // net/http skips this much, and must not skip line breaks that the front has left
+				c.unread = append([]byte("\r\n\r\n"), c.unread...)
+			}
 			return h, nil
 		}
 	}
 }
 
-// readMore adds to unread. It returns false after an error, which net/http's own read will repeat.
-func (c *conn) readMore() bool {
-	c.unread = slices.Grow(c.unread, 1<<10)
-	n, err := c.Conn.Read(c.unread[len(c.unread):cap(c.unread)])
-	c.unread = c.unread[:len(c.unread)+n]
-	return err == nil
+// limitRead replaces the idle timeout.
+func (c *conn) limitRead(by time.Time) {
+	c.idleFrom = time.Time{}
+	_ = c.SetReadDeadline(by)
+}
+
+// fill reads until unread has at least n bytes.
+func (c *conn) fill(n int) error {
+	var from io.Reader = c.Conn
+	if c.direct != nil {
+		from = c.direct
+	}
+	for len(c.unread) < n {
+		c.unread = slices.Grow(c.unread, 1<<10)
+		more, err := from.Read(c.unread[len(c.unread):cap(c.unread)])
+		if c.unread = c.unread[:len(c.unread)+more]; err != nil && len(c.unread) < n {
+			return err
+		}
+	}
+	return nil
 }
 
 // Close leaves a connection open while the front serves a request. Only a shutdown calls it then, and the connection ends
 // after the response.
 func (c *conn) Close() error {
-	if !c.phase.CompareAndSwap(waiting, closed) && c.phase.Load() == serving {
+	c.phase.CompareAndSwap(waiting, closed)
+	if phase := c.phase.Load(); phase == serving || phase == upgraded {
 		return nil
 	}
 	return c.Conn.Close()
@@ -233,11 +286,3 @@ func (c *conn) closeIfWaiting() {
 
 // NetConn is for [conns.Below].
 func (c *conn) NetConn() net.Conn { return c.Conn }
-
-// CloseWrite is for net/http, so that a client can read the response to a request that was not read to its end.
-func (c *conn) CloseWrite() error {
-	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
-		return half.CloseWrite()
-	}
-	return nil
-}

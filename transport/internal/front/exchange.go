@@ -3,28 +3,35 @@ package front
 import (
 	"bytes"
 	"context"
+	"io"
 	"net"
 	"net/http"
 	"net/textproto"
-	"strconv"
-	"strings"
+	"net/url"
 	"sync"
 	"time"
+	"unsafe"
 
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Exchange is a GET request without a body, and its response. It is valid only during the call that it is passed to, but its
+// MaxBody is the longest body of a request that the front serves, in bytes. A connection has a buffer of that size anyway.
+const MaxBody = 4 << 10
+
+// Exchange is a request with at most a short body, and its response. It is valid only during the call that it is passed to, but its
 // strings may be kept.
 type Exchange struct {
+	Method string
 	Target string // the path and the query, as they were sent
 
-	conn  *conn
-	lines []byte
-	sent  time.Time // when the response was written; zero until then
-	err   error     // of writing
+	conn    *conn
+	head    head
+	body    string
+	bodyErr error
+	sent    time.Time // when the response was written; zero until then
+	err     error     // why the connection ends here
 
 	// Kept for the next response.
 	header []byte // the lines of Add
@@ -35,17 +42,34 @@ type Exchange struct {
 
 var exchanges = sync.Pool{New: func() any { return new(Exchange) }}
 
-// offer lets the server's function serve a request, if it is one for the front. sent is zero if it was not served.
-func (c *conn) offer(h head) (sent time.Time, err error) {
-	if h.target == nil {
+// methods are those of the requests that the front serves.
+var methods = [...]string{http.MethodGet, http.MethodPost, http.MethodOptions, http.MethodDelete, http.MethodPut, http.MethodPatch}
+
+// servable returns the request's method, or "" if the request is not for the front.
+func (h *head) servable() string {
+	for _, method := range &methods {
+		if string(h.method) == method && (h.body == 0 || h.body <= MaxBody && method != http.MethodGet) {
+			return method
+		}
+	}
+	return ""
+}
+
+// offer lets the server's function serve a request, if it is one for the front. sent is zero if it was not served. After an error,
+// no request follows.
+func (c *conn) offer(h *head) (sent time.Time, err error) {
+	method, after := h.servable(), int64(len(c.unread)-h.size)
+	if method == "" || h.upgrade && after > 0 || h.last && after < h.body { // net/http has its own rules for the last two
 		return sent, nil
 	}
 	c.tracked.SetBusy(true)
 	x := exchanges.Get().(*Exchange)
-	x.conn, x.Target, x.lines = c, string(h.target), h.lines
+	x.conn, x.Method, x.Target, x.head = c, method, string(h.target), *h
 	c.server.serve(x)
-	sent, err = x.sent, x.err
-	x.conn, x.lines, x.sent, x.err, x.header = nil, nil, time.Time{}, nil, x.header[:0]
+	if sent, err = x.sent, x.err; x.head.last && !sent.IsZero() {
+		err = io.EOF
+	}
+	*x = Exchange{header: x.header[:0], text: x.text, date: x.date, dated: x.dated}
 	exchanges.Put(x)
 	return sent, err
 }
@@ -60,90 +84,67 @@ func (x *Exchange) Context() context.Context { return x.conn.tracked.Context() }
 // false, and the request must be left to net/http.
 func (x *Exchange) ReadHeader(to *request.HeaderList) (host string, ok bool) {
 	hosts := 0
-	for line := range strings.Lines(string(x.lines)) {
-		name, value, _ := strings.Cut(line, ":")
-		if name, value = textproto.CanonicalMIMEHeaderKey(name), textproto.TrimString(value); name == "Host" {
+	for rest := bytes.Clone(x.head.lines); len(rest) > 0; {
+		colon, end := canonicalize(rest), bytes.IndexByte(rest, '\r')
+		line := unsafe.String(&rest[0], end) // this part of the copy does not change again
+		if name, value := line[:colon], textproto.TrimString(line[colon+1:]); name == "Host" {
 			host, hosts = value, hosts+1
 		} else {
 			to.Add(name, value)
 		}
+		rest = rest[end+len("\r\n"):]
 	}
 	return host, hosts == 1 && httpguts.ValidHostHeader(host)
 }
 
-// Add adds a header to the response, unless it is one that Send decides. Line breaks become spaces, as with net/http.
-func (x *Exchange) Add(name, value string) {
-	switch name {
-	case "Content-Length", "Transfer-Encoding", "Connection", "Date":
-		return
-	}
-	b := append(x.header, "\r\n"...)
-	x.header = append(append(append(b, name...), ": "...), value...)
-	if line := x.header[len(b):]; bytes.IndexByte(line, '\r') >= 0 || bytes.IndexByte(line, '\n') >= 0 {
-		copy(line, lineBreaks.Replace(string(line)))
-	}
-}
-
-// Set is Add, after it has removed the header's earlier lines.
-func (x *Exchange) Set(name, value string) {
-	kept := x.header[:0]
-	for line := range bytes.SplitSeq(x.header, []byte("\r\n")) {
-		if has, _, ok := bytes.Cut(line, []byte(":")); ok && string(has) != name {
-			kept = append(append(kept, "\r\n"...), line...)
+// canonicalize gives the name at the start of a valid header line its canonical form, and returns its length. Package textproto
+// would allocate for each of the names that browsers and proxies send in lower case.
+func canonicalize(line []byte) (n int) {
+	for wrong := byte('a'); line[n] != ':'; n++ { // wrong is the first letter of the case to change
+		b := line[n]
+		if b-wrong < 26 {
+			line[n] = b ^ ('a' - 'A')
+		}
+		if wrong = 'A'; b == '-' {
+			wrong = 'a'
 		}
 	}
-	x.header = kept
-	x.Add(name, value)
+	return n
 }
 
-var lineBreaks = strings.NewReplacer("\r", " ", "\n", " ")
+// Length returns the declared length of the body, in bytes.
+func (x *Exchange) Length() int64 { return x.head.body }
 
-// tlsRecord is how many bytes are copied into one write where there is no writev.
-const tlsRecord = 16 << 10
+// Arrived reports whether ReadBody has nothing to wait for. Browsers send a body after its head, in a segment of its own.
+func (x *Exchange) Arrived() bool { return len(x.conn.unread) >= x.head.size+int(x.head.body) }
 
-// Send writes the response, on a TCP socket usually with one system call. It calls mayWait before a write that can wait for
-// the client. If writing fails, the connection is closed.
-func (x *Exchange) Send(status int, body []byte, mayWait func()) {
-	c, now := x.conn, time.Now()
-	if !hasBody(status) {
-		body = nil
+// ReadBody returns the body, and waits for it for up to [request.BodyTimeout]. The request can no longer be left to net/http.
+// After an error, the connection ends with the response.
+func (x *Exchange) ReadBody() (string, error) {
+	c, h := x.conn, &x.head
+	if h.body == 0 || x.body != "" || x.bodyErr != nil {
+		return x.body, x.bodyErr
 	}
-	x.sent, x.text = now, x.appendHead(x.text[:0], status, len(body), now)
-	var first []byte
-	if c.direct == nil {
-		n := min(len(body), max(0, tlsRecord-len(x.text)))
-		x.text = append(x.text, body[:n]...)
-		first, body = x.text, body[n:]
-	} else if first, body = c.direct.tryWrite(x.text, body); len(first)+len(body) == 0 {
-		return
+	end := h.size + int(h.body)
+	if !x.Arrived() {
+		c.limitRead(time.Now().Add(request.BodyTimeout))
 	}
-	mayWait()
-	_ = c.SetWriteDeadline(now.Add(c.server.http.WriteTimeout))
-	for _, part := range [...][]byte{first, body} {
-		if len(part) > 0 && x.err == nil {
-			_, x.err = c.Write(part)
-		}
+	if x.bodyErr = c.fill(end); x.bodyErr == nil {
+		x.body = string(c.unread[h.size:end])
+	} else if h.last = true; x.bodyErr == io.EOF {
+		x.bodyErr = io.ErrUnexpectedEOF
 	}
-	_ = c.SetWriteDeadline(time.Time{})
-	x.sent = time.Now()
+	return x.body, x.bodyErr
 }
 
-func hasBody(status int) bool {
-	return status != http.StatusNoContent && status != http.StatusNotModified
-}
-
-func (x *Exchange) appendHead(b []byte, status, length int, now time.Time) []byte {
-	b = strconv.AppendInt(append(b, "HTTP/1.1 "...), int64(status), 10)
-	b = append(append(b, ' '), http.StatusText(status)...)
-	b = append(b, x.header...)
-	if hasBody(status) {
-		b = strconv.AppendInt(append(b, "\r\nContent-Length: "...), int64(length), 10)
+// Request converts the request, without its body and the state of TLS. It takes the parsed Target and the results of ReadHeader.
+func (x *Exchange) Request(ctx context.Context, target url.URL, host string, header *request.HeaderList) *http.Request {
+	r := http.Request{
+		Method: x.Method, URL: &target, RequestURI: x.Target, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
+		Host: host, Header: request.HTTPHeader(header), Body: http.NoBody,
 	}
-	if x.conn.server.stopping.Load() {
-		b = append(b, "\r\nConnection: close"...)
+	if peer := x.conn.RemoteAddr(); peer != nil {
+		r.RemoteAddr = peer.String()
 	}
-	if x.dated != now.Unix() {
-		x.dated, x.date = now.Unix(), now.UTC().AppendFormat(append(x.date[:0], "\r\nDate: "...), http.TimeFormat)
-	}
-	return append(append(b, x.date...), "\r\n\r\n"...)
+	return r.WithContext(ctx)
 }

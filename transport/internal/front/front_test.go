@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"runtime"
 	"slices"
 	"strconv"
@@ -33,11 +34,14 @@ func newHTTP(h http.HandlerFunc) *http.Server {
 	}
 }
 
-// echo responds with the request. It does not read the body of one for /unread.
+// echo responds with the request. It does not read the body if the target ends in /unread, as for a request that is rejected.
 func echo(w http.ResponseWriter, r *http.Request) {
+	if r.ContentLength != 0 {
+		http.NewResponseController(w).SetReadDeadline(time.Now().Add(request.BodyTimeout))
+	}
 	var body []byte
-	if r.URL.Path != "/unread" {
-		body, _ = io.ReadAll(r.Body)
+	if !strings.HasSuffix(r.RequestURI, "/unread") {
+		body = bodyOrError(io.ReadAll(r.Body))
 	}
 	text := describe(r.Method, r.RequestURI, r.Host, r.Header, body)
 	w.Header().Set("Content-Type", "text/plain")
@@ -50,11 +54,29 @@ func echo(w http.ResponseWriter, r *http.Request) {
 func echoHot(x *Exchange) {
 	var header request.HeaderList
 	host, ok := x.ReadHeader(&header)
-	if _, err := url.ParseRequestURI(x.Target); ok && err == nil && strings.HasPrefix(x.Target, "/hot") {
-		x.Add("Content-Type", "text/plain")
-		x.Add("Lines", "a\r\nb: c")
-		x.Send(200, describe("GET", x.Target, host, request.HTTPHeader(&header), nil), func() {})
+	target, err := url.ParseRequestURI(x.Target)
+	var body []byte
+	switch {
+	case !ok || err != nil || !strings.HasPrefix(x.Target, "/hot"):
+		return
+	case x.IsUpgrade():
+		x.Upgrade(x.Request(x.Context(), *target, host, &header))
+		return
+	case !strings.HasSuffix(x.Target, "/unread"):
+		body = bodyOrError(x.ReadBody())
 	}
+	x.Add("Lines", "first")
+	x.Add("Content-Type", "text/plain")
+	x.Add("Lines", "second")
+	x.Set("Lines", "a\r\nb: c")
+	x.Send(200, describe(x.Method, x.Target, host, request.HTTPHeader(&header), body), func() {})
+}
+
+func bodyOrError[T string | []byte](body T, err error) []byte {
+	if err != nil {
+		return fmt.Append(nil, "incomplete; timeout: ", errors.Is(err, os.ErrDeadlineExceeded))
+	}
+	return []byte(body)
 }
 
 func describe(method, target, host string, h http.Header, body []byte) []byte {
@@ -107,7 +129,6 @@ func converse(t *testing.T, s server, text string, step int) (transcript []strin
 			time.Sleep(2*time.Second + time.Millisecond) // never at the moment of a timeout
 		}
 	}()
-	c.SetDeadline(start.Add(time.Hour)) // these servers wait for a body forever
 	all, _ := io.ReadAll(c)
 	transcript = append(transcript, fmt.Sprint("closed after ", time.Since(start)))
 	for _, block := range strings.Split(string(all), "\r\n\r\n") {
@@ -150,7 +171,17 @@ var (
 	hot       = message("GET /hot", "")
 	hotLength = fmt.Sprint("Content-Length: ", len(hot))
 	hotChunks = fmt.Sprintf("%x\r\n%s\r\n0\r\n\r\n", len(hot), hot)
+	post      = message("POST /hot", hot, hotLength)
+	coldPost  = message("POST /", hot, hotLength)
 )
+
+func postOf(n int) string {
+	return message("POST /hot", strings.Repeat(hot, n)[:n], fmt.Sprint("Content-Length: ", n))
+}
+
+func handshakeFor(path string) string {
+	return message("GET "+path, "", "Connection: keep-alive, Upgrade", "Upgrade: websocket")
+}
 
 // between has what may come between two hot requests, and how many requests the front then serves.
 var between = map[string]int{
@@ -160,46 +191,96 @@ var between = map[string]int{
 	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 6<<10)):                               3,
 	message("GET /h~ot", ""): 3,
 
+	// Bodies.
+	post:                                    3,
+	post + coldPost + post:                  4,
+	postOf(0) + postOf(1) + postOf(MaxBody): 5,
+	message("POST /hot", ""):                3,
+	message("DELETE /hot", hot, fmt.Sprintf("content-LENGTH:00%d  ", len(hot))): 3,
+	message("POST /hot", "~~"+hot, hotLength):                                   3,
+	message("POST /hot", "a~b~c~~~~~~~~", "Content-Length: 3"):                  3,
+	message("POST /hot/unread", hot, hotLength):                                 3,
+	message("POST /hot/unread", "~"+hot, hotLength):                             3,
+	message("POST /hot", "", hotLength):                                         2,
+	message("POST /hot", hot, "Content-Length: 4"):                              2,
+	message("POST /hot", hot, hotLength, "Connection: Close"):                   2,
+	handshakeFor("/hot") + "~":                                                  3,
+
+	// The body takes too long.
+	message("POST /hot", strings.Repeat("a~", 30), "Content-Length: 30"): 2,
+	message("POST /hot/unread", strings.Repeat("~", 30)+hot, hotLength):  2,
+
+	// Up to four bytes of line breaks may follow a POST, whoever has served it.
+	post + "\r\n":                              3,
+	post + "\r\n~~~":                           3,
+	post + "\n\n\r\r":                          3,
+	post + "\r\n\r\n~~":                        2,
+	post + "\r\n\r\n\r\n":                      2,
+	coldPost + "\r\n":                          2,
+	coldPost + "\r\n\r\n\r\n":                  1,
+	coldPost + hot + "\r\n":                    2,
+	message("PUT /hot", hot+"\r\n", hotLength): 2,
+
 	// net/http gets one request.
 	message("GET /cold", ""):                2,
 	message("HEAD /hot", ""):                2,
 	message("GET /hot", hot, hotLength):     2,
-	message("POST /hot", hot, hotLength):    2,
+	message("post /hot", hot, hotLength):    2,
+	postOf(MaxBody + 1):                     2,
 	message("POST /", "~~"+hot, hotLength):  2,
 	message("POST /unread", hot, hotLength): 2,
 	message("POST /", strings.Repeat(hot, 500), fmt.Sprint("content-length:0", 500*len(hot))): 2,
 
 	// net/http gets the connection.
-	message("POST /", hotChunks, "Transfer-Encoding: chunked"):                      1,
-	message("GET /hot", hotChunks, "transfer-encoding: chunked"):                    1,
-	message("POST /", hotChunks, "Content-Length: 4", "Transfer-Encoding: chunked"): 1,
-	message("GET /hot", hotChunks, "Transfer-Encoding : chunked"):                   1,
-	message("GET /hot", hot, hotLength, hotLength):                                  1,
-	message("GET /hot", hot, hotLength, "Content-Length: 0"):                        1,
-	message("GET /hot", hot, "Content-Length: +0"):                                  1,
-	message("GET /hot", hot, "Content-Length: 18446744073709551616"):                1,
-	message("GET /hot", hot, "A: b\n"+hotLength):                                    1,
-	message("GET /hot", hot, "A: b\r"+hotLength):                                    1,
-	message("GET /hot", hot, "A: b", " "+hotLength):                                 1,
-	message("POST /", hot, hotLength, "Expect: 100-continue"):                       1,
-	message("POST /", hot+"\r\n", hotLength):                                        1,
-	message("GET /hot", "", "Connection: close"):                                    1,
-	message("GET /hot", "", "Upgrade: h2c"):                                         1,
-	message("GET /hot", "", "Host: y"):                                              1,
-	message("GET /hot", "", "A: \x00"):                                              1,
-	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 9<<10)):                  1,
-	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 20<<10)):                 1,
-	message("GET http://y/hot", ""):                                                 1,
-	message("GET /hot%", ""):                                                        1,
-	message("GET /hot a", ""):                                                       1,
-	"GET /hot HTTP/1.0\r\nHost: x\r\n\r\n":                                          1,
-	"GET /hot HTTP/1.1\r\n\r\n":                                                     1,
-	"GET /hot HTTP/1.1\r\nHost: a b\r\n\r\n":                                        1,
-	"nonsense\r\n":                                                                  1,
+	message("POST /", hotChunks, "Transfer-Encoding: chunked"):                       1,
+	message("GET /hot", hotChunks, "transfer-encoding: chunked"):                     1,
+	message("POST /", hotChunks, "Content-Length: 4", "Transfer-Encoding: chunked"):  1,
+	message("GET /hot", hotChunks, "Transfer-Encoding : chunked"):                    1,
+	message("GET /hot", hot, hotLength, hotLength):                                   1,
+	message("GET /hot", hot, hotLength, "Content-Length: 0"):                         1,
+	message("GET /hot", hot, "Content-Length: +0"):                                   1,
+	message("GET /hot", hot, "Content-Length: 18446744073709551616"):                 1,
+	message("GET /hot", hot, "A: b\n"+hotLength):                                     1,
+	message("GET /hot", hot, "A: b\r"+hotLength):                                     1,
+	message("GET /hot", hot, "A: b", " "+hotLength):                                  1,
+	message("POST /", hot, hotLength, "Expect: 100-continue"):                        1,
+	message("GET /cold", "", "Connection: close"):                                    1,
+	message("GET /hot", "", "Connection: keep-alive", "Connection: close"):           1,
+	message("GET /hot", "", "Connection: a, close"):                                  1,
+	message("GET /hot", hot, "Connection: Upgrade", "Upgrade: websocket", hotLength): 1,
+	handshakeFor("/hot"): 1,
+	message("POST /hot/unread", "~"+hot, hotLength, "Connection: close"): 1,
+	handshakeFor("/cold") + "~":                                     1,
+	message("GET /hot", "", "Upgrade: h2c"):                         1,
+	message("GET /hot", "", "Host: y"):                              1,
+	message("GET /hot", "", "A: \x00"):                              1,
+	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 9<<10)):  1,
+	message("GET /hot", "", "Cookie: "+strings.Repeat("x", 20<<10)): 1,
+	message("GET http://y/hot", ""):                                 1,
+	message("GET /hot%", ""):                                        1,
+	message("GET /hot a", ""):                                       1,
+	"GET /hot HTTP/1.0\r\nHost: x\r\n\r\n":                          1,
+	"GET /hot HTTP/1.1\r\n\r\n":                                     1,
+	"GET /hot HTTP/1.1\r\nHost: a b\r\n\r\n":                        1,
+	"nonsense\r\n":                                                  1,
 
 	// The head takes too long.
 	message("GET /h~~ot", ""):                       1,
 	message("GET /h~ot", "", "Upgrade: x", "A: ~b"): 1,
+}
+
+// No body is the front's if its length is in any doubt.
+func init() {
+	for _, lines := range []string{
+		"Content-Length:", "Content-Length: -1", "Content-Length: +4", "Content-Length: 0x4", "Content-Length: 4_0", "Content-Length: 4, 4",
+		"Content-Length: 4 4", "Content-Length:\t4", "Content-Length: 4\v", "Content-Length: 4\u00a0", "Content-Length : 4", " Content-Length: 4",
+		"Content-Length:\r\n 4", "Content-Length: 4\r\nContent-Length: 4", "Content-Length:\r\nContent-Length: 4", "Content-Length: 4\n",
+		"Transfer-Encoding: chunked", "Transfer-Encoding: identity\r\nContent-Length: 4", "Content-Length: 4\r\nTRANSFER-ENCODING: chunked",
+		"Content-Length: 4\r\nTransfer-Encoding:", "Content-Length: 4\r\nExpect: 100-continue", "Content-Length: 4\r\nExpect: other",
+		"Content-Length: 4\r\nConnection: Content-Length", "Connection: Upgrade\r\nUpgrade: websocket",
+	} {
+		between[message("POST /hot", hotChunks, lines)] = 1
+	}
 }
 
 func TestFrontRespondsLikeNetHTTP(t *testing.T) {
@@ -211,6 +292,32 @@ func TestFrontRespondsLikeNetHTTP(t *testing.T) {
 			if len(text)/step < 1000 {
 				compare(t, text, step)
 				compare(t, hot+text+hot+text+hot, step)
+			}
+		}
+	}
+}
+
+// FuzzConversation compares whole connections, with their pauses and timeouts.
+func FuzzConversation(f *testing.F) {
+	const most = 1000 // bytes
+	for text := range between {
+		if len(text) < most {
+			f.Add(post+text+post, uint8(200))
+		}
+	}
+	f.Fuzz(func(t *testing.T, text string, step uint8) {
+		if len(text) < 2*most {
+			compare(t, text, int(step)+1)
+		}
+	})
+}
+
+func TestIsTextSeesEveryByte(t *testing.T) {
+	for _, other := range []byte(" ~\x80\xff") {
+		for i := range 256 * 17 {
+			text, b := slices.Repeat([]byte{other}, 17), byte(i)
+			if text[i/256] = b; isText(text) != (b >= ' ' && b != 0x7f) {
+				t.Fatalf("%q: %v", text, isText(text))
 			}
 		}
 	}
@@ -229,9 +336,9 @@ func FuzzScan(f *testing.F) {
 			return
 		}
 		var header request.HeaderList
-		host, ok := (&Exchange{lines: h.lines}).ReadHeader(&header)
+		host, ok := (&Exchange{head: h}).ReadHeader(&header)
 		_, err := url.ParseRequestURI(string(h.target))
-		servable := ok && err == nil
+		servable := h.servable() != "" && ok && err == nil
 		r, err := http.ReadRequest(in)
 		if err != nil {
 			if servable {
@@ -239,10 +346,10 @@ func FuzzScan(f *testing.F) {
 			}
 			return
 		}
-		if rest, _ := io.ReadAll(in); h.size != len(text)-len(rest) || h.body != r.ContentLength || r.Close {
+		if rest, _ := io.ReadAll(in); h.size != len(text)-len(rest) || h.body != r.ContentLength || h.last != r.Close {
 			t.Fatalf("scan found %+v, and net/http %+v before %q", h, r, rest)
 		}
-		got, want := describe("GET", string(h.target), host, request.HTTPHeader(&header), nil), describe(r.Method, r.RequestURI, r.Host, r.Header, nil)
+		got, want := describe(h.servable(), string(h.target), host, request.HTTPHeader(&header), nil), describe(r.Method, r.RequestURI, r.Host, r.Header, nil)
 		if servable && !slices.Equal(got, want) {
 			t.Fatalf("got %s, want %s", got, want)
 		}
@@ -315,6 +422,7 @@ func TestShutdown(t *testing.T) {
 		err         error
 	}{
 		{hot, time.Minute, 0, 1, nil},
+		{message("POST /hot/slow", hot, hotLength) + hot, time.Minute, takes, 1, nil},
 		{slow + hot, time.Minute, takes, 1, nil},
 		{message("GET /cold", "") + slow, time.Minute, takes, 2, nil},
 		{message("GET /cold", "") + slow, time.Second, time.Second, 1, context.DeadlineExceeded},
@@ -388,16 +496,45 @@ func TestUpgradeGetsTheBareConnection(t *testing.T) {
 			c.Close()
 		}), new(conns.Tracker), echoHot)
 		go s.Serve(l)
-		c, err := dial("tcp", l.Addr().String())
-		if err != nil {
-			t.Fatal(err)
+		for _, path := range []string{"/cold", "/hot"} {
+			c, err := dial("tcp", l.Addr().String())
+			if err != nil {
+				t.Fatal(err)
+			}
+			io.WriteString(c, hot+handshakeFor(path))
+			if got, _ := io.ReadAll(c); !strings.HasPrefix(string(got), "HTTP/1.1 200") || !strings.HasSuffix(string(got), want) {
+				t.Errorf("%s: got %q, want a response and %q", path, got, want)
+			}
+			conns.Below(c).Close()
 		}
-		io.WriteString(c, hot+message("GET /", "", "Connection: Upgrade", "Upgrade: websocket"))
-		if got, _ := io.ReadAll(c); !strings.HasPrefix(string(got), "HTTP/1.1 200") || !strings.HasSuffix(string(got), want) {
-			t.Errorf("got %q, want a response and %q", got, want)
-		}
-		if err := errors.Join(conns.Below(c).Close(), s.Shutdown(t.Context())); err != nil {
+		if err := s.Shutdown(t.Context()); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+func TestUpgradedConnectionOutlivesTheServer(t *testing.T) {
+	for _, before := range []string{"", post, coldPost} {
+		synctest.Test(t, func(t *testing.T) {
+			s := New(newHTTP(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == "GET" && r.Context().Value(http.ServerContextKey) == nil { // not net/http's
+					c, _, _ := http.NewResponseController(w).Hijack()
+					go func() {
+						io.CopyN(c, c, 4)
+						c.Close()
+					}()
+				}
+			}), new(conns.Tracker), echoHot)
+			c := connect(t, s)
+			go func() {
+				io.WriteString(c, before+handshakeFor("/hot"))
+				time.Sleep(time.Hour)
+				s.Close()
+				io.WriteString(c, "ping")
+			}()
+			if got, _ := io.ReadAll(c); !strings.HasSuffix(string(got), "ping") {
+				t.Errorf("after %q: got %q", before, got)
+			}
+		})
 	}
 }

@@ -1,10 +1,13 @@
-// Package front serves the most frequent GET requests of a port before net/http sees them, which halves their cost. All other
+// Package front serves the most frequent requests of a port before net/http sees them, which halves their cost. All other
 // requests on the same connections still go to net/http.
 //
-//	server    accepts connections, and drains them
+//	server    knows the connections, and drains them
+//	accept    accepts them
 //	conn      the connection that net/http reads from: it passes on one request at a time
 //	head      finds the end of a request, if there can be no doubt about it
-//	exchange  a request that the front serves, and its response
+//	exchange  a request that the front serves
+//	response  its response
+//	rejected  what follows when net/http rejects a request
 //	direct    the system calls for a TCP socket
 //	upgrade   gives a websocket the bare connection
 //
@@ -14,22 +17,22 @@
 package front
 
 import (
-	"cmp"
 	"context"
-	"crypto/tls"
-	"errors"
 	"net"
 	"net/http"
-	"runtime/debug"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/usherhq/usher/transport/internal/conns"
 )
 
 // Server is an [http.Server] with a front.
 type Server struct {
+	// Malformed responds to a request that net/http cannot parse, in place of net/http's plain text with that status. It may be nil.
+	Malformed func(x *Exchange, status int)
+	// Linger is called after the response to a request that was not read to its end, before the connection is closed. It may be nil.
+	Linger func(net.Conn)
+
 	http    *http.Server
 	tracker *conns.Tracker
 	serve   func(*Exchange)
@@ -43,7 +46,7 @@ type Server struct {
 // New puts a front before h, which it takes over. h needs its ErrorLog, ConnState, MaxHeaderBytes, and timeouts for headers, writes
 // and idle connections. They apply to the front too. t is the tracker that ConnState reports to.
 //
-// serve is offered GET requests without a body, on the connection's goroutine. If it sends no response, h gets the request.
+// serve is offered requests with at most a short body, on the connection's goroutine. If it sends no response, h gets the request.
 func New(h *http.Server, t *conns.Tracker, serve func(*Exchange)) *Server {
 	s := &Server{http: h, tracker: t, serve: serve, open: map[*conn]struct{}{}, drained: make(chan struct{})}
 	track := h.ConnState
@@ -60,48 +63,9 @@ func New(h *http.Server, t *conns.Tracker, serve func(*Exchange)) *Server {
 // Serve is like [http.Server.Serve], but any error of l ends it. It may be called once.
 func (s *Server) Serve(l net.Listener) error {
 	ctx, cancel := context.WithCancelCause(context.Background())
-	ready := &queue{Listener: l, ctx: ctx, cancel: cancel, conns: make(chan net.Conn)}
-	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() {
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				cancel(err)
-				return
-			}
-			switch c := c.(type) {
-			case *tls.Conn:
-				s.tracker.Opened(c)
-				running.Go(func() { s.handshake(c, ready) })
-			case interface{ ConnectionState() tls.ConnectionState }: // an application's own TLS
-				ready.put(c.(net.Conn))
-			default:
-				ready.put(&conn{Conn: c, server: s, direct: newDirect(c)})
-			}
-		}
-	})
+	ready := &queue{Listener: l, server: s, ctx: ctx, cancel: cancel}
+	defer ready.running.Wait()
 	return s.http.Serve(ready)
-}
-
-// handshake learns which protocol a client speaks, since net/http serves HTTP/2 only on a bare *tls.Conn.
-func (s *Server) handshake(c *tls.Conn, ready *queue) {
-	defer func() {
-		if v := recover(); v != nil { // in a function of the application's tls.Config
-			s.http.ErrorLog.Printf("panic in the TLS handshake with %v: %v\n%s", c.RemoteAddr(), v, debug.Stack())
-			s.tracker.Closed(c)
-			_ = conns.Below(c).Close()
-		}
-	}()
-	_ = c.SetDeadline(time.Now().Add(s.http.ReadHeaderTimeout))
-	err := c.HandshakeContext(ready.ctx)
-	_ = c.SetDeadline(time.Time{})
-	s.tracker.Closed(c)
-	if err != nil || cmp.Or(c.ConnectionState().NegotiatedProtocol, "http/1.1") != "http/1.1" {
-		ready.put(c) // net/http gets the same error, and deals with it
-		return
-	}
-	ready.put(secureConn{&conn{Conn: c, server: s}})
 }
 
 // Shutdown is like [http.Server.Shutdown].
@@ -153,34 +117,4 @@ func (s *Server) remove(c *conn) {
 	if delete(s.open, c); known && s.stopping.Load() && len(s.open) == 0 {
 		close(s.drained)
 	}
-}
-
-// queue is the listener from which net/http gets the connections.
-type queue struct {
-	net.Listener
-	ctx    context.Context // ends when the listener is closed or fails
-	cancel context.CancelCauseFunc
-	conns  chan net.Conn
-}
-
-func (q *queue) put(c net.Conn) {
-	select {
-	case q.conns <- c:
-	case <-q.ctx.Done():
-		_ = conns.Below(c).Close()
-	}
-}
-
-func (q *queue) Accept() (net.Conn, error) {
-	select {
-	case c := <-q.conns:
-		return c, nil
-	case <-q.ctx.Done():
-		return nil, errors.Join(context.Cause(q.ctx)) // wrapped, since net/http would retry a temporary error forever
-	}
-}
-
-func (q *queue) Close() error {
-	q.cancel(net.ErrClosed)
-	return q.Listener.Close()
 }

@@ -2,9 +2,69 @@ package front
 
 import (
 	"bufio"
+	"cmp"
+	"crypto/tls"
 	"net"
 	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/transport/internal/request"
 )
+
+// IsUpgrade reports whether the request is a websocket's handshake.
+func (x *Exchange) IsUpgrade() bool { return x.head.upgrade }
+
+// Upgrade passes a handshake to the server's handler, which must either hijack the connection or write a short response. To net/http
+// a connection that is hijacked in this way has ended, so it reuses the 10 KB of buffers that it would otherwise give away.
+func (x *Exchange) Upgrade(r *http.Request) {
+	if secure, ok := x.conn.Conn.(*tls.Conn); ok {
+		r.TLS = new(secure.ConnectionState())
+	}
+	w := &handshakeWriter{x: x, header: http.Header{}}
+	if x.conn.server.http.Handler.ServeHTTP(w, r); x.err == http.ErrHijacked {
+		return
+	}
+	for name, value := range request.Lines(w.header) {
+		x.Add(name, value)
+	}
+	x.Send(cmp.Or(w.status, http.StatusOK), w.body, func() {})
+}
+
+// handshakeWriter is the [http.ResponseWriter] of Upgrade.
+type handshakeWriter struct {
+	x      *Exchange
+	header http.Header
+	status int
+	body   []byte
+}
+
+func (w *handshakeWriter) Header() http.Header { return w.header }
+
+func (w *handshakeWriter) WriteHeader(status int) { w.status = cmp.Or(w.status, status) }
+
+func (w *handshakeWriter) Write(b []byte) (int, error) {
+	w.body = append(w.body, b...)
+	return len(b), nil
+}
+
+// handshakeBytes is enough for the usual response to a handshake.
+const handshakeBytes = 256
+
+func (w *handshakeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	w.x.conn.phase.Store(upgraded)
+	w.x.err = http.ErrHijacked
+	c := w.x.Conn()
+	_ = c.SetReadDeadline(time.Time{})
+	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, 0), bufio.NewWriterSize(c, handshakeBytes)), nil
+}
+
+// SetWriteDeadline spares a websocket: net/http calls it even after it has failed to read a request.
+func (c *conn) SetWriteDeadline(t time.Time) error {
+	if c.phase.Load() == upgraded {
+		return nil
+	}
+	return c.Conn.SetWriteDeadline(t)
+}
 
 // upgrading gives h an upgradeWriter for each request that asks for another protocol.
 func upgrading(h http.Handler) http.Handler {
