@@ -25,7 +25,9 @@ var hotReads = map[string]bool{
 	"/v1/events/{event_id}":               true,
 	"/v1/events/{event_id}/heat":          true,
 	"/v1/events/{event_id}/room/progress": true,
-	"/v1/queue/{ticket}":                  true,
+	"/v1/events/{event_id}/room/draw":     true,
+	api.DrawChunkPath:                     true,
+	api.PlacePath:                         true,
 	api.SeatsPath:                         true,
 }
 
