@@ -12,7 +12,7 @@ func TestMapAgainstBuiltIn(t *testing.T) {
 	var m Map
 	want := map[uint64]uint32{}
 	for range 20_000 {
-		key, value := rng.Uint64N(2)<<32|rng.Uint64N(50), rng.Uint32N(3)
+		key, value := rng.Uint64N(30)<<32|13*rng.Uint64N(20), rng.Uint32N(3)
 		if m.Get(key) != want[key] || m.Len() != len(want) {
 			t.Fatalf("key %d has the value %d, want %d; %d keys, want %d", key, m.Get(key), want[key], m.Len(), len(want))
 		}
@@ -27,7 +27,7 @@ func TestMapAgainstBuiltIn(t *testing.T) {
 	for key := range want {
 		m.Set(key, 0)
 	}
-	if len(m.runs) != 0 {
-		t.Errorf("an empty map keeps %d entries", len(m.runs))
+	if m.runs != 0 || slices.ContainsFunc(m.chains, func(r *run) bool { return r != nil }) {
+		t.Errorf("an empty map keeps %d entries", m.runs)
 	}
 }
