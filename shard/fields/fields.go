@@ -21,7 +21,7 @@ var ErrCorrupt = errors.New("usher: corrupt fields")
 // Value is a type that lists its fields, always in the same order.
 type Value interface{ Fields(f *Fields) }
 
-// Fields writes or reads the fields of one value.
+// Fields writes or reads the fields of one value. Writing never stores to a field, because snapshots and the state share records.
 type Fields struct {
 	buf     []byte // written so far, or still to read
 	read    bool
@@ -78,14 +78,34 @@ func (f *Fields) Fail(format string, args ...any) {
 	f.buf = nil
 }
 
+// AtEnd reports whether Read has used up its input, so that all further fields are zero.
+func (f *Fields) AtEnd() bool { return f.read && !f.whole && len(f.buf) == 0 }
+
+// number writes v, or reads a number. Most take one byte, or none.
 func (f *Fields) number(v, most uint64) uint64 {
+	switch n, short := len(f.buf), min(most, 0x7f); {
+	case !f.read:
+		if v <= short && n < cap(f.buf) {
+			f.buf = f.buf[:n+1]
+			f.buf[n] = byte(v)
+			return v
+		}
+	case n == 0:
+		if !f.whole {
+			return 0
+		}
+	case uint64(f.buf[0]) <= short:
+		v, f.buf = uint64(f.buf[0]), f.buf[1:]
+		return v
+	}
+	return f.longNumber(v, most)
+}
+
+func (f *Fields) longNumber(v, most uint64) uint64 {
 	if !f.read {
 		f.Limit(v <= most)
 		f.buf = binary.AppendUvarint(f.buf, v)
 		return v
-	}
-	if len(f.buf) == 0 && !f.whole {
-		return 0
 	}
 	v, n := binary.Uvarint(f.buf)
 	if n <= 0 || v > most || n > 1 && f.buf[n-1] == 0 {
@@ -96,18 +116,12 @@ func (f *Fields) number(v, most uint64) uint64 {
 	return v
 }
 
-// unsigned writes or reads a number. Writing must not store to v, because snapshots and the state share records.
-func unsigned[T ~uint8 | uint32 | uint64](f *Fields, v *T, most T) {
-	if f.read {
-		*v = T(f.number(0, uint64(most)))
-	} else {
-		f.Limit(*v <= most)
-		f.buf = binary.AppendUvarint(f.buf, uint64(*v))
+// Enum is a small number, such as a state. Higher values than most are an error.
+func Enum[T ~uint8](f *Fields, v *T, most T) {
+	if n := f.number(uint64(*v), uint64(most)); f.read {
+		*v = T(n)
 	}
 }
-
-// Enum is a small number, such as a state. Higher values than most are an error.
-func Enum[T ~uint8](f *Fields, v *T, most T) { unsigned(f, v, most) }
 
 // Bool is a yes or no.
 func (f *Fields) Bool(v *bool) {
@@ -121,10 +135,18 @@ func (f *Fields) Bool(v *bool) {
 }
 
 // U32 is a number of up to 32 bits.
-func (f *Fields) U32(v *uint32) { unsigned(f, v, math.MaxUint32) }
+func (f *Fields) U32(v *uint32) {
+	if n := f.number(uint64(*v), math.MaxUint32); f.read {
+		*v = uint32(n)
+	}
+}
 
 // U64 is a number of up to 64 bits.
-func (f *Fields) U64(v *uint64) { unsigned(f, v, math.MaxUint64) }
+func (f *Fields) U64(v *uint64) {
+	if n := f.number(*v, math.MaxUint64); f.read {
+		*v = n
+	}
+}
 
 // I64 is a number that may be negative, such as a time or an amount of money.
 func (f *Fields) I64(v *int64) {
