@@ -114,13 +114,14 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 
 // keptTerms returns the terms of the hold that is left by a Shrink.
 func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
-	r := termsRecord{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}
+	r := termsRecord{rest: &moreTerms{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}}
 	if old := o.read(c.Terms.Event).terms.of(c.Hold); old != nil {
 		r = *old
 	}
 	r.Hold, r.Types, r.RecheckAt = hold, c.Terms.Types, now+recheckDelay
-	r.Instead, r.Tickets = cmp.Or(r.Instead, c.Hold), min(r.Tickets, inventory.People(c.Seats))
-	r.Channel.Seats = slices.DeleteFunc(slices.Clone(r.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
+	m := r.change()
+	m.Instead, m.Tickets = cmp.Or(m.Instead, c.Hold), min(m.Tickets, inventory.People(c.Seats))
+	m.Channel.Seats = slices.DeleteFunc(slices.Clone(m.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
 	return r
 }
 
@@ -191,18 +192,18 @@ func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64) e
 func (t *terms) noteReplacement(gen uint64, now int64, old, by uint32) {
 	n := t.byHold.Get(uint64(old))
 	if n == 0 {
-		t.add(gen, termsRecord{Hold: old, RecheckAt: now + recheckDelay, ReplacedBy: by})
+		t.add(gen, termsRecord{Hold: old, RecheckAt: now + recheckDelay, rest: &moreTerms{ReplacedBy: by}})
 		return
 	}
 	r := *t.get(n)
-	r.RecheckAt, r.ReplacedBy = now+recheckDelay, by
+	r.RecheckAt, r.change().ReplacedBy = now+recheckDelay, by
 	t.put(gen, n, r)
 }
 
 // ReplacedBy returns the hold that a ChangeHold has put in place of this one; 0: none. Read-only.
 func (o *Office) ReplacedBy(event, hold uint32) uint32 {
 	if r := o.read(event).terms.of(hold); r != nil {
-		return r.ReplacedBy
+		return r.more().ReplacedBy
 	}
 	return 0
 }

@@ -77,6 +77,9 @@ func (t *Terms) Fields(f *fields.Fields) {
 		f.U32(&e.VoucherUses)
 		f.U32(&e.Instead)
 	})
+	if f.AtEnd() { // as for most claims
+		return
+	}
 	for i := range t.Events {
 		t.Events[i].Discount.list(f)
 	}
@@ -87,13 +90,17 @@ func (t *Terms) Fields(f *fields.Fields) {
 }
 
 func (t *HoldTerms) list(f *fields.Fields) {
-	fields.List(f, &t.Types, seating.MaxSeatsPerHold, func(f *fields.Fields, p *TicketType) {
+	listTypes(f, &t.Types)
+	f.Text(&t.Voucher, MaxVoucher)
+}
+
+func listTypes(f *fields.Fields, types *[]TicketType) {
+	fields.List(f, types, seating.MaxSeatsPerHold, func(f *fields.Fields, p *TicketType) {
 		f.Text(&p.Name, MaxTypeName)
 		f.U32(&p.Count)
 		f.Bool(&p.OfSeat)
 		f.U32(&p.Seat)
 	})
-	f.Text(&t.Voucher, MaxVoucher)
 }
 
 // Refuses reports whether a claim with these terms cannot be granted at now, and then writes the rejection to out. Read-only.
@@ -141,7 +148,8 @@ func (o *Office) VoucherIsGone(event, hold uint32) bool {
 	if r == nil {
 		return false
 	}
-	t := EventTerms{HoldTerms: r.HoldTerms, VoucherUses: r.VoucherUses, Limits: VoucherLimits{Tickets: r.VoucherTickets}, Tickets: r.Tickets}
+	m := r.more()
+	t := EventTerms{HoldTerms: r.holdTerms(), VoucherUses: m.VoucherUses, Limits: VoucherLimits{Tickets: m.VoucherTickets}, Tickets: m.Tickets}
 	_, err := f.refuseUse(o.seats.Event(event), &t, 0)
 	return err != nil
 }
@@ -163,12 +171,17 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	kept := &o.write(t.Event).terms
-	r := termsRecord{Hold: hold, HoldTerms: t.HoldTerms, RecheckAt: now + recheckDelay, Instead: t.Instead, VoucherUses: t.VoucherUses}
-	r.VoucherTickets, r.Tickets = t.Limits.Tickets, t.Tickets
+	r := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
+	if t.Voucher != "" || t.Discount != (Discount{}) || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0 {
+		r.rest = &moreTerms{
+			Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead, VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
+		}
+	}
 	if ended := kept.of(t.Instead); ended != nil {
-		r.Channel, r.Instead = ended.Channel, cmp.Or(ended.Instead, t.Instead)
-	} else {
-		r.Channel = channelOf(o.seats.Event(t.Event), hold)
+		m := r.change()
+		m.Channel, m.Instead = ended.more().Channel, cmp.Or(ended.more().Instead, t.Instead)
+	} else if channel := channelOf(o.seats.Event(t.Event), hold); channel.Seats != nil {
+		r.change().Channel = channel
 	}
 	kept.add(o.gen, r)
 }
@@ -218,13 +231,11 @@ type PriceTerms struct {
 // Read-only.
 func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 	r := o.read(event).terms.of(hold)
-	switch {
-	case r == nil:
+	if r == nil {
 		return PriceTerms{Hold: hold}
-	case r.Instead != 0:
-		hold = r.Instead
 	}
-	return PriceTerms{r.HoldTerms, hold, r.Seats, r.Channel}
+	m := r.more()
+	return PriceTerms{r.holdTerms(), cmp.Or(m.Instead, hold), m.Seats, m.Channel}
 }
 
 // VoucherUsage returns how much of a voucher the holds and bookings of an event use now. Read-only.

@@ -19,10 +19,17 @@ const recheckDelay = inventory.Retention + inventory.MaxTTL
 
 // termsRecord has the terms of a hold, and then of its booking. It is empty once they are forgotten.
 type termsRecord struct {
-	Hold    uint32
-	Booking uint32 // that the hold became; 0: none yet
-	HoldTerms
-	RecheckAt   int64    // when to check whether they are still needed, unix ms; 0: never
+	Hold      uint32
+	Booking   uint32 // that the hold became; 0: none yet
+	RecheckAt int64  // when to check whether they are still needed, unix ms; 0: never
+	Types     []TicketType
+	rest      *moreTerms // nil: all zero; see more and change
+}
+
+// moreTerms is the part of a termsRecord that few new holds have. Without it, a record takes a third of the memory.
+type moreTerms struct {
+	Voucher     string // as in HoldTerms, like the next one
+	Discount    Discount
 	Seats       []uint32 // of the booking, when it was made
 	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0: none
 	VoucherUses uint32   // as in EventTerms
@@ -33,21 +40,50 @@ type termsRecord struct {
 	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0: none
 }
 
+var noMoreTerms moreTerms
+
+// more returns the rest of the record for reading.
+func (r *termsRecord) more() *moreTerms {
+	if r.rest == nil {
+		return &noMoreTerms
+	}
+	return r.rest
+}
+
+// change returns the rest of the record for writing. It is a copy, because snapshots share the old one.
+func (r *termsRecord) change() *moreTerms {
+	r.rest = new(*r.more())
+	return r.rest
+}
+
+func (r *termsRecord) holdTerms() HoldTerms {
+	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount}
+}
+
 // Fields lists the fields of the record.
 func (r *termsRecord) Fields(f *fields.Fields) {
+	voucher := r.more().Voucher
 	f.U32(&r.Hold)
 	f.U32(&r.Booking)
-	r.HoldTerms.list(f)
+	listTypes(f, &r.Types)
+	f.Text(&voucher, MaxVoucher)
 	f.I64(&r.RecheckAt)
-	fields.List(f, &r.Seats, seating.MaxSeatsPerHold, (*fields.Fields).U32)
-	f.U32(&r.Instead)
-	f.U32(&r.VoucherUses)
-	f.Text(&r.Channel.Name, inventory.MaxChannelName)
-	f.U32s(&r.Channel.Seats, seating.MaxSeatsPerHold)
-	r.Discount.list(f)
-	f.U32(&r.VoucherTickets)
-	f.U32(&r.Tickets)
-	f.U32(&r.ReplacedBy)
+	if f.Reading() && (voucher != "" || !f.AtEnd()) {
+		r.change().Voucher = voucher
+	}
+	m := r.rest
+	if m == nil {
+		return // zeros at the end are left out anyway
+	}
+	f.U32s(&m.Seats, seating.MaxSeatsPerHold)
+	f.U32(&m.Instead)
+	f.U32(&m.VoucherUses)
+	f.Text(&m.Channel.Name, inventory.MaxChannelName)
+	f.U32s(&m.Channel.Seats, seating.MaxSeatsPerHold)
+	m.Discount.list(f)
+	f.U32(&m.VoucherTickets)
+	f.U32(&m.Tickets)
+	f.U32(&m.ReplacedBy)
 }
 
 // keptUntil lets a page of records be dropped as soon as all are empty.
@@ -81,14 +117,15 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		return
 	}
 	if r.RecheckAt != 0 {
-		t.rechecks = append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
+		t.rechecks = dense.Append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
-	if r.Tickets > 0 && t.byHold.Get(uint64(r.Hold)) != n {
-		t.count(r, 1)
+	m := r.more()
+	if m.Tickets > 0 && t.byHold.Get(uint64(r.Hold)) != n {
+		t.count(m, 1)
 	}
-	if t.byHold.Set(uint64(r.Hold), n); r.Voucher != "" {
-		addTo(t.byVoucher, r.Voucher, n)
+	if t.byHold.Set(uint64(r.Hold), n); m.Voucher != "" {
+		addTo(t.byVoucher, m.Voucher, n)
 	}
 }
 
@@ -103,7 +140,7 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	}
 	r := *t.get(n)
 	h, _ := e.Hold(sale.Hold)
-	r.Booking, r.RecheckAt, r.Seats = sale.Booking, 0, slices.Clone(h.Seats())
+	r.Booking, r.RecheckAt, r.change().Seats = sale.Booking, 0, slices.Clone(h.Seats())
 	t.put(gen, n, r)
 }
 
@@ -158,7 +195,7 @@ func (t *terms) mayExceed(code string, more, limit uint32) bool {
 }
 
 // count adds a record to claimed (sign 1), or takes it away (sign -1).
-func (t *terms) count(r *termsRecord, sign int) {
+func (t *terms) count(r *moreTerms, sign int) {
 	if r.Tickets == 0 {
 		return
 	}
@@ -215,8 +252,8 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 			continue
 		}
 		t.byHold.Set(uint64(r.Hold), 0)
-		removeFrom(t.byVoucher, r.Voucher, next.n)
-		t.count(r, -1)
+		removeFrom(t.byVoucher, r.more().Voucher, next.n)
+		t.count(r.more(), -1)
 		t.put(gen, next.n, termsRecord{})
 	}
 	return done
@@ -224,7 +261,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 
 func (t *terms) check(e *inventory.Event) error {
 	for n, r := range t.all() {
-		if r.Hold != 0 && (max(r.Hold, r.ReplacedBy) > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n) {
+		if r.Hold != 0 && (max(r.Hold, r.more().ReplacedBy) > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n) {
 			return fmt.Errorf("terms %d are of hold %d and booking %d", n, r.Hold, r.Booking)
 		}
 	}
