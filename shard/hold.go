@@ -317,14 +317,3 @@ func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint6
 	}
 	return err
 }
-
-// Touch reads the memory that a claim needs: of its seats, its holder and its key. In a large event it is rarely in the
-// CPU's cache. A caller with many claims touches some of them before it applies the first, so that the CPU fetches all
-// that memory at once. The result has no meaning, but the caller must store it, or the compiler may leave the reads
-// out.
-func (s *State) Touch(event uint32, seats []uint32, holder []byte, key *inventory.Key) uint64 {
-	if e := s.Event(event); e != nil {
-		return e.Touch(seats, holder, key)
-	}
-	return 0
-}

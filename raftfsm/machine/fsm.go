@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // FSMConfig is what an FSM needs.
@@ -80,7 +81,7 @@ type FSM struct {
 	mu          sync.RWMutex // guards machine and its state
 	machine     Machine
 	reader      command.Reader
-	touched     uint64             // see shard.State.Touch
+	prefetch    inventory.Prefetch
 	wanted      [][]command.Result // where the results of the entry's next commands go, see ResultTable
 	unwanted    command.Result     // receives results that nobody waits for
 	dirty       []uint32
@@ -184,8 +185,9 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	for first, block := uint32(1), r.NextBlock(); len(block) > 0; block = r.NextBlock() {
 		for i := 0; seats != nil && skipped == nil && i < len(block); i++ {
 			f.position = first + uint32(i)
-			f.touched += seats.Touch(&block[i].Envelope)
+			seats.Prefetch(&f.prefetch, &block[i].Envelope)
 		}
+		f.prefetch.Read()
 		for i := range block {
 			if f.position = first + uint32(i); skipped != nil && slices.Contains(skipped, f.position) {
 				continue // nobody waits for the results of a replay

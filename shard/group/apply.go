@@ -4,6 +4,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -112,7 +113,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 
 	if !e.HasAdmission() {
 		g.State.Apply(now, c, out)
-	} else if g.replay(now, e, out) || g.enter(now, e, out) {
+	} else if !newTerms && g.replay(now, e, out) || g.enter(now, e, out) {
 		if g.State.Apply(now, c, out); isNew(out) {
 			g.noteGrant(e, out)
 		}
@@ -139,18 +140,17 @@ func (g *Group) replay(now int64, e *Envelope, out *shard.Result) bool {
 // isNew reports whether a command has succeeded, and was not a retry.
 func isNew(out *shard.Result) bool { return out.Err == nil && !out.Replayed }
 
-// Touch reads the memory that a command needs if it is a claim, see shard.State.Touch.
-func (g *Group) Touch(e *Envelope) (sum uint64) {
+// Prefetch adds to f the memory that a command needs if it is a claim. Read-only.
+func (g *Group) Prefetch(f *inventory.Prefetch, e *Envelope) {
 	switch c := e.Cmd.(type) {
 	case *shard.Hold:
-		sum = g.State.Touch(c.Event, c.Seats, c.Holder, &c.Key)
+		f.Add(g.State.Event(c.Event), c.Seats, c.Holder, &c.Key, e.FormerKey)
 	case *shard.Claim:
 		if len(c.Items) > 0 {
-			sum = g.State.Touch(c.Items[0].Event, c.Items[0].Seats, c.Holder, &c.Key)
+			f.Add(g.State.Event(c.Items[0].Event), c.Items[0].Seats, c.Holder, &c.Key, e.FormerKey)
 		}
 	}
 	if e.HasAdmission() {
-		sum += g.Rooms.Touch(e.Admission)
+		f.Sum += g.Rooms.Touch(e.Admission)
 	}
-	return sum
 }

@@ -327,8 +327,8 @@ func (c *checker) rules() error {
 		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(has.list), has.index.len(), len(want.list))
 	}
 	for _, w := range want.list {
-		if n := has.of([]byte(w.holder)); n != w.seats {
-			return fmt.Errorf("holder %q is counted with %d, has %d", w.holder, n, w.seats)
+		if n := has.of(want.holder(w)); n != w.seats {
+			return fmt.Errorf("holder %q is counted with %d, has %d", want.holder(w), n, w.seats)
 		}
 	}
 	return nil

@@ -1,22 +1,31 @@
 package inventory
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+
+	"github.com/usherhq/usher/shard/dense"
+)
 
 // holderCounts has the seats and places of each holder, held plus booked. They are counted only if there is a limit. The counts
 // follow from holds and bookings, so they are in no snapshot.
 type holderCounts struct {
 	list  []holderCount // those who have something, in no order
 	index hashIndex     // of list
+	text  []byte        // their ids. A string for each would cost an allocation, and work in every garbage collection
+	gaps  int           // bytes of text that belong to nobody
 }
 
 type holderCount struct {
-	holder string
+	at     int // of the id in text
+	length uint32
 	seats  uint32
-	hash   uint32 // of holder
 }
 
+func (h *holderCounts) holder(c holderCount) []byte { return h.text[c.at:][:c.length] }
+
 func (h *holderCounts) find(holder []byte, hash uint32) *indexSlot {
-	return h.index.find(hash, func(i uint32) bool { return h.list[i].holder == string(holder) })
+	return h.index.find(hash, func(i uint32) bool { return bytes.Equal(h.holder(h.list[i]), holder) })
 }
 
 // of returns a holder's count. h may be nil.
@@ -24,7 +33,7 @@ func (h *holderCounts) of(holder []byte) uint32 {
 	if h == nil {
 		return 0
 	}
-	if s := h.find(holder, hashKey(holder)); s != nil {
+	if s := h.find(holder, hashHolder(holder)); s != nil {
 		return h.list[s.record].seats
 	}
 	return 0
@@ -35,11 +44,12 @@ func (h *holderCounts) add(holder []byte, n int) {
 	if n == 0 {
 		return
 	}
-	hash := hashKey(holder)
+	hash := hashHolder(holder)
 	s := h.find(holder, hash)
 	if s == nil {
 		h.index.add(hash, uint32(len(h.list)))
-		h.list = append(h.list, holderCount{string(holder), uint32(n), hash})
+		h.list = dense.Append(h.list, holderCount{len(h.text), uint32(len(holder)), uint32(n)})
+		h.text = dense.Append(h.text, holder...)
 	} else if h.list[s.record].seats += uint32(n); h.list[s.record].seats == 0 {
 		h.remove(s.record)
 	}
@@ -47,13 +57,26 @@ func (h *holderCounts) add(holder []byte, n int) {
 
 // remove replaces entry i of the list by the last one.
 func (h *holderCounts) remove(i uint32) {
-	last := uint32(len(h.list) - 1)
-	h.index.remove(h.list[i].hash, i)
+	last, gone := uint32(len(h.list)-1), h.holder(h.list[i])
+	h.index.remove(hashHolder(gone), i)
 	if i != last {
-		h.index.find(h.list[last].hash, func(record uint32) bool { return record == last }).record = i
+		h.index.find(hashHolder(h.holder(h.list[last])), func(record uint32) bool { return record == last }).record = i
 	}
-	h.list[i], h.list[last] = h.list[last], holderCount{}
+	h.list[i] = h.list[last]
 	h.list = h.list[:last]
+	clear(gone) // the holder may have been erased
+	if h.gaps += len(gone); h.gaps > len(h.text)/2 {
+		h.closeGaps()
+	}
+}
+
+func (h *holderCounts) closeGaps() {
+	text := make([]byte, 0, len(h.text)-h.gaps)
+	for i, c := range h.list {
+		h.list[i].at = len(text)
+		text = append(text, h.holder(c)...)
+	}
+	h.text, h.gaps = text, 0
 }
 
 func (e *Event) addToHolder(holder []byte, seats []uint32) {

@@ -1,6 +1,11 @@
 package inventory
 
-import "hash/maphash"
+import (
+	"encoding/binary"
+	"hash/maphash"
+
+	"github.com/usherhq/usher/shard/frame"
+)
 
 // hashIndex finds records that are stored elsewhere. It is a hash table with linear probing, whose slots have only a key's hash
 // and a record's number. Unlike a map it needs one cache line for a lookup, and grows without reading or hashing any key. During an
@@ -15,8 +20,16 @@ type indexSlot struct{ hash, record uint32 } // hash 0: empty
 // indexSeed keeps callers from choosing keys that collide. Like the order of a map, it affects no result.
 var indexSeed = maphash.MakeSeed()
 
-// hashKey returns a key's hash, which is never 0.
-func hashKey(key []byte) uint32 { return uint32(maphash.Bytes(indexSeed, key)) | 1<<31 }
+var keySeeds = [2]uint64{maphash.String(indexSeed, "low"), maphash.String(indexSeed, "high")}
+
+// hashHolder returns a holder's hash, which is never 0.
+func hashHolder(holder []byte) uint32 { return uint32(maphash.Bytes(indexSeed, holder)) | 1<<31 }
+
+// hashKey is hashHolder for a Key.Hash. A claim looks its key up several times, and this costs a fraction of a call of maphash.
+func hashKey(key *[16]byte) uint32 {
+	h := frame.Mix(binary.LittleEndian.Uint64(key[:])^keySeeds[0], binary.LittleEndian.Uint64(key[8:])^keySeeds[1])
+	return uint32(frame.Mix(h, frame.K3)) | 1<<31
+}
 
 // find returns the slot with this hash whose record is the wanted one, or nil. The index may be nil.
 func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlot {
@@ -30,14 +43,6 @@ func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlo
 		}
 	}
 	return nil
-}
-
-// touch reads the slot at which the search for a key begins. The index may be nil.
-func (x *hashIndex) touch(key []byte) uint64 {
-	if x.len() == 0 {
-		return 0
-	}
-	return uint64(x.slots[hashKey(key)&uint32(len(x.slots)-1)].hash)
 }
 
 // add adds a record whose key is not in the index.

@@ -44,7 +44,9 @@ func TestHolderCountsAreAsAMap(t *testing.T) {
 		if r.IntN(2) == 0 {
 			n = -min(n, want[holder])
 		}
-		h.add([]byte(holder), n)
+		if h.add([]byte(holder), n); len(h.text) > 2*len("299")*len(h.list) {
+			t.Fatalf("%d bytes are kept for %d holders", len(h.text), len(h.list))
+		}
 		if want[holder] += n; want[holder] == 0 {
 			delete(want, holder)
 		}

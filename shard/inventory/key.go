@@ -59,7 +59,7 @@ func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
 
 // newest returns the number of the newest result under a Key.Hash.
 func (t *keyTable) newest(key *[16]byte) (seq uint64, ok bool) {
-	if s := t.find(key, hashKey(key[:])); s != nil {
+	if s := t.find(key, hashKey(key)); s != nil {
 		return t.number(s.record), true
 	}
 	return 0, false
@@ -233,7 +233,7 @@ func (t *keyTable) reindex(key *[16]byte, seq uint64) {
 	if t.index == nil {
 		t.index = new(hashIndex)
 	}
-	hash := hashKey(key[:])
+	hash := hashKey(key)
 	if s := t.find(key, hash); s != nil {
 		s.record = uint32(seq)
 	} else {
@@ -251,7 +251,7 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 			break
 		}
 		e.sum -= a.sum(t.head)
-		t.index.remove(hashKey(a.key.Hash[:]), uint32(t.head)) // unless the key has a newer result
+		t.index.remove(hashKey(&a.key.Hash), uint32(t.head)) // unless the key has a newer result
 		t.countShare(a, -1)
 		t.head++
 		done++

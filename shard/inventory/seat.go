@@ -217,20 +217,3 @@ func (e *Event) AreasChangedSince(version uint64, buf []uint32) []uint32 {
 	}
 	return buf
 }
-
-// Touch reads the memory of these seats, as Touch of shard.State says.
-func (e *Event) Touch(seats []uint32, holder []byte, key *Key) (sum uint64) {
-	if !key.IsZero() {
-		sum += e.keys.index.touch(key.Hash[:])
-	}
-	if e.holders != nil {
-		sum += e.holders.index.touch(holder)
-	}
-	for _, seat := range seats {
-		if seat < e.seats {
-			p, i := e.seatPages[seat>>seatShift], seat&(seatsInPage-1)
-			sum += p.gen + p.last[i].version() + uint64(p.packed[i>>2])
-		}
-	}
-	return sum
-}
