@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
@@ -157,7 +158,7 @@ func TestFrequentCommandsAllocateNothing(t *testing.T) {
 		default:
 			continue
 		}
-		if b, ok := e.Cmd.(*shard.Book); ok && b.Parts != nil || e.FormerKey != nil {
+		if b, ok := e.Cmd.(*shard.Book); ok && b.Parts != nil {
 			continue
 		}
 		var r Reader
@@ -171,6 +172,48 @@ func TestFrequentCommandsAllocateNothing(t *testing.T) {
 			}
 		}); n > 0 {
 			t.Errorf("a %T takes %v allocations", e.Cmd, n)
+		}
+	}
+}
+
+// TestBlocksReuseTheMemoryOfPrefixes: each claim has its own terms and former key while its block is valid, also if it shares the
+// terms of the block before. Only ticket types are allocated, and they stay as they are.
+func TestBlocksReuseTheMemoryOfPrefixes(t *testing.T) {
+	var claims []Envelope
+	for i := range 4 * blockSize {
+		seat := uint32(i - i/blockSize) // the first of a block is as the last one before
+		terms := boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: []boxoffice.TicketType{{Name: "child", Count: 1, OfSeat: true, Seat: seat}}}}
+		terms.Discount.Percent = seat % 3
+		claims = append(claims, Envelope{
+			Cmd:   &shard.Hold{Seats: []uint32{seat}, Holder: []byte("ada"), Key: inventory.Key{Hash: [16]byte{1}}},
+			Terms: &boxoffice.Terms{Events: []boxoffice.EventTerms{terms}}, FormerKey: &[16]byte{1, byte(i)},
+		})
+	}
+	var r Reader
+	entry := entryOf(claims...)
+	read := func(each func(*Envelope)) {
+		if err := r.Open(entry); err != nil {
+			t.Fatal(err)
+		}
+		for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
+			for i := range block {
+				each(&block[i].Envelope)
+			}
+		}
+	}
+	var kept [][]boxoffice.TicketType
+	read(func(e *Envelope) {
+		if !reflect.DeepEqual(*e, claims[len(kept)]) {
+			t.Errorf("claim %d has the terms %+v and the former key %x", len(kept), e.Terms, e.FormerKey)
+		}
+		kept = append(kept, e.Terms.Events[0].Types)
+	})
+	if n := testing.AllocsPerRun(10, func() { read(func(*Envelope) {}) }); int(n) > len(claims) {
+		t.Errorf("%v allocations for %d claims", n, len(claims))
+	}
+	for i, c := range claims {
+		if !slices.Equal(kept[i], c.Terms.Events[0].Types) {
+			t.Errorf("the ticket types of claim %d have become %v", i, kept[i])
 		}
 	}
 }

@@ -20,10 +20,21 @@ type Reader struct {
 	wire.Reader
 	Head Head
 
-	fields     fields.Fields
-	terms      *boxoffice.Terms // those of the last claim that had some; never changed
-	termsBytes []byte           // their encoding
-	block      *block           // made by NextBlock
+	fields fields.Fields
+	terms  lastTerms // of Next
+	block  *block    // made by NextBlock
+}
+
+// lastTerms are the terms of the last claim that had some.
+type lastTerms struct {
+	decoded *boxoffice.Terms
+	encoded []byte
+}
+
+// termsMemory is the memory for the terms of a claim on one event.
+type termsMemory struct {
+	boxoffice.Terms
+	first [1]boxoffice.EventTerms
 }
 
 // blockSize is the largest number of commands that NextBlock returns.
@@ -32,8 +43,18 @@ const blockSize = 32
 // block is the memory of the commands that NextBlock returns.
 type block struct {
 	buffers [blockSize]Buffer
-	claims  [blockSize]shard.Claim
+	claims  [blockSize]claimMemory
 	reused  [2][256]opcode.Reusable // by number; the second half is for the box office
+
+	last     lastTerms
+	terms    [blockSize]termsMemory // used in turns, because a claim may share the last terms of the block before
+	newTerms uint                   // how many were decoded
+}
+
+// claimMemory is what a command of a block may need besides its Buffer.
+type claimMemory struct {
+	former [16]byte
+	shard.Claim
 }
 
 // NewReader returns a Reader for commands that are encoded in buf without an entry around them.
@@ -91,8 +112,8 @@ func (r *Reader) NextBlock() []Buffer {
 	return all
 }
 
-// next is Next. Unless claim is nil, it is the memory for a shard.Claim, and other commands may be in r.block.
-func (r *Reader) next(b *Buffer, claim *shard.Claim) bool {
+// next is Next. Unless claim is nil, the command and its prefixes may be in claim and in r.block.
+func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	if r.Err != nil {
 		return false
 	}
@@ -103,7 +124,7 @@ func (r *Reader) next(b *Buffer, claim *shard.Claim) bool {
 		return false
 	}
 	r.At++
-	switch number := r.prefixes(&b.Envelope); number {
+	switch number := r.prefixes(&b.Envelope, claim); number {
 	case opHold, opHoldFlags:
 		r.hold(b.SetHold(), number)
 	case opRelease:
@@ -123,8 +144,8 @@ func (r *Reader) next(b *Buffer, claim *shard.Claim) bool {
 	return r.Err == nil
 }
 
-// prefixes reads the prefixes of a command into e, and returns the number that follows them.
-func (r *Reader) prefixes(e *Envelope) (number uint8) {
+// prefixes reads the prefixes of a command into e, and returns the number that follows them. claim is as in next.
+func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	if e.FormerKey != nil || e.Terms != nil { // a test costs less than a write of a pointer
 		e.FormerKey, e.Terms = nil, nil
 	}
@@ -135,10 +156,15 @@ func (r *Reader) prefixes(e *Envelope) (number uint8) {
 		}
 	}
 	if number == opcode.PrefixFormerKey {
-		e.FormerKey, number = new(r.Hash()), r.U8()
+		if claim != nil {
+			e.FormerKey = &claim.former
+		} else {
+			e.FormerKey = new([16]byte)
+		}
+		*e.FormerKey, number = r.Hash(), r.U8()
 	}
 	if number == opcode.PrefixTerms {
-		e.Terms, number = r.readTerms(), r.U8()
+		e.Terms, number = r.readTerms(claim != nil), r.U8()
 	}
 	if number == opcode.PrefixAdmission {
 		e.Admission, number = waitroom.Pass{Room: r.U32(), Ticket: r.U32()}, r.U8()
@@ -152,25 +178,35 @@ func (r *Reader) prefixes(e *Envelope) (number uint8) {
 	return number
 }
 
-// readTerms reads the terms of a claim. Most claims of an on-sale have the same terms as the one before, and then share them.
-func (r *Reader) readTerms() *boxoffice.Terms {
-	if data := r.Bytes(); r.terms == nil || !bytes.Equal(data, r.termsBytes) {
-		memory := new(struct {
-			boxoffice.Terms
-			first [1]boxoffice.EventTerms
-		})
-		memory.Events = memory.first[:0]
-		r.terms, r.termsBytes = &memory.Terms, append(r.termsBytes[:0], data...)
-		if err := r.fields.Read(data, r.terms); err != nil {
-			r.terms = nil
-			r.Fail("the terms of a claim: %v", err)
-		}
+// readTerms reads the terms of a claim. Many claims of an on-sale have the same terms as the one before, and then share them. The
+// memory of their ticket types is never reused, because holds keep it.
+func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
+	data, last := r.Bytes(), &r.terms
+	if inBlock {
+		last = &r.block.last
 	}
-	return r.terms
+	if last.decoded != nil && bytes.Equal(data, last.encoded) {
+		return last.decoded
+	}
+	var memory *termsMemory
+	if inBlock {
+		r.block.newTerms++
+		memory = &r.block.terms[r.block.newTerms%blockSize]
+		*memory = termsMemory{}
+	} else {
+		memory = new(termsMemory)
+	}
+	memory.Events = memory.first[:0]
+	last.decoded, last.encoded = &memory.Terms, append(last.encoded[:0], data...)
+	if err := r.fields.Read(data, last.decoded); err != nil {
+		last.decoded = nil
+		r.Fail("the terms of a claim: %v", err)
+	}
+	return last.decoded
 }
 
 // empty returns an empty command for an op, or fails. claim is as in next.
-func (r *Reader) empty(number uint8, office bool, claim *shard.Claim) Command {
+func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 	op := opcode.Find(number, office)
 	switch {
 	case op == nil:
@@ -180,7 +216,7 @@ func (r *Reader) empty(number uint8, office bool, claim *shard.Claim) Command {
 		return op.New()
 	case number == opClaim && !office:
 		claim.Reset()
-		return claim
+		return &claim.Claim
 	}
 	slot := &r.block.reused[wire.Bit(office, 1)][number]
 	if *slot != nil {
