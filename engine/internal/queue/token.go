@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
-	"hash"
 	"strconv"
 	"strings"
 	"sync"
@@ -35,12 +34,16 @@ var tokenEncoding = base64.RawURLEncoding.Strict()
 func (r *Room) Token(keyNo, n uint32, entrant [16]byte, until int64) string {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
-	p := strconv.AppendUint(append(c.payload[:0], `{"v":1,"k":`...), uint64(keyNo), 10)
-	p = append(append(p, r.inTokens...), r.TicketID(n)...)
+	p := append(r.beginPayload(c.payload[:0], keyNo), r.TicketID(n)...)
 	p = hex.AppendEncode(append(p, `","e":"`...), entrant[:])
 	c.payload = append(strconv.AppendInt(append(p, `","exp":`...), until/1000, 10), '}')
 	c.signed = tokenEncoding.AppendEncode(append(c.signed[:0], tokenPrefix...), c.payload)
 	return string(c.signed) + "." + tokenEncoding.EncodeToString(c.sign(r, keyNo))
+}
+
+// beginPayload appends what all of the room's payloads with a key begin with.
+func (r *Room) beginPayload(p []byte, keyNo uint32) []byte {
+	return append(strconv.AppendUint(append(p, `{"v":1,"k":`...), uint64(keyNo), 10), r.inTokens...)
 }
 
 // Key returns the room's signing key with a number, from 1.
@@ -62,16 +65,10 @@ type token struct {
 type codec struct {
 	signed  []byte // the token up to its last dot
 	payload []byte
-	room    []byte // the part of the payload that is the same in all tokens of a room
-	mac     []byte // that the token shows
-	sum     [sha256.Size]byte
-	signers [8]signer // by room and key
-}
-
-type signer struct {
-	hash.Hash
-	secret [32]byte // of the room
-	key    uint32
+	room    []byte      // the part of the payload that is the same in all tokens of a room
+	mac     []byte      // that the token shows
+	signers [64]*signer // by room and key
+	last    *signer     // the one that was used last; may be nil
 }
 
 var codecs = sync.Pool{New: func() any { return new(codec) }}
@@ -79,12 +76,11 @@ var codecs = sync.Pool{New: func() any { return new(codec) }}
 // sign returns the HMAC of c.signed. It is valid until the next call.
 func (c *codec) sign(r *Room, keyNo uint32) []byte {
 	s := &c.signers[(uint32(r.secret[0])+keyNo)%uint32(len(c.signers))]
-	if s.Hash == nil || s.key != keyNo || s.secret != r.secret {
-		*s = signer{hmac.New(sha256.New, r.Key(keyNo)), r.secret, keyNo}
+	if *s == nil || (*s).key != keyNo || (*s).secret != r.secret {
+		*s = newSigner(r, keyNo)
 	}
-	s.Reset()
-	_, _ = s.Write(c.signed)
-	return s.Sum(c.sum[:0])
+	c.last = *s
+	return c.last.sign(c.signed)
 }
 
 // parse reads a token without verifying it. ok is false if it is malformed.
@@ -100,7 +96,11 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	if c.mac, err = tokenEncoding.AppendDecode(c.mac[:0], all[dot+1:]); err != nil {
 		return t, false
 	}
-	if c.payload, err = tokenEncoding.AppendDecode(c.payload[:0], c.signed[len(tokenPrefix):]); err != nil {
+	decoded, encoded := c.payload[:0], c.signed[len(tokenPrefix):]
+	if s := c.last; s != nil && bytes.HasPrefix(c.signed, s.head) {
+		decoded, encoded = append(decoded, s.headPayload...), c.signed[len(s.head):]
+	}
+	if c.payload, err = tokenEncoding.AppendDecode(decoded, encoded); err != nil {
 		return t, false
 	}
 	rest, ok := bytes.CutPrefix(c.payload, []byte(`{"v":1,"k":`))

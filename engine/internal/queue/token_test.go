@@ -40,7 +40,7 @@ func TestTokenFormat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, key := range []uint32{1, 9, 1 << 31, 1} { // 1 and 9 share a signer
+		for _, key := range []uint32{1, 65, 1 << 31, 1} { // 1 and 65 share a signer
 			payload, _ := json.Marshal(struct {
 				V       int    `json:"v"`
 				Key     uint32 `json:"k"`
@@ -139,4 +139,24 @@ func FuzzToken(f *testing.F) {
 			t.Fatalf("%q is taken for genuine", text)
 		}
 	})
+}
+
+// TestSignerIsHMAC signs texts that have all, some or none of the beginning that the signer has hashed already.
+func TestSignerIsHMAC(t *testing.T) {
+	r := testRoom(t, 2, 1)
+	s, token := newSigner(r, 7), []byte(r.Token(7, 42, [16]byte{1}, 0))
+	if !strings.HasPrefix(string(token), string(s.head)) || len(s.head) < 2*sha256.BlockSize {
+		t.Errorf("the signer expects %s at the beginning of %s", s.head, token)
+	}
+	for i := range token {
+		changed := []byte(string(token))
+		changed[i]++
+		for _, text := range [][]byte{token[:i], changed} {
+			mac := hmac.New(sha256.New, r.Key(7))
+			mac.Write(text)
+			if got, want := s.sign(text), mac.Sum(nil); !hmac.Equal(got, want) {
+				t.Fatalf("the HMAC of %q is %x, want %x", text, got, want)
+			}
+		}
+	}
 }
