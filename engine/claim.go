@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/catalog"
 	"github.com/usherhq/usher/engine/internal/claims"
 	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/publicid"
 	"github.com/usherhq/usher/engine/internal/replicas"
 	"github.com/usherhq/usher/engine/internal/settings"
 	"github.com/usherhq/usher/engine/internal/txn"
@@ -54,11 +55,13 @@ type claim struct {
 	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once
 	confirmed        bool      // this node has caught up with the leader since the request came
 	stage            claimStage
-	shared           bool // the proposer may still read the claim's memory, so it must not be reused
+	shared           bool  // the proposer may still read the claim's memory, so it must not be reused
+	fetched          uint8 // see fetch
 
 	firstPart   [1]claimPart
 	fewSeats    [4]uint32
-	shortHolder [36]byte // a UUID fits
+	fewIDs      [2]string // for asAsked
+	shortHolder [36]byte  // a UUID fits
 	more        *claimMemory
 }
 
@@ -103,6 +106,13 @@ func (c *claim) reset(e *Engine) {
 	more := c.more
 	*c = claim{}
 	c.e, c.more = e, more
+}
+
+// fetch reads the cache lines of a claim whose result has come, so that the CPU waits for all at once. It stores the meaningless sum, or
+// the compiler would leave the reads out.
+func (c *claim) fetch() {
+	p := &c.firstPart[0]
+	c.fetched = uint8(len(c.holder)+len(c.parts)+int(c.admission.ticket)+int(c.index)+len(p.item.Seats)+int(p.people)+len(c.fewIDs[0])) + c.shortHolder[publicid.Len-1]
 }
 
 // setEvent makes the only part of a request without items. It returns the memory for the numbers of r.seatsToFind.
@@ -202,7 +212,9 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 	}
 	if p := &c.parts[0]; p.terms == nil && !p.byChannel && r.namesOnlySeats(c.mode) {
-		c.asAsked = r.SeatIDs
+		if c.asAsked = r.SeatIDs; len(r.SeatIDs) <= len(c.fewIDs) {
+			c.asAsked = c.fewIDs[:copy(c.fewIDs[:], r.SeatIDs)]
+		}
 	}
 	return nil
 }
@@ -373,6 +385,7 @@ func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
 		c.shared = true
 		return err
 	}
+	c.fetch()
 	err = c.respond(ctx, &r.Result.Result, h)
 	r.Free()
 	return err

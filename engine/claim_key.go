@@ -8,6 +8,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"strconv"
+	"strings"
 
 	"github.com/usherhq/usher/engine/internal/fingerprint"
 )
@@ -107,14 +108,22 @@ func (b jsonText) number(before string, v int64) jsonText {
 // endList ends a list whose elements each end with a comma.
 func (b jsonText) endList() jsonText { return append(bytes.TrimSuffix(b, []byte(",")), ']') }
 
+// verbatim has the bytes that package json never escapes.
+var verbatim = func() (is [256]bool) {
+	for c := ' '; c <= '~'; c++ {
+		is[c] = !strings.ContainsRune(`"\<>&`, c)
+	}
+	return is
+}()
+
 func (b jsonText) text(before, s string) jsonText {
 	for i := range len(s) {
-		if c := s[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
+		if !verbatim[s[i]] {
 			escaped, _ := json.Marshal(s) // a string always can be
 			return append(b.raw(before), escaped...)
 		}
 	}
-	return b.raw(before).raw(`"`).raw(s).raw(`"`)
+	return append(append(append(b.raw(before), '"'), s...), '"')
 }
 
 // rare appends a value that few requests have, or null if it is not set.

@@ -19,10 +19,7 @@ import (
 
 // respond turns the result of a claim in one group into its hold, which it writes to h, or into its error.
 func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
-	granted := res.Granted
-	if granted == nil && res.Err == nil { // the shorter command grants what it names
-		granted = []inventory.Granted{{Event: res.Event, Hold: res.Number, Token: res.Token, Version: res.Version, Seats: c.parts[0].item.Seats}}
-	}
+	granted := c.granted(res)
 	c.countAttempts(c.group(), res, granted)
 	switch {
 	case res.Err != nil:
@@ -35,6 +32,21 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 		return c.replay(ctx, res, h)
 	}
 	return c.grant(ctx, res, granted, h)
+}
+
+// granted returns what a result has granted. The shorter command grants what it names. It is inlined, so that needs no allocation.
+func (c *claim) granted(res *shard.Result) []inventory.Granted {
+	if res.Granted != nil || res.Err != nil {
+		return res.Granted
+	}
+	return []inventory.Granted{{Event: res.Event, Hold: res.Number, Token: res.Token, Version: res.Version, Seats: c.parts[0].item.Seats}}
+}
+
+// holdID returns the id of a new hold, in the claim's memory.
+func (c *claim) holdID(ref *catalog.Event, number uint32) []byte {
+	id := (*[publicid.Len]byte)(c.shortHolder[:]) // the command has been applied, and a buffer of its own would escape
+	ref.Ciphers.Put(id, publicid.Hold, ref.Group, ref.No, number)
+	return id[:]
 }
 
 // count counts the end of a claim in the metrics, and returns err.
@@ -67,9 +79,12 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		home = c.partOf(c.group(), granted[0].Event)
 	}
 	ref, g := home.ref, &granted[0]
-	id := (*[publicid.Len]byte)(c.shortHolder[:]) // the command has been applied, and a buffer of its own would escape
-	ref.Ciphers.Put(id, publicid.Hold, ref.Group, ref.No, res.Number)
-	h.HoldID, h.SeatIDs = string(id[:]), slices.Clone(c.asAsked)
+	if c.slab == nil || h.HoldID == "" { // otherwise h is one of namedHolds
+		h.HoldID, h.SeatIDs = string(c.holdID(ref, res.Number)), nil
+		if c.asAsked != nil {
+			h.SeatIDs = append(make([]string, 0, len(c.asAsked)), c.asAsked...) // faster than slices.Clone
+		}
+	}
 	h.set(ref, &inventory.HoldInfo{
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)

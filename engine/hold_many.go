@@ -33,6 +33,8 @@ type HoldResult struct {
 // Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
 // with ErrOverloaded; a few hundred are enough for the full speed.
 //
+// Up to 32 holds of a call are allocated together, so one that is kept for long keeps the memory of the others.
+//
 // If ctx ends, HoldMany returns at once. For each error, OutcomeOf then reports whether the claim took effect.
 func (e *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 	results := make([]HoldResult, len(rs))
@@ -209,7 +211,9 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	}
 	s.ids, s.ready = s.ids[:0], s.ready[:0]
 	for i := range rs {
-		s.ids = append(s.ids, rs[i].seatsToFind()...)
+		for _, id := range rs[i].seatsToFind() { // without a call of memmove, the CPU reads ahead
+			s.ids = append(s.ids, id)
+		}
 	}
 	s.seats = slices.Grow(s.seats[:0], len(s.ids))[:len(s.ids)]
 	ref.Chart.FindAll(s.ids, s.seats)
@@ -240,7 +244,7 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 func (call *holdCall) add(group int, block []claims.Claim) {
 	at := slices.IndexFunc(call.open, func(b *claims.Batch) bool { return b.Group() == group })
 	if at < 0 {
-		at, call.open = len(call.open), append(call.open, claims.NewBatch(call.ctx, call.e.replicas, group))
+		at, call.open = len(call.open), append(call.open, claims.NewBatch(call.ctx, call.e.replicas, group, finishBlock))
 	}
 	b := call.open[at]
 	if b.Add(block); b.Full() {

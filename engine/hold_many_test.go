@@ -341,6 +341,27 @@ func TestClaimsAllocateLittle(t *testing.T) {
 	})
 }
 
+// TestWinsShareAllocations is TestClaimsAllocateLittle for claims that win. Their holds must still be independent.
+func TestWinsShareAllocations(t *testing.T) {
+	const calls, each = 20, 256
+	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1}))
+	c := enginetest.Chart(enginetest.Layout{Seats: (calls + 1) * each, PerRow: 64})
+	putChart(t, e, "hall", c)
+	event := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", ChartID: "hall"}))(t).EventID
+	rs := manySeats(event, idsOf(c)...)
+	var got []engine.HoldResult
+	if n := testing.AllocsPerRun(calls, func() { got = append(got, e.HoldMany(t.Context(), rs[len(got):][:each])...) }); n > each {
+		t.Errorf("%v allocations for %d claims", n, each)
+	}
+	for i, r := range got {
+		h := must(r.Hold, r.Err)(t)
+		if read := must(e.HoldByID(t.Context(), h.HoldID))(t); !slices.Equal(h.SeatIDs, rs[i].SeatIDs) || !slices.Equal(read.SeatIDs, h.SeatIDs) {
+			t.Fatalf("a claim of %v got %v, and its id is that of %v", rs[i].SeatIDs, h.SeatIDs, read.SeatIDs)
+		}
+		h.SeatIDs = append(h.SeatIDs, "must not reach the next hold")
+	}
+}
+
 // TestReleaseMany: each release of a call has the error that Release would return, and the others take effect, also in all groups
 // of a hold over several events.
 func TestReleaseMany(t *testing.T) {

@@ -237,8 +237,12 @@ type TicketRequest struct {
 
 // placesOf splits codes of the log into seat ids and areas.
 func placesOf(r *catalog.Event, codes []uint32) (ids []string, areas []AreaRequest) {
+	return appendPlaces(make([]string, 0, len(codes)), r, codes)
+}
+
+// appendPlaces is placesOf that appends the seat ids to a list.
+func appendPlaces(ids []string, r *catalog.Event, codes []uint32) (_ []string, areas []AreaRequest) {
 	r, codes = r.Covering(codes)
-	ids = make([]string, 0, len(codes))
 	for _, c := range codes {
 		if no, n, ok := inventory.SplitCode(c); ok {
 			areas = append(areas, AreaRequest{AreaID: r.Chart.Areas()[no].AreaID, Quantity: int(n)})

@@ -70,6 +70,11 @@ func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	mask := uint64(len(t.slots) - 1)
 	for len(ids) > 0 {
 		n := min(len(ids), findAtOnce)
+		for i, id := range ids[:n] { // only to fetch the ids themselves
+			if id != "" {
+				at[i] = uint64(id[0])
+			}
+		}
 		for i, id := range ids[:n] {
 			at[i] = maphash.String(t.seed, id) & mask
 		}

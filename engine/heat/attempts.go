@@ -13,10 +13,14 @@ func (c *Counter) Attempts(claims int, seats []uint32, won bool) {
 
 func (m *Map) attempts(claims int, seats []uint32, won bool) {
 	weight := m.weight()
-	if weight == 0 || len(seats) == 0 {
+	if weight == 0 {
 		return
 	}
-	m.claims[seats[0]>>pageBits%stripes].add(won, weight*uint32(claims))
+	first := uint32(0)
+	if len(seats) > 0 { // claims of places in areas have none
+		first = seats[0]
+	}
+	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims))
 	for len(seats) > 0 {
 		n := min(len(seats), countTogether)
 		var pages [countTogether]*page

@@ -38,6 +38,8 @@ func TestAttempts(t *testing.T) {
 		together, alone := Key{Group: 1, Event: 2 * uint32(event)}, Key{Group: 1, Event: 2*uint32(event) + 1}
 		h.Counter(together, shape).Attempts(len(seats), seats, won)
 		h.Counter(together, shape).Attempts(0, nil, won)
+		h.Counter(together, shape).Attempts(1, nil, won) // of places in an area
+		h.Attempt(alone, shape, nil, won)
 		for _, s := range seats {
 			h.Attempt(alone, shape, []uint32{s}, won)
 		}

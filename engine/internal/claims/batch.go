@@ -20,6 +20,9 @@ type Claim interface {
 	Done(res *shard.Result, err error)
 }
 
+// BlockDone takes the place of Claim.Done for up to BlockSize claims that one entry has decided. It gets a result for each.
+type BlockDone func(block []Claim, results []command.Result)
+
 const (
 	// BlockSize is the most claims that are checked together. No entry is applied meanwhile.
 	BlockSize = 32
@@ -39,6 +42,7 @@ const (
 type Batch struct {
 	set      *replicas.Set
 	group    int
+	done     BlockDone
 	check    propose.EarlyCheck
 	checking bool // false: all claims are proposed
 	round    int
@@ -59,9 +63,9 @@ type Batch struct {
 var batches = sync.Pool{New: func() any { return &Batch{packed: new(propose.Holds)} }}
 
 // NewBatch returns an empty batch.
-func NewBatch(ctx context.Context, set *replicas.Set, group int) *Batch {
+func NewBatch(ctx context.Context, set *replicas.Set, group int, done BlockDone) *Batch {
 	b := batches.Get().(*Batch)
-	b.set, b.group, b.round = set, group, 0
+	b.set, b.group, b.done, b.round = set, group, done, 0
 	b.check, b.checking = earlyCheck(ctx, set, group)
 	return b
 }
@@ -168,8 +172,9 @@ func (b *Batch) finishRound(ctx context.Context) {
 	if b.many == nil {
 		b.wait.End()
 		b.marks.Clear()
-		for i, c := range b.sent {
-			c.Done(&b.packed.Results[i].Result, nil)
+		for from := 0; from < len(b.sent); from += BlockSize {
+			to := min(from+BlockSize, len(b.sent))
+			b.done(b.sent[from:to], b.packed.Results[from:to])
 		}
 		b.packed.Reset()
 		return

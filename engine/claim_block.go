@@ -1,0 +1,98 @@
+package engine
+
+import (
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/billing"
+	"github.com/usherhq/usher/engine/internal/claims"
+	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// win is a batched claim that has got a new hold, without substitutes. Like every batched claim, it has one part.
+type win struct {
+	*claim
+	res *shard.Result
+}
+
+func (w win) seats() []uint32 {
+	if w.res.Granted != nil {
+		return w.res.Granted[0].Seats
+	}
+	return w.parts[0].item.Seats
+}
+
+// finishBlock is claim.Done for many claims. Those that have won take each step of claim.respond together, so that they share
+// allocations, and the CPU waits for the memory of all at once.
+func finishBlock(block []claims.Claim, results []command.Result) {
+	for _, c := range block {
+		c.(*claim).fetch()
+	}
+	wins := make([]win, 0, claims.BlockSize)
+	for i := range block {
+		c, res := block[i].(*claim), &results[i].Result
+		if res.Err == nil && !res.Replayed && c.parts[0].item.IfGone != inventory.GoneReplace {
+			wins = append(wins, win{c, res})
+		} else {
+			c.Done(res, nil)
+		}
+	}
+	countWins(wins)
+	holds := namedHolds(wins)
+	for i, w := range wins {
+		w.deliver(&holds[i], w.grant(w.slab.call.caller(int(w.index)), w.res, w.granted(w.res), &holds[i]))
+	}
+}
+
+// countWins is claim.countAttempts for wins.
+func countWins(wins []win) {
+	for len(wins) > 0 && !wins[0].e.cfg.HeatOff {
+		ref, seats, n := wins[0].parts[0].ref, make([]uint32, 0, 4*claims.BlockSize), 0
+		for ; n < len(wins) && wins[n].parts[0].ref == ref; n++ {
+			seats = append(seats, billing.SeatsOf(wins[n].seats())...)
+		}
+		ref.Attempts.Attempts(n, ref.Chart.Places(seats), true)
+		wins = wins[n:]
+	}
+}
+
+// namedHolds returns a hold for each win, with only its id, seats and areas.
+func namedHolds(wins []win) []Hold {
+	holds, places := make([]Hold, len(wins)), 0
+	var ids strings.Builder
+	ids.Grow(len(wins) * publicid.Len)
+	for i, w := range wins {
+		ids.Write(w.holdID(w.parts[0].ref, w.res.Number))
+		holds[i].HoldID = ids.String()[i*publicid.Len:]
+		places += len(w.seats())
+	}
+	fetchSeats(wins)
+	free := make([]string, places)
+	for i, w := range wins {
+		h, n := &holds[i], len(w.seats())
+		if w.asAsked != nil {
+			h.SeatIDs = append(free[:0:n], w.asAsked...)
+		} else {
+			h.SeatIDs, h.Areas = appendPlaces(free[:0:n], w.parts[0].ref, w.seats())
+		}
+		free = free[n:]
+	}
+	return holds
+}
+
+// fetchSeats is claim.fetch for the seats whose ids come from the chart.
+func fetchSeats(wins []win) {
+	for _, w := range wins {
+		if w.asAsked != nil {
+			continue
+		}
+		x := w.parts[0].ref.Chart
+		for _, seat := range w.seats() {
+			if seat < uint32(x.Len()) {
+				w.fetched += uint8(len(x.ID(seat)) + len(x.Category(seat)))
+			}
+		}
+	}
+}
