@@ -38,6 +38,8 @@ const noIndex = -1
 type member struct {
 	name string
 	raw  string // one JSON value, trimmed; "" once it has been read
+
+	firstEnd, ends uint16 // which of document.ends are those of its first elements
 }
 
 func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(scan.ByteAt(name, 0))) % 64) }
@@ -49,6 +51,7 @@ type document struct {
 	shared  bool // see Share
 	objects []Fields
 	members []member
+	ends    []int // where elements end in their lists, so that reading a list need not scan it again; at most maxEnds
 
 	freeFields, freeElements int // what Value has decoded so far
 }
@@ -89,7 +92,7 @@ func (f *Fields) Free() {
 	if d := f.doc; d.size <= maxShared {
 		clear(d.objects)
 		clear(d.members)
-		*d = document{objects: d.objects[:0], members: d.members[:0]}
+		*d = document{objects: d.objects[:0], members: d.members[:0], ends: d.ends[:0]}
 		documents.Put(d)
 	}
 }
@@ -130,7 +133,8 @@ func (f *Fields) split(text string, at int) int {
 	for more {
 		nameEnd := scan.String(text, at)
 		value := scan.Colon(text, nameEnd)
-		end := scan.Value(text, value, MaxDepth-1)
+		firstEnd := len(d.ends)
+		end := d.skipValue(text, value)
 		if end == scan.Malformed {
 			if scan.Value(text, value, scan.MaxDepth) != scan.Malformed {
 				f.Refuse(scan.Unquote(text[at:nameEnd]), fmt.Sprintf("is nested too deeply: a body may have %d levels", MaxDepth))
@@ -141,7 +145,7 @@ func (f *Fields) split(text string, at int) int {
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
-		d.members, f.names = append(d.members, member{name, text[value:end]}), f.names|nameBit(name)
+		d.members, f.names = append(d.members, member{name, text[value:end], uint16(firstEnd), uint16(len(d.ends) - firstEnd)}), f.names|nameBit(name)
 		if f.members = d.members[first:]; len(f.members) > maxMembers {
 			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
 			return scan.Malformed
@@ -152,6 +156,32 @@ func (f *Fields) split(text string, at int) int {
 		f.refuseTwice()
 	}
 	return at
+}
+
+// maxEnds is enough for the calls of a batch.
+const maxEnds = 1024
+
+// skipValue is scan.Value for the value of a member. If that is a list, it adds to d.ends.
+func (d *document) skipValue(text string, start int) int {
+	if scan.ByteAt(text, start) != '[' {
+		return scan.Value(text, start, MaxDepth-1)
+	}
+	at, more := scan.First(text, start, ']')
+	for more {
+		if at = scan.Value(text, at, MaxDepth-2); len(d.ends) < maxEnds {
+			d.ends = append(d.ends, at-start)
+		}
+		at, more = scan.Next(text, at, ']')
+	}
+	return at
+}
+
+// skipElement is scan.Value for element i of a list, which begins at list.raw[at].
+func (d *document) skipElement(list *member, i, at int) int {
+	if i < int(list.ends) {
+		return d.ends[int(list.firstEnd)+i]
+	}
+	return scan.Value(list.raw, at, MaxDepth)
 }
 
 // fewMembers is up to how many members each is compared with all before it. That is quadratic, but does not allocate.

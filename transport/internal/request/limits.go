@@ -27,7 +27,7 @@ func (f *Fields) Len(name string) (n int) {
 		return 0
 	}
 	for at, more := scan.First(m.raw, 0, ']'); more; n++ {
-		at, more = scan.Next(m.raw, scan.Value(m.raw, at, MaxDepth), ']')
+		at, more = scan.Next(m.raw, f.doc.skipElement(m, n, at), ']')
 	}
 	return n
 }

@@ -2,6 +2,7 @@ package request
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,5 +61,20 @@ func TestBodiesAtTheLimits(t *testing.T) {
 	})
 	if err := body.Done(); err != nil || len(calls) != 1000 || len(items) != 50_000 || items[49_999] != 7 {
 		t.Errorf("%d calls, %d items, %v", len(calls), len(items), err)
+	}
+}
+
+// TestListsBeyondKnownEnds reads lists of which all, some and none of the ends were noted.
+func TestListsBeyondKnownEnds(t *testing.T) {
+	var want []string
+	for i := range maxEnds * 2 / 3 {
+		want = append(want, fmt.Sprintf(`[%d, "]"]`, i))
+	}
+	list := "[ " + strings.Join(want, " , ") + " ]"
+	body := ReadObject(`{"a": ` + list + `, "b":` + list + `,"c":` + list + `}`)
+	for _, name := range []string{"c", "a", "b"} {
+		if n, got := body.Len(name), body.Elements(name, len(want)); n != len(want) || !slices.Equal(got, want) {
+			t.Errorf("%s has %d elements: %q, %v", name, n, got, body.Failed())
+		}
 	}
 }

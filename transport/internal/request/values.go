@@ -26,6 +26,10 @@ func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 		if f.doc.size > 2*maxElements {
 			f.AtMost(name, maxElements)
 		}
+		var list member
+		if m := f.find(name); m != nil {
+			list = *m
+		}
 		raw := f.take(name, true)
 		if raw == "" {
 			return
@@ -36,7 +40,7 @@ func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 		}
 		at, more := scan.First(raw, 0, ']')
 		for i := 0; more && f.doc.err == nil; i++ {
-			end := scan.Value(raw, at, MaxDepth)
+			end := f.doc.skipElement(&list, i, at)
 			if !yield(i, raw[at:end]) {
 				return
 			}
