@@ -162,7 +162,7 @@ func (a *deadlines) Pop() any {
 
 // add does not call heap.Push, which would allocate for each deadline.
 func (a *deadlines) add(at int64, ticket uint32) {
-	*a = append(*a, deadline{at, ticket})
+	*a = dense.Append(*a, deadline{at, ticket})
 	heap.Fix(a, len(*a)-1)
 }
 

@@ -54,7 +54,7 @@ func (rs *Rooms) Settled(now int64, pass Pass, event uint32) (settled bool, err 
 	}
 }
 
-// Touch reads the memory that Enter needs, as shard.State.Touch does for seats.
+// Touch reads the memory that Enter needs, as inventory.Prefetch does for seats.
 func (rs *Rooms) Touch(pass Pass) uint64 {
 	if int(pass.Room) >= len(rs.list) || rs.list[pass.Room] == nil {
 		return 0
