@@ -41,8 +41,10 @@ func (i *Identity) May(right Right) bool {
 
 // Permissions lists what the caller may do, at least for some objects, in alphabetical order.
 func (i *Identity) Permissions() []Right {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(rolesByPermission)), func(right Right) bool { return !i.May(right) })
+	return slices.DeleteFunc(slices.Clone(allPermissions), func(right Right) bool { return !i.May(right) })
 }
+
+var allPermissions = slices.Sorted(maps.Keys(rolesByPermission))
 
 // ActsFor reports whether the caller may act for the holder.
 func (i *Identity) ActsFor(holderID string) bool {
