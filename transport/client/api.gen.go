@@ -4278,6 +4278,9 @@ type Place struct {
 	// Entrant A keyed hash of the holder, as shown in the list of entrants.
 	Entrant string `json:"entrant"`
 
+	// Epoch The epoch of the waiting room, for looking up the drawn place. Only in state `lobby`.
+	Epoch string `json:"epoch,omitzero"`
+
 	// EtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
 	EtaSeconds *PlaceEtaSeconds `json:"eta_seconds,omitempty"`
 
@@ -4619,6 +4622,9 @@ type ProblemType string
 type Progress struct {
 	// Clock The clock by which tiers share admissions.
 	Clock int64 `json:"clock"`
+
+	// DrawID Names the chunks with the drawn places. Absent until the draw is complete.
+	DrawID string `json:"draw_id,omitzero"`
 
 	// Epoch Changes after a restore from a backup. Places must then be read again.
 	Epoch string `json:"epoch"`
@@ -7475,6 +7481,12 @@ func (c *Client) Draw(ctx context.Context, eventID string, options ...Option) (*
 }
 
 func (p DrawParams) apply(c *call) error { return c.addQuery(p) }
+
+// DrawChunk calls GET /v1/events/{event_id}/room/draw/{draw_id}/{chunk}: read a chunk of the draw.
+// The caller closes the body.
+func (c *Client) DrawChunk(ctx context.Context, eventID string, drawID string, chunk string, options ...Option) (*http.Response, error) {
+	return download(ctx, c, call{method: "GET", path: "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}", ids: []string{eventID, drawID, chunk}}, options)
+}
 
 // Entrants calls GET /v1/events/{event_id}/room/entrants: list the entrants of the draw.
 // The caller closes the body.

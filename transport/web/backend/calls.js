@@ -94,6 +94,7 @@ export class Backend extends Connection {
   async withdrawInvitation(event_id, code, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/room/invitations/${segment('code', code)}`, o, { keyed: true }); }
   async progress(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/progress`, o); }
   async draw(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/draw`, o); }
+  async drawChunk(event_id, draw_id, chunk, o) { return this.download(`/v1/events/${segment('event_id', event_id)}/room/draw/${segment('draw_id', draw_id)}/${segment('chunk', chunk)}`, o); }
   async entrants(event_id, o) { return this.download(`/v1/events/${segment('event_id', event_id)}/room/entrants`, o); }
   async feed(o) { return this.call('GET', '/v1/feed', o); }
   async venueWebhooks(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks`, o); }

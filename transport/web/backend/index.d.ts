@@ -275,6 +275,8 @@ export class Backend extends Connection {
     progress(event_id: string, o?: CallOptions): Promise<Progress>;
     /** Read the draw: `GET /v1/events/{event_id}/room/draw` */
     draw(event_id: string, o?: CallOptions & Query<"draw">): Promise<Draw>;
+    /** Read a chunk of the draw: `GET /v1/events/{event_id}/room/draw/{draw_id}/{chunk}` */
+    drawChunk(event_id: string, draw_id: string, chunk: string, o?: CallOptions): Promise<Response>;
     /** List the entrants of the draw: `GET /v1/events/{event_id}/room/entrants` */
     entrants(event_id: string, o?: CallOptions): Promise<Response>;
     /** Follow the feed: `GET /v1/feed` */

@@ -1105,6 +1105,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["drawChunk"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/events/{event_id}/room/entrants": {
         parameters: {
             query?: never;
@@ -4545,6 +4561,8 @@ export interface components {
             sale_over?: boolean;
             /** The number of people in the lobby. Only in state `lobby`. */
             in_lobby?: number;
+            /** The epoch of the waiting room, for looking up the drawn place. Only in state `lobby`. */
+            epoch?: string;
             /** The token to send in the `Admission-Token` header. Only while `admitted`. */
             admission_token?: string;
             /** While `admitted`: the deadline for starting the session or, if `session_started`, when it ends. */
@@ -4828,6 +4846,8 @@ export interface components {
             waiting: number;
             /** Admissions per minute. */
             rate_per_minute: number;
+            /** Names the chunks with the drawn places. Absent until the draw is complete. */
+            draw_id?: string;
             /** How long an admitted buyer has to start the session. */
             first_use_seconds: number;
             /** The longest safe interval between two reads of this document. */
@@ -7547,6 +7567,23 @@ export interface operations {
             path: {
                 /** The event, or any event in a series that shares the waiting room. */
                 event_id: components["parameters"]["RoomEventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    drawChunk: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** The event, or any event in a series that shares the waiting room. */
+                event_id: components["parameters"]["RoomEventID"];
+                /** From the progress document. */
+                draw_id: string;
+                /** The number of the chunk, from 0. */
+                chunk: string;
             };
             cookie?: never;
         };

@@ -2669,6 +2669,8 @@ export interface components {
 			sale_over?: boolean;
 			/** The number of people in the lobby. Only in state `lobby`. */
 			in_lobby?: number;
+			/** The epoch of the waiting room, for looking up the drawn place. Only in state `lobby`. */
+			epoch?: string;
 			/** The token to send in the `Admission-Token` header. Only while `admitted`. */
 			admission_token?: string;
 			/** While `admitted`: the deadline for starting the session or, if `session_started`, when it ends. */
@@ -2952,6 +2954,8 @@ export interface components {
 			waiting: number;
 			/** Admissions per minute. */
 			rate_per_minute: number;
+			/** Names the chunks with the drawn places. Absent until the draw is complete. */
+			draw_id?: string;
 			/** How long an admitted buyer has to start the session. */
 			first_use_seconds: number;
 			/** The longest safe interval between two reads of this document. */
@@ -5676,6 +5680,23 @@ export interface operations {
 		requestBody?: never;
 		responses: never;
 	};
+	drawChunk: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				/** The event, or any event in a series that shares the waiting room. */
+				event_id: components["parameters"]["RoomEventID"];
+				/** From the progress document. */
+				draw_id: string;
+				/** The number of the chunk, from 0. */
+				chunk: string;
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
 	entrants: {
 		parameters: {
 			query?: never;
@@ -7053,6 +7074,14 @@ export declare class Live {
 		seat_ids?: string[];
 		section?: string;
 	} | null): void;
+	/**
+	 * Says how much an event's map is needed: `low` while the buyer waits or pays, and `normal` while they choose seats. A crowded server
+	 * updates maps with a low priority less often. In a hidden tab, the priority is always low.
+	 *
+	 * @param {string} eventId
+	 * @param {'normal'|'low'} level
+	 */
+	setPriority(eventId: string, level: "normal" | "low"): void;
 	/**
 	 * Subscribes to a hold and its payment. The subscription continues after the hold has ended, because a payment may still be in
 	 * progress.

@@ -1,0 +1,1 @@
+export { $draw_chunkOf as chunkOf } from '../usher.js';

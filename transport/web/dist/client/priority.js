@@ -1,0 +1,1 @@
+export { $priority_Priorities as Priorities } from '../usher.js';
