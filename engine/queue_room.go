@@ -287,7 +287,6 @@ func (e *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 // the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, and
 // read errors.
 func (e *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
-	ctx = orBackground(ctx)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err

@@ -54,7 +54,7 @@ func (n *keyedNode) sameAsDirect(calls []relayed) {
 			c.headers = append(c.headers, c.caller)
 		}
 		want := direct.call(c.method, c.target, c.body, c.headers...)
-		got.is(want.status).equals(string(want.body)).hasHeader("Location", want.location())
+		got.fails(want.status, want.code()).equals(string(want.body)).hasHeader("Location", want.location())
 	}
 }
 
@@ -100,9 +100,11 @@ func TestGatewayMessageIsLimitedForEachBuyer(t *testing.T) {
 	n := newKeyedNode(t, onlyNode, withRoom, config(func(c *Config) { c.Limits.Callers.HolderJoins = 2 }))
 	ann, bob := relayed{n.buyer("ann"), "POST", testEvent + "/queue", `{}`, nil}, relayed{n.buyer("bob"), "POST", testEvent + "/queue", `{}`, nil}
 	n.queueUp(1)
-	for i, got := range n.inOneMessage([]relayed{ann, ann, ann, bob}) {
-		got.is([]int{201, 200, 429, 201}[i])
-	}
+	got := n.inOneMessage([]relayed{ann, ann, ann, bob})
+	got[0].is(201)
+	got[1].is(200)
+	got[2].fails(429, "rate_limited")
+	got[3].is(201)
 }
 
 func TestGatewayMessageChallengesEachBuyer(t *testing.T) {

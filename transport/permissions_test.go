@@ -318,6 +318,15 @@ var socketRights = map[string]struct {
 		},
 		"unauthenticated unauthenticated   ok ok unknown_ticket   forbidden ok ok ok   forbidden unknown_ticket unknown_ticket",
 	},
+	"priority": {func(w *rightsWorld) string {
+		return fmt.Sprintf(`{"id":7,"priority":{"event_id":%q,"level":"low"}}`, w.event)
+	}, allOK},
+	"batch": {
+		func(w *rightsWorld) string {
+			return fmt.Sprintf(`{"id":8,"batch":[{"id":7,"subscribe":{"hold_id":%q}}]}`, w.newHold().HoldID)
+		},
+		"unauthenticated unauthenticated   ok unknown_hold unknown_hold   ok ok ok ok   unknown_hold unknown_hold unknown_hold",
+	},
 	// A client that sends a key is told whether it is valid. That is the first frame of every caller here.
 	"auth": {func(w *rightsWorld) string {
 		return fmt.Sprintf(`{"id":7,"auth":{"token":%q}}`, bearerOf(w.as("admin")))
