@@ -129,4 +129,7 @@ test('a token that a busy gateway could not check is sent again', async (t) => {
   assert.equal(live.calls.open, false);
   await until(() => s.sent.length === 3);
   assert.deepEqual(subjects(s.sent.slice(1)), EVERYTHING.slice(0, 2));
+  assert.equal(live.calls.open, false); // a claim would be made as a visitor
+  s.say({ id: s.sent[1].id, ok: true });
+  assert.equal(live.calls.open, true);
 });

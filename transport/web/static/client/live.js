@@ -21,7 +21,7 @@ import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
  * @property {(delay: Delay) => void} [onDelayed]         the server has lost or regained contact with the leader
  * @property {(error: Refusal) => void} [onError]         the server rejected the subscription. `onStale` follows
  * @property {boolean} [heat]                             set to true to receive `onHeat`
- * @property {(heat: HeatReport) => void} [onHeat]        how contested seats and sections are, at most once a second
+ * @property {(heat: HeatReport) => void} [onHeat]        how contested seats and sections are, at most one report for each second
  *
  * @typedef {object} Snapshot
  * @property {string} event_id
@@ -551,13 +551,13 @@ export class Live {
     return Boolean(token.value);
   }
 
-  /** Sends the token. Subscriptions that were rejected without it, or with an older one, are retried. @param {string} token */
-  #prove(token) {
+  /** Sends the token. Subscriptions that were rejected without it, or with an older one, are retried. @param {string} token @param {boolean} [again]  the server could not check it before, so calls wait until it has */
+  #prove(token, again = false) {
     if (this.socket?.readyState !== 1) return;
     this.proof = { id: this.nextId++, token };
     this.#send({ id: this.proof.id, auth: { token } });
     for (const topic of this.topics.values()) if (topic.awaiting && !topic.public) this.#subscribe(topic);
-    if (!this.calls.open && !this.#batchId) this.calls.opened();
+    if (!this.calls.open && !this.#batchId && !again) this.calls.opened();
   }
 
   /** Handles an error in response to the token. An older server does not know tokens, and needs none. @param {Refusal} error */
@@ -566,7 +566,7 @@ export class Live {
     if (!PASSING.has(error.code)) return;
     const { proof } = this;
     this.calls.open = false;
-    setTimeout(() => this.proof === proof && this.#prove(proof.token), 200 + jitter(2 + this.failures++, this.o.backoff));
+    setTimeout(() => this.proof === proof && this.#prove(proof.token, true), 200 + jitter(2 + this.failures++, this.o.backoff));
   }
 
   /** Fetches and sends a new token. @param {Refusal} [refusal]  why the old one was rejected; absent if it is still valid */
@@ -722,6 +722,7 @@ export class Live {
     else if (auth) this.#tokenEnds(auth);
     else if (error && id && id === this.proof.id) this.#unproven(error);
     else if (error) this.#refused(this.byId.get(id), error);
+    else if (ok && id === this.proof.id && !this.calls.open) this.calls.opened();
     else if (ok) this.#answered(id);
   }
 
