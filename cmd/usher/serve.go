@@ -25,7 +25,7 @@ type serveCmd struct {
 	LogStore           string `group:"Data" enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the Raft logs are stored (wal). Fixed when the directory is first used."`
 	settings.DiskFlags `group:"Data"`
 	Listen             string `group:"Listeners" default:"127.0.0.1:8080" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	APIListen          string `group:"Listeners" name:"api-listen" placeholder:"ADDR" help:"Address of a faster, API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
+	APIListen          string `group:"Listeners" name:"api-listen" placeholder:"ADDR" help:"Address of an API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
 	ReadURL            string `group:"Listeners" name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
 	AdminListen        string `group:"Listeners" default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
 	TrustCallers       bool   `group:"Callers" help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`

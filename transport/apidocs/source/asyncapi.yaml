@@ -420,7 +420,7 @@ components:
       description: |
         Setting a focus counts the connection as a viewer, and does not require a subscription. A connection has one focus per
         event. It lasts until it is replaced, the client sends `unsubscribe`, or the connection closes. If the subscription has
-        `heat`, the client receives updates for its focus at most once a second; for several seats, these give the highest viewer
+        `heat`, the client receives at most one update of its focus for each second; for several seats, these give the highest viewer
         count and the lowest chance. After an error, the previous focus remains. Frames that follow the `ok` refer to the new focus.
       payload:
         type: object
@@ -730,7 +730,7 @@ components:
       examples: [{name: near, payload: {queue: {ticket: tick_9x2m, event_id: 'hall:2030-05-01', state: waiting, position: 100, ahead: 99, milestone: next_100, rate_per_minute: 600, entrant: 5f0c, phase: line, server_time: '2026-12-24T10:00:00Z'}}}]
     lobby:
       title: The lobby
-      summary: 'Sent at most every 2 s, and less often by a server that has more than 1,000 of its followers, as a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id`, and leaves their other fields unchanged.'
+      summary: 'Sent at most every 2 s, and less often if more than 1,000 people follow the lobby on one server. It is a single shared frame. It has no `ticket`: it applies to all tickets in the lobby of its `event_id`, and leaves their other fields unchanged.'
       payload:
         type: object
         required: [queue]
@@ -791,7 +791,7 @@ components:
         - **Classes** range from 0 (quiet) to 7, with four bits per seat: seat *i* is in byte ⌊*i*/2⌋, starting at bit 4·(*i* mod
           2). The score is decayed attempts plus viewers. A score below 1 is class 0; class 1 starts at 1, class 2 at 4, and the
           following classes at 16, 64, … up to 4,096. A section's score is 16 times that of its average seat.
-        - **Changes** are sent at most once a second, with up to 512 seats: the hottest changed seats and some of the others. The
+        - **Changes** are collected at most once a second, with up to 512 seats: the hottest changed seats and some of the others. The
           rest follow in later frames. `classes` can be sent again at any time, and replaces all previous state.
         - **Slow readers** lose heat frames first. Heat is not queued while the connection's queue is at least half full, and it
           never displaces seat frames.

@@ -225,7 +225,8 @@ paths:
           withdraws only those that came with the settings.
         - **To publish** an event, set `unpublished` to `false`. If you unpublish one, buyers keep their holds, bookings, tickets
           and places in queues and waiting lists, and can still pay. Subscriptions to the event end with `unknown_event`. Caches
-          can keep what was public until it expires: a seat map for 6 s, a draw for an hour, a chart for a year.
+          can keep what was public until it expires: the event for 1 s, a seat map for 6 s, a draw for an hour, and its chunks or
+          a chart for a year.
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and a default one moves to the end of the new day. If the venue already has an event at the new date and time, the
           response is 409 `event_exists`. Check the response's [`warnings`](/docs/reference/times-and-names#warnings).

@@ -2,7 +2,7 @@ package upstream
 
 import "time"
 
-// A batch costs each replica a log entry, a sync and a round of messages, whatever its size: as much as a few hundred joins. So a
+// A batch costs each replica a log entry, a sync and a round of messages, whatever its size: as much as a hundred joins. So a
 // link collects calls for a millisecond for each busyCalls that are in flight, up to busyLinger. Batches then grow with the crowd,
 // and when the nodes fall behind. Beyond that the time grows half as fast, since it also bounds the rate of a fixed number of callers.
 const (
