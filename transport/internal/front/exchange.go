@@ -3,6 +3,7 @@ package front
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"io"
 	"net"
 	"net/http"
@@ -137,7 +138,7 @@ func (x *Exchange) ReadBody() (string, error) {
 	return x.body, x.bodyErr
 }
 
-// Request converts the request, without its body and the state of TLS. It takes the parsed Target and the results of ReadHeader.
+// Request converts the request, without its body. It takes the parsed Target and the results of ReadHeader.
 func (x *Exchange) Request(ctx context.Context, target url.URL, host string, header *request.HeaderList) *http.Request {
 	r := http.Request{
 		Method: x.Method, URL: &target, RequestURI: x.Target, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
@@ -145,6 +146,9 @@ func (x *Exchange) Request(ctx context.Context, target url.URL, host string, hea
 	}
 	if peer := x.conn.RemoteAddr(); peer != nil {
 		r.RemoteAddr = peer.String()
+	}
+	if secure, ok := x.conn.Conn.(*tls.Conn); ok {
+		r.TLS = new(secure.ConnectionState())
 	}
 	return r.WithContext(ctx)
 }

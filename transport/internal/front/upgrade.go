@@ -3,9 +3,9 @@ package front
 import (
 	"bufio"
 	"cmp"
-	"crypto/tls"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/transport/internal/request"
@@ -17,8 +17,11 @@ func (x *Exchange) IsUpgrade() bool { return x.head.upgrade }
 // Upgrade passes a handshake to the server's handler, which must either hijack the connection or write a short response. To net/http
 // a connection that is hijacked in this way has ended, so it reuses the 10 KB of buffers that it would otherwise give away.
 func (x *Exchange) Upgrade(r *http.Request) {
-	if secure, ok := x.conn.Conn.(*tls.Conn); ok {
-		r.TLS = new(secure.ConnectionState())
+	r.Host = strings.Clone(r.Host)
+	for _, values := range r.Header { // a websocket that keeps its Origin must not keep the whole head, with its cookies
+		for i, value := range values {
+			values[i] = strings.Clone(value)
+		}
 	}
 	w := &handshakeWriter{x: x, header: http.Header{}}
 	if x.conn.server.http.Handler.ServeHTTP(w, r); x.err == http.ErrHijacked {
