@@ -12,7 +12,7 @@ import (
 )
 
 // A gateway's link brings hundreds of joins and reads of places at once. JoinAll and ReadPlaces take them through the same steps
-// as their routes, with one call of Usher's own engine. No step before that call may wait, or one buyer would delay the others.
+// as their routes, with one call of Usher's own engine. No buyer's own step may wait, or it would delay the others.
 
 // Respond gets the response to request i of a batch, or its error. That is [ErrNotAsync] if the request has had no effect, and must
 // take its route. The request is not used afterwards. Respond is called once for each request, from any goroutine.
@@ -29,24 +29,22 @@ func IsQuickPlace(c *Request) bool {
 	return c.Method == http.MethodGet && c.Resource.Pattern == PlacePath && (query == "" || strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&"))
 }
 
-// JoinAll serves joins that the pipeline has admitted, and returns when all have their response. It skips nil requests.
-func (a *API) JoinAll(ctx context.Context, all []*Request, respond Respond) {
+// JoinAll serves joins for one event that the pipeline has admitted, and returns when all have their response. It skips nil requests.
+func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respond Respond) {
 	type pending struct {
 		index     int
 		returnURL string
 	}
 	sent, callers, rs := make([]pending, 0, len(all)), make([]context.Context, 0, len(all)), make([]engine.JoinRequest, 0, len(all))
-	public := "" // the last event that was found
+	public := a.isPublicHere(ctx, eventID)
 	for i, c := range all {
 		if c == nil {
 			continue
 		}
-		id := c.Path("event_id")
-		if !c.Caller.Identity.Reaches(id) || id != public && !a.isPublicHere(ctx, id) {
+		if !public || !c.Caller.Identity.Reaches(eventID) {
 			respond(i, Response{}, ErrNotAsync) // the route asks the leader before it rejects
 			continue
 		}
-		public = id
 		r, err := a.readQuickJoin(c)
 		if err != nil {
 			respond(i, Response{}, err)
@@ -63,7 +61,7 @@ func (a *API) JoinAll(ctx context.Context, all []*Request, respond Respond) {
 	})
 }
 
-// isPublicHere reports whether this replica shows an event to everybody.
+// isPublicHere reports whether this replica shows an event to everybody. It may wait for the event to be loaded.
 func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 	_, err := a.Engine.SeatVersion(engine.WithConsistency(engine.WithCaller(ctx, engine.BuyerCaller("")), engine.Local), eventID)
 	return err == nil

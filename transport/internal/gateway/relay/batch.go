@@ -99,7 +99,11 @@ func (b *batch) take(i int) *exchange {
 	return b.calls[i]
 }
 
-func (b *batch) join() { b.Batches.JoinAll(b.times, b.admit(api.QueuePermission), b.respond) }
+// join needs calls for one event.
+func (b *batch) join() {
+	eventID := b.calls[0].Path("event_id")
+	b.Batches.JoinAll(b.times, eventID, b.admit(api.QueuePermission), b.respond)
+}
 
 func (b *batch) readPlaces() { b.Batches.ReadPlaces(b.times, b.admit(api.QueuePermission), b.respond) }
 

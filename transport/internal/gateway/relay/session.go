@@ -84,7 +84,8 @@ func (l *session) drain() {
 }
 
 func (l *session) receive(records []link.Record) {
-	var claims, joins, places []*exchange
+	var claims, places []*exchange
+	joins := map[string][]*exchange{} // by event, since one may first have to be loaded
 	for _, r := range records {
 		switch {
 		case r.Kind == link.KindCancel:
@@ -108,7 +109,8 @@ func (l *session) receive(records []link.Record) {
 			case api.IsQuickClaim(x.Method, x.call.Target, x.Header, x.Text):
 				claims = l.addTo(claims, x)
 			case api.IsQuickJoin(&x.Request):
-				joins = l.addTo(joins, x)
+				id := x.Path("event_id")
+				joins[id] = l.addTo(joins[id], x)
 			case api.IsQuickPlace(&x.Request):
 				places = l.addTo(places, x)
 			default:
@@ -119,8 +121,8 @@ func (l *session) receive(records []link.Record) {
 	if claims != nil {
 		l.serveTogether(claims, (*batch).claim)
 	}
-	if joins != nil {
-		l.working.Go(func() { l.serveTogether(joins, (*batch).join) })
+	for _, calls := range joins {
+		l.working.Go(func() { l.serveTogether(calls, (*batch).join) })
 	}
 	if places != nil {
 		l.working.Go(func() { l.serveTogether(places, (*batch).readPlaces) })
