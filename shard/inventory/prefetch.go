@@ -57,3 +57,11 @@ func (f *Prefetch) Read() {
 	clear(f.pages)
 	f.Sum, f.words, f.pages = sum, f.words[:0], f.pages[:0]
 }
+
+// Touch is a Prefetch of a single claim, and returns its Sum. e may be nil. The released Go API reaches it.
+func (e *Event) Touch(seats []uint32, holder []byte, key *Key) uint64 {
+	var f Prefetch
+	f.Add(e, seats, holder, key, nil)
+	f.Read()
+	return f.Sum
+}
