@@ -54,9 +54,9 @@ func TestGatewayBatchesGrowWithTheBacklog(t *testing.T) {
 		if got := batchesFor(10); got != 10 {
 			t.Errorf("on an idle link, 10 calls went in %d batches, want each at once", got)
 		}
-		batchesFor(700)
-		if got := batchesFor(1200); got < 5 || got > 7 {
-			t.Errorf("on a busy link, the calls of 120 ms went in %d batches, want one every 20 ms", got)
+		batchesFor(1300)
+		if got := batchesFor(1600); got < 3 || got > 5 {
+			t.Errorf("on a busy link, the calls of 160 ms went in %d batches, want one every 40 ms", got)
 		}
 	})
 }

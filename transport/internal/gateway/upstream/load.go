@@ -8,7 +8,7 @@ import "time"
 const (
 	busyCalls  = 16
 	busyLinger = 5 * time.Millisecond
-	maxLinger  = 20 * time.Millisecond
+	maxLinger  = 40 * time.Millisecond
 	// loadMemory is how long a peak counts. Just after the responses to a large batch nothing is in flight, but the crowd is still there.
 	loadMemory = 100 * time.Millisecond
 )
