@@ -6855,7 +6855,7 @@ export type EventHandlers = {
 	 */
 	heat?: boolean;
 	/**
-	 * how contested seats and sections are, at most once a second
+	 * how contested seats and sections are, at most one report for each second
 	 */
 	onHeat?: (heat: HeatReport) => void;
 };
