@@ -432,3 +432,19 @@ func TestLostAreaCountIsSentAgain(t *testing.T) {
 		again.checkQuiet()
 	})
 }
+
+// A pong that is late by half a minute, as under overload, does not end the websocket.
+func TestLatePongKeepsTheWebsocket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newServer(t).dial("")
+		c.ws.SetPingHandler(func(string) error { return nil })
+		ended := make(chan time.Duration)
+		go func(start time.Time) {
+			_, _, _ = c.ws.ReadMessage()
+			ended <- time.Since(start)
+		}(time.Now())
+		if after := <-ended; after < 90*time.Second || after > 3*time.Minute {
+			t.Errorf("a silent client was dropped after %v", after)
+		}
+	})
+}

@@ -143,7 +143,7 @@ info:
     |---|---|
     | subscriptions per websocket; events in focus per websocket | 64 each; more are rejected with `too_many_subscriptions` |
     | frames to the server | text only, 20 per second with a burst of 100, excluding [calls](#calls). Additional frames are delayed |
-    | idle connections | the server pings every 54 s, so a proxy needs an idle timeout of at least 60 s |
+    | idle connections | the server pings every 54 s, so a proxy needs an idle timeout of at least 60 s. It closes a connection after 2 minutes without a pong |
     | other origins | rejected with 403 `origin_not_allowed` unless listed in `--allowed-origin` or [by a venue](/docs/operations/security#origins-of-a-venue) |
 
     [Calls](#calls) have their own limits.

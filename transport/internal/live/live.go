@@ -66,8 +66,10 @@ type Limits struct {
 const (
 	maxClientFrame = request.MaxList + 4<<10 // bytes: the longest body of a call, and what stands around it
 	pingEvery      = 54 * time.Second
-	pongWithin     = 60 * time.Second
 	frameTimeout   = 5 * time.Second
+	// pongWithin counts from the last pong. An overloaded server is late with its pings and with reading the pongs, and
+	// must not drop healthy clients, whose reconnects would add to its load.
+	pongWithin = 2 * time.Minute
 )
 
 // Server has all websockets, and the hubs of the events and waiting rooms that they follow.
