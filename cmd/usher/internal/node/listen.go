@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"time"
@@ -32,10 +33,10 @@ func listen(what, addr string, timeout time.Duration) (net.Listener, error) {
 	if _, _, err := net.SplitHostPort(addr); err != nil {
 		return nil, fmt.Errorf("%s: address %q: want HOST:PORT", what, addr)
 	}
-	ln, err := net.Listen("tcp", addr)
+	ln, err := listenTCP(addr)
 	for end := time.Now().Add(timeout); syserr.AddrInUse(err) && time.Now().Before(end); {
 		time.Sleep(10 * time.Millisecond)
-		ln, err = net.Listen("tcp", addr)
+		ln, err = listenTCP(addr)
 	}
 	if syserr.AddrInUse(err) {
 		return nil, fmt.Errorf("%s: %s is in use by another process", what, addr)
@@ -88,4 +89,11 @@ func CloseListeners(all ...net.Listener) {
 			_ = ln.Close() // no connection was accepted
 		}
 	}
+}
+
+// listenTCP sends TCP keep-alive probes only after a websocket's ping is overdue. With Go's default, every idle client gets one
+// every 15 s.
+func listenTCP(addr string) (net.Listener, error) {
+	c := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: time.Minute}}
+	return c.Listen(context.Background(), "tcp", addr)
 }
