@@ -43,19 +43,19 @@ func TestGatewayBatchesGrowWithTheBacklog(t *testing.T) {
 		n.faults.stall("Join")
 		shop := link.Client{Authorization: strings.TrimPrefix(n.shop, "Authorization: ")}
 		join := &link.Call{Client: shop.Encode(), Method: "POST", Target: testQueue, Header: http.Header{"Content-Type": {"application/json"}}, Body: `{"holder_id":"ann"}`}
-		batchesFor := func(calls int) int { // ten calls each millisecond, none of which ends
+		batchesFor := func(calls int, class upstream.Class) int { // ten calls each millisecond, none of which ends
 			before := g.counter("usher_gateway_batches_total")
 			for range calls {
-				go g.server.mirrors.Upstream.Call(t.Context(), upstream.Join, netip.Addr{}, join)
+				go g.server.mirrors.Upstream.Call(t.Context(), class, netip.Addr{}, join)
 				time.Sleep(100 * time.Microsecond)
 			}
 			return g.counter("usher_gateway_batches_total") - before
 		}
-		if got := batchesFor(10); got != 10 {
+		if got := batchesFor(10, upstream.Write); got != 10 {
 			t.Errorf("on an idle link, 10 calls went in %d batches, want each at once", got)
 		}
-		batchesFor(1300)
-		if got := batchesFor(1600); got < 3 || got > 5 {
+		batchesFor(200, upstream.Join)
+		if got := batchesFor(1600, upstream.Join); got < 3 || got > 5 {
 			t.Errorf("on a busy link, the calls of 160 ms went in %d batches, want one every 40 ms", got)
 		}
 	})

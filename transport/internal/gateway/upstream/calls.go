@@ -85,9 +85,9 @@ func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *li
 	defer payloads.Put(buffer)
 	payload := c.Append(buffer[:0])
 	err = u.attempt(ctx, c.IsRead(), func(s *session) error {
-		s.countCalls(1)
+		s.countCalls(class.weight())
 		result, err := s.exchange(ctx, link.KindCall, payload)
-		s.countCalls(-1)
+		s.countCalls(-class.weight())
 		if err == nil {
 			res, err = link.DecodeResponse(result)
 		}

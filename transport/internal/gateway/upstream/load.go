@@ -13,6 +13,15 @@ const (
 	loadMemory = 100 * time.Millisecond
 )
 
+// weight is for how many calls in flight one of this class counts. Nobody notices when a join takes 40 ms longer, and its share of
+// a small batch costs many times as much as the join itself.
+func (c Class) weight() int {
+	if c == Join {
+		return 8
+	}
+	return 1
+}
+
 // load has the most calls that were in flight on a link, in the current period of loadMemory and in the one before.
 type load struct {
 	peak, before int

@@ -33,7 +33,7 @@ type session struct {
 	mu      sync.Mutex
 	lastID  uint64
 	pending map[uint64]func(link.Record) // must not block; gets the zero Record if the link breaks
-	calls   int                          // of clients, in flight
+	calls   int                          // of clients, in flight; see Class.weight
 	load    load
 }
 
