@@ -3,6 +3,7 @@ package people
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -88,16 +89,19 @@ func (b *browser) onRefusal(id int, code string, frame []byte) error {
 // followTopics makes pages of the open websockets, and of all later ones.
 func (s *share) followTopics() error {
 	s.pages.Store(true)
-	var connected []*person
-	for _, p := range s.first(s.Connected) {
-		if b := p.browser.Load(); b != nil {
-			b.mu.Lock()
-			b.request(b.topicRequest(settingsID), b.topicRequest(holderID))
-			b.mu.Unlock()
-			connected = append(connected, p)
-		}
+	connected := slices.DeleteFunc(slices.Clone(s.first(s.Connected)), func(p *person) bool { return p.browser.Load() == nil })
+	if err := s.each(connected, s.addTopics); err != nil { // as many at a time as when they connected
+		return err
 	}
 	return s.awaitTopics(connected)
+}
+
+func (s *share) addTopics(p *person) error {
+	b := p.browser.Load()
+	b.mu.Lock()
+	b.request(b.topicRequest(settingsID), b.topicRequest(holderID))
+	b.mu.Unlock()
+	return s.await([]*person{p}, "the settings", func(b *browser) bool { return b.hasSettings })
 }
 
 func (s *share) awaitTopics(people []*person) error {
