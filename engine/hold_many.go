@@ -211,7 +211,8 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	}
 	s.ids, s.ready = s.ids[:0], s.ready[:0]
 	for i := range rs {
-		for _, id := range rs[i].seatsToFind() { // without a call of memmove, the CPU reads ahead
+		//lint:ignore S1011 One append calls memmove, which keeps the CPU from reading the next request ahead.
+		for _, id := range rs[i].seatsToFind() {
 			s.ids = append(s.ids, id)
 		}
 	}
