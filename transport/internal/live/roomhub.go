@@ -42,6 +42,8 @@ type roomHub struct {
 	version  uint64
 	facts    map[string]*roomFacts // by event; kept while someone follows the event
 	statuses []ticketStatus        // reused by lookAtNext
+
+	admissionsLeft bool // a follower may be admitted without a signal to come
 }
 
 // roomOp adds a follower to the hub or removes one.
@@ -124,6 +126,7 @@ func (h *roomHub) add(s *sub) {
 	if h.dirty == 0 {
 		h.next = len(h.subs)
 	}
+	h.admissionsLeft = h.admissionsLeft || h.dirty > placesPerTick // its signal may have come before it
 	h.subs = append(h.subs, s)
 	if h.dirty++; h.next+h.dirty != len(h.subs) { // the dirty ones must be adjacent
 		h.dirty = len(h.subs)

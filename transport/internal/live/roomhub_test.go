@@ -232,3 +232,21 @@ func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
 		t.Errorf("%d of %d got their admission in the first tick", told, admitted)
 	}
 }
+
+// TestSignalledAdmissionsBeyondATickAreSent has one signal of a mirror for more admissions than a tick can tell.
+func TestSignalledAdmissionsBeyondATickAreSent(t *testing.T) {
+	const all = placesPerTick + 10
+	h := newTestRoom(t, all, 0)
+	c := newConn(h.ctx, h.server, nil, false)
+	for i := range all {
+		h.post(roomOp{sub: h.follower(c, i+2)})
+	}
+	h.handleOps()
+	h.admissions, h.dirty, h.admissionsLeft = make(chan struct{}), 0, false
+	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
+	h.clock.Advance(5 * time.Second)
+	must(h.sendAdmissions())
+	if must(0, h.sweep(false)); len(c.queue) != all || h.admissionsLeft {
+		t.Errorf("%d of %d were told; the next tick searches again: %v", len(c.queue), all, h.admissionsLeft)
+	}
+}

@@ -39,7 +39,7 @@ func (h *roomHub) advance() error {
 	}
 	moved := version != h.version
 	if len(h.subs) > manyFollowers && h.tick%2 != 0 {
-		return h.sweep(moved && h.admissions == nil) // a mirror signals its admissions
+		return h.sweep(moved)
 	}
 	h.version = version
 	if moved || h.deferred {
@@ -58,7 +58,8 @@ func (h *roomHub) advance() error {
 // sweep checks as many of the dirty followers as one tick allows. admitting says that others may have been admitted.
 func (h *roomHub) sweep(admitting bool) error {
 	budget := placesPerTick
-	if admitting || h.dirty > budget { // the sweep may need several ticks to reach the newly admitted
+	// The sweep may need several ticks to reach the newly admitted. A mirror signals them, so its hub need not search.
+	if h.admissionsLeft || h.admissions == nil && (admitting || h.dirty > budget) {
 		sent, err := h.sendAdmissions()
 		if budget -= sent; err != nil {
 			return err
@@ -114,6 +115,7 @@ func (h *roomHub) sendAdmissions() (sent int, err error) {
 			sent++
 		}
 	}
+	h.admissionsLeft = sent == placesPerTick || err != nil
 	return sent, err
 }
 
