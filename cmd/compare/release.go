@@ -89,7 +89,10 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 		{"idle", "Idle", " cores", false},
 	} {
 		for _, tier := range []string{"gateway", "nodes"} {
-			b.metrics = append(b.metrics, metric{p.work + with + ": " + tier, p.unit, cost(p.phase + ", " + tier), p.judged})
+			// Beside live maps, the nodes work only for the claims. They put more of those into a log entry, and so seem cheaper,
+			// the more CPU the gateway takes from them.
+			judged := p.judged && (p.phase != "live maps" || tier != "nodes")
+			b.metrics = append(b.metrics, metric{p.work + with + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})
 		}
 	}
 	b.metrics = append(b.metrics, metric{"Age of live maps" + with + ": p50", " ms", p50, false}, metric{"Age of live maps" + with + ": p99", " ms", p99, false})
