@@ -175,7 +175,7 @@ func TestAWriteTakesItsTurnAgain(t *testing.T) {
 		last := must(turns.Take(hallParty, 1))
 		defer takeAll(turns, hallParty, 1)()
 		closed := later(func() reply { return h.post("/v1/till/closings", `{"to":"1999-01-01T00:00:00Z","counts":[]}`, key) })
-		synctest.Wait()
+		time.Sleep(time.Second) // simulated: a gateway's link collects records, so the call takes time to arrive
 		time.AfterFunc(time.Millisecond, last.Release)
 		stolen := must(turns.Wait(t.Context(), hallParty, 1, time.Second))
 
