@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/objectstore"
-	"github.com/usherhq/usher/raftfsm/ship"
+	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
 // ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any
@@ -62,7 +62,7 @@ func (e *Engine) openShipper() error {
 	if b == nil {
 		return nil
 	}
-	e.shipper = ship.New(ship.Config{
+	e.shipper = continuous.New(continuous.Config{
 		Store: b.Store, Encrypt: b.Encrypt, Retention: b.Retention, SnapshotEvery: b.SnapshotEvery, Interval: b.Interval,
 		Node: e.replicas.Node(), Alone: e.replicas.Alone(), Wall: e.cfg.Clock.Wall, Logger: e.cfg.Logger, Records: e.erasures.Records,
 		Guard: func(method string, call func() error) error { return e.guard.Run("Config.Backup", method, call) },
@@ -77,13 +77,13 @@ func (e *Engine) openShipper() error {
 var (
 	// ErrBackupConflict means that the store has the backup of another cluster, or of another history of this one, as
 	// after a restore. The engine sells as usual, but writes nothing there.
-	ErrBackupConflict = ship.ErrConflict
+	ErrBackupConflict = continuous.ErrConflict
 	// ErrNoBackup means that a store has no complete backup, or none that is as old as the moment asked for.
-	ErrNoBackup = ship.ErrNoBackup
+	ErrNoBackup = continuous.ErrNoBackup
 	// ErrBackupEncrypted means that BackupSource.Decrypt is nil or has the wrong key.
-	ErrBackupEncrypted = ship.ErrEncrypted
+	ErrBackupEncrypted = continuous.ErrEncrypted
 	// ErrBackupPartial is an ErrBadBackup that BackupSource.AllowPartial would accept.
-	ErrBackupPartial = ship.ErrPartial
+	ErrBackupPartial = continuous.ErrPartial
 )
 
 // BackupStatus is the state of the continuous backup, as one node knows it.
@@ -154,7 +154,7 @@ func (e *Engine) BackupStatus() BackupStatus {
 	s := e.shipper.Status()
 	status := BackupStatus{true, s.Shipper, s.Restorable, s.Lag, s.Oldest, s.Newest, s.LastSnapshot, s.Conflict, s.Error, nil}
 	if len(s.Gaps) > 0 {
-		status.gaps = new(convert(s.Gaps, func(g ship.Gap) BackupGap { return BackupGap(g) }))
+		status.gaps = new(convert(s.Gaps, func(g continuous.Gap) BackupGap { return BackupGap(g) }))
 	}
 	return status
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
@@ -34,7 +34,7 @@ func backupsOfABusyEngine(t *testing.T, n int, backup func(*engine.Engine, io.Wr
 	}
 	for range n {
 		awaitEntries(t, e, 1, 30+rand.Uint64N(40)) // so that the backup comes at a random point of their work
-		clock.Advance(bundles.WaitToAsk / 2)
+		clock.Advance(claims.WaitToAsk / 2)
 		var b bytes.Buffer
 		if err := backup(e, &b); err != nil {
 			t.Error(err)
@@ -45,7 +45,7 @@ func backupsOfABusyEngine(t *testing.T, n int, backup func(*engine.Engine, io.Wr
 	cancel()
 	wg.Wait()
 	noError(t, e.Close())
-	clock.Advance(bundles.WaitToAsk + time.Second)
+	clock.Advance(claims.WaitToAsk + time.Second)
 	return all, clock
 }
 

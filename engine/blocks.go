@@ -8,15 +8,14 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/engine/internal/settings"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // BlockRequest takes seats and standing places off sale, or puts them back on sale, atomically.
@@ -94,7 +93,7 @@ func (r *BlockRequest) fields() []string {
 
 // command returns the oldest command that can do what is asked, so that a cluster of an earlier version accepts it.
 func (r *BlockRequest) command(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: standing.Label{Channel: r.Channel, Reason: r.Reason}, Key: key}
+	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.LotLabel{Channel: r.Channel, Reason: r.Reason}, Key: key}
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
 			return nil, err
@@ -139,7 +138,7 @@ func (r *BlockRequest) rejected(ref *catalog.Event, res *shard.Result) error {
 	case errors.Is(res.Err, inventory.ErrUnknownChannel):
 		return input.Invalid("channel_key", "is required, since the event has no channel %s yet", r.Channel)
 	case errors.Is(res.Err, inventory.ErrLimitExceeded):
-		return input.Invalid("areas", "the event already has the maximum of %d blocks of standing places", standing.MaxLots)
+		return input.Invalid("areas", "the event already has the maximum of %d blocks of standing places", inventory.MaxLots)
 	case !errors.Is(res.Err, inventory.ErrBadRequest):
 		return nil
 	case until != 0 && until <= res.Now:
@@ -179,7 +178,7 @@ func (e *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) 
 	var ref *catalog.Event
 	var groups blockGroups
 	list, err := read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
-		ref, groups = v.Event, blockGroups{at: map[standing.Label]int{}}
+		ref, groups = v.Event, blockGroups{at: map[inventory.LotLabel]int{}}
 		groups.read(v.Chart, v.Inventory())
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})
@@ -200,11 +199,11 @@ func (e *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) 
 // keep the lock on the state machine short.
 type blockGroups struct {
 	list []blockGroup
-	at   map[standing.Label]int // index in list
+	at   map[inventory.LotLabel]int // index in list
 }
 
 type blockGroup struct {
-	label  standing.Label
+	label  inventory.LotLabel
 	seats  []uint32
 	places []BlockedPlaces
 }
@@ -213,19 +212,19 @@ func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
 	for place := range uint32(x.Shown().Len()) {
 		seat := x.Number(place)
 		if channel := ev.KeptFor(seat); channel != "" || ev.Status(seat) == inventory.Blocked {
-			g := b.group(standing.Label{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
+			g := b.group(inventory.LotLabel{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
 			g.seats = append(g.seats, seat)
 		}
 	}
 	for _, lot := range ev.Lots() {
 		if !lot.Ended {
-			g := b.group(lot.Label)
+			g := b.group(lot.LotLabel)
 			g.places = append(g.places, BlockedPlaces{x.Areas()[lot.Area].AreaID, int(lot.Free + lot.Taken), int(lot.Taken)})
 		}
 	}
 }
 
-func (b *blockGroups) group(label standing.Label) *blockGroup {
+func (b *blockGroups) group(label inventory.LotLabel) *blockGroup {
 	i, ok := b.at[label]
 	if !ok {
 		i = len(b.list)

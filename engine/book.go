@@ -8,13 +8,12 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/orders"
-	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/records"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -60,7 +59,7 @@ func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	res, err := a.propose(ctx)
 	switch {
 	case err != nil && OutcomeOf(err) == OutcomeUnknown && ctx.Err() != nil:
-		return Booking{}, pendingError(&payments.Pending{Cause: ctx.Err()}) // the caller left before the log had a result
+		return Booking{}, pendingError(&checkout.Pending{Cause: ctx.Err()}) // the caller left before the log had a result
 	case err != nil:
 		return a.rejected(ctx, err)
 	case res.Replayed && res.Checkout == 0:
@@ -105,10 +104,10 @@ func (e *Engine) newAttempt(ctx context.Context, r *BookRequest) (*attempt, erro
 	if a.request, err = key.Request(ctx, ref, a.invalid == nil && e.TrustsCaller(r.PaymentMethod)); err != nil {
 		return nil, err
 	}
-	d := (*orders.Details)(&r.OrderDetails)
+	d := (*billing.OrderDetails)(&r.OrderDetails)
 	unnamed := a.setOrder(ctx, d)
 	if unnamed != nil { // only the names depend on the state
-		if a.order, err = orders.Convert(ctx, e.catalog, d.WithoutNames(), nil); err != nil {
+		if a.order, err = billing.ConvertOrder(ctx, e.catalog, d.WithoutNames(), nil); err != nil {
 			return nil, cmp.Or(a.invalid, err)
 		}
 		a.invalid = cmp.Or(a.invalid, unnamed)
@@ -130,17 +129,17 @@ func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, resolved bool) {
 	}
 	numbered := fields
 	if !a.order.IsZero() {
-		numbered = append(fields, orders.Fingerprint(&a.order))
+		numbered = append(fields, billing.OrderFingerprint(&a.order))
 	}
 	if len(r.Names) == 0 {
 		key.SetFields(&a.request, numbered...)
 		return
 	}
-	key.SetNumberedFields(&a.request, orders.AppendAsSent(slices.Clip(fields), a.order, r.Names), numbered, resolved)
+	key.SetNumberedFields(&a.request, billing.AppendOrderAsSent(slices.Clip(fields), a.order, r.Names), numbered, resolved)
 }
 
 // setOrder converts the order of the booking that the hold will become.
-func (a *attempt) setOrder(ctx context.Context, d *orders.Details) error {
+func (a *attempt) setOrder(ctx context.Context, d *billing.OrderDetails) error {
 	if d.IsZero() {
 		return nil
 	}
@@ -156,7 +155,7 @@ func (a *attempt) setOrder(ctx context.Context, d *orders.Details) error {
 		} else if h, _, err = readHold(ctx, ref, a.cmd.Hold); err != nil {
 			return err
 		}
-		a.order, err = orders.Convert(ctx, a.e.catalog, d, seatsToName(HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas}, h.Items))
+		a.order, err = billing.ConvertOrder(ctx, a.e.catalog, d, seatsToName(HoldItem{EventID: h.EventID, SeatIDs: h.SeatIDs, Areas: h.Areas}, h.Items))
 		return err
 	})
 }
@@ -201,7 +200,7 @@ func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.
 	}
 	for i := 0; i < len(parts) && err == nil; i++ {
 		// The buyer may have accepted terms that are newer than this replica's.
-		err = txn.Confirm(ctx, parts[i].Event, func(ref *catalog.Event) error { return orders.CheckAsked(&a.order, ref, i, parts[i].Seats) })
+		err = txn.Confirm(ctx, parts[i].Event, func(ref *catalog.Event) error { return billing.CheckAsked(&a.order, ref, i, parts[i].Seats) })
 	}
 	return err
 }
@@ -268,7 +267,7 @@ func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, err
 }
 
 // pendingError is the error of a call that returns while the checkout continues.
-func pendingError(p *payments.Pending) error {
+func pendingError(p *checkout.Pending) error {
 	err := error(&PaymentPendingError{Next: p.Next})
 	if p.Cause != nil {
 		err = fmt.Errorf("%w: %w", err, p.Cause)

@@ -11,22 +11,20 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/orders"
-	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/records"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/search"
-	"github.com/usherhq/usher/engine/internal/tickets"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -164,13 +162,13 @@ func (b *Booking) setMoney(a *billing.Account) {
 }
 
 // addDisputes adds the disputes of booking n, and shows them in its payment status.
-func (b *Booking) addDisputes(ref *catalog.Event, n uint32, all []dispute.Record) {
+func (b *Booking) addDisputes(ref *catalog.Event, n uint32, all []shard.DisputeRecord) {
 	for _, r := range all {
-		b.Disputes = append(b.Disputes, payments.DescribeDispute(ref, n, &r))
+		b.Disputes = append(b.Disputes, checkout.DescribeDispute(ref, n, &r))
 		switch {
-		case r.Status == dispute.Open:
+		case r.Status == shard.DisputeOpen:
 			b.PaymentStatus = PaymentDisputed
-		case r.Status == dispute.Lost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
+		case r.Status == shard.DisputeLost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
 			b.PaymentStatus = PaymentChargedBack
 		}
 	}
@@ -251,7 +249,7 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 		return Booking{}, err
 	}
 	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
-	c, d := &cmd.Change, orders.Details{Names: r.Names, Metadata: r.Metadata}
+	c, d := &cmd.Change, billing.OrderDetails{Names: r.Names, Metadata: r.Metadata}
 	if c.SetReference = r.OrderReference != nil; c.SetReference {
 		d.OrderReference = *r.OrderReference
 	}
@@ -271,13 +269,13 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			nameable, err := tickets.Nameable(ctx, ref, n)
 			if cmd.Key = key; err == nil {
-				c.Order, err = orders.Convert(ctx, e.catalog, &d, nameable)
+				c.Order, err = billing.ConvertOrder(ctx, e.catalog, &d, nameable)
 			}
 			return cmd, err
 		},
 		Rejected: func(_ *catalog.Event, res *shard.Result) error {
 			if errors.Is(res.Err, inventory.ErrBadRequest) {
-				return orders.ErrTooLarge
+				return billing.ErrOrderTooLarge
 			}
 			return nil
 		},
@@ -286,12 +284,12 @@ func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, e
 }
 
 // seatsToName returns the places of a hold that can have names, by event.
-func seatsToName(first HoldItem, items []HoldItem) []orders.Seats {
+func seatsToName(first HoldItem, items []HoldItem) []billing.OrderSeats {
 	if len(items) == 0 {
 		items = []HoldItem{first}
 	}
-	return convert(items, func(it HoldItem) orders.Seats {
-		s := orders.Seats{EventID: it.EventID, SeatIDs: it.SeatIDs}
+	return convert(items, func(it HoldItem) billing.OrderSeats {
+		s := billing.OrderSeats{EventID: it.EventID, SeatIDs: it.SeatIDs}
 		if len(it.Areas) > 0 {
 			s.Areas = make(map[string]int)
 		}
@@ -320,7 +318,7 @@ func (b *Booking) addOrder(c *catalog.Catalog, o *boxoffice.OrderInfo) {
 			b.Metadata[f.Key] = f.Value
 		case f.Value == "true", f.Value == "false":
 			b.Metadata[f.Key] = f.Value == "true"
-		case orders.Overflows(f.Value): // an earlier release has stored it
+		case billing.OrderOverflows(f.Value): // an earlier release has stored it
 			b.Metadata[f.Key] = f.Value
 			c.Logger.Warn("usher: a booking's metadata has a number beyond ±1.8e308, which is shown as a string: change or remove it", "booking", b.BookingID, "key", f.Key)
 		default:
@@ -369,7 +367,7 @@ type BookingQuery struct {
 }
 
 // BookingScan keeps a search from one page to the next. It is not safe for concurrent use.
-type BookingScan search.Scan
+type BookingScan bookings.Scan
 
 // BookingPage is one page of bookings, by event, oldest first, unless the query has Search or Newest.
 type BookingPage struct {
@@ -410,7 +408,7 @@ func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, err
 	}
 	var page records.Page[Booking]
 	if q.searches() {
-		page, err = search.Bookings(ctx, e.catalog, e.access, search.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed, Scan: (*search.Scan)(q.Scan)}, read)
+		page, err = bookings.Search(ctx, e.catalog, e.access, bookings.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed, Scan: (*bookings.Scan)(q.Scan)}, read)
 	} else {
 		page, err = records.Bookings(ctx, e.catalog, query, read)
 	}
@@ -457,7 +455,7 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 		}
 		out.Code = &code
 	}
-	out.Order, err = orders.Query(q.OrderReference, q.Email, q.Name, q.Metadata)
+	out.Order, err = billing.OrderQuery(q.OrderReference, q.Email, q.Name, q.Metadata)
 	out.List = func(epoch string) []string {
 		list := []string{"bookings", q.EventID, q.HolderID, string(q.Status), epoch}
 		if !out.Order.IsZero() {

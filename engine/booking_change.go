@@ -14,14 +14,13 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/history"
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/changes"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/tickets"
-	"github.com/usherhq/usher/engine/internal/timeline"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
@@ -100,8 +99,8 @@ func (r *CancelRequest) selection() *selection {
 	return &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
 }
 
-func (r *CancelRequest) change(booking uint32) *changes.Request {
-	return &changes.Request{Action: boxoffice.ActionCancel, Booking: booking, IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll}
+func (r *CancelRequest) change(booking uint32) *bookings.Change {
+	return &bookings.Change{Action: boxoffice.ActionCancel, Booking: booking, IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll}
 }
 
 // PreviewCancel returns what CancelBooking would refund and keep, and changes nothing. Errors: as CancelBooking, and read errors.
@@ -115,7 +114,7 @@ func (e *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Pre
 	if !named.isEmpty() {
 		return previewChange(ctx, e, ref, change, named.into(change))
 	}
-	p, err := changes.PreviewWhole(ctx, ref, change)
+	p, err := bookings.PreviewWhole(ctx, ref, change)
 	if err == nil {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, n, r.IfRevision) })
 	}
@@ -123,7 +122,7 @@ func (e *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Pre
 }
 
 // previewChange is changeTickets without the commit.
-func previewChange(ctx context.Context, e *Engine, ref *catalog.Event, r *changes.Request, prepare func(*catalog.Event) error) (p ledger.Preview, err error) {
+func previewChange(ctx context.Context, e *Engine, ref *catalog.Event, r *bookings.Change, prepare func(*catalog.Event) error) (p ledger.Preview, err error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return p, err
@@ -140,7 +139,7 @@ func previewChange(ctx context.Context, e *Engine, ref *catalog.Event, r *change
 					return ledger.Preview{}, err
 				}
 				rejected.Err = v.Office.RefuseChange(v.Now, &plan.ChangeTickets, &rejected)
-				return changes.Preview(v, plan)
+				return bookings.Preview(v, plan)
 			})
 		}
 		if err == nil && rejected.Err != nil {
@@ -205,7 +204,7 @@ func (e *Engine) BookingHistory(ctx context.Context, bookingID string) (history.
 	if err != nil {
 		return history.History{}, err
 	}
-	return timeline.Of(ctx, ref, n)
+	return bookings.History(ctx, ref, n)
 }
 
 // ReissueRequest names tickets of a booking that get new ids. If none are given, it means all of them, except
@@ -236,10 +235,10 @@ func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking,
 		var checkRest func(*catalog.Event) error
 		if i == 0 {
 			checkRest = func(*catalog.Event) error {
-				return changes.CheckReissues(WithConsistency(ctx, Linearizable), parts[1:])
+				return bookings.CheckReissues(WithConsistency(ctx, Linearizable), parts[1:])
 			}
 		}
-		changed, err := changeTickets(ctx, e, changes.Reissue(p), checkRest, txn.Op[uint64]{
+		changed, err := changeTickets(ctx, e, bookings.Reissue(p), checkRest, txn.Op[uint64]{
 			Event: p.Event, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
 			Fields:   append([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs))...),
 			ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
@@ -259,7 +258,7 @@ func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking,
 }
 
 // afterChange returns a booking once the provider has completed a change's refunds, or has timed out.
-func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *changes.Request, version uint64) (Booking, error) {
+func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, version uint64) (Booking, error) {
 	if err := e.payments.AwaitRefund(ctx, ref, r.Booking); err != nil {
 		return Booking{}, err
 	}
@@ -270,9 +269,9 @@ func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *changes
 	return b, err
 }
 
-// changeTickets commits a change of a booking's tickets: see package changes. op has the event, the key and the read-back.
+// changeTickets commits a change of a booking's tickets: see package bookings. op has the event, the key and the read-back.
 // prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if that fails.
-func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
+func changeTickets[T any](ctx context.Context, e *Engine, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) }
@@ -280,7 +279,7 @@ func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, pr
 		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
 			fields, err := numbered(ref)
 			if err != nil { // the seat may be of another event of the booking, and that is the better error
-				err = cmp.Or(txn.Local(ctx, ref, func(v txn.View) error { return changes.RefuseBooking(v, r) }), err)
+				err = cmp.Or(txn.Local(ctx, ref, func(v txn.View) error { return bookings.RefuseBooking(v, r) }), err)
 			}
 			return fields, err
 		}
@@ -296,9 +295,9 @@ func changeTickets[T any](ctx context.Context, e *Engine, r *changes.Request, pr
 	return commit(ctx, ifRevision(ctx, op, r.Booking, r.IfRevision))
 }
 
-// planIn is changes.Plan with the engine's errors.
-func planIn(v txn.View, r *changes.Request, key inventory.Key) (*changes.Planned, error) {
-	plan, err := changes.Plan(v, r, key)
+// planIn is bookings.PlanChange with the engine's errors.
+func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.PlannedChange, error) {
+	plan, err := bookings.PlanChange(v, r, key)
 	if missing, broken := errors.AsType[*pricing.Missing](err); broken {
 		return nil, &TicketsMissingError{v.ID, missing.Type, missing.Rule}
 	} else if errors.Is(err, ErrEventCancelled) {
@@ -310,10 +309,10 @@ func planIn(v txn.View, r *changes.Request, key inventory.Key) (*changes.Planned
 }
 
 // planChange returns the command for a change, once it is known that its payment can be made.
-func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *changes.Request, key inventory.Key) (command.Command, error) {
+func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
 	r.Mixed = !e.replicas.Supports(raftfsm.TicketsVersion)
 	var rejected shard.Result
-	plan, err := txn.Get(ctx, ref, func(v txn.View) (*changes.Planned, error) {
+	plan, err := txn.Get(ctx, ref, func(v txn.View) (*bookings.PlannedChange, error) {
 		ref = v.Event
 		plan, err := planIn(v, r, key)
 		if err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
@@ -340,8 +339,8 @@ func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *changes.
 }
 
 // overridden returns the warnings for a change that was made.
-func overridden(ctx context.Context, ref *catalog.Event, r *changes.Request) ([]chart.Problem, error) {
-	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return changes.Warnings(v, r) })
+func overridden(ctx context.Context, ref *catalog.Event, r *bookings.Change) ([]chart.Problem, error) {
+	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return bookings.Warnings(v, r) })
 }
 
 // selection names tickets of a booking, as CancelRequest does.
@@ -370,10 +369,10 @@ func (s *selection) check() error {
 }
 
 // into returns a function that writes the selection to a request, with the numbers that its places have in the event.
-func (s *selection) into(r *changes.Request) func(*catalog.Event) error {
+func (s *selection) into(r *bookings.Change) func(*catalog.Event) error {
 	r.TicketIDs = s.ticketIDs
-	r.Typed = convert(s.typed, func(t TicketRequest) changes.Typed {
-		return changes.Typed{AreaID: t.AreaID, Type: strings.TrimSpace(t.Type), Count: cmp.Or(t.Count, 1)}
+	r.Typed = convert(s.typed, func(t TicketRequest) bookings.Typed {
+		return bookings.Typed{AreaID: t.AreaID, Type: strings.TrimSpace(t.Type), Count: cmp.Or(t.Count, 1)}
 	})
 	return func(ref *catalog.Event) (err error) {
 		r.Places, err = resolvePlaces(ref, s.seatIDs, s.areas)

@@ -4,18 +4,16 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 )
 
 // PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
@@ -69,7 +67,7 @@ func (e *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection) (
 	}
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "correct tender", r.IdempotencyKey), Fields: []string{r.BookingID, r.Method, r.PaymentID}, Optimistic: true,
-		Command:  correctLedger(ctx, n, func(v txn.View) ([]journal.Entry, error) { return billing.PlanTender(v, n, &r, by) }),
+		Command:  correctLedger(ctx, n, func(v txn.View) ([]shard.JournalEntry, error) { return billing.PlanTender(v, n, &r, by) }),
 		ReadBack: bookingAfter(ctx, n),
 	})
 }
@@ -84,7 +82,7 @@ func (e *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking, 
 	}
 	return commit(ctx, ifRevision(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "refund kept", r.IdempotencyKey), Fields: []string{r.BookingID, fmt.Sprint(r.Amount)}, Optimistic: true,
-		Command: correctLedger(ctx, n, func(v txn.View) ([]journal.Entry, error) { return billing.PlanKeptRefund(v, n, r.Amount) }),
+		Command: correctLedger(ctx, n, func(v txn.View) ([]shard.JournalEntry, error) { return billing.PlanKeptRefund(v, n, r.Amount) }),
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 			if err := e.payments.AwaitRefund(ctx, ref, n); err != nil {
 				return Booking{}, err
@@ -95,7 +93,7 @@ func (e *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking, 
 }
 
 // correctLedger returns the Command of an operation whose entries plan works out.
-func correctLedger(ctx context.Context, booking uint32, plan func(txn.View) ([]journal.Entry, error)) func(*catalog.Event, inventory.Key) (command.Command, error) {
+func correctLedger(ctx context.Context, booking uint32, plan func(txn.View) ([]shard.JournalEntry, error)) func(*catalog.Event, inventory.Key) (command.Command, error) {
 	return func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		cmd := &boxoffice.CorrectLedger{Event: ref.No, Booking: booking, Key: key}
 		return cmd, txn.Local(ctx, ref, func(v txn.View) (err error) {
@@ -111,17 +109,17 @@ func correctLedger(ctx context.Context, booking uint32, plan func(txn.View) ([]j
 // RecordDispute records a dispute or changes it, and returns the booking. A closed dispute does not reopen, but its outcome
 // can be corrected. Errors: ErrUnknownBooking, *InvalidError.
 func (e *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), payments.CheckDispute(&r))
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), checkout.CheckDispute(&r))
 	if err != nil {
 		return Booking{}, err
 	}
-	var report dispute.Report
+	var report shard.DisputeReport
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "dispute", r.IdempotencyKey), Idempotent: true, Optimistic: true,
 		Fields: []string{r.BookingID, r.DisputeID, string(r.Status), r.PaymentID, fmt.Sprint(r.Amount), r.Reason},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			var err error
-			if report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return payments.DisputeReport(v, n, &r) }); err != nil {
+			if report, err = txn.Get(ctx, ref, func(v txn.View) (shard.DisputeReport, error) { return checkout.DisputeReport(v, n, &r) }); err != nil {
 				return nil, err
 			}
 			cmd, err := e.payments.DisputeCommand(ctx, ref, &report)

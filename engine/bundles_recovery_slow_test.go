@@ -9,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/bundles"
+	"github.com/usherhq/usher/engine/internal/core/claims"
 )
 
 // TestCoordinatorDiesBetweenSteps stops a hold over three groups after each step and restarts the engine.
@@ -25,7 +25,7 @@ func TestCoordinatorDiesBetweenSteps(t *testing.T) {
 			e, refs := openNights(t, cfg)
 			committed := takeSteps(t, e, e.Reservation("ada", 10*time.Minute, refs, 1, 2), stop)
 			noError(t, e.Close())
-			clock.Advance(bundles.WaitToAsk + time.Second)
+			clock.Advance(claims.WaitToAsk + time.Second)
 			e = start(t, cfg)
 			awaitQuiet(t, e)
 			awaitSeat(t, e, refs, 1, committed)

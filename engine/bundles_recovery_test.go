@@ -8,8 +8,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/catalog"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -21,7 +21,7 @@ type reservationStep struct {
 	do   func(ctx context.Context) error
 }
 
-func reservationSteps(c *bundles.Coordinator, r *bundles.Reservation) []reservationStep {
+func reservationSteps(c *claims.Coordinator, r *claims.Bundle) []reservationStep {
 	steps := []reservationStep{{"begin", func(ctx context.Context) error { _, err := c.Begin(ctx, r); return err }}}
 	for _, g := range r.Groups(true) {
 		steps = append(steps, reservationStep{fmt.Sprintf("prepare %d", g), func(ctx context.Context) error { return c.Prepare(ctx, r, g) }})
@@ -46,7 +46,7 @@ func TestPrepareComesLate(t *testing.T) {
 		Txn: shard.Txn{Home: uint16(home.Group), Bundle: bundle},
 	})
 	awaitSeat(t, e, refs[1:2], 1, true)
-	clock.Advance(bundles.WaitToAsk + time.Second)
+	clock.Advance(claims.WaitToAsk + time.Second)
 	awaitSeat(t, e, refs[1:2], 1, false)
 	awaitQuiet(t, e)
 }
@@ -57,7 +57,7 @@ func TestOverlappingAttemptGivesUp(t *testing.T) {
 	e, refs := openNights(t, engine.Config{})
 	ctx, coordinator := t.Context(), e.Parts().Bundles
 	for i, after := range refs {
-		attempt := func() *bundles.Reservation {
+		attempt := func() *claims.Bundle {
 			r := e.Reservation("ada", time.Minute, refs, uint32(i))
 			r.Key.Hash[0] = byte(1 + i)
 			return r
@@ -123,7 +123,7 @@ func view(t *testing.T, e *engine.Engine, group int, f func(*shard.State)) {
 }
 
 // takeSteps takes the first n steps of a reservation. It reports whether these were all of them.
-func takeSteps(t *testing.T, e *engine.Engine, r *bundles.Reservation, n int) (committed bool) {
+func takeSteps(t *testing.T, e *engine.Engine, r *claims.Bundle, n int) (committed bool) {
 	t.Helper()
 	steps := reservationSteps(e.Parts().Bundles, r)
 	for _, step := range steps[:min(n, len(steps))] {

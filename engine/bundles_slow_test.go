@@ -10,9 +10,9 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/backup"
 )
 
@@ -38,7 +38,7 @@ func awaitApplied(t *testing.T, nodes []*engine.Engine) {
 }
 
 // reservationAt returns a reservation of one seat of all events, with e as its coordinator.
-func reservationAt(t *testing.T, e *engine.Engine, refs []*catalog.Event, seat uint32) *bundles.Reservation {
+func reservationAt(t *testing.T, e *engine.Engine, refs []*catalog.Event, seat uint32) *claims.Bundle {
 	t.Helper()
 	var own []*catalog.Event
 	for _, ref := range refs {
@@ -65,7 +65,7 @@ func TestLeadersDieBetweenSteps(t *testing.T) {
 				committed := takeSteps(t, other, reservationAt(t, other, refs, seat), int(seat)+1)
 				noError(t, nodes[dies].Close())
 				awaitApplied(t, nodes)
-				clock.Advance(bundles.WaitToAsk + time.Second)
+				clock.Advance(claims.WaitToAsk + time.Second)
 				awaitSeat(t, other, refs, seat, committed)
 				awaitQuiet(t, other)
 				nodes[dies] = m.open(cfgs[dies])[0]

@@ -3,9 +3,9 @@ package engine
 import (
 	"strings"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/claims"
-	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -65,7 +65,7 @@ func (c *claim) sameBest() bool {
 
 // runItems is run for a claim with items. It chooses how the claim is decided.
 func (c *claim) runItems(ctx context.Context, h *Hold) error {
-	c.shared = true // copies of the claim, and package bundles, use its memory
+	c.shared = true // copies of the claim, and claims.Coordinator, use its memory
 	searchHere := c.sameSeats && !c.haveOnePlan()
 	if c.oneGroup() && !searchHere {
 		return c.runInGroup(ctx, h)
@@ -115,7 +115,7 @@ func (c *claim) oneGroup() bool {
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) (first error) {
 	for i := range c.parts {
 		err := c.onlyItem(i).runInGroup(ctx, h)
-		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !bundles.IsRefusal(err) {
+		if err == nil || OutcomeOf(err) != OutcomeNotApplied || !claims.IsRefusal(err) {
 			return err
 		}
 		first = cmp.Or(first, err)
@@ -155,8 +155,8 @@ func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	return c.grant(ctx, &res, r.Granted, h)
 }
 
-func (c *claim) reservation() *bundles.Reservation {
-	r := &bundles.Reservation{
+func (c *claim) reservation() *claims.Bundle {
+	r := &claims.Bundle{
 		TTL: c.ttl, Key: c.key, FormerKey: c.former, Command: c.claimOf, Terms: c.termsIn, Pass: c.admission.passFor,
 		OnAnswer: func(group int, res *shard.Result) error {
 			c.countAttempts(group, res, res.Granted)
@@ -164,7 +164,7 @@ func (c *claim) reservation() *bundles.Reservation {
 		},
 	}
 	for i := range c.parts {
-		r.Items = append(r.Items, bundles.Item{Group: c.parts[i].ref.Group, Item: c.parts[i].item})
+		r.Items = append(r.Items, claims.BundleItem{Group: c.parts[i].ref.Group, Item: c.parts[i].item})
 	}
 	if lifeOf(c.parts...).Others != 0 {
 		r.Life = lifeOf(slices.DeleteFunc(slices.Clone(c.parts), func(p claimPart) bool { return p.ref.Group == c.group() })...)

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/engine/internal/fingerprint"
+	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
 // Fingerprints stay in the log for 24 hours, and a retry may reach another release. So their bytes must never change: a new field
@@ -26,15 +26,15 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 	}
 	b := make([]byte, 0, 512)
 	if r.namesOnlySeats(c.mode) {
-		b = fingerprint.Append(fingerprint.Append(b, c.holder, strconv.FormatInt(int64(r.TTL), 10)), r.SeatIDs...)
+		b = input.AppendFingerprint(input.AppendFingerprint(b, c.holder, strconv.FormatInt(int64(r.TTL), 10)), r.SeatIDs...)
 		if r.Mode == ModeLease {
-			b = fingerprint.Append(b, string(r.Mode))
+			b = input.AppendFingerprint(b, string(r.Mode))
 		}
 	} else {
 		if b, err = appendRequest(b[:4], r, items, c.holder); err != nil {
 			return err
 		}
-		binary.LittleEndian.PutUint32(b, uint32(len(b)-4)) // as fingerprint.Append does
+		binary.LittleEndian.PutUint32(b, uint32(len(b)-4)) // as input.AppendFingerprint does
 	}
 	c.key.Hash, c.key.Print, c.former = hash, sha256.Sum256(b), former
 	key.NameBuyer(c.parts[0].ref, &c.key)

@@ -7,11 +7,9 @@ import (
 	"math"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/health"
-	"github.com/usherhq/usher/raftfsm/lineage"
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
@@ -31,7 +29,7 @@ type OtherClusterError struct {
 func (e *OtherClusterError) below() *raftfsm.OtherClusterError {
 	below := &raftfsm.OtherClusterError{Cluster: directory.ID128(e.Cluster), Other: directory.ID128(e.Other), NodeID: e.NodeID, Addr: e.Addr, Empty: e.Empty}
 	if !e.ReplacedAt.IsZero() {
-		below.ReplacedBy = &lineage.Lineage{At: e.ReplacedAt.UnixMilli()}
+		below.ReplacedBy = &directory.Lineage{At: e.ReplacedAt.UnixMilli()}
 	}
 	return below
 }
@@ -497,18 +495,18 @@ const (
 	CertificateExpired CertificateState = "expired"   // open connections continue, but a restarted node cannot connect
 )
 
-func certificate(c *health.Certificate) *Certificate {
+func certificate(c *raftfsm.Certificate) *Certificate {
 	if c == nil {
 		return nil
 	}
 	return &Certificate{c.NotAfter, c.CANotAfter, CertificateState(c.State)}
 }
 
-func (c *Certificate) below() *health.Certificate {
+func (c *Certificate) below() *raftfsm.Certificate {
 	if c == nil {
 		return nil
 	}
-	return &health.Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter, State: health.CertificateState(c.State)}
+	return &raftfsm.Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter, State: raftfsm.CertificateState(c.State)}
 }
 
 // End returns the earlier of the two expiry times.
@@ -526,7 +524,7 @@ func (e *Engine) Seen() []SeenNode {
 	if !e.isOpened() || e.closed.Load() || len(e.replicas.Nodes()) == 0 {
 		return nil
 	}
-	return convert(e.replicas.Node().ClusterHealth(), func(n health.Node) SeenNode {
+	return convert(e.replicas.Node().ClusterHealth(), func(n raftfsm.NodeHealth) SeenNode {
 		return SeenNode{n.NodeID, n.Answers, n.Since, n.Problem, certificate(n.Certificate)}
 	})
 }

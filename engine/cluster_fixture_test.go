@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // members runs the nodes of one cluster in this process, each configured as in a process of its own.
@@ -32,7 +32,7 @@ func (m *members) port(id string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.ports[id] == "" {
-		m.ports[id] = peertest.Reserve(m.t)
+		m.ports[id] = testkit.ReservePort(m.t)
 	}
 	return m.ports[id]
 }

@@ -16,9 +16,9 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
-	"github.com/usherhq/usher/engine/internal/datadir"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/webhooks"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/engine/router"
@@ -119,8 +119,8 @@ func (c Config) Validate() error {
 	if err := c.fill(); err != nil {
 		return err
 	}
-	fixed := datadir.Settings{Replicas: c.Replicas, Groups: c.Groups, LogStore: store.Kind(c.LogStore)}
-	if m, ok := errors.AsType[*datadir.MismatchError](fixed.Check()); ok {
+	fixed := replicas.DirSettings{Replicas: c.Replicas, Groups: c.Groups, LogStore: store.Kind(c.LogStore)}
+	if m, ok := errors.AsType[*replicas.MismatchError](fixed.Check()); ok {
 		return (*InvalidError)(m)
 	}
 	return nil

@@ -11,20 +11,19 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/engine/internal/records"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/tickets"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/keyboard"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/passage"
 )
 
 // Errors at the door.
@@ -209,7 +208,7 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 	}
 	before := v.Office.ScansOf(c.Ticket).Before(c.Scan(n))
 	_, came := before.Arrival()
-	out.Exit = c.Kind == passage.Exit
+	out.Exit = c.Kind == boxoffice.ScanExit
 	out.Reentry, out.NotInside = !out.Exit && came, out.Exit && !before.Inside()
 	out.Ticket, err = ticketWithCode(v, c.Ticket)
 	return out, err
@@ -296,7 +295,7 @@ func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), BookingCode: v.BookingCode(t.Booking), Door: in.Door,
 				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: v.Office.Order(v.No, t.Booking).Reference,
 			}
-			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == passage.Exit {
+			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
 				page.Items[i].LeftAt = new(unixMilli(last.At))
 			}
 		}
@@ -445,7 +444,7 @@ func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	for _, t := range all.List.Valid() {
 		listed := DoorTicket{Ticket: ticketAtDoor(v, booking, &t)}
 		if last, ok := v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
-			listed.LastScan = &DoorScan{At: unixMilli(last.At), Door: last.Door, Exit: last.Kind == passage.Exit}
+			listed.LastScan = &DoorScan{At: unixMilli(last.At), Door: last.Door, Exit: last.Kind == boxoffice.ScanExit}
 		}
 		b.Tickets = append(b.Tickets, listed)
 	}

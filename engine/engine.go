@@ -74,111 +74,76 @@ import (
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/chartstore"
-	"github.com/usherhq/usher/engine/internal/erasures"
-	"github.com/usherhq/usher/engine/internal/events"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/metrics"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/queue"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/routing"
-	"github.com/usherhq/usher/engine/internal/tickets"
-	"github.com/usherhq/usher/engine/internal/watch"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/metrics"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/raftfsm/backup/continuous"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
-	"github.com/usherhq/usher/raftfsm/ship"
 )
 
 // For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
 // feature. A method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of
 // these types belongs in an internal package. door.go is a short example; hold.go begins the claim path.
 //
-// What every operation uses:
+// internal/core sells seats, and imports nothing from internal/boxoffice:
 //
-//	input        validates what callers send
-//	catalog      finds and caches events, with their charts and price lists
-//	txn          reads and commits: freshness, idempotency keys, version gates, retries
-//	replicas     finds the replica to read from, and takes commands to the leader
-//	fingerprint  hashes requests for idempotency keys
-//	publicid     public ids
+//	claims     takes claims to their group's log, alone, in batches or over several groups
+//	queue      the waiting rooms
+//	watch      live changes of seats and holdings
+//	txn        reads and commits: freshness, idempotency keys, version gates, retries
+//	replicas   opens the replicas, finds the one to read from, and takes commands to the leader
+//	catalog    finds and caches events and charts; package settings validates an event's settings
+//	records    lists holds and bookings
+//	input      validates what callers send; localtime and publicid parse times and ids
+//	metrics    counts the results of calls
 //
-// Features:
+// internal/boxoffice is everything around the sale:
 //
-//	picture      reads the size of pictures in charts and drafts
-//	settings     validates the settings of events
-//	events       creates, changes, ends and deletes events
-//	chartstore   charts and drafts in the log
-//	floorplan    what the log needs of a chart to search for seats, and the search for free neighbours
-//	claims       gets the results of claims, alone or in batches: from the leader's memory, or from the log
-//	routing      the inputs of the router
-//	bundles      holds over several groups
-//	records      lists of holds and bookings, and the parts of bundles
-//	billing      what holds cost, and what was paid for bookings
-//	orders       what shops store with bookings
-//	moves        plans the move of a booking
-//	checkout     the calls to payment providers
-//	payments     waits for checkouts; provider webhooks; payments that need an operator
-//	tickets      finds and lists tickets; ticketcode signs them
-//	queue        the waiting rooms
-//	outbox       the feed of bookings, and its delivery to shops; webhooks sends one message
-//	erasures     finds and removes personal data
-//	watch        wakes those who follow the seats of events
+//	events     creates, changes, ends and deletes events
+//	billing    what holds cost, and what was paid for bookings
+//	vouchers   an event's vouchers
+//	checkout   the calls to payment providers, and their webhooks
+//	bookings   search, history, and changes with their refunds
+//	tickets    signs, finds and lists tickets
+//	webhooks   the feed of bookings, and its delivery to shops
+//	erasures   finds and removes personal data
 //
-// Support:
-//
-//	nodes        opens the replicas; datadir has the identity of a data directory
-//	localtime    times as people write them
-//	suggest      what a user probably meant
-//	metrics      counts the results of calls
-//	testhook     lets enginetest open an engine in memory, and drain its jobs
-//
-// The packages beside internal do not import this one, so each can be read alone:
-//
-//	chart        seat maps
-//	draft        unfinished work on charts
-//	eventspec    the settings of an event
-//	invalid      the errors for invalid requests
-//	pricing      what places cost
-//	payment      payment providers; saga decides what to ask them, turns how often
-//	heat         measures contention; router picks an allocation pattern by it
-//	guard        runs the embedder's code, and catches its panics
-//	access       keys, roles, and the audit log
-//	integration  the webhooks and allowed origins of venues
-//	objectstore  where a continuous backup is kept
-//	report       sums of sales and attendance
-//	quota        what the events and charts of one organizer may take
-//
-// enginetest has an engine in memory, for the tests of applications. examples/member is an application with a node built
-// in. hooks has only deprecated names of the webhooks.
+// The packages beside internal are public: docs/internals/architecture.md sorts them.
 
 // Engine is a running node, or several replicas in one process. Its methods are safe for concurrent use.
 type Engine struct {
 	cfg        Config
 	replicas   *replicas.Set
-	bundles    *bundles.Coordinator
-	charts     *chartstore.Store
+	bundles    *claims.Coordinator
+	charts     *catalog.ChartStore
 	catalog    *catalog.Catalog
 	access     *access.Access
 	events     *events.Manager
 	erasures   *erasures.Service
-	router     *routing.Router
+	router     *claims.Router
 	lines      sync.Map // *queue.Room → *Line
 	watchers   *watch.Table
-	payments   *payments.Service
+	payments   *checkout.Payments
 	queues     *queue.Queues
 	doorLists  tickets.Lists
 	heat       *heat.Heat // counts nothing if Config.HeatOff is set
 	metrics    *metrics.Counts
-	backups    sync.Mutex    // held while a backup is made
-	shipper    *ship.Shipper // nil without Config.Backup
+	backups    sync.Mutex          // held while a backup is made
+	shipper    *continuous.Shipper // nil without Config.Backup
 	registered *metrics.Registry
 	guard      *guard.Guard // runs the embedder's code
-	outbox     *outbox.Outbox
+	outbox     *webhooks.Outbox
 	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
 
 	integrations *integration.Service

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/erasures"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/orders"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -106,7 +106,7 @@ func (r *EraseRequest) convert() (to erasures.Request, err error) {
 		to.Subject, err = input.Holder(r.HolderID)
 	case strings.TrimSpace(r.Email) != "":
 		to.Kind = directory.OfEmail
-		to.Subject, err = orders.Email(r.Email)
+		to.Subject, err = billing.Email(r.Email)
 	case r.Email != "":
 		err = input.Invalid("email", "has only white space")
 	default:

@@ -5,12 +5,12 @@ import (
 	"errors"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/internal/events"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/queue"
-	"github.com/usherhq/usher/engine/internal/rejections"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
@@ -66,7 +66,7 @@ var (
 
 // The errors whose fields a remembered rejection keeps.
 func init() {
-	rejections.Register(
+	txn.RegisterRejections(
 		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
 		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
 	)
@@ -99,7 +99,7 @@ var (
 	ErrUnknownBooking    = inventory.ErrUnknownBooking
 	ErrNotOfBooking      = inventory.ErrNotOfBooking // a seat to cancel does not belong to the booking
 	// ErrFeedReset means that a position in the feed is from before a restore: read it from the beginning.
-	ErrFeedReset = outbox.ErrReset
+	ErrFeedReset = webhooks.ErrReset
 )
 
 // Payment errors.

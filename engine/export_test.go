@@ -5,13 +5,11 @@ import (
 	"errors"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/chartstore"
-	"github.com/usherhq/usher/engine/internal/floorplan"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
@@ -114,7 +112,7 @@ func (e *Engine) SpoilPlan(ctx context.Context, chartID string) (end func(), err
 	if err != nil {
 		return nil, err
 	}
-	spec := floorplan.Plan(x)
+	spec := catalog.FloorPlan(x)
 	for i := 1; i < len(spec.Seats) && !spec.Seats[i].Row; i++ {
 		spec.Seats[i].Aisle = true
 	}
@@ -149,14 +147,14 @@ func (e *Engine) Delivered(group int, hook [16]byte) (had, end uint64, known int
 
 // FeedAhead returns a feed position that is ahead of place by this many changes in every group.
 func FeedAhead(place string, by uint64) string {
-	at, ok := outbox.ParsePositions(place)
+	at, ok := webhooks.ParsePositions(place)
 	if !ok {
 		panic("no place")
 	}
 	for i := range at {
 		at[i].Seq += by
 	}
-	return outbox.FormatPositions(at)
+	return webhooks.FormatPositions(at)
 }
 
 // StoppedWaiting reports whether a read of an event's group once gave up waiting for this process's own
@@ -190,16 +188,16 @@ func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
 // Parts are the internal packages of an engine, for tests that stop a protocol between two of its steps.
 type Parts struct {
 	Replicas *replicas.Set
-	Bundles  *bundles.Coordinator
+	Bundles  *claims.Coordinator
 	Catalog  *catalog.Catalog
-	Payments *payments.Service
-	Charts   *chartstore.Store
+	Payments *checkout.Payments
+	Charts   *catalog.ChartStore
 }
 
 func (e *Engine) Parts() Parts { return Parts{e.replicas, e.bundles, e.catalog, e.payments, e.charts} }
 
 // Reservation returns a reservation of the same seats of several events, for which no step was taken yet.
-func (e *Engine) Reservation(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *bundles.Reservation {
+func (e *Engine) Reservation(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *claims.Bundle {
 	c := &claim{e: e, holder: holder, mode: ModeDirect, ttl: ttl}
 	for _, ref := range refs {
 		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.No, Seats: seats}})

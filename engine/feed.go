@@ -9,10 +9,10 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -93,7 +93,7 @@ func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), invalid); err != nil {
 		return FeedPage{}, err
 	}
-	r, err := outbox.NewReader(e.replicas, q.Scope, q.After)
+	r, err := webhooks.NewReader(e.replicas, q.Scope, q.After)
 	if err != nil {
 		return FeedPage{}, err
 	}
@@ -129,7 +129,7 @@ func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	}
 }
 
-func (e *Engine) feedPage(ctx context.Context, r *outbox.Reader, q *FeedQuery) (FeedPage, error) {
+func (e *Engine) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
 	entries, more, err := r.Next(q.Limit)
 	if err != nil {
 		return FeedPage{}, err
@@ -166,7 +166,7 @@ func (e *Engine) feedPage(ctx context.Context, r *outbox.Reader, q *FeedQuery) (
 
 // feedItem returns the feed's item for an entry. It returns nil if the booking has changed again, since a
 // later entry has that change, for the parts of a booking whose first event is in another group, and for what is out of scope.
-func (e *Engine) feedItem(ctx context.Context, f *outbox.Entry, scope *access.Identity) (*FeedItem, error) {
+func (e *Engine) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
 	latest := false
 	check := func(s *shard.State) {
 		latest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
@@ -187,7 +187,7 @@ func (e *Engine) feedItem(ctx context.Context, f *outbox.Entry, scope *access.Id
 }
 
 // describeChange returns the item for an entry, or nil if its subject was forgotten.
-func describeChange(ctx context.Context, e *Engine, f *outbox.Entry) (*FeedItem, error) {
+func describeChange(ctx context.Context, e *Engine, f *webhooks.Entry) (*FeedItem, error) {
 	if f.Kind == inventory.NewsEventDeleted {
 		id, _, err := e.catalog.IDOf(ctx, f.Group, f.Event)
 		return &FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: id, News: &DeletedEvent{id, access.VenueOf(id)}}, err
@@ -223,7 +223,7 @@ type hookBody struct {
 }
 
 // hookMessage returns the webhook message for an entry of the feed, or nil if feedItem does.
-func (e *Engine) hookMessage(ctx context.Context, f *outbox.Entry, scope *access.Identity) (*outbox.Message, error) {
+func (e *Engine) hookMessage(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
 	item, err := e.feedItem(ctx, f, scope)
 	if err != nil || item == nil {
 		return nil, err
@@ -233,7 +233,7 @@ func (e *Engine) hookMessage(ctx context.Context, f *outbox.Entry, scope *access
 		data = item.Booking
 	}
 	body, err := json.Marshal(hookBody{item.Type, item.At, data})
-	return &outbox.Message{ID: item.ID, Type: item.Type, Event: item.EventID, Booking: item.Booking.BookingID, Body: body}, err
+	return &webhooks.Message{ID: item.ID, Type: item.Type, Event: item.EventID, Booking: item.Booking.BookingID, Body: body}, err
 }
 
 // FailedMessage is a webhook message that its receiver rejected. It is dead-lettered, so that later messages are
@@ -291,7 +291,7 @@ func (e *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error 
 
 // FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, read errors.
 func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
-	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), outbox.CheckFailedPosition(q.After)); err != nil {
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
 		return FailedMessagePage{}, err
 	}
 	found, next, incomplete, err := e.outbox.Failed(ctx, e.outbox.Configured(), q.After, q.Limit)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
 // A change of a hold or a booking is priced before it enters the log. So unlike a claim, it searches the best seats on this replica,

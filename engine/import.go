@@ -8,13 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/orders"
-	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm"
@@ -182,7 +181,7 @@ func (m *importer) rejected(ctx context.Context, it *ImportItem, why error) Impo
 	}
 	seats, unresolved := resolvePlaces(ref, it.SeatIDs, it.Areas)
 	renamed := ref.Chart.Shown() != ref.Chart && (errors.Is(unresolved, ErrUnknownSeat) || errors.Is(unresolved, ErrUnknownArea))
-	order, err := orders.Convert(ctx, m.e.catalog, &orders.Details{OrderReference: it.OrderReference}, nil)
+	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: it.OrderReference}, nil)
 	if err != nil || !renamed && !errors.Is(why, ErrEventCancelled) {
 		return result
 	}
@@ -210,7 +209,7 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: it.BookedAt.UnixMilli()}
-	if b.Order, err = orders.Convert(ctx, m.e.catalog, (*orders.Details)(&it.OrderDetails), seatsToName(HoldItem{EventID: ref.ID, SeatIDs: it.SeatIDs}, nil)); err != nil {
+	if b.Order, err = billing.ConvertOrder(ctx, m.e.catalog, (*billing.OrderDetails)(&it.OrderDetails), seatsToName(HoldItem{EventID: ref.ID, SeatIDs: it.SeatIDs}, nil)); err != nil {
 		return nil, nil, err
 	}
 	if b.Order.Reference == "" {

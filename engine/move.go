@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/changes"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
@@ -61,10 +61,10 @@ type MoveRequest struct {
 }
 
 // change returns the change of the booking's tickets, and the function that completes it for each attempt.
-func (r *MoveRequest) change(booking uint32) (*changes.Request, func(*catalog.Event) error) {
-	change := &changes.Request{
+func (r *MoveRequest) change(booking uint32) (*bookings.Change, func(*catalog.Event) error) {
+	change := &bookings.Change{
 		Action: boxoffice.ActionExchange, Booking: booking, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
-		Areas:   convert(r.Areas, func(a AreaMove) changes.AreaMove { return changes.AreaMove(a) }),
+		Areas:   convert(r.Areas, func(a AreaMove) bookings.AreaMove { return bookings.AreaMove(a) }),
 		Channel: r.Channel, BestFor: r.BestFor,
 	}
 	return change, func(ref *catalog.Event) (err error) {

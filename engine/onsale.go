@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/figures"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/onsale"
 )
 
@@ -30,14 +30,14 @@ func (e *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 		return OnSale{}, err
 	}
 	var out OnSale
-	if out.Figures, err = figures.Read(ctx, ref, e.payments.ClaimLatency); err != nil {
+	if out.Figures, err = events.ReadFigures(ctx, ref, e.payments.ClaimLatency); err != nil {
 		return OnSale{}, err
 	}
 	areas := make([]onsale.Places, len(m.Areas))
 	for i, a := range m.Areas {
 		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
 	}
-	out.Places, out.Categories = figures.ByCategory(m.Chart, m.Packed, areas)
+	out.Places, out.Categories = events.FiguresByCategory(m.Chart, m.Packed, areas)
 	if ref.Settings.WaitingRoom != nil {
 		room, err := e.Room(ctx, eventID)
 		if err != nil {
@@ -63,7 +63,7 @@ func (e *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale
 	if err != nil {
 		return onsale.Summary{}, err
 	}
-	sale := figures.Sale{Event: ref, Reports: e.reports, Left: placesLeft(&event)}
+	sale := events.SummarizedSale{Event: ref, Reports: e.reports, Left: placesLeft(&event)}
 	if ref.Settings.WaitingRoom != nil {
 		if err := e.addRoom(ctx, &sale); err != nil {
 			return onsale.Summary{}, err
@@ -77,7 +77,7 @@ func (e *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale
 }
 
 // addRoom adds a sale's waiting room, and the places of those of its events that are published.
-func (e *Engine) addRoom(ctx context.Context, sale *figures.Sale) error {
+func (e *Engine) addRoom(ctx context.Context, sale *events.SummarizedSale) error {
 	room, err := e.events.Room(ctx, sale.Event)
 	if err != nil {
 		return err

@@ -10,31 +10,25 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/engine/internal/bundles"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/chartstore"
-	"github.com/usherhq/usher/engine/internal/checkout"
-	"github.com/usherhq/usher/engine/internal/erasures"
-	"github.com/usherhq/usher/engine/internal/events"
-	"github.com/usherhq/usher/engine/internal/metrics"
-	"github.com/usherhq/usher/engine/internal/nodes"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/payments"
-	"github.com/usherhq/usher/engine/internal/queue"
-	"github.com/usherhq/usher/engine/internal/replicas"
-	"github.com/usherhq/usher/engine/internal/routing"
-	"github.com/usherhq/usher/engine/internal/sanity"
-	"github.com/usherhq/usher/engine/internal/settings"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/metrics"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/engine/internal/testhook"
-	"github.com/usherhq/usher/engine/internal/watch"
-	"github.com/usherhq/usher/engine/internal/webhooks"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/peertls"
 	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/tracing"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
@@ -70,27 +64,27 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
 	e.sandboxLog.Store(sandboxLog)
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
-	e.replicas.Tracer = tracing.New(cfg.TracerProvider)
+	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
 	e.jobs, e.leaderJobs, e.stopLeading = scheduler.NewRunner(e.ctx), scheduler.NewRunner(running), stop
 	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
-	e.bundles = bundles.New(e.ctx, e.replicas, cfg.Logger)
+	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
 	e.erasures = &erasures.Service{Replicas: e.replicas, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
 	e.heat = newHeat()
-	e.router = &routing.Router{Clock: cfg.Clock, Table: cfg.Router}
-	e.charts = chartstore.New(e.replicas)
+	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
+	e.charts = catalog.NewChartStore(e.replicas)
 	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.Ready, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
 	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.Ready, Identity: identityFrom}
-	e.catalog.CollectedByShop = func(method string) bool { return payments.CollectedByShop(cfg.Payments, method) }
+	e.catalog.CollectedByShop = func(method string) bool { return checkout.CollectedByShop(cfg.Payments, method) }
 	e.events = &events.Manager{
 		Venues:   callerVenues,
 		Replicas: e.replicas, Charts: e.charts, Catalog: e.catalog, Queues: e.queues, Bundles: e.bundles, Logger: cfg.Logger, Wall: cfg.Clock.Wall,
 		Providers: cfg.Payments,
 	}
 	e.catalog.Finish = e.events.Finish
-	e.payments = payments.New(checkout.New(checkout.Config{
+	e.payments = checkout.NewPayments(checkout.New(checkout.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Shop: checkoutShop{e}, Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
 	}), e.catalog, e)
 	if t := e.replicas.Tracer; t != nil {
@@ -129,19 +123,19 @@ func (e *Engine) open(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
-	cfg := nodes.Config{Node: node, Replicas: e.cfg.Replicas, Assembling: e.cfg.Assembling}
+	cfg := replicas.NodeConfig{Node: node, Replicas: e.cfg.Replicas, Assembling: e.cfg.Assembling}
 	if c := e.cfg.Cluster; c != nil {
-		cfg.Cluster = &nodes.Cluster{
+		cfg.Cluster = &replicas.Cluster{
 			NodeID: c.NodeID, Listen: c.Listen, Advertise: c.Advertise, API: c.API, Zone: c.Zone, Listener: c.Listener, Join: c.Join,
 			BootstrapExpect: c.BootstrapExpect, Voters: c.Voters, ReadReplica: c.ReadReplica, Insecure: c.Insecure, ReplaceLost: c.ReplaceLost,
 			TLS: peertls.Files{Cert: c.TLS.CertFile, Key: c.TLS.KeyFile, CA: c.TLS.CAFile}, ReplaceAfter: c.ReplaceAfter,
 			Selling: (&events.Sales{Catalog: e.catalog, Opened: e.opened}).IsSelling, BeforeLogs: c.beforeLogs, Version: c.reads,
 		}
 	}
-	if e.lock, err = nodes.Open(ctx, cfg, e.replicas); err != nil {
+	if e.lock, err = replicas.OpenNodes(ctx, cfg, e.replicas); err != nil {
 		return ownError(err)
 	}
-	e.outbox, err = outbox.New(outbox.Config{
+	e.outbox, err = webhooks.NewOutbox(webhooks.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Catalog: e.catalog, Networks: e.cfg.WebhookNetworks,
 		Hooks:  convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }),
 		Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
@@ -175,7 +169,7 @@ func (e *Engine) startJobs() {
 	}
 	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		e.replicas.KeepUpgraded(term, g)
-		sanity.Report(term, e.cfg.Logger, e.replicas, g.No())
+		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
 		e.bundles.Start(term, g)
 		e.queues.StartPacing(term, g)
 		e.events.Watch(term, g.No())

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/payments"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
@@ -84,18 +84,18 @@ func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPay
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return OpenPaymentPage{}, err
 	}
-	found, next, incomplete, err := e.payments.ListOpen(ctx, payments.Query(q))
+	found, next, incomplete, err := e.payments.ListOpen(ctx, checkout.PaymentQuery(q))
 	page = OpenPaymentPage{Items: make([]OpenPayment, len(found)), Next: next, Incomplete: incomplete}
 	for i, f := range found {
 		c, p := &f.Item.CheckoutInfo, &page.Items[i]
 		*p = OpenPayment{
-			Payment: Payment(payments.Describe(f.Event, c)), Wants: saga.Wants(c).String(), Amount: billing.Money(c.Amount, c.Currency), Since: unixMilli(f.Item.Since),
+			Payment: Payment(checkout.Describe(f.Event, c)), Wants: saga.Wants(c).String(), Amount: billing.Money(c.Amount, c.Currency), Since: unixMilli(f.Item.Since),
 		}
 		if p.Problem, p.OnItsWay = e.payments.Problem(f.Event.Group, c.Number); c.Owes() != 0 {
 			p.ToReturn = billing.Money(c.Owes(), c.Currency)
 		}
 		if c.Disputes.Open {
-			p.Problem = payments.Withheld
+			p.Problem = checkout.Withheld
 		}
 	}
 	if err != nil || q.After != "" {
@@ -105,7 +105,7 @@ func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPay
 	if err != nil {
 		page.FailedRefundsProblem = err.Error()
 	}
-	page.FailedRefunds = convert(failed, func(r payments.FailedRefund) FailedRefund {
+	page.FailedRefunds = convert(failed, func(r checkout.FailedRefund) FailedRefund {
 		return FailedRefund{Payment(r.Payment), r.RefundID, r.Amount, r.Reason, r.FailedAt}
 	})
 	return page, nil
@@ -117,12 +117,12 @@ func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedP
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return EndedPaymentPage{}, err
 	}
-	found, next, incomplete, err := e.payments.ListEnded(ctx, payments.Query(q))
+	found, next, incomplete, err := e.payments.ListEnded(ctx, checkout.PaymentQuery(q))
 	page = EndedPaymentPage{Items: make([]EndedPayment, len(found)), Next: next, Incomplete: incomplete}
 	for i, f := range found {
 		d := &f.Item
 		c := shard.CheckoutInfo{State: d.State, Hold: d.Hold, Booking: d.Booking, Try: d.Try, Returned: d.Step, Method: d.Method, Payment: d.Payment}
-		page.Items[i] = EndedPayment{Payment: Payment(payments.Describe(f.Event, &c)), By: d.By, Reason: d.Reason, At: unixMilli(d.At)}
+		page.Items[i] = EndedPayment{Payment: Payment(checkout.Describe(f.Event, &c)), By: d.By, Reason: d.Reason, At: unixMilli(d.At)}
 		if d.Amount > 0 {
 			page.Items[i].Returned = billing.Money(d.Amount, d.Currency)
 		}
@@ -160,7 +160,7 @@ func (e *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, 
 	if err := e.check(ctx); err != nil {
 		return Payment{}, err
 	}
-	p, err := e.payments.End(ctx, payments.EndRequest(r))
+	p, err := e.payments.End(ctx, checkout.EndRequest(r))
 	if err == nil && p.State == "" { // the payment was completed long ago
 		var b Booking
 		b, err = e.BookingByID(ctx, p.BookingID)

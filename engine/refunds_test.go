@@ -14,7 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/engine/internal/payments"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
@@ -423,7 +423,7 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 		for atOnce := 1; atOnce < 8; atOnce++ {
 			var got []uint32
 			for after := (shard.Place{}); ; {
-				page, err := payments.LongestWaiting(e.Parts().Replicas.Reader(ref.Group), after, most, atOnce)
+				page, err := checkout.LongestWaiting(e.Parts().Replicas.Reader(ref.Group), after, most, atOnce)
 				if err != nil || len(page) > most {
 					t.Fatal(page, err)
 				}

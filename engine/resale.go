@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/changes"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -95,7 +95,7 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation s
 		return Resale{}, err
 	}
 	fields, numbered := named.fields()
-	change := &changes.Request{Action: action, Booking: n, Override: r.Override}
+	change := &bookings.Change{Action: action, Booking: n, Override: r.Override}
 	return changeTickets(ctx, e, change, named.into(change), txn.Op[Resale]{
 		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Resale, error) {

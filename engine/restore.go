@@ -8,15 +8,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/datadir"
-	"github.com/usherhq/usher/engine/internal/erasures"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/tickets"
+	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/raftfsm/backup"
-	"github.com/usherhq/usher/raftfsm/lineage"
+	"github.com/usherhq/usher/raftfsm/backup/continuous"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
-	"github.com/usherhq/usher/raftfsm/ship"
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
@@ -79,21 +79,21 @@ type RestoreOptions struct {
 }
 
 // Lineage names a cluster and those that it replaces. It has no secrets, and its JSON is meant for other nodes and gateways.
-type Lineage lineage.Lineage
+type Lineage directory.Lineage
 
 // Replaces reports whether l is a cluster that was restored to replace the other one.
 func (l Lineage) Replaces(other Lineage) bool {
-	return lineage.Lineage(l).Replaces(lineage.Lineage(other))
+	return directory.Lineage(l).Replaces(directory.Lineage(other))
 }
 
 // IsCopyOf reports whether l was restored from the other cluster's data, without replacing it.
 func (l Lineage) IsCopyOf(other Lineage) bool {
-	return lineage.Lineage(l).IsCopyOf(lineage.Lineage(other))
+	return directory.Lineage(l).IsCopyOf(directory.Lineage(other))
 }
 
 // Differs reports whether the two are known to be different clusters.
 func (l Lineage) Differs(other Lineage) bool {
-	return lineage.Lineage(l).Differs(lineage.Lineage(other))
+	return directory.Lineage(l).Differs(directory.Lineage(other))
 }
 
 // Meet returns the engine's lineage. If one of the others replaces it, the engine first stops selling permanently. Package transport calls it for
@@ -104,7 +104,7 @@ func (e *Engine) Meet(others ...Lineage) Lineage {
 	}
 	for _, n := range e.replicas.Nodes() {
 		for _, other := range others {
-			n.YieldTo(lineage.Lineage(other))
+			n.YieldTo(directory.Lineage(other))
 		}
 	}
 	return Lineage(e.replicas.Node().Lineage())
@@ -163,7 +163,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	var again erasures.Reapplied
 	var unfinished unfinishedSales
 	f.Visit, f.Amend = unfinished.add, func(all []machine.Machine) (err error) {
-		again, err = later.reapply(ctx, &ship.State{Machines: all})
+		again, err = later.reapply(ctx, &continuous.State{Machines: all})
 		return err
 	}
 	r, err := f.Recover(ctx, from)
@@ -185,11 +185,11 @@ func (o RestoreOptions) folder(dir string) (f backup.NewFolder, err error) {
 	}
 	f = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace}
 	if f.NodeID == "" {
-		if f.NodeID, err = datadir.FreshNodeID(); err != nil {
+		if f.NodeID, err = replicas.FreshNodeID(); err != nil {
 			return f, err
 		}
 	}
-	if !datadir.IsNodeID(f.NodeID) {
+	if !replicas.IsNodeID(f.NodeID) {
 		return f, input.Invalid("NodeID", "%q is not the name of a node", o.NodeID)
 	}
 	if o.LogStore != "" && o.LogStore != LogStoreWAL && o.LogStore != LogStoreBolt {
@@ -200,7 +200,7 @@ func (o RestoreOptions) folder(dir string) (f backup.NewFolder, err error) {
 	}
 	name := f.NodeID
 	f.Finish = func(groups int, kind store.Kind) error {
-		id := &datadir.Identity{NodeIDs: []string{name}, Groups: groups, LogStore: kind}
+		id := &replicas.Identity{NodeIDs: []string{name}, Groups: groups, LogStore: kind}
 		return id.Save(dir)
 	}
 	return f, nil
@@ -259,16 +259,16 @@ func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOp
 	if err != nil {
 		return nil, ownError(err)
 	}
-	return from.load(ctx, func(s *ship.State) error { return f.Create(ctx, s.Machines, s.Indexes) })
+	return from.load(ctx, func(s *continuous.State) error { return f.Create(ctx, s.Machines, s.Indexes) })
 }
 
 // VerifyFrom rehearses RestoreFrom: it does all that does, except write the data directory.
 func VerifyFrom(ctx context.Context, from BackupSource) (*RestoreReport, error) {
-	return from.load(ctx, func(s *ship.State) error { return backup.NewFolder{At: time.Now()}.BeginEras(s.Machines) })
+	return from.load(ctx, func(s *continuous.State) error { return backup.NewFolder{At: time.Now()}.BeginEras(s.Machines) })
 }
 
 // load reads the cut, and passes it to use.
-func (from BackupSource) load(ctx context.Context, use func(*ship.State) error) (*RestoreReport, error) {
+func (from BackupSource) load(ctx context.Context, use func(*continuous.State) error) (*RestoreReport, error) {
 	switch {
 	case ctx == nil:
 		return nil, errNoContext
@@ -277,7 +277,7 @@ func (from BackupSource) load(ctx context.Context, use func(*ship.State) error) 
 	case from.File != nil && !from.At.IsZero():
 		return nil, input.Invalid("At", "must be zero with File: a backup file has one moment")
 	}
-	s, err := ship.Load(ctx, ship.Source{
+	s, err := continuous.Load(ctx, continuous.Source{
 		Store: from.Store, Decrypt: from.Decrypt, At: from.At, File: from.File, AllowPartial: from.AllowPartial, Progress: from.Progress,
 	})
 	if err != nil {
@@ -300,12 +300,12 @@ func (from BackupSource) load(ctx context.Context, use func(*ship.State) error) 
 }
 
 // reapply applies the erasures and revocations of all stores to s. The warnings include those of s.
-func (from BackupSource) reapply(ctx context.Context, s *ship.State) (again erasures.Reapplied, err error) {
+func (from BackupSource) reapply(ctx context.Context, s *continuous.State) (again erasures.Reapplied, err error) {
 	for _, store := range append([]objectstore.Store{from.Store}, from.ErasuresFrom...) {
 		if store == nil {
 			continue
 		}
-		if err := s.LoadRecords(ctx, ship.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {
+		if err := s.LoadRecords(ctx, continuous.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {
 			return again, err
 		}
 	}

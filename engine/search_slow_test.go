@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/floorplan"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/transport/charts"
 	"github.com/usherhq/usher/transport/charts/sample"
@@ -78,7 +78,7 @@ func TestBestOfRealChartsTouches(t *testing.T) {
 				}
 				c.Arrange()
 				x := chart.NewIndex(c)
-				plan := must(seating.DecodePlan(floorplan.Plan(x).Encode()))(t)
+				plan := must(seating.DecodePlan(catalog.FloorPlan(x).Encode()))(t)
 				house := &soldHouse{Index: x, plan: plan, touch: newAdjacency(x)}
 				for n := 2; n <= 4; n++ {
 					groups, left := house.sellOut(t, n)

@@ -8,10 +8,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/floorplan"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -255,7 +254,7 @@ func (e *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []str
 		return nil, nil // the event's chart has changed a moment ago
 	}
 	free := func(seat uint32) bool { return m.Status(int(seat)) == SeatAvailable }
-	for _, first := range floorplan.Neighbours(m.Chart, e.charts.Apart(m.Chart), free, wanted, max) {
+	for _, first := range catalog.Neighbours(m.Chart, e.charts.Apart(m.Chart), free, wanted, max) {
 		group := make([]string, len(wanted))
 		for i := range group {
 			group[i] = m.Chart.ID(first + uint32(i))

@@ -7,15 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/records"
-	"github.com/usherhq/usher/engine/internal/ticketcode"
-	"github.com/usherhq/usher/engine/internal/tickets"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
@@ -75,7 +73,7 @@ func (b *Booking) addTickets(v txn.View, booking uint32, part int, order *boxoff
 	}
 	valid, currency := all.List.Valid(), list.Currency
 	if record.Money == inventory.MoneyElsewhere {
-		if currency = ""; slices.ContainsFunc(valid, func(t ticket.Ticket) bool { return t.Amount > 0 }) {
+		if currency = ""; slices.ContainsFunc(valid, func(t boxoffice.Ticket) bool { return t.Amount > 0 }) {
 			currency = cmp.Or(strings.TrimRight(string(record.Currency[:]), "\x00"), list.Currency)
 		}
 	}
@@ -101,7 +99,7 @@ func (b *Booking) addTickets(v txn.View, booking uint32, part int, order *boxoff
 }
 
 // ticketOf returns a ticket without its name and price.
-func ticketOf(v txn.View, booking uint32, t *ticket.Ticket) Ticket {
+func ticketOf(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	out := Ticket{TicketID: v.Ciphers.Ticket(v.Group, v.No, booking, t.Code), EventID: v.ID, TicketType: t.Type}
 	if no, _, inArea := inventory.SplitCode(t.Seat); inArea {
 		a := &v.Chart.Areas()[no]
@@ -117,7 +115,7 @@ func ticketOf(v txn.View, booking uint32, t *ticket.Ticket) Ticket {
 }
 
 // ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.
-func ticketAtDoor(v txn.View, booking uint32, t *ticket.Ticket) Ticket {
+func ticketAtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	out := ticketOf(v, booking, t)
 	out.Name = v.Office.NameOn(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key})
 	return out
@@ -126,7 +124,7 @@ func ticketAtDoor(v txn.View, booking uint32, t *ticket.Ticket) Ticket {
 // ticketWithCode is ticketAtDoor for the ticket that has or had a code.
 func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
 	all, err := billing.Tickets(v, ref.Booking)
-	t := ticket.Sold(ref.Code) // if it ended before the booking's tickets were listed
+	t := boxoffice.SoldTicket(ref.Code) // if it ended before the booking's tickets were listed
 	if i := all.List.Find(ref.Code); i >= 0 {
 		t = all.List[i]
 	}
@@ -155,7 +153,7 @@ func (e *Engine) SignedTickets(ctx context.Context, bookingID string) ([]SignedT
 
 func (e *Engine) sign(ctx context.Context, list []Ticket, bookingCode string) ([]SignedTicket, error) {
 	out := make([]SignedTicket, len(list))
-	var key ticketcode.Key
+	var key tickets.SigningKey
 	for i, t := range list {
 		if i == 0 || t.EventID != list[i-1].EventID {
 			var err error
@@ -163,7 +161,7 @@ func (e *Engine) sign(ctx context.Context, list []Ticket, bookingCode string) ([
 				return nil, err
 			}
 		}
-		text, err := key.Sign(ticketcode.Said{TicketID: t.TicketID, EventID: t.EventID, SeatID: t.SeatID, AreaID: t.AreaID, Type: t.TicketType})
+		text, err := key.Sign(tickets.Payload{TicketID: t.TicketID, EventID: t.EventID, SeatID: t.SeatID, AreaID: t.AreaID, Type: t.TicketType})
 		if err != nil {
 			return nil, err
 		}

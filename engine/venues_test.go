@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/engine/internal/outbox"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/shard"
 )
@@ -312,7 +312,7 @@ func TestScopedFeedCursors(t *testing.T) {
 	x.sell("b")
 	x.sell("a")
 	own, all := read(ofVenues("a"), ""), read(nil, "")
-	if at, _ := outbox.ParsePositions(own.Next); !at[0].Encrypted || len(own.Items) != 1 || own.Items[0].ID != all.Items[1].ID {
+	if at, _ := webhooks.ParsePositions(own.Next); !at[0].Encrypted || len(own.Items) != 1 || own.Items[0].ID != all.Items[1].ID {
 		t.Errorf("the venue reads %+v up to %+v, of %+v", own.Items, at, all.Items)
 	}
 	// Made-up positions all get the same response, so that they cannot measure the feed.

@@ -11,11 +11,10 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/holdings"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/txn"
-	"github.com/usherhq/usher/engine/internal/watch"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -359,7 +358,7 @@ type Holding struct {
 type HolderWatcher struct {
 	e       *Engine
 	eventID string
-	tracker holdings.Tracker
+	tracker watch.Tracker
 }
 
 // WatchHolders returns a watcher that follows no holder yet.
@@ -382,8 +381,8 @@ func (w *HolderWatcher) Poll(ctx context.Context) ([]Holdings, error) {
 		return nil, err
 	}
 	changed, err := w.tracker.Poll(ctx, ref)
-	item := func(i holdings.Item) Holding { return Holding(i) }
-	return convert(changed, func(h holdings.Holdings) Holdings {
+	item := func(i watch.Holding) Holding { return Holding(i) }
+	return convert(changed, func(h watch.Holdings) Holdings {
 		return Holdings{h.Holder, convert(h.Holds, item), convert(h.Bookings, item), convert(h.Entries, item), h.Truncated}
 	}), err
 }

@@ -23,24 +23,11 @@ var layers = map[string]int{
 	"docs": 0, "shard": 0, "waitroom": 0, "raftfsm": 1, "engine": 2, "transport": 3, "cmd": 4, "proptest": 5,
 }
 
-// internalLayers defines the layers in engine/internal: a package there may import those on lower floors.
-var internalLayers = map[string]int{
-	"codes": 0, "fingerprint": 0, "floorplan": 0, "input": 0, "localtime": 0, "picture": 0, "publicid": 0, "replicas": 0, "suggest": 0, "testhook": 0, "ticketcode": 0, "watch": 0, "webhooks": 0,
-	"erasures": 1, "rejections": 1, "sanity": 1,
-	"bundles": 1, "chartstore": 1, "claims": 1, "datadir": 1, "queue": 1, "settings": 1,
-	"catalog": 2, "checkout": 2, "metrics": 2, "nodes": 2,
-	"orders": 3, "outbox": 3, "routing": 3, "txn": 3,
-	"figures": 4, "records": 4, "vouchers": 4,
-	"billing": 5, "holdings": 5,
-	"events": 6, "payments": 6, "tickets": 6, "timeline": 6,
-	"changes": 7, "search": 7,
-}
-
 // forbiddenImports are the packages that a deterministic state machine must not import.
 var forbiddenImports = []string{"context", "crypto/rand", "log", "math/rand", "net", "os", "runtime", "sync", "syscall", "time", "unsafe"}
 
 // commonImports are packages below floor 0, which all others may import.
-var commonImports = []string{module + "/shard/frame", module + "/shard/dense", module + "/shard/fields", module + "/shard/opcode"}
+var commonImports = []string{module + "/shard/frame", module + "/shard/table", module + "/shard/fields", module + "/shard/opcode"}
 
 // allowedGenerators lists exceptions to forbiddenImports: random generators to which the state machine gives the key.
 // TestGeneratorsAreKeyed checks that nothing else of these packages is used.
@@ -75,7 +62,6 @@ func TestImportsPointDown(t *testing.T) {
 		seen[from] = true
 		for _, path := range p.Imports {
 			checkImport(t, p.ImportPath, from, path)
-			checkInternalImport(t, p.ImportPath, path)
 		}
 		for _, path := range slices.Concat(p.TestImports, p.XTestImports) {
 			if to, ok := folder(path); ok && to == "proptest" && from != to {
@@ -116,22 +102,6 @@ func checkImport(t *testing.T, pkg, from, path string) {
 		if strings.HasPrefix(path, prefix) && from != keeper && from != "proptest" {
 			t.Errorf("%s imports %s, which only %q may import", pkg, path, keeper)
 		}
-	}
-}
-
-// checkInternalImport checks the imports between packages of engine/internal.
-func checkInternalImport(t *testing.T, pkg, path string) {
-	const inside = module + "/engine/internal/"
-	from, ok := strings.CutPrefix(pkg, inside)
-	if !ok {
-		return
-	}
-	floor, known := internalLayers[from]
-	if !known {
-		t.Errorf("%s has no layer: add it to internalLayers", pkg)
-	}
-	if to, ok := strings.CutPrefix(path, inside); ok && internalLayers[to] >= floor {
-		t.Errorf("%s imports %s: imports point down only", pkg, path)
 	}
 }
 

@@ -27,7 +27,7 @@ var mechanisms = []struct {
 		"engine/*.go", `time\.NewTicker\(`, nil,
 		"start a job in startJobs, so that it follows the engine's clock and tests can drain it",
 	},
-	{"engine/internal/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
+	{"engine/internal/*/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
 	{"transport/*.go", engineAssertion, nil, "call backend.Method, which also looks behind wrappers"},
 	{"transport/internal/*/*.go", engineAssertion, []string{"backend.go"}, "call backend.Method, which also looks behind wrappers"},
 }

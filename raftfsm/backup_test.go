@@ -13,10 +13,10 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/clock/clocktest"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // backupOf makes a backup of a running cluster.
@@ -47,7 +47,7 @@ func TestRestoredTimeGoesOn(t *testing.T) {
 	f := newFolder(t, "")
 	must(f.Restore(t.Context(), bytes.NewReader(raw)))(t)
 	for after, want := range map[time.Duration]time.Duration{-time.Hour: 0, time.Hour: time.Hour, 90 * time.Hour: 24 * time.Hour} {
-		wall := clocktest.New()
+		wall := testkit.NewClock()
 		wall.Now = time.UnixMilli(rep.Manifest.Groups[1].Time).Add(after)
 		at := clock.Load(filepath.Join(f.Dir, "groups", "01", clock.FileName), wall, 0)
 		if got := time.Duration(at-rep.Manifest.Groups[1].Time) * time.Millisecond; got != want {

@@ -8,12 +8,11 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/placement"
 )
 
 // leads returns, for each group, its leader and the nodes that could lead it.
-func (n *Node) leads(v *view) []placement.Lead {
-	out := make([]placement.Lead, v.groups)
+func (n *Node) leads(v *view) []directory.GroupLead {
+	out := make([]directory.GroupLead, v.groups)
 	for g := range out {
 		leader, r := v.leader(g)
 		if r == nil {
@@ -158,7 +157,7 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 		}
 	}
 	for ctx.Err() == nil {
-		g, to, ok := placement.NextLead(v.zones(), leads, false)
+		g, to, ok := directory.NextLead(v.zones(), leads, false)
 		must := ok && !slices.Contains(leads[g].Able, leads[g].Leader)
 		if !ok || !must && !even {
 			return moved

@@ -5,14 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/peer"
 )
 
 // The kinds of calls between nodes. A number is never used for another kind. Package peer uses 0.
 const (
 	// 1 and 2 are forward.CallBatch and forward.CallReadIndex.
-	// 16 and 17 are assembly.CallWho and assembly.CallJoin.
+	// 16 and 17 are bootstrap.CallWho and bootstrap.CallJoin.
 	callSkip       = 40
 	callBackup     = 31 // how far the continuous backup is; see shipping.go
 	callStatus     = 18

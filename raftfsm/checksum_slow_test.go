@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -25,17 +25,17 @@ import (
 func newMemberCluster(t *testing.T) *testCluster {
 	t.Helper()
 	c := &testCluster{tb: t, calm: true}
-	var ports []*assembly.Port
+	var ports []*bootstrap.Port
 	var join []string
 	for i := range 4 {
 		ln := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 		self := directory.Member{NodeID: fmt.Sprintf("n%d", i), Incarnation: directory.ID128{byte(i + 1)}, Addr: ln.Addr().String(), Version: ClusterVersion, ReadReplica: i == 3}
-		ports = append(ports, assembly.Open(assembly.PortConfig{Listener: ln, Joined: assembly.Joined{Groups: 1, Voters: 3}, Self: self}))
+		ports = append(ports, bootstrap.Open(bootstrap.PortConfig{Listener: ln, Joined: bootstrap.Joined{Groups: 1, Voters: 3}, Self: self}))
 		if i < 3 {
 			join = append(join, self.Addr)
 		}
 	}
-	open := func(i int, j assembly.Joined) {
+	open := func(i int, j bootstrap.Joined) {
 		n := must(OpenNode(Config{
 			Dir: filepath.Join(t.TempDir(), fmt.Sprint(i)), NodeID: fmt.Sprintf("n%d", i), Groups: 1, ChecksumEvery: -1, Heartbeat: calmHeartbeat, votesHeld: 1,
 			Cluster: &ClusterConfig{Port: ports[i], Joined: j, Join: join},
@@ -49,12 +49,12 @@ func newMemberCluster(t *testing.T) *testCluster {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	joined := make([]assembly.Joined, 3)
+	joined := make([]bootstrap.Joined, 3)
 	var wg sync.WaitGroup
 	for i := range joined {
 		wg.Go(func() {
 			var err error
-			if joined[i], err = ports[i].Assemble(ctx, assembly.Config{Join: join, Expect: 3}); err != nil {
+			if joined[i], err = ports[i].Assemble(ctx, bootstrap.Config{Join: join, Expect: 3}); err != nil {
 				t.Error(err)
 			}
 		})
@@ -64,7 +64,7 @@ func newMemberCluster(t *testing.T) *testCluster {
 		open(i, joined[i])
 	}
 	c.waitReady()
-	j := must(ports[3].Assemble(ctx, assembly.Config{Join: join}))(t)
+	j := must(ports[3].Assemble(ctx, bootstrap.Config{Join: join}))(t)
 	open(3, j)
 	eventually(t, "all nodes are in, and the cluster's version is raised", func() bool {
 		for group := range 2 {

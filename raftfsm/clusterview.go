@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/health"
 )
 
 // ClusterView is the cluster as one node sees it, after it has asked all others.
@@ -37,7 +36,7 @@ type NodeView struct {
 	Since       time.Time
 	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable, has none, or
 	// runs an older release.
-	Certificate *health.Certificate
+	Certificate *Certificate
 	// These are those of NodeStatus; absent when the node is unreachable.
 	Warnings []string
 	Disk     *disk.SpaceStatus

@@ -9,14 +9,13 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/calmlog"
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/tracing"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
 // Config configures a Node.
@@ -66,9 +65,9 @@ type Config struct {
 	Metrics    *Metrics
 	// Causes is the vector clock of the process. Nodes whose callers read from one and write to another must share it. nil
 	// means a new one.
-	Causes *causal.Clock
+	Causes *command.VectorClock
 	// Tracer starts the spans of sampled calls; nil turns tracing off.
-	Tracer *tracing.Tracer
+	Tracer *telemetry.Tracer
 	// Jobs times the background work; nil means real time.
 	Jobs *jobs.Scheduler
 	// Heartbeat is raft's HeartbeatTimeout and ElectionTimeout. 0 means 1 s, or 100 ms for a node that is alone.
@@ -144,12 +143,12 @@ func (c *Config) fill() error {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	c.Logger = calmlog.New(c.Logger)
+	c.Logger = telemetry.Throttle(c.Logger)
 	if c.Clock == nil {
 		c.Clock = clock.System()
 	}
 	if c.Causes == nil {
-		c.Causes = new(causal.Clock)
+		c.Causes = new(command.VectorClock)
 	}
 	if c.Cluster == nil { // all nodes run this release; else see Group.enableCauses
 		c.Causes.Enable()

@@ -3,36 +3,35 @@
 //
 // # Where to find what
 //
-//	disk       a data directory: its lock, files that outlast a power loss, its free space
+// The log:
+//
+//	propose    batches the commands of many callers into one entry, and rejects claims that have already lost
+//	command    the encoding of entries; the commands belong to their state machines, see shard/opcode
 //	store      a group's log, its term and vote, and its snapshots
-//	clock      a group's time, which goes on across restarts
-//	jobs       background work: leader-only, timed by the clock, drained by tests
-//	raftnet    raft's transport between nodes
-//	failover   replaces a lost leader sooner than raft would
-//	wire       the encoding of messages between nodes
-//	command    the encoding of log entries; the commands belong to their state machines, see shard/opcode
-//	directory  the state of group 0: charts, which event is in which group, the nodes
-//	audit      the entries of the audit log, a part of that state
 //	machine    the adapter between raft and a group's state machine
-//	archive    a file for the events that were evicted from memory
-//	unapplied  whether a replica has never applied an entry that panics, so that its command may be skipped
 //	outcome    whether a failed write was applied, and errors sent between nodes
-//	propose    many callers, one log entry; claims that are refused without the log
-//	forward    commands forwarded to the leader, in one hop
-//	inspect    reads and checks data directories offline
-//	backup     a file with all groups at one moment, and data directories made from it
-//	causal     vector clocks: which entries of other groups an entry may depend on
-//	ship       a continuous backup in an object store, and its restore to any moment
-//	assembly   how nodes find each other, and found or join a cluster
-//	health     whether the other nodes are reachable, and when their certificates end
-//	logging    writes raft's log lines to slog
-//	peer       connections and calls between nodes; peertls has the certificates
-//	placement  which nodes vote in a group, and which one leads it
-//	tracing    OpenTelemetry spans
-//	calmlog    keeps repeated faults from filling the log
-//	reuse      pools of values with channels, which must not pass between tests
-//	owner      explains errors about file permissions
-//	syserr     what an error number means, on every system
+//	clock      a group's time, which continues across restarts
+//
+// The cluster:
+//
+//	directory  the state of group 0: nodes and their votes, the group of each event, charts, keys, the audit log
+//	bootstrap  how nodes find each other, and found or join a cluster
+//	peertls    the certificates of nodes
+//	internal   traffic between nodes: connections (peer), raft's messages (raftnet), commands for the leader (forward)
+//	wire       the encoding of that traffic
+//	failover   replaces a lost leader sooner than raft would
+//
+// Backups and operations:
+//
+//	backup             writes all groups at one moment to a file, and restores data directories from it
+//	backup/continuous  a continuous backup in an object store, and point-in-time restore
+//	inspect            reads and checks data directories offline
+//	jobs               background work: leader-only, timed by the clock, drained by tests
+//	telemetry          log lines and spans
+//	disk               a data directory: its lock, atomic writes, permissions and free space
+//	syserr             what an error number means, on every system
+//
+// Packages testkit and reuse exist for tests.
 //
 // # Flow of a command
 //
@@ -44,7 +43,7 @@
 //
 // # A cluster
 //
-// Group 0 is the directory, groups 1…n are shard groups. Nodes find each other through package assembly. The
+// Group 0 is the directory, groups 1…n are shard groups. Nodes find each other through package bootstrap. The
 // directory lists the nodes and the voters of each group. Its leader plans which nodes vote and lead (planner.go).
 // The leader of each group carries the plan out step by step (reconcile.go).
 package raftfsm

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -25,23 +24,23 @@ const (
 // timers are the parts of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
 // and admit, offers of the box office end.
 var timers = []struct {
-	at   func(due.Times) int64
+	at   func(shard.DueTimes) int64
 	step func(*machine.Seats) command.Command
 }{
 	{
-		func(t due.Times) int64 { return t.Seats },
+		func(t shard.DueTimes) int64 { return t.Seats },
 		func(*machine.Seats) command.Command {
 			return &shard.Expire{Limit: shard.ExpireLimit}
 		},
 	},
 	{
-		func(t due.Times) int64 { return t.Rooms },
+		func(t shard.DueTimes) int64 { return t.Rooms },
 		func(m *machine.Seats) command.Command {
 			return &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
 		},
 	},
 	{
-		func(t due.Times) int64 { return t.Office },
+		func(t shard.DueTimes) int64 { return t.Office },
 		func(*machine.Seats) command.Command {
 			return &boxoffice.Step{Limit: stepLimit}
 		},
@@ -49,7 +48,7 @@ var timers = []struct {
 }
 
 // proposeDue is the leader's job that proposes what is due, in entries of limited size. For its result see jobs.Runner.Poll.
-func (g *Group) proposeDue(ctx context.Context, cache *due.Cache) (next time.Duration) {
+func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next time.Duration) {
 	next = jobs.Never
 	for _, timer := range timers {
 		for range stepsInTick {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/forward"
+	"github.com/usherhq/usher/raftfsm/internal/forward"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/raftfsm/tracing"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -54,7 +54,7 @@ func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *p
 		}
 	})
 	err := n.forwards.ProposeTraced(ctx, leader, group, r, parent)
-	tracing.End(span, err)
+	telemetry.EndSpan(span, err)
 	return err
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
@@ -90,7 +89,7 @@ func TestForwardTurnsBack(t *testing.T) {
 	ev := c.event(1, "a:2026-01-01", 10)
 	_, followers := c.roles(1)
 	c.close(followers[0])
-	silent := peertest.Listen(t) // accepts connections and never answers
+	silent := testkit.Listen(t) // accepts connections and never answers
 	defer testkit.Close(t, silent)
 	resolve := c.cfgs[followers[0]].Resolve
 	c.cfgs[followers[0]].Resolve = func(id string) (string, error) {
@@ -184,7 +183,7 @@ func TestForwardLost(t *testing.T) {
 	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	leader, followers := c.roles(1)
-	p := peertest.NewProxy(t)
+	p := testkit.NewProxy(t)
 	defer p.Close()
 	leads := c.nodes[leader].ID()
 	to := must(c.resolve(leads))(t)

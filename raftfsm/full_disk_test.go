@@ -14,7 +14,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/disktest"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
@@ -25,16 +24,16 @@ import (
 // Restarted with free space, it still has every acknowledged hold.
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
-	if !disktest.RunWithOwnMounts(t) {
+	if !testkit.RunWithOwnMounts(t) {
 		return
 	}
-	dir, said := disktest.MountSmall(t, 64<<20), &testkit.Log{}
+	dir, said := testkit.MountSmall(t, 64<<20), &testkit.Log{}
 	c := newTestCluster(t, 1, 1, func(cfg *Config) {
 		cfg.Dir, cfg.Logger = filepath.Join(dir, "node"), slog.New(slog.NewTextHandler(said, nil))
 	})
 	ev := c.event(1, "a:2026-01-01", 100_000)
 	ballast := filepath.Join(dir, "ballast")
-	disktest.Fill(t, ballast, 0)
+	testkit.FillDisk(t, ballast, 0)
 	eventually(t, "it says that the disk is full", func() bool { return len(said.Lines("level=ERROR")) > 0 })
 	if got := said.Lines("level=ERROR"); len(got) > 2 || !strings.Contains(got[0], dir) { // a second line may report the failed write
 		t.Errorf("%q", got)
@@ -70,10 +69,10 @@ func TestFullDisk(t *testing.T) {
 // a response, the node closes, and the others have every acknowledged hold.
 func TestFullDiskOfLeader(t *testing.T) {
 	t.Parallel()
-	if !disktest.RunWithOwnMounts(t) {
+	if !testkit.RunWithOwnMounts(t) {
 		return
 	}
-	dir := disktest.MountSmall(t, 64<<20)
+	dir := testkit.MountSmall(t, 64<<20)
 	c := newTestCluster(t, 3, 1, func(cfg *Config) {
 		if cfg.NodeID == "node-0" {
 			cfg.Dir = filepath.Join(dir, "node")
@@ -87,7 +86,7 @@ func TestFullDiskOfLeader(t *testing.T) {
 		}
 		return full.IsLeader()
 	})
-	disktest.Fill(t, filepath.Join(dir, "ballast"), 0)
+	testkit.FillDisk(t, filepath.Join(dir, "ballast"), 0)
 	var next, granted atomic.Uint32
 	var callers sync.WaitGroup
 	holder := bytes.Repeat([]byte("h"), 128)

@@ -19,16 +19,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 	"github.com/usherhq/usher/raftfsm/jobs"
-	"github.com/usherhq/usher/raftfsm/logging"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/raftfsm/raftnet"
 	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/tracing"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -103,7 +101,7 @@ func openGroup(n *Node, no int) (*Group, error) {
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
 	if no > 0 {
 		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) {
-			cache := new(due.Cache)
+			cache := new(shard.DueCache)
 			term.Poll(dueEvery, func() time.Duration { return g.proposeDue(term.Context(), cache) })
 		})
 	}
@@ -129,10 +127,10 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	if err := disk.SyncTree(dir); err != nil { // the replica acknowledges the entries that it finds
 		return nil, err
 	}
-	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(logging.New(cfg.Logger, fmt.Sprintf("group.%d.log", g.no)))); err != nil {
+	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d.log", g.no)))); err != nil {
 		return nil, err
 	}
-	return store.OpenSnapshots(dir, logging.New(cfg.Logger, fmt.Sprintf("group.%d.snapshot", g.no)), func(err error) {
+	return store.OpenSnapshots(dir, telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d.snapshot", g.no)), func(err error) {
 		g.node.disk.NoteWrite(fmt.Sprintf("the snapshot of group %d", g.no), err, snapshotFailureStays)
 	})
 }
@@ -189,7 +187,7 @@ func (g *Group) open(dir string) error {
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: g.checkEntry,
 		TransferTimeout: cfg.Heartbeat, LastEntry: func() raftnet.Position { return raftnet.LastEntry(running.Load()) },
-		Raft: running.Load, Log: g.sealedLog, Storing: g.aheadLog.Storing, Logger: logging.New(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
+		Raft: running.Load, Log: g.sealedLog, Storing: g.aheadLog.Storing, Logger: telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d.transport", g.no)),
 		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader {
 			if needed {
 				g.metrics.installs.Inc()
@@ -255,7 +253,7 @@ func (g *Group) startRaft(snaps raft.SnapshotStore) error {
 	c.LeaderLeaseTimeout = cfg.Heartbeat
 	c.CommitTimeout = min(c.CommitTimeout, cfg.Heartbeat/10)
 	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = cfg.SnapshotEntries, cfg.SnapshotInterval, cfg.TrailingLogs
-	c.Logger = logging.New(cfg.Logger, fmt.Sprintf("group.%d", g.no))
+	c.Logger = telemetry.RaftLogger(cfg.Logger, fmt.Sprintf("group.%d", g.no))
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
 	known, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
 	if err != nil {
@@ -374,7 +372,7 @@ func (g *Group) Leader() string {
 func (g *Group) Propose(ctx context.Context, r *propose.Request) (err error) {
 	if t := g.node.cfg.Tracer; t.Sampled(ctx) {
 		span := t.Propose(ctx, g.node.cfg.NodeID, g.No(), r.Cmd)
-		defer func() { tracing.End(span, err) }()
+		defer func() { telemetry.EndSpan(span, err) }()
 	}
 	err = g.proposer.Propose(ctx, r)
 	if err != nil {

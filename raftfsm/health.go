@@ -11,9 +11,8 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/health"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/peer"
 )
 
 const (
@@ -26,18 +25,18 @@ func (n *Node) answerHealth(_ context.Context, from string, _ []byte) ([]byte, e
 	if m := n.member(from); m != nil && m.State == directory.MemberRemoved {
 		return nil, directory.ErrNodeRemoved
 	}
-	return json.Marshal(health.Report{Certificate: n.certificate()})
+	return json.Marshal(HealthReport{Certificate: n.certificate()})
 }
 
 // clusterHealth is what a node knows of its cluster's nodes. It is safe for concurrent use.
 type clusterHealth struct {
 	mu  sync.Mutex
-	all []health.Node // by id, this node included
+	all []NodeHealth // by id, this node included
 }
 
 // ClusterHealth returns the health of all nodes of the cluster as this node last saw it, itself included, sorted by id. It
 // returns nil for a node without a cluster, and makes no calls.
-func (n *Node) ClusterHealth() []health.Node {
+func (n *Node) ClusterHealth() []NodeHealth {
 	n.health.mu.Lock()
 	defer n.health.mu.Unlock()
 	all, now := slices.Clone(n.health.all), time.Now()
@@ -49,7 +48,7 @@ func (n *Node) ClusterHealth() []health.Node {
 
 // watchNodes asks all nodes every healthEvery whether they are there, stores the result for ClusterHealth, and logs changes.
 func (n *Node) watchNodes() {
-	w, started := health.New(n.cfg.Logger), time.Now()
+	w, started := newHealthWatcher(n.cfg.Logger), time.Now()
 	for clock.Sleep(n.life, healthEvery) && n.Replaced() == nil {
 		answers := n.askHealth(n.life)
 		leaderless := n.leaderless(started, time.Now())
@@ -64,10 +63,10 @@ func (n *Node) watchNodes() {
 }
 
 // askHealth asks all nodes of the cluster in parallel. This node needs no call.
-func (n *Node) askHealth(ctx context.Context) map[string]health.Answer {
+func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 	ctx, cancel := context.WithTimeout(ctx, healthWait)
 	defer cancel()
-	out := map[string]health.Answer{n.cfg.NodeID: {Report: health.Report{Certificate: n.certificate()}}}
+	out := map[string]healthResponse{n.cfg.NodeID: {Report: HealthReport{Certificate: n.certificate()}}}
 	var members []*directory.Member
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { members = d.Members() }) // a halted replica gives no members
 	var mu sync.Mutex
@@ -77,7 +76,7 @@ func (n *Node) askHealth(ctx context.Context) map[string]health.Answer {
 			continue
 		}
 		wg.Go(func() {
-			var a health.Answer
+			var a healthResponse
 			a.Err = n.ask(ctx, m.NodeID, callHealth, nil, &a.Report)
 			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from answerHealth, or from allow
 				n.fail(fmt.Errorf("node %q: %w", n.cfg.NodeID, directory.ErrNodeRemoved))
@@ -113,10 +112,10 @@ func (n *Node) leaderless(started, now time.Time) (groups []int) {
 }
 
 // certificate returns the certificate that this node shows to others; nil without TLS.
-func (n *Node) certificate() *health.Certificate {
+func (n *Node) certificate() *Certificate {
 	if n.port == nil || n.port.Security() == nil {
 		return nil
 	}
 	l := n.port.Security().Life()
-	return (&health.Certificate{NotAfter: l.NotAfter, CANotAfter: l.CANotAfter}).AsOf(time.Now())
+	return (&Certificate{NotAfter: l.NotAfter, CANotAfter: l.CANotAfter}).AsOf(time.Now())
 }

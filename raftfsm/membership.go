@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -54,9 +54,9 @@ const (
 // ClusterConfig configures a node of a cluster whose nodes may change.
 type ClusterConfig struct {
 	// Port must be open; the node closes it.
-	Port *assembly.Port
+	Port *bootstrap.Port
 	// Joined describes the cluster, as returned by Assemble or stored in the node's data directory.
-	Joined assembly.Joined
+	Joined bootstrap.Joined
 	// Join lists addresses at which nodes may be found after their own addresses have changed.
 	Join []string
 	// ReplaceAfter is how long a voter may be silent before another node gets its vote; 0 means 10 min.
@@ -77,7 +77,7 @@ func (n *Node) startMembership() {
 	n.mux.SetAllow(n.allow)
 	n.calls.Handle(callPause, false, jsonHandler(n.answerPause))
 	n.startFailover()
-	n.port.Serve(assembly.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing, Meet: n.meet})
+	n.port.Serve(bootstrap.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing, Meet: n.meet})
 	n.calls.Handle(callHealth, false, n.answerHealth)
 	n.port.SetCluster(n.cfg.Cluster.Joined)
 	n.wg.Go(n.watchNodes)
@@ -106,9 +106,9 @@ func (n *Node) allow(node string, incarnation [16]byte) error {
 }
 
 // addMember adds a node that asks to join to the directory.
-func (n *Node) addMember(ctx context.Context, m directory.Member) (assembly.Joined, error) {
+func (n *Node) addMember(ctx context.Context, m directory.Member) (bootstrap.Joined, error) {
 	if err := n.putMember(ctx, m); err != nil {
-		return assembly.Joined{}, err
+		return bootstrap.Joined{}, err
 	}
 	return n.cfg.Cluster.Joined, nil
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/usherhq/usher/raftfsm/forward"
+	"github.com/usherhq/usher/raftfsm/internal/forward"
 )
 
 // Metrics are the Prometheus metrics of all groups of a process, labelled by group.

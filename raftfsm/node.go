@@ -18,13 +18,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/forward"
 	"github.com/usherhq/usher/raftfsm/inspect"
+	"github.com/usherhq/usher/raftfsm/internal/forward"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/peer"
 	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
@@ -34,7 +34,7 @@ type Node struct {
 	lock          *disk.DirLock
 	mux           *peer.Mux
 	calls         *peer.Calls
-	port          *assembly.Port // of a node of a cluster; it made mux and calls. Else nil
+	port          *bootstrap.Port // of a node of a cluster; it made mux and calls. Else nil
 	forwards      *forward.Forwarder
 	pauses        pauses
 	purger        purger
@@ -215,7 +215,7 @@ func (n *Node) Group(no int) *Group { return n.groups[no] }
 func (n *Node) Groups() int { return len(n.groups) }
 
 // Ready returns nil when every group has applied what was committed when the node started or has panicked, and no other
-// cluster takes precedence over this one: see assembly.Rival. Personal data that was erased before the start must be purged too.
+// cluster takes precedence over this one: see bootstrap.Rival. Personal data that was erased before the start must be purged too.
 func (n *Node) Ready() error {
 	if err := n.CaughtUp(); err != nil {
 		return err

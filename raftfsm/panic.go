@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/unapplied"
+	"github.com/usherhq/usher/raftfsm/store"
 )
 
 // A panic halts the state machine of a shard group's replica, and not its raft. So the replica still votes and stores entries: all
@@ -28,7 +28,7 @@ const (
 
 // recovery is the machine.Recovery of a shard group's replica.
 type recovery struct {
-	*unapplied.Record
+	*store.Unapplied
 	g     *Group
 	dir   string
 	snaps raft.SnapshotStore
@@ -55,7 +55,7 @@ func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Reco
 	if g.node.cfg.InMemory {
 		dir = ""
 	}
-	if r.Record, err = unapplied.Open(dir, last, end.Term); err != nil {
+	if r.Unapplied, err = store.OpenUnapplied(dir, last, end.Term); err != nil {
 		return nil, err
 	}
 	g.recovery = r
@@ -81,7 +81,7 @@ func (r *recovery) Panicked(p *machine.Panic) {
 	r.g.node.cfg.Logger.Error("usher: the state machine of a group panicked: its events are not sold until it resumes, see docs/operations/panics.md",
 		"group", p.Group, "entry", p.Index, "command", p.Position, "commands", p.Commands, "type", p.Command, "cause", p.Cause, "stack", p.Stack)
 	if p.Index > r.g.Applied() {
-		r.warnUnrecorded(r.Record.Panicked(p.Index, p.Term))
+		r.warnUnrecorded(r.Unapplied.Panicked(p.Index, p.Term))
 	}
 	r.happened.Store(true)
 	r.signal()

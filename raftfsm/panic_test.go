@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
 	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/raftfsm/testkit"
-	"github.com/usherhq/usher/raftfsm/unapplied"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
@@ -249,7 +249,7 @@ func TestAcknowledgedCommandIsNeverSkipped(t *testing.T) {
 	c.bug.SetFixed(true)
 	c.restart(0)
 	c.wantHeld(0, 1, 2)
-	wantIs(t, "the record of the panic", errOf(os.Stat(filepath.Join(dir, "groups", "01", unapplied.FileName))), os.ErrNotExist)
+	wantIs(t, "the record of the panic", errOf(os.Stat(filepath.Join(dir, "groups", "01", store.UnappliedFile))), os.ErrNotExist)
 
 	c.bug.SetFixed(false) // a rollback
 	c.restart(0)

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/placement"
 )
 
 const (
@@ -109,11 +108,11 @@ func (p *planner) planOnce(ctx context.Context) error {
 		return nil
 	}
 	nodes := v.nodes(func(id string) bool { return now.Sub(p.lastAnswered[id]) > p.replaceAfter() })
-	groups := make([]placement.Group, len(v.voters))
+	groups := make([]directory.GroupVoters, len(v.voters))
 	for g := range groups {
-		groups[g] = placement.Group{Voters: v.voters[g], Selling: p.isSelling(g)}
+		groups[g] = directory.GroupVoters{Voters: v.voters[g], Selling: p.isSelling(g)}
 	}
-	g, next, ok := placement.Next(nodes, groups, v.votersPerGroup)
+	g, next, ok := directory.NextPlacement(nodes, groups, v.votersPerGroup)
 	if !ok {
 		if steady || v.events == 0 {
 			p.spread(ctx, v, true)
@@ -167,14 +166,14 @@ func (v *view) settled() bool {
 	return true
 }
 
-func (v *view) nodes(dead func(id string) bool) []placement.Node {
-	var out []placement.Node
+func (v *view) nodes(dead func(id string) bool) []directory.PlacedNode {
+	var out []directory.PlacedNode
 	for _, m := range v.members {
 		if m.State == directory.MemberRemoved {
 			continue
 		}
 		_, answers := v.statuses[m.NodeID]
-		out = append(out, placement.Node{
+		out = append(out, directory.PlacedNode{
 			ID: m.NodeID, Zone: m.Zone, Eligible: m.State == directory.MemberActive && !m.ReadReplica,
 			Dead: dead(m.NodeID), Answers: answers, Urgent: m.Urgent,
 		})

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -47,7 +47,7 @@ func (n *Node) probe() {
 
 // probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this
 // cluster's nodes and of all addresses on the list.
-func (n *Node) probeOnce(ctx context.Context) (seen []assembly.Answer) {
+func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	where := map[string]string{} // address → id of the node last seen there, or ""
 	for _, addr := range n.cfg.Cluster.Join {
 		where[addr] = ""
@@ -78,51 +78,51 @@ func (n *Node) probeOnce(ctx context.Context) (seen []assembly.Answer) {
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			seen = append(seen, assembly.Answer{Addr: addr, Hello: h})
+			seen = append(seen, bootstrap.Answer{Addr: addr, Hello: h})
 		})
 	}
 	wg.Wait()
-	slices.SortFunc(seen, func(a, b assembly.Answer) int { return strings.Compare(a.Addr, b.Addr) })
+	slices.SortFunc(seen, func(a, b bootstrap.Answer) int { return strings.Compare(a.Addr, b.Addr) })
 	return seen
 }
 
-// standing returns what this node tells others for the rule of assembly.Rival.
-func (n *Node) standing() assembly.Standing {
+// standing returns what this node tells others for the rule of bootstrap.Rival.
+func (n *Node) standing() bootstrap.Standing {
 	why := n.otherClusters.precedes.Load()
-	s := assembly.Standing{Suspended: why != nil, Lineage: n.Lineage()}
+	s := bootstrap.Standing{Suspended: why != nil, Lineage: n.Lineage()}
 	if why != nil && why.ReplacedBy != nil {
 		s.ReplacedBy = *why.ReplacedBy
 	}
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
 		if !d.Empty() {
-			s.Data = assembly.DataThere
+			s.Data = bootstrap.DataThere
 		} else if n.Group(0).ready.Load() {
-			s.Data = assembly.DataNone
+			s.Data = bootstrap.DataNone
 		}
 		if members := d.Members(); len(members) > 0 {
 			s.Since = members[0].Since
 		}
 	})
 	if n.Ready() == nil {
-		s.Serving = assembly.ServingYes
+		s.Serving = bootstrap.ServingYes
 	} else if n.groupsReady() == nil {
-		s.Serving = assembly.ServingSoon
+		s.Serving = bootstrap.ServingSoon
 	}
 	return s
 }
 
-// checkOtherClusters decides by the rule of assembly.Rival whether this node has to be suspended. It does nothing until
+// checkOtherClusters decides by the rule of bootstrap.Rival whether this node has to be suspended. It does nothing until
 // the groups are ready. fresh says that they were ready before the addresses were asked. Then a majority was present,
 // and a node that did not respond is really away. Without fresh, the node is never suspended.
-func (n *Node) checkOtherClusters(seen []assembly.Answer, fresh bool) {
+func (n *Node) checkOtherClusters(seen []bootstrap.Answer, fresh bool) {
 	if n.groupsReady() != nil {
 		return
 	}
 	mine := n.port.Hello()
 	mine.Standing = n.standing()
-	all := assembly.Rivals(append([]assembly.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
+	all := bootstrap.Rivals(append([]bootstrap.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
 	own := all[0]
-	var first *assembly.Rival
+	var first *bootstrap.Rival
 	var strays []string
 	for _, o := range all[1:] {
 		if !o.Suspended && o.Precedes(own) && (first == nil || o.Precedes(first)) {
@@ -134,7 +134,7 @@ func (n *Node) checkOtherClusters(seen []assembly.Answer, fresh bool) {
 	case first != nil && !fresh:
 		return
 	case first != nil:
-		n.suspend(&OtherClusterError{Cluster: own.Cluster, Other: first.Cluster, NodeID: first.Nodes[0].Self.NodeID, Addr: first.Nodes[0].Addr, Empty: own.Data != assembly.DataThere})
+		n.suspend(&OtherClusterError{Cluster: own.Cluster, Other: first.Cluster, NodeID: first.Nodes[0].Self.NodeID, Addr: first.Nodes[0].Addr, Empty: own.Data != bootstrap.DataThere})
 	case n.otherClusters.answered(seen):
 		n.resume()
 	}

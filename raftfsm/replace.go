@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
 // A node whose data was lost must not come back under its old id. It may have acknowledged entries that it no longer
-// has, and its vote could elect a leader without them. With assembly.Config.ReplaceLost the node joins as a new member,
+// has, and its vote could elect a leader without them. With bootstrap.Config.ReplaceLost the node joins as a new member,
 // usher-0 as usher-0.2, after the cluster has removed the lost member permanently.
 
 const (
@@ -54,7 +54,7 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 	if id, err := n.waitUntilSilent(ctx, lost); err != nil {
 		return "", err
 	} else if id != "" {
-		return "", fmt.Errorf("%w: node %q "+assembly.StillAnswers+", so it cannot be replaced: is another process or machine running under its id?", directory.ErrNodeWiped, id)
+		return "", fmt.Errorf("%w: node %q "+bootstrap.StillAnswers+", so it cannot be replaced: is another process or machine running under its id?", directory.ErrNodeWiped, id)
 	}
 	for _, id := range lost {
 		if err := n.SetNode(ctx, id, directory.MemberRemoved, true, true); err != nil {

@@ -12,23 +12,22 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 )
 
-// This file has what a continuous backup needs of a node: the vector clock, and read access to logs and snapshots. Package ship
+// This file has what a continuous backup needs of a node: the vector clock, and read access to logs and snapshots. Package continuous
 // has the rest.
 
 // Causes returns the vector clock of the node's process.
-func (n *Node) Causes() *causal.Clock { return n.cfg.Causes }
+func (n *Node) Causes() *command.VectorClock { return n.cfg.Causes }
 
 // position returns the last entry that the replica has applied.
-func (g *Group) position() causal.Position {
+func (g *Group) position() command.Position {
 	index := g.Applied()
-	return causal.Position{Index: index, Term: g.Term()} // the term last, so that it is not before the entry's
+	return command.Position{Index: index, Term: g.Term()} // the term last, so that it is not before the entry's
 }
 
 // followCauses makes the process's vector clock include what this replica applies. It is called once raft has started.
@@ -43,7 +42,7 @@ func (g *Group) followCauses() {
 // clock must learn of it now. Raft may also keep the replica's old entries below the snapshot, even ones that the leader had
 // overwritten.
 func (g *Group) noteInstall(req *raft.InstallSnapshotRequest) {
-	g.node.cfg.Causes.Learn(g.no, causal.Position{Index: req.LastLogIndex, Term: req.Term})
+	g.node.cfg.Causes.Learn(g.no, command.Position{Index: req.LastLogIndex, Term: req.Term})
 	g.installed.Store(max(g.installed.Load(), req.LastLogIndex))
 }
 

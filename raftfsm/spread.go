@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/placement"
+	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // LeadSpread is the result of SpreadLeads.
@@ -61,7 +61,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 				leads[g].Able = nil
 			}
 		}
-		g, to, ok := placement.NextLead(v.zones(), leads, true)
+		g, to, ok := directory.NextLead(v.zones(), leads, true)
 		if !ok {
 			if soon := out.conclude(v); !soon || time.Since(last) > spreadTimeout {
 				return out, nil

@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -33,15 +33,15 @@ type spreadCluster struct {
 	free    []*atomic.Uint64 // free bytes on each node's disk of 20 GiB
 	nodes   []*Node
 	selling atomic.Int64 // one bit for each group
-	joined  assembly.Joined
+	joined  bootstrap.Joined
 }
 
 const spreadGroups = 5 // with the directory six groups: two leads for each of three nodes
 
 func newSpreadCluster(t *testing.T) *spreadCluster {
-	h := &spreadCluster{t: t, dir: t.TempDir(), joined: assembly.Joined{Cluster: directory.ID128{7}, Groups: spreadGroups, Voters: 3}}
+	h := &spreadCluster{t: t, dir: t.TempDir(), joined: bootstrap.Joined{Cluster: directory.ID128{7}, Groups: spreadGroups, Voters: 3}}
 	for i := range 3 {
-		h.addrs = append(h.addrs, peertest.Reserve(t))
+		h.addrs = append(h.addrs, testkit.ReservePort(t))
 		free := new(atomic.Uint64)
 		free.Store(10 << 30)
 		h.free = append(h.free, free)
@@ -72,7 +72,7 @@ func (h *spreadCluster) open(i int) {
 		h.t.Error(err)
 		return
 	}
-	port := assembly.Open(assembly.PortConfig{Listener: ln, Joined: assembly.Joined{Groups: spreadGroups, Voters: 3}, Self: h.member(i)})
+	port := bootstrap.Open(bootstrap.PortConfig{Listener: ln, Joined: bootstrap.Joined{Groups: spreadGroups, Voters: 3}, Self: h.member(i)})
 	n, err := OpenNode(Config{
 		Dir: fmt.Sprint(h.dir, "/", i), NodeID: fmt.Sprint("n", i), Groups: spreadGroups, Logger: slog.New(slog.NewTextHandler(h.t.Output(), nil)),
 		Heartbeat: 3 * time.Second, votesHeld: 1, // a short standstill causes no election

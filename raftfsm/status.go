@@ -15,7 +15,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/health"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
@@ -31,7 +30,7 @@ type NodeStatus struct {
 	Warnings []string          `json:"warnings,omitempty"`
 	Disk     *disk.SpaceStatus `json:"disk,omitempty"` // absent from older releases
 	// Certificate is the one that the node shows to other nodes; absent without TLS, and from older releases.
-	Certificate *health.Certificate `json:"certificate,omitempty"`
+	Certificate *Certificate `json:"certificate,omitempty"`
 	// Started is when the node was opened, in unix milliseconds by its own clock; 0 from older releases.
 	Started int64 `json:"started_ms,omitempty"`
 	// Gateways are those of SetGateways; absent from older releases.

@@ -12,10 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/lineage"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
@@ -33,7 +32,7 @@ type OtherClusterError struct {
 	Empty   bool            `json:"empty"`   // this node's cluster has neither charts nor events
 	// ReplacedBy is set if the other cluster was restored to replace this one. The suspension is then permanent. Other, NodeID and Addr
 	// are empty unless this node has met one of its nodes.
-	ReplacedBy *lineage.Lineage `json:"replaced_by,omitempty"`
+	ReplacedBy *directory.Lineage `json:"replaced_by,omitempty"`
 }
 
 // keepData is how a node moves to another cluster. Nobody can tell from one node whether another has its sales.
@@ -80,9 +79,9 @@ func (l *otherClusters) err() error {
 
 // answered reports whether the node because of which this one is suspended has answered and said which cluster it
 // belongs to, or that it has none.
-func (l *otherClusters) answered(seen []assembly.Answer) bool {
+func (l *otherClusters) answered(seen []bootstrap.Answer) bool {
 	was := l.precedes.Load()
-	return was != nil && slices.ContainsFunc(seen, func(s assembly.Answer) bool { return s.Addr == was.Addr && s.Known() })
+	return was != nil && slices.ContainsFunc(seen, func(s bootstrap.Answer) bool { return s.Addr == was.Addr && s.Known() })
 }
 
 // problem returns a text about other clusters for operators, or "".
@@ -163,7 +162,7 @@ func (n *Node) restoreSuspension() {
 }
 
 // ancestry returns where this node's cluster comes from, and its names, as far as this replica of the directory has them.
-func (n *Node) ancestry() (a lineage.Ancestry, own lineage.Names) {
+func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { a, own = d.Ancestry(), d.Names() }) // an error: the node stops
 	if c := n.cfg.Cluster; c != nil {                                                               // without a majority, the replica may not even have applied its own log
 		own.Clusters = [][16]byte{c.Joined.Cluster}
@@ -172,20 +171,20 @@ func (n *Node) ancestry() (a lineage.Ancestry, own lineage.Names) {
 }
 
 // Lineage returns that of the node's cluster.
-func (n *Node) Lineage() lineage.Lineage {
+func (n *Node) Lineage() directory.Lineage {
 	a, own := n.ancestry()
 	return a.Lineage(own)
 }
 
 // YieldTo suspends the node permanently if l proves that its cluster replaces this one. Whoever has sent l need not be trusted.
-func (n *Node) YieldTo(l lineage.Lineage) {
+func (n *Node) YieldTo(l directory.Lineage) {
 	if a, own := n.ancestry(); l.Replaces(a.Lineage(own)) && a.Verifies(own, l) {
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &l})
 	}
 }
 
 // meet is YieldTo for another node, which its certificate vouches for. The nodes of a replaced cluster also tell each other.
-func (n *Node) meet(other assembly.Answer) {
+func (n *Node) meet(other bootstrap.Answer) {
 	switch s, own := &other.Standing, n.Lineage(); {
 	case s.Lineage.Replaces(own):
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), Other: other.Cluster, NodeID: other.Self.NodeID, Addr: other.Addr, ReplacedBy: &s.Lineage})

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // Block takes seats off sale, or with Unblock puts them back on sale: all of them or none.
@@ -111,8 +110,8 @@ type Restrict struct {
 	Places  []uint32 // area codes, ascending; there are seats or places
 	Unblock bool
 	// Label has the channel that gets the seats and places, if any, the reason, and the end. With Unblock it only says which places
-	// are meant: see [standing.Lots.Release].
-	Label standing.Label
+	// are meant: see [inventory.Lots.Release].
+	Label inventory.LotLabel
 	Hash  [16]byte // of the channel's new key; zero: the channel exists, and keeps its key
 	Key   inventory.Key
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -130,7 +129,7 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 
 // trim cancels some of a booking's seats.
 func (s *State) trim(now int64, e *inventory.Event, c *CancelSeats, left []uint32) {
-	s.Refund(now, e.No(), c.Booking, c.Refund, journal.ForCancellation)
+	s.Refund(now, e.No(), c.Booking, c.Refund, RefundForCancellation)
 	e.Vacate(c.Booking, c.Seats)
 	e.KeepSeats(c.Booking, left)
 	s.noteChange(now, e, c.Booking, inventory.ChangeTrimmed, nil)
@@ -143,18 +142,18 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	if b.State != inventory.BookingBooked {
 		return
 	}
-	left, why := s.refundable(e, n), journal.ForCancellation
+	left, why := s.refundable(e, n), RefundForCancellation
 	if of := s.PaidFor(e.No(), n); of != 0 && e.Booking(of).State == inventory.BookingBooked {
-		why = journal.ForMove // the change that it paid for was not made
+		why = RefundForMove // the change that it paid for was not made
 	}
-	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, journal.Kept) > 0 { // the payment stands, and is not voided
+	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 { // the payment stands, and is not voided
 		s.refundRecord(now, e, n, left, why)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
 	money, number := inventory.MoneyReturning, b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked {
-		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Refund, Reason: why, Amount: left})
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Amount: left})
 		next := *r
 		next.unwind("the booking was cancelled")
 		s.putCheckout(b.Checkout, next)
@@ -177,9 +176,9 @@ func (s *State) refundable(e *inventory.Event, n uint32) int64 {
 	if r := s.checkouts.Get(b.Checkout); r != nil {
 		left = r.refundable()
 	} else if b.Money == inventory.MoneyElsewhere {
-		left -= s.journaled(e, n, journal.Refund)
+		left -= s.journaled(e, n, JournalRefund)
 	}
-	return max(left-s.journaled(e, n, journal.Kept)-s.covered(e, n), 0)
+	return max(left-s.journaled(e, n, JournalKept)-s.covered(e, n), 0)
 }
 
 // Refunding returns how much of the money of a booking record and its bundle its provider has yet to refund. Read-only.
@@ -195,15 +194,15 @@ func (s *State) Refunding(b *inventory.Booking) int64 {
 }
 
 // record adds an entry to the journal, unless its amount is 0.
-func (s *State) record(now int64, e *inventory.Event, entry journal.Entry) {
+func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
 	if entry.At = now; entry.Amount > 0 && s.version >= TicketsVersion {
 		s.office.Record(e.No(), entry)
 	}
 }
 
 // journaled returns the sum of a booking record's entries of one kind.
-func (s *State) journaled(e *inventory.Event, n uint32, kind journal.Kind) int64 {
-	return journal.Sum(s.office.Journal(e.No(), n), kind)
+func (s *State) journaled(e *inventory.Event, n uint32, kind JournalKind) int64 {
+	return JournalSum(s.office.Journal(e.No(), n), kind)
 }
 
 // PaidAmount returns the amount of a booking's checkout, including a bundle's parts in all groups. Read-only.
@@ -230,12 +229,12 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 
 // addRefund adds amount to the booking's refunds, after any current one. It returns the checkout that makes the
 // refund; false if the amount is 0, or if another system has taken the money, and now owes it.
-func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why journal.Reason) (number uint32, ok bool) {
+func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason) (number uint32, ok bool) {
 	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
-	if elsewhere && why != journal.OfKept { // the other system may have taken less than the tickets are worth here
+	if elsewhere && why != RefundOfKept { // the other system may have taken less than the tickets are worth here
 		amount = min(amount, s.refundable(e, n))
 	}
-	s.record(now, e, journal.Entry{Payment: n, Kind: journal.Refund, Reason: why, Amount: amount})
+	s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Amount: amount})
 	if amount == 0 || elsewhere {
 		return 0, false
 	}
@@ -272,7 +271,7 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
 	r := s.checkoutFrom(now, e, n)
 	if e.Booking(n).Bundle != 0 { // a part knows only its share of the refunds
-		r.returned = max(r.returned, r.amount-s.journaled(e, n, journal.Kept)-s.covered(e, n)-owed)
+		r.returned = max(r.returned, r.amount-s.journaled(e, n, JournalKept)-s.covered(e, n)-owed)
 	}
 	return s.newCheckout(r)
 }

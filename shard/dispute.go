@@ -1,10 +1,8 @@
 package shard
 
 import (
-	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -14,7 +12,7 @@ import (
 // driver sends no refund while CheckoutInfo.Disputes withholds it. After a loss it makes sure that the refund was not sent
 // before, and reports ReportCovered: the chargeback then replaces the refund, up to its amount. After a win the refund is sent.
 type RecordDispute struct {
-	dispute.Report
+	DisputeReport
 	Cancel bool // if the report is news, cancel the booking too
 	Key    inventory.Key
 }
@@ -25,7 +23,7 @@ func (*RecordDispute) Op() *opcode.Op                         { return opRecordD
 func (c *RecordDispute) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
 func (c *RecordDispute) Fields(f *fields.Fields) {
-	f.Nested(&c.Report, 8*dispute.MaxText)
+	f.Nested(&c.DisputeReport, 8*MaxDisputeText)
 	f.Flags(&c.Cancel)
 	keyField(f, &c.Key)
 }
@@ -37,9 +35,9 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 		if out.Err = c.refuse(s, e); out.Err != nil {
 			return
 		}
-		out.Number = s.shownBooking(c.Payment)
-		n, r := s.disputes.Find(c.Payment, c.ID)
-		if n != 0 && !r.ChangedBy(&c.Report) {
+		out.Number = s.shownBooking(c.DisputedPayment)
+		n, r := s.disputes.Find(c.DisputedPayment, c.ID)
+		if n != 0 && !r.ChangedBy(&c.DisputeReport) {
 			return
 		}
 		s.beginFeed()
@@ -47,16 +45,16 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			r.OpenedAt = now
 		}
 		if r.Status != c.Status {
-			if out.Count = 1; c.Status != dispute.Open {
+			if out.Count = 1; c.Status != DisputeOpen {
 				r.ClosedAt = max(now, 1)
 			}
 		}
-		r.Report = c.Report
+		r.DisputeReport = c.DisputeReport
 		uncovered := max(r.Covered-r.Lost(), 0)
 		r.Covered -= uncovered
 		s.disputes.Put(n, r, s.gen)
-		s.oweAgain(now, e, c.Payment, uncovered)
-		if at := s.checkoutOfPayment(c.Payment); s.checkouts.Get(at) != nil {
+		s.oweAgain(now, e, c.DisputedPayment, uncovered)
+		if at := s.checkoutOfPayment(c.DisputedPayment); s.checkouts.Get(at) != nil {
 			s.changes.add(at) // for its driver
 		}
 		if c.Booking == 0 {
@@ -73,10 +71,10 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 	switch {
 	case !c.Valid() || c.RespondBy > maxStamp || s.version < TicketsVersion:
 		return inventory.ErrBadRequest
-	case !s.hasPayment(c.Payment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)):
+	case !s.hasPayment(c.DisputedPayment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.DisputedPayment)):
 		return inventory.ErrUnknownBooking
 	}
-	if r := s.checkouts.Get(s.checkoutOfPayment(c.Payment)); c.Booking == 0 && r != nil &&
+	if r := s.checkouts.Get(s.checkoutOfPayment(c.DisputedPayment)); c.Booking == 0 && r != nil &&
 		(r.booking != 0 || r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined) {
 		return ErrPaymentOpen
 	}
@@ -84,15 +82,15 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 }
 
 // Disputes returns the group's disputes, for reading.
-func (s *State) Disputes() *dispute.Table { return &s.disputes }
+func (s *State) Disputes() *DisputeTable { return &s.disputes }
 
-func (s *State) hasPayment(p dispute.Payment) bool {
+func (s *State) hasPayment(p DisputedPayment) bool {
 	e := s.Live(p.Event)
 	return e != nil && p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
 }
 
 // shownBooking returns the booking that a payment is for; 0: it has none.
-func (s *State) shownBooking(p dispute.Payment) uint32 {
+func (s *State) shownBooking(p DisputedPayment) uint32 {
 	if of := s.PaidFor(p.Event, p.Booking); of != 0 {
 		return of
 	}
@@ -100,7 +98,7 @@ func (s *State) shownBooking(p dispute.Payment) uint32 {
 }
 
 // checkoutOfPayment returns the number of a payment's checkout, which may be 0 or forgotten.
-func (s *State) checkoutOfPayment(p dispute.Payment) uint32 {
+func (s *State) checkoutOfPayment(p DisputedPayment) uint32 {
 	if p.Booking != 0 {
 		return s.at(p.Event).Booking(p.Booking).Checkout
 	}
@@ -109,11 +107,11 @@ func (s *State) checkoutOfPayment(p dispute.Payment) uint32 {
 }
 
 // disputeKey identifies the checkout's payment among the disputes.
-func (r *checkout) disputeKey() dispute.Payment {
+func (r *checkout) disputeKey() DisputedPayment {
 	if r.booking != 0 {
-		return dispute.Payment{Event: r.event, Booking: r.booking}
+		return DisputedPayment{Event: r.event, Booking: r.booking}
 	}
-	return dispute.Payment{Event: r.event, Hold: r.hold, Try: r.try}
+	return DisputedPayment{Event: r.event, Hold: r.hold, Try: r.try}
 }
 
 // describe returns checkout n with its disputes.
@@ -125,13 +123,13 @@ func (s *State) describe(n uint32, r *checkout) CheckoutInfo {
 
 // covered returns how much of the refunds of a booking record chargebacks have replaced.
 func (s *State) covered(e *inventory.Event, n uint32) int64 {
-	return s.disputes.Totals(dispute.Payment{Event: e.No(), Booking: n}).Covered
+	return s.disputes.Totals(DisputedPayment{Event: e.No(), Booking: n}).Covered
 }
 
 // disputed returns how much the bank has taken of a booking record's money that no refund is set against yet.
 func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
-	for _, d := range s.disputes.Of(dispute.Payment{Event: e.No(), Booking: n}) {
-		if d.Status != dispute.Won {
+	for _, d := range s.disputes.Of(DisputedPayment{Event: e.No(), Booking: n}) {
+		if d.Status != DisputeWon {
 			amount += d.Amount - d.Covered
 		}
 	}
@@ -150,7 +148,7 @@ func (s *State) coverRefund(t *step) {
 		return
 	}
 	covered := s.disputes.Cover(key, r.refunding, s.gen)
-	s.record(t.now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Covered, Amount: covered, From: r.returned})
+	s.record(t.now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalCovered, Amount: covered, From: r.returned})
 	if r.refunding -= covered; r.refunding == 0 {
 		r.refunding, r.next = r.next, 0
 	}
@@ -167,7 +165,7 @@ func (s *State) coverRefund(t *step) {
 }
 
 // oweAgain restores refunds that a chargeback had replaced before it was reversed.
-func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amount int64) {
+func (s *State) oweAgain(now int64, e *inventory.Event, p DisputedPayment, amount int64) {
 	n := s.checkoutOfPayment(p)
 	r := s.checkouts.Get(n)
 	if amount == 0 || r == nil && p.Booking == 0 || r != nil && r.state == CheckoutUnwinding {

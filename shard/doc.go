@@ -8,12 +8,17 @@
 //
 // # Shape
 //
-// A [State] has charts and events. Package inventory implements one event, and package standing the places of its
-// areas that are off general sale. Package seating has the geometry of a chart
-// and the search for its best seats. Package frame writes and reads the frames of snapshots. Package table stores
-// records in pages, and package dense indexes them by hold. Package opcode says what a command is, and package fields
-// encodes it. Package boxoffice manages events beyond their sale, and package group joins seats, box office and waiting
-// rooms. Package ballast is only for tests. Ended events are evicted: see archive.go.
+// A [State] has charts and events. Ended events are evicted to disk: see archive.go. These packages are below it:
+//
+//	inventory  one event: its seats, standing areas, holds and bookings. This is where a claim is decided
+//	seating    the geometry of a chart, and the search for its best free seats
+//	boxoffice  the box office's state: prices, orders, tickets, resale, waiting lists, check-ins
+//	group      applies a command to seats, box office and waiting rooms together
+//	apikey     the revoked API keys, whose commands a group rejects
+//	opcode     the registry of commands; package fields encodes them
+//	table      records in copy-on-write pages; package frame writes them to snapshots
+//	spelling   matches differently spelled names, for searches
+//	ballast    lowers the cost of garbage collection in tests
 //
 // Bundles and checkouts belong to the group, because a bundle ties holds of several events together. Both are
 // stored in pages of 64 records. The feed lists bookings in the order of their last change. [State.Freeze]

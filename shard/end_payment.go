@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/table"
 )
@@ -101,11 +100,11 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 	if r.booking != 0 && report.Word == ReportRefunded {
 		from := r.returned
 		for e := range s.office.Journal(r.event, r.booking) {
-			if e.Kind == journal.Payout { // staff can record one before the checkout has caught up
+			if e.Kind == JournalPayout { // staff can record one before the checkout has caught up
 				from = max(from, e.From+e.Amount)
 			}
 		}
-		s.record(now, s.at(r.event), journal.Entry{Payment: r.booking, Kind: journal.Payout, Amount: r.returned + was.Owes() - from, From: from, By: string(c.By)})
+		s.record(now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalPayout, Amount: r.returned + was.Owes() - from, From: from, By: string(c.By)})
 	}
 	s.endings.Put(s.endings.Add(s.gen), ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 )
 
 // An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is a booking record of its
@@ -124,7 +123,7 @@ func (s *State) Refundable(event, booking uint32) int64 {
 
 // Refund refunds an amount, at most Refundable. Disputed money goes first, because the buyer already has it back. Then the last
 // payment is refunded first.
-func (s *State) Refund(now int64, event, booking uint32, amount int64, why journal.Reason) {
+func (s *State) Refund(now int64, event, booking uint32, amount int64, why RefundReason) {
 	s.beginFeed()
 	e := s.own(event)
 	payments := slices.Insert(s.ExtraPayments(event, booking), 0, booking)
@@ -146,7 +145,7 @@ func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	payments := slices.Insert(s.ExtraPayments(event, booking), 0, booking)
 	parts, _ := s.apportion(e, payments, amount, false)
 	for i, n := range payments {
-		s.record(now, e, journal.Entry{Payment: n, Kind: journal.Kept, Reason: journal.ForCancellation, Amount: parts[i]})
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Amount: parts[i]})
 	}
 }
 
@@ -157,7 +156,7 @@ func (s *State) Kept(event, payment uint32) int64 {
 	if b.Money == inventory.MoneyUncollected || b.Money == inventory.MoneyReturned {
 		return 0
 	}
-	return min(s.journaled(e, payment, journal.Kept), s.PaidAmount(b)-b.Refunded-s.Refunding(b))
+	return min(s.journaled(e, payment, JournalKept), s.PaidAmount(b)-b.Refunded-s.Refunding(b))
 }
 
 // RefundKept refunds an amount of one payment, at most Kept.
@@ -168,7 +167,7 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 		n := s.reviveCheckout(now, e, payment, 0)
 		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })
 	}
-	s.refundRecord(now, e, payment, amount, journal.OfKept)
+	s.refundRecord(now, e, payment, amount, RefundOfKept)
 }
 
 // apportion divides an amount among the refundable money of some payments, in their order: first the money that is disputed, or
@@ -189,7 +188,7 @@ func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, d
 	return parts, amount
 }
 
-func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why journal.Reason) {
+func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason) {
 	n, ok := s.addRefund(now, e, booking, amount, why)
 	if !ok {
 		return

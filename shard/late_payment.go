@@ -9,7 +9,7 @@ import (
 
 // A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again
 // and sold at once; otherwise the payment is refunded. Seats of several events may be in several groups. The driver of
-// the checkout (engine/internal/checkout) then reserves them again, and reports the result in Settle.Anew or
+// the checkout (engine/internal/boxoffice/checkout) then reserves them again, and reports the result in Settle.Anew or
 // Settle.Gone.
 
 // sellLate books the seats again, or starts the refund.

@@ -4,7 +4,6 @@ import (
 	"iter"
 
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 )
 
 // The methods in this file are for package boxoffice, whose commands change events, holds and bookings in ways that a
@@ -26,9 +25,9 @@ type Office interface {
 	// VoucherIsGone reports whether an ended hold had a voucher that others have used up since.
 	VoucherIsGone(event, hold uint32) bool
 	// Record adds an entry to an event's journal.
-	Record(event uint32, e journal.Entry)
+	Record(event uint32, e JournalEntry)
 	// Journal returns the entries about a booking record, the oldest first. Callers must not change them.
-	Journal(event, payment uint32) iter.Seq[*journal.Entry]
+	Journal(event, payment uint32) iter.Seq[*JournalEntry]
 }
 
 // noOffice is the Office of a state that has none.
@@ -40,10 +39,10 @@ func (noOffice) PaidFor(_, _ uint32) uint32         { return 0 }
 func (noOffice) PaymentsOf(_, _ uint32) []uint32    { return nil }
 func (noOffice) Resells(_, _ uint32) bool           { return false }
 func (noOffice) VoucherIsGone(_, _ uint32) bool     { return false }
-func (noOffice) Record(uint32, journal.Entry)       {}
+func (noOffice) Record(uint32, JournalEntry)        {}
 
-func (noOffice) Journal(_, _ uint32) iter.Seq[*journal.Entry] {
-	return func(func(*journal.Entry) bool) {}
+func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
+	return func(func(*JournalEntry) bool) {}
 }
 
 // SetOffice sets whom the state asks. From then on it lists its sales for TakeSales, which must be called after each command.
@@ -189,7 +188,7 @@ func (s *State) TakeBack(now int64, event, booking uint32, seats []uint32) {
 // refunded before. It returns how much that is.
 func (s *State) RefundResold(now int64, event, booking uint32, amount int64) int64 {
 	amount = min(amount, s.Refundable(event, booking))
-	s.Refund(now, event, booking, amount, journal.ForResale)
+	s.Refund(now, event, booking, amount, RefundForResale)
 	s.NoteChange(now, event, booking, inventory.ChangeResale, nil)
 	return amount
 }

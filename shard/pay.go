@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -22,7 +21,7 @@ type Pay struct {
 	Method   []byte        // name of the provider, 1…MaxMethodLen
 	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
 	Grace    int64         // milliseconds, 0…MaxTTL
-	Seller   string        // through whom it is sold, ≤ journal.MaxName bytes; empty: unknown
+	Seller   string        // through whom it is sold, ≤ MaxJournalName bytes; empty: unknown
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
@@ -52,8 +51,8 @@ func (c *Pay) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len16, &c.Options, MaxOptionsLen)
 	fields.Fixed32(f, &c.Grace)
 	if f.Variant() == opPaySeller.Number {
-		fields.Blob(f, fields.Len8, &c.Seller, journal.MaxName)
-		f.Require(0 < len(c.Seller) && len(c.Seller) <= journal.MaxName, "the seller's name is empty or too long")
+		fields.Blob(f, fields.Len8, &c.Seller, MaxJournalName)
+		f.Require(0 < len(c.Seller) && len(c.Seller) <= MaxJournalName, "the seller's name is empty or too long")
 	}
 	keyField(f, &c.Key)
 	f.Require(0 < len(c.Method) && len(c.Method) <= MaxMethodLen, "the payment method is empty or too long")
@@ -112,7 +111,7 @@ func (c *Pay) valid() bool {
 		total += part
 	}
 	return len(c.Method) > 0 && len(c.Method) <= MaxMethodLen && !bytes.ContainsRune(c.Method, ':') &&
-		len(c.Options) <= MaxOptionsLen && len(c.Seller) <= journal.MaxName && len(c.Parts) <= MaxItems && (len(c.Parts) == 0 || total == c.Amount) &&
+		len(c.Options) <= MaxOptionsLen && len(c.Seller) <= MaxJournalName && len(c.Parts) <= MaxItems && (len(c.Parts) == 0 || total == c.Amount) &&
 		c.Amount >= 0 && (c.Amount == 0 || c.Currency != [3]byte{}) && c.Grace >= 0 && c.Grace <= inventory.MaxTTL
 }
 

@@ -5,10 +5,8 @@ import (
 	"io"
 	"slices"
 
-	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 )
 
 // snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that older
@@ -37,7 +35,7 @@ type Frozen struct {
 	bundles   bundleTable
 	checkouts checkoutTable
 	endings   endingTable
-	disputes  dispute.Table
+	disputes  DisputeTable
 	feed      feed
 }
 
@@ -265,7 +263,7 @@ func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
 
 func (r *checkout) read(f *frame.Reader) {
 	if r.state = CheckoutState(f.U8()); r.state&checkoutHasSeller != 0 {
-		r.state, r.seller = r.state&^checkoutHasSeller, string(f.Str(journal.MaxName))
+		r.state, r.seller = r.state&^checkoutHasSeller, string(f.Str(MaxJournalName))
 	}
 	r.taken, r.late, r.channel = f.Flag(), f.Flag(), f.U8()
 	copy(r.currency[:], f.Take(3))

@@ -1,8 +1,6 @@
 package shard
 
 import (
-	"github.com/usherhq/usher/shard/dispute"
-	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -15,7 +13,7 @@ type State struct {
 	events []*inventory.Event
 	byID   map[string]uint32 // without deleted events
 	dirty  []uint32          // numbers of the events that were written since TakeDirty, each once
-	writes *due.Writes       // of this replica only
+	writes *Writes           // of this replica only
 
 	deleted map[incarnation]uint32 // tombstones, by their epochs and by their secrets; derived
 
@@ -34,7 +32,7 @@ type State struct {
 	checkouts checkouts
 	extra     extraPayments
 	endings   endingTable
-	disputes  dispute.Table
+	disputes  DisputeTable
 	feed      feed
 	changes   changeLog                  // of this replica only: in no snapshot and no digest
 	plans     map[[32]byte]*seating.Plan // decoded plans by their checksums; derived
@@ -50,7 +48,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, writes: new(due.Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
+	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: newDisputeTable(), office: noOffice{}}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with
@@ -117,7 +115,7 @@ func (s *State) own(no uint32) *inventory.Event {
 }
 
 // Writes returns the counts of writes to events. The group's waiting rooms and office add theirs.
-func (s *State) Writes() *due.Writes { return s.writes }
+func (s *State) Writes() *Writes { return s.writes }
 
 // TakeDirty appends the numbers of the events written since the last call, each once, and clears the list.
 func (s *State) TakeDirty(buf []uint32) []uint32 {

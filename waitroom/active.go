@@ -3,8 +3,8 @@ package waitroom
 import (
 	"container/heap"
 
-	"github.com/usherhq/usher/shard/dense"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/table"
 )
 
 const (
@@ -45,8 +45,8 @@ type activeTable struct {
 	pages []*activePage
 
 	// Derived.
-	byTicket  dense.Map // ticket → 1 + record
-	byHold    dense.Map // holdRef.key → ticket
+	byTicket  table.DenseMap // ticket → 1 + record
+	byHold    table.DenseMap // holdRef.key → ticket
 	free      []uint32
 	deadlines deadlines
 }
@@ -162,7 +162,7 @@ func (a *deadlines) Pop() any {
 
 // add does not call heap.Push, which would allocate for each deadline.
 func (a *deadlines) add(at int64, ticket uint32) {
-	*a = dense.Append(*a, deadline{at, ticket})
+	*a = table.Append(*a, deadline{at, ticket})
 	heap.Fix(a, len(*a)-1)
 }
 

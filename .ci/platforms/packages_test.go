@@ -10,8 +10,8 @@ import (
 
 // windowsPackages have code of their own for Windows, or rename and remove files. enginetest is what developers run there.
 var windowsPackages = []string{
-	"./raftfsm/clock", "./raftfsm/disk", "./raftfsm/store", "./raftfsm/peertls", "./raftfsm/syserr", "./raftfsm/peer/peertest",
-	"./engine/objectstore/filestore", "./engine/objectstore/storeurl", "./engine/internal/localtime", "./engine/enginetest",
+	"./raftfsm/clock", "./raftfsm/disk", "./raftfsm/store", "./raftfsm/peertls", "./raftfsm/syserr", "./raftfsm/testkit",
+	"./engine/objectstore/filestore", "./engine/objectstore/storeurl", "./engine/internal/core/localtime", "./engine/enginetest",
 }
 
 // beyondWine are the tests that Wine 8 cannot pass. It lacks FileDispositionInformationEx, so os.RemoveAll fails on every directory

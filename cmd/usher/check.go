@@ -15,8 +15,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/values"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/inspect"
-	"github.com/usherhq/usher/raftfsm/owner"
 )
 
 // checkCmd verifies data directories that no node has open.
@@ -30,7 +30,7 @@ func (c *checkCmd) Run(ctx context.Context, t *term.Term) error {
 	c.Data = values.PathList(c.Data)
 	var dirs []string
 	for _, data := range c.Data {
-		if err := owner.CheckReadable(data); err != nil {
+		if err := disk.CheckReadable(data); err != nil {
 			return err
 		}
 		some, err := replicaDirs(data)

@@ -37,7 +37,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/term"
 	"github.com/usherhq/usher/cmd/usher/internal/version"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/raftfsm/owner"
+	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 // release is the version that the builder sets: go build -ldflags "-X main.release=v1.2.3".
@@ -80,7 +80,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		err = t.Out.Err // the report could not be written
 	}
 	if err != nil {
-		t.PrintError(config.Explain(owner.ExplainFile(err)))
+		t.PrintError(config.Explain(disk.ExplainDeniedFile(err)))
 		return exitFailed
 	}
 	return 0

@@ -10,9 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -58,7 +57,7 @@ type AuditPage struct {
 }
 
 // record is the text of an action, or of its result.
-type record audit.Record
+type record directory.AuditRecord
 
 // longestText is how long a text in an entry may be, in bytes. Longer ones are cut.
 const longestText = 1024
@@ -115,7 +114,7 @@ func (a *Access) shareOf(e record) uint64 {
 	if r, err := a.present(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
 		organizer = organizerOf(r.byID[e.KeyID].Venues)
 	}
-	return audit.ShareOf(organizer, e.Name)
+	return directory.AuditShareOf(organizer, e.Name)
 }
 
 // End records an action's result: the response status, and the path of the created resource, if any. It does not wait,
@@ -223,7 +222,7 @@ func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	// Decoding an entry takes far longer than searching its JSON, which has the text as it is unless it needs escapes.
 	quoted, _ := json.Marshal(q.About)
 	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
-	log, err := directory.AuditSearch{Selects: func(e *audit.Entry) bool {
+	log, err := directory.AuditSearch{Selects: func(e *directory.AuditEntry) bool {
 		return (before == 0 || uint64(e.Number) < before) && !timeOf(e.At).Before(q.Since) &&
 			(!verbatim || strings.Contains(e.Action, q.About) || strings.Contains(e.Result, q.About))
 	}}.Run(a.view)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -48,11 +47,11 @@ func (a *Access) NotesOf(ctx context.Context, action, seller string, venues []st
 	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
 		return nil, err
 	}
-	var noted []*audit.Entry
+	var noted []*directory.AuditEntry
 	if err := a.view(func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(noted, func(a, b *audit.Entry) int { return cmp.Compare(a.Number, b.Number) })
+	slices.SortFunc(noted, func(a, b *directory.AuditEntry) int { return cmp.Compare(a.Number, b.Number) })
 	var all []AuditEntry
 	for _, one := range slices.Compact(noted) {
 		var r record

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/picture"
 )
 

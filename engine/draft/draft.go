@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/localtime"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 

@@ -10,22 +10,22 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // Service has the integrations of all venues. Its methods are safe for concurrent use. Besides the errors that they list,
 // they return an *engine.InvalidError for invalid input, and the engine's read or consensus errors.
 type Service struct {
-	outbox  *outbox.Outbox
+	outbox  *webhooks.Outbox
 	ready   func(ctx context.Context, invalid ...error) error
 	origins atomic.Pointer[originIndex]
 }
 
 // engineOutbox keeps an internal type out of the package's documentation.
-type engineOutbox = *outbox.Outbox
+type engineOutbox = *webhooks.Outbox
 
 // New returns the Service of an engine. Only package engine calls it.
 func New(o engineOutbox, ready func(ctx context.Context, invalid ...error) error) *Service {

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/internal/input"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/inventory"
 )

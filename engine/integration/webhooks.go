@@ -11,12 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/fingerprint"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/engine/internal/outbox"
-	"github.com/usherhq/usher/engine/internal/publicid"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -175,7 +174,7 @@ func (s *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, erro
 
 // id returns the id in the log. No webhook has the zero id.
 func (r Ref) id() (id [10]byte) {
-	digits, ok := strings.CutPrefix(r.WebhookID, outbox.WebhookPrefix)
+	digits, ok := strings.CutPrefix(r.WebhookID, webhooks.WebhookPrefix)
 	if b, err := publicid.Encoding.DecodeString(digits); ok && err == nil && len(b) == len(id) {
 		copy(id[:], b)
 	}
@@ -226,7 +225,7 @@ func (s *Service) put(ctx context.Context, venueID string, id [10]byte, change e
 
 // requestID returns what identifies a request and its retries.
 func requestID(operation, venueID, idempotencyKey string) ([16]byte, error) {
-	return fingerprint.Half(operation, venueID, cmp.Or(idempotencyKey, rand.Text())), input.CheckOptionalText("Idempotency-Key", idempotencyKey)
+	return input.HalfFingerprint(operation, venueID, cmp.Or(idempotencyKey, rand.Text())), input.CheckOptionalText("Idempotency-Key", idempotencyKey)
 }
 
 func newSecret() string {
@@ -261,7 +260,7 @@ func (a *Settings) equal(b *Settings) bool {
 }
 
 func (s *Service) shown(w *directory.Webhook) Webhook {
-	out := Webhook{WebhookID: outbox.WebhookID(w), VenueID: w.Venue, Settings: settingsOf(w), CreatedAt: localtime.FromLog(w.Created)}
+	out := Webhook{WebhookID: webhooks.WebhookID(w), VenueID: w.Venue, Settings: settingsOf(w), CreatedAt: localtime.FromLog(w.Created)}
 	if until := localtime.FromLog(w.OldUntil); until.After(s.outbox.Wall()) {
 		out.OldSecretExpiresAt = until
 	}

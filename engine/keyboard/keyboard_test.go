@@ -1,21 +1,21 @@
 package keyboard
 
 import (
+	"crypto/sha512"
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/usherhq/usher/engine/internal/ticketcode"
 )
 
-func tickets(t *testing.T) (all []string) {
+// tickets returns texts in the form of signed tickets. A test of the package that signs them checks real ones.
+func tickets() (all []string) {
+	encode := base64.RawURLEncoding.EncodeToString
 	for i := range 40 {
-		key := ticketcode.New([32]byte{byte(i)})
-		text, err := key.Sign(ticketcode.Said{TicketID: fmt.Sprint("tkt_", i), EventID: "scala:2030-06-01", SeatID: "A-1"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, text)
+		signature := sha512.Sum512([]byte{byte(i)})
+		head := fmt.Appendf(nil, `{"alg":"EdDSA","kid":%q}`, encode(signature[:6]))
+		payload := fmt.Appendf(nil, `{"jti":"tkt_%d","aud":"scala:2030-06-01","seat":"A-1"}`, i)
+		all = append(all, encode(head)+"."+encode(payload)+"."+encode(signature[:]))
 	}
 	return all
 }
@@ -44,7 +44,7 @@ func TestEachLayoutIsUndone(t *testing.T) {
 	for _, layout := range shiftLocked {
 		faults[layout] = Both
 	}
-	all := tickets(t)
+	all := tickets()
 	for layout, want := range faults {
 		for _, ticket := range all {
 			got, fault := Recover(typed(ticket, layout))
@@ -57,7 +57,7 @@ func TestEachLayoutIsUndone(t *testing.T) {
 }
 
 func TestFaultsThatCannotBeUndoneAreNamed(t *testing.T) {
-	ticket := tickets(t)[0]
+	ticket := tickets()[0]
 	for text, want := range map[string]Fault{
 		strings.ToUpper(ticket): CapsLock,
 		typed(ticket, `αβψδεφγηιξκλμνοπ;ρστθωςχυζΑΒΨΔΕΦΓΗΙΞΚΛΜΝΟΠ:ΡΣΤΘΩΣΧΥΖ0123456789-_.`): WrongLayout, // Greek, with one capital on two keys

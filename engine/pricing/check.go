@@ -10,7 +10,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/internal/suggest"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -135,7 +134,7 @@ func (s *Settings) checkCategories(v *Venue) error {
 	for prices, path := range s.byCategory() {
 		for _, name := range sorted(prices) {
 			if !slices.Contains(v.Categories, name) {
-				return &Problem{path + name, suggest.Category(name, v.Categories)}
+				return &Problem{path + name, suggestCategory(name, v.Categories)}
 			}
 		}
 	}
@@ -183,7 +182,7 @@ func (s *Settings) CheckType(field, name string) error {
 	if _, ok := s.TicketTypes[name]; ok {
 		return nil
 	}
-	return &Problem{field, suggest.TicketType(name, sorted(s.TicketTypes))}
+	return &Problem{field, suggestTicketType(name, sorted(s.TicketTypes))}
 }
 
 func (s *Settings) checkFees(*Venue) error {

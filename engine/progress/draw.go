@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/usherhq/usher/engine/internal/publicid"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
 )
 
 // ChunkTickets is how many queue tickets a chunk of the draw covers. It has their drawn places in the order of their numbers, each

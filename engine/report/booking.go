@@ -5,13 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // booking has what reports need of a booking's record in one event. It shares no memory that the state changes.
@@ -31,7 +30,7 @@ type soldTicket struct {
 	sums
 	category, section, kind, channel string
 
-	amount    int64 // as in ticket.Ticket
+	amount    int64 // as in boxoffice.Ticket
 	forMoves  int64 // the part of refunded that is not for its end
 	exchanged bool  // it was sold with another place or type
 	cancelled bool  // it has ended, and its refund does not depend on a resale
@@ -103,7 +102,7 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 }
 
 // describe sets where the ticket is now, and how it was sold.
-func (t *soldTicket) describe(v txn.View, from *ticket.Ticket, terms *boxoffice.PriceTerms) {
+func (t *soldTicket) describe(v txn.View, from *boxoffice.Ticket, terms *boxoffice.PriceTerms) {
 	t.kind, t.amount = from.Type, from.Amount
 	if no, _, inArea := inventory.SplitCode(from.Seat); inArea {
 		area := &v.Chart.Areas()[no]
@@ -121,7 +120,7 @@ func (t *soldTicket) describe(v txn.View, from *ticket.Ticket, terms *boxoffice.
 }
 
 // noteChannelPlaces sets the channel of the standing places of a sale without terms. Only a booking's present places have one.
-func (b *booking) noteChannelPlaces(ev *inventory.Event, hold uint32, tickets ticket.List) {
+func (b *booking) noteChannelPlaces(ev *inventory.Event, hold uint32, tickets boxoffice.TicketList) {
 	counted := make(map[uint32]uint32) // by area
 	for i, t := range tickets {
 		if area, _, inArea := inventory.SplitCode(t.Seat); inArea && !t.Ended {

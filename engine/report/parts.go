@@ -6,9 +6,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/usherhq/usher/engine/internal/billing"
-	"github.com/usherhq/usher/engine/internal/catalog"
-	"github.com/usherhq/usher/engine/internal/txn"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )

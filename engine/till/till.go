@@ -17,12 +17,12 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/internal/input"
-	"github.com/usherhq/usher/engine/internal/localtime"
-	"github.com/usherhq/usher/engine/internal/replicas"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
-	"github.com/usherhq/usher/shard/journal"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/spelling"
 )
 
@@ -128,10 +128,10 @@ func sellerOf(ctx context.Context, stated string) (string, error) {
 		return "", fmt.Errorf("%w: a till covers whole venues, and the caller is limited to some events", access.ErrForbidden)
 	}
 	if name == "" && i != nil && i.Name != "" {
-		return strings.ToValidUTF8(i.Name[:min(len(i.Name), journal.MaxName)], ""), nil
+		return strings.ToValidUTF8(i.Name[:min(len(i.Name), shard.MaxJournalName)], ""), nil
 	}
-	if name == "" || !input.Printable(name, journal.MaxName) {
-		return "", input.Invalid("seller", "must be 1 to %d bytes of printable characters", journal.MaxName)
+	if name == "" || !input.Printable(name, shard.MaxJournalName) {
+		return "", input.Invalid("seller", "must be 1 to %d bytes of printable characters", shard.MaxJournalName)
 	}
 	return name, nil
 }

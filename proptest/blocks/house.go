@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 const (
@@ -80,7 +79,7 @@ func (s *spot) status() inventory.Status {
 func (h *House) compareSeats() error {
 	e := h.event()
 	for _, s := range h.spots[:seats] {
-		label := standing.Label{Channel: e.KeptFor(s.code), Reason: e.Reason(s.code), Until: e.Until(s.code)}
+		label := inventory.LotLabel{Channel: e.KeptFor(s.code), Reason: e.Reason(s.code), Until: e.Until(s.code)}
 		if e.Status(s.code) != s.status() || label != s.label {
 			return fmt.Errorf("seat %d has status %d and %+v, want %d and %+v", s.code, e.Status(s.code), label, s.status(), s.label)
 		}
@@ -104,14 +103,14 @@ func (h *House) compareAreas() error {
 func (h *House) compareLots() error {
 	type key struct {
 		code  uint32
-		label standing.Label
+		label inventory.LotLabel
 		taken bool
 	}
 	has, want := map[key]uint32{}, map[key]uint32{}
 	for _, lot := range h.event().Lots() {
 		if !lot.Ended {
-			has[key{inventory.AreaCode(lot.Area, 1), lot.Label, false}] += lot.Free
-			has[key{inventory.AreaCode(lot.Area, 1), lot.Label, true}] += lot.Taken
+			has[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, false}] += lot.Free
+			has[key{inventory.AreaCode(lot.Area, 1), lot.LotLabel, true}] += lot.Taken
 		}
 	}
 	for _, s := range h.where(func(s *spot) bool { return s.off && isPlace(s.code) }) {

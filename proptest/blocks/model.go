@@ -13,14 +13,13 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // spot is a seat, or one place of an area.
 type spot struct {
 	code  uint32 // the seat's number, or the area's code for one place
 	off   bool   // not on general sale, or will not be when it comes back
-	label standing.Label
+	label inventory.LotLabel
 	age   int // places that were blocked under one label have the same; higher is newer
 	owner *order
 }
@@ -62,7 +61,7 @@ func listOf(spots []*spot) (list []uint32) {
 	return list
 }
 
-func (s *spot) open() { s.off, s.label = false, standing.Label{} }
+func (s *spot) open() { s.off, s.label = false, inventory.LotLabel{} }
 
 func (s *spot) end() int64 {
 	if !s.off {
@@ -123,7 +122,7 @@ func (m *model) remove(o *order) {
 }
 
 // setAside takes spots off general sale.
-func (m *model) setAside(spots []*spot, label standing.Label) {
+func (m *model) setAside(spots []*spot, label inventory.LotLabel) {
 	for _, s := range spots {
 		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {
 			s.age = same[0].age
@@ -136,7 +135,7 @@ func (m *model) setAside(spots []*spot, label standing.Label) {
 }
 
 // release opens the newest free spot with this code that matches, and reports whether there was one.
-func (m *model) release(code uint32, match func(standing.Label) bool) bool {
+func (m *model) release(code uint32, match func(inventory.LotLabel) bool) bool {
 	kept := m.where(func(s *spot) bool { return s.code == code && s.off && s.owner == nil && match(s.label) })
 	if len(kept) > 0 {
 		slices.MaxFunc(kept, func(a, b *spot) int { return a.age - b.age }).open()

@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // Actions returns the steps for chance.Repeat. A step that is listed twice is twice as likely.
@@ -32,8 +31,8 @@ func (h *House) some() (seatsOf, placesOf []uint32) {
 	return seatsOf, placesOf
 }
 
-func (h *House) someLabel() standing.Label {
-	label := standing.Label{Channel: chance.Pick(h.Dice, "", "fans", "fans", "press"), Reason: chance.Pick(h.Dice, "", "house")}
+func (h *House) someLabel() inventory.LotLabel {
+	label := inventory.LotLabel{Channel: chance.Pick(h.Dice, "", "fans", "fans", "press"), Reason: chance.Pick(h.Dice, "", "house")}
 	if h.Roll(3) > 0 {
 		label.Until = h.now + int64(h.Roll(8))*minute
 	}
@@ -92,8 +91,8 @@ func (h *House) unblock() error {
 	}
 	changed := 0
 	for _, code := range each(slices.Concat(c.Seats, c.Places)) {
-		if h.release(code, func(l standing.Label) bool { return l == c.Label || !isPlace(code) }) ||
-			h.release(code, func(l standing.Label) bool { return l.Channel == c.Label.Channel }) {
+		if h.release(code, func(l inventory.LotLabel) bool { return l == c.Label || !isPlace(code) }) ||
+			h.release(code, func(l inventory.LotLabel) bool { return l.Channel == c.Label.Channel }) {
 			changed++
 		}
 	}
@@ -153,7 +152,7 @@ func (h *House) changeChart() error {
 	for len(h.where(inArea)) > capacity {
 		if i := slices.IndexFunc(h.spots, func(s *spot) bool { return inArea(s) && s.owner == nil && !s.off }); i >= 0 {
 			h.spots = slices.Delete(h.spots, i, i+1)
-		} else if h.release(place, func(standing.Label) bool { return true }) {
+		} else if h.release(place, func(inventory.LotLabel) bool { return true }) {
 			h.Seen["blocked places taken out"]++
 		}
 	}

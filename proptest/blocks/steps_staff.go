@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // shrinkHold gives back one seat or place of a hold, without a key. Now and then it tries to add some instead.
@@ -84,13 +83,13 @@ func (h *House) changeOf(o *order, action boxoffice.Action, place uint32) *boxof
 	if !h.isListed(o) {
 		before := make(map[uint32]uint32)
 		for _, code := range each(listOf(o.spots)) {
-			tickets.List = append(tickets.List, ticket.Sold(code+before[code]))
+			tickets.List = append(tickets.List, boxoffice.SoldTicket(code+before[code]))
 			before[code]++
 		}
 	}
-	i := slices.IndexFunc(tickets.List, func(t ticket.Ticket) bool { return t.Seat == place && !t.Ended })
+	i := slices.IndexFunc(tickets.List, func(t boxoffice.Ticket) bool { return t.Seat == place && !t.Ended })
 	return &boxoffice.ChangeTickets{
 		Booking: o.booking, Action: action, Settings: h.Second.Office.SettingsVersion(0), Hold: h.event().Booking(o.booking).Hold,
-		From: tickets, Changes: []ticket.Change{{Index: uint32(i)}}, Key: h.NewKey(),
+		From: tickets, Changes: []boxoffice.TicketChange{{Index: uint32(i)}}, Key: h.NewKey(),
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/chance"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/dispute"
 )
 
 // allowDisputes upgrades the house to the version that records disputes.
@@ -28,23 +27,23 @@ func (x *Run) disputePayment() error {
 	}
 	switch d.chargeback.Status {
 	case 0:
-		d.chargeback = dispute.Report{Payment: dispute.Payment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: chance.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
+		d.chargeback = shard.DisputeReport{DisputedPayment: shard.DisputedPayment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: chance.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
 		if info.Booking == 0 {
 			d.chargeback.Hold, d.chargeback.Try = info.Hold, info.Try
 		}
-		if err := x.recordDispute(d, dispute.Open); err != nil || x.Roll(2) == 0 {
+		if err := x.recordDispute(d, shard.DisputeOpen); err != nil || x.Roll(2) == 0 {
 			return err
 		}
 		fallthrough
-	case dispute.Open:
-		return x.decideDispute(d, chance.Pick(x.Dice, dispute.Won, dispute.Lost, dispute.Lost))
-	case dispute.Lost:
+	case shard.DisputeOpen:
+		return x.decideDispute(d, chance.Pick(x.Dice, shard.DisputeWon, shard.DisputeLost, shard.DisputeLost))
+	case shard.DisputeLost:
 		if x.Roll(2) == 0 {
-			return x.decideDispute(d, dispute.Won)
+			return x.decideDispute(d, shard.DisputeWon)
 		}
 	}
-	late, before := &shard.RecordDispute{Report: d.chargeback}, x.digest()
-	late.Status = dispute.Open
+	late, before := &shard.RecordDispute{DisputeReport: d.chargeback}, x.digest()
+	late.Status = shard.DisputeOpen
 	if _, err := x.do(late); err != nil || x.digest() == before {
 		return err
 	}
@@ -52,7 +51,7 @@ func (x *Run) disputePayment() error {
 }
 
 // decideDispute closes a dispute. That takes days, so no call or report is still on its way.
-func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
+func (x *Run) decideDispute(d *deposit, to shard.DisputeStatus) error {
 	x.leaders = []*process{{since: x.now}}
 	if _, err := x.deliverCalls(true); err != nil {
 		return err
@@ -60,9 +59,9 @@ func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	return x.recordDispute(d, to)
 }
 
-func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
+func (x *Run) recordDispute(d *deposit, to shard.DisputeStatus) error {
 	d.chargeback.Status = to
-	c := &shard.RecordDispute{Report: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
+	c := &shard.RecordDispute{DisputeReport: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
 	out, err := x.do(c)
 	if err == nil && out.Err != nil {
 		err = fmt.Errorf("the dispute of %s was refused: %w", d.id, out.Err)
@@ -77,8 +76,8 @@ func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 // closeDisputes decides all open disputes.
 func (x *Run) closeDisputes() error {
 	for _, d := range x.provider.deposits {
-		if d.chargeback.Status == dispute.Open {
-			if err := x.decideDispute(d, chance.Pick(x.Dice, dispute.Won, dispute.Lost)); err != nil {
+		if d.chargeback.Status == shard.DisputeOpen {
+			if err := x.decideDispute(d, chance.Pick(x.Dice, shard.DisputeWon, shard.DisputeLost)); err != nil {
 				return err
 			}
 		}
@@ -88,17 +87,17 @@ func (x *Run) closeDisputes() error {
 
 // covered returns how much of a payment's refunds the log has replaced by its chargeback.
 func (x *Run) covered(d *deposit) int64 {
-	return x.house.Disputes().Totals(d.chargeback.Payment).Covered
+	return x.house.Disputes().Totals(d.chargeback.DisputedPayment).Covered
 }
 
 // refuseDisputed judges a new refund. After a loss the provider would make it, so only Usher prevents paying twice.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
-	case c.Status == dispute.Open:
+	case c.Status == shard.DisputeOpen:
 		return payment.ErrDisputed
-	case c.Status == dispute.Lost && t.x.covered(d) < c.Amount:
+	case c.Status == shard.DisputeLost && t.x.covered(d) < c.Amount:
 		t.fail("payment %s is refunded, though only %d of its chargeback of %d were deducted", d.id, t.x.covered(d), c.Amount)
-	case c.Status == dispute.Lost && d.refunded+d.returning+amount+c.Amount > d.captured:
+	case c.Status == shard.DisputeLost && d.refunded+d.returning+amount+c.Amount > d.captured:
 		t.fail("payment %s of %d is paid back twice: %d is refunded, after refunds of %d and a chargeback of %d", d.id, d.captured, amount, d.refunded+d.returning, c.Amount)
 	}
 	return nil

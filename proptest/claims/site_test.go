@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/proptest/process"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // groups is the number of groups of events. A sale has events in all of them.
@@ -43,7 +43,7 @@ func oneNode(t *testing.T) *site {
 
 func threeNodes(t *testing.T) *site {
 	s, dir := &site{nodes: make([]*node, 3), seen: map[string]int{}}, t.TempDir()
-	addresses := []string{peertest.Reserve(t), peertest.Reserve(t), peertest.Reserve(t)}
+	addresses := []string{testkit.ReservePort(t), testkit.ReservePort(t), testkit.ReservePort(t)}
 	for i, id := range []string{"a", "b", "c"} {
 		c := &engine.Cluster{NodeID: id, Listen: addresses[i], Join: addresses, BootstrapExpect: 3, Insecure: true}
 		s.configs = append(s.configs, engine.Config{Dir: filepath.Join(dir, id), Groups: groups, Cluster: c, DiskReserve: -1})

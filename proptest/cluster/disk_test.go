@@ -13,16 +13,16 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
-	"github.com/usherhq/usher/raftfsm/disktest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestClusterFullDisk fills the disk of one node of three under load. The node reports that, leads no group, and can
 // be stopped. Every client gets a response. Once the disk has room, the node leads again and has all data.
 func TestClusterFullDisk(t *testing.T) {
-	if !disktest.RunWithOwnMounts(t) {
+	if !testkit.RunWithOwnMounts(t) {
 		return
 	}
-	disk := disktest.MountSmall(t, 80<<20)
+	disk := testkit.MountSmall(t, 80<<20)
 	ballast := filepath.Join(disk, "ballast")
 	c := newCluster(t, process.Config{Disks: map[string]string{"n1": disk}})
 	full := c.Nodes[0]
@@ -32,7 +32,7 @@ func TestClusterFullDisk(t *testing.T) {
 	c.giveAll(full)
 
 	from, errs := full.LogSize(), c.logged("ERROR")
-	disktest.Fill(t, ballast, 1<<20)
+	testkit.FillDisk(t, ballast, 1<<20)
 	c.Eventually(func() error {
 		v, err := c.Status(c.Nodes[1])
 		if err == nil && (v.Nodes[0].Leads > 0 || len(v.Nodes[0].Warnings) != 1 || !strings.Contains(v.Nodes[0].Warnings[0], disk)) {
@@ -48,7 +48,7 @@ func TestClusterFullDisk(t *testing.T) {
 	}
 
 	// Now nothing can be written any more, and the node is restarted.
-	disktest.Fill(t, ballast, 0)
+	testkit.FillDisk(t, ballast, 0)
 	c.Eventually(func() error {
 		if !strings.Contains(full.LogFrom(from), syscall.ENOSPC.Error()) {
 			return errors.New("the node has not logged that its disk is full")

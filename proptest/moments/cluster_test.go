@@ -17,14 +17,14 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // openCluster opens nodes named n0, n1 and so on, with one backup for all, or one for each.
 func openCluster(t *testing.T, nodes, groups int, backups ...*engine.ContinuousBackup) []*engine.Engine {
 	var addrs []string
 	for range nodes {
-		addrs = append(addrs, peertest.Reserve(t))
+		addrs = append(addrs, testkit.ReservePort(t))
 	}
 	all, errs := make([]*engine.Engine, nodes), make([]error, nodes)
 	var wg sync.WaitGroup

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // scratch is a directory for files that several tests share.
@@ -108,5 +108,5 @@ func released(t testing.TB, args ...string) []string {
 // they chose.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
-	return peertest.Reserve(t)
+	return testkit.ReservePort(t)
 }

@@ -3,22 +3,22 @@ package rooms
 import (
 	"fmt"
 
-	"github.com/usherhq/usher/shard/due"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
 // cachedDue keeps the due time of some rooms as their group's leader does.
 type cachedDue struct {
 	of     *waitroom.Rooms
-	writes *due.Writes
-	cache  due.Cache
+	writes *shard.Writes
+	cache  shard.DueCache
 	left   map[uint32]bool // by event, at the last check
 }
 
 // check compares the cached time with a walk over all rooms.
 func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
 	if c.of != rs {
-		c.of, c.writes, c.left = rs, new(due.Writes), make(map[uint32]bool)
+		c.of, c.writes, c.left = rs, new(shard.Writes), make(map[uint32]bool)
 		rs.OnWrite(c.writes.Note)
 	}
 	events := 0
@@ -35,8 +35,8 @@ func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
 	if !rs.Due(x.now) {
 		want = max(rs.NextDue(x.now), x.now+1)
 	}
-	got := c.cache.Earliest(c.writes, events, x.now, func(event uint32) due.Times {
-		t := due.Never
+	got := c.cache.Earliest(c.writes, events, x.now, func(event uint32) shard.DueTimes {
+		t := shard.NeverDue
 		t.Rooms = rs.EventDue(event, x.now)
 		return t
 	})

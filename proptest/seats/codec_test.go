@@ -16,7 +16,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/usherhq/usher/proptest/chance"
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -148,7 +147,7 @@ func withoutCauses(t *testing.T, data []byte) []byte {
 	if data[1]&flagCauses == 0 {
 		return data
 	}
-	commands, _, err := causal.Split(data[header : len(data)-command.EntryTrailer])
+	commands, _, err := command.SplitVector(data[header : len(data)-command.EntryTrailer])
 	if err != nil {
 		t.Fatalf("%x was accepted, but its vector clock is corrupt: %v", data, err)
 	}

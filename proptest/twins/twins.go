@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -26,7 +25,7 @@ type Pair[M machine.Machine] struct {
 	Keys           uint32 // how many idempotency keys were made
 
 	newSecond func() M
-	due       [2]due.Cache // as a leader keeps one, also while its state is replaced
+	due       [2]shard.DueCache // as a leader keeps one, also while its state is replaced
 }
 
 // New returns a pair. It calls newSecond for the second replica, and again at each restart.
@@ -78,13 +77,13 @@ func (p *Pair[M]) Check() error {
 }
 
 // checkDue compares the cached due times of a shard group with a walk over all its events.
-func checkDue(of machine.Machine, cache *due.Cache) error {
+func checkDue(of machine.Machine, cache *shard.DueCache) error {
 	m, ok := of.(*machine.Seats)
 	if !ok {
 		return nil
 	}
 	now := m.Now()
-	want := due.Times{Seats: m.State.NextDue(), Rooms: now, Office: m.Office.NextDue()}
+	want := shard.DueTimes{Seats: m.State.NextDue(), Rooms: now, Office: m.Office.NextDue()}
 	if !m.Rooms.Due(now) {
 		want.Rooms = max(m.Rooms.NextDue(now), now+1)
 	}

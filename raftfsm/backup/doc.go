@@ -3,7 +3,7 @@
 //
 // Take pauses all groups together and freezes their states. Cut.Write writes these states while the groups continue.
 // Verify checks a whole backup. NewFolder.Restore and NewFolder.Recover create data directories for a cluster of one
-// node; NewFolder.Create does so for package ship. RenameVoter changes the name of the only node in a directory.
+// node; NewFolder.Create does so for package continuous. RenameVoter changes the name of the only node in a directory.
 //
 // Begin reading at Take in cut.go. The format is described in write.go.
 package backup

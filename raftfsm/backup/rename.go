@@ -9,9 +9,9 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/logging"
-	"github.com/usherhq/usher/raftfsm/raftnet"
+	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
 // RenameVoter makes nodeID the only voter of all groups in a directory of a one-node cluster. It appends a
@@ -36,7 +36,7 @@ func renameVoter(dir string, kind store.Kind, nodeID string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	snaps, err := store.OpenSnapshots(dir, logging.New(nil, "rename"), func(error) {})
+	snaps, err := store.OpenSnapshots(dir, telemetry.RaftLogger(nil, "rename"), func(error) {})
 	if err != nil {
 		return err
 	}

@@ -15,10 +15,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/inspect"
-	"github.com/usherhq/usher/raftfsm/logging"
+	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 	"github.com/usherhq/usher/raftfsm/machine"
-	"github.com/usherhq/usher/raftfsm/raftnet"
 	"github.com/usherhq/usher/raftfsm/store"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
 // NewFolder describes a data directory that Restore or Recover will create.
@@ -34,7 +34,7 @@ type NewFolder struct {
 	// At is the time of the restore. New fencing tokens are higher than those of an earlier
 	// restore of the same backup, if that was at least 20 minutes before.
 	At time.Time
-	// Replace says that the new cluster replaces the one whose data it gets. Otherwise it is a copy: see package lineage.
+	// Replace says that the new cluster replaces the one whose data it gets. Otherwise it is a copy: see directory.Lineage.
 	Replace bool
 	// Amend may change the states that Recover has read. Visit gets each state before it is written. Both may be nil.
 	Amend func([]machine.Machine) error
@@ -228,7 +228,7 @@ func (f *NewFolder) writeGroup(no int, index uint64, m machine.Machine) error {
 const restoredTerm = 1
 
 func (f *NewFolder) writeSnapshot(dir string, index uint64, m machine.Machine) error {
-	snaps, err := store.OpenSnapshots(dir, logging.New(nil, "restore"), func(error) {})
+	snaps, err := store.OpenSnapshots(dir, telemetry.RaftLogger(nil, "restore"), func(error) {})
 	if err != nil {
 		return err
 	}

@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/clock/clocktest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestBootClock: Boot agrees with the machine's boot clock, and reads it only when the other clocks give a
 // reason. A wall clock that is set ahead counts as time that the boot clock has missed.
 func TestBootClock(t *testing.T) {
-	c := clocktest.New()
+	c := testkit.NewClock()
 	b, lost := NewBoot(c), time.Duration(0)
 	for _, step := range []struct {
 		name string
@@ -58,7 +58,7 @@ func TestHoldsOfAMachineThatStoodStill(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(100) {
 		dice := rand.New(rand.NewPCG(seed, 8))
-		c := clocktest.New()
+		c := testkit.NewClock()
 		c.Since = 10000 * time.Hour
 		l := NewLogical(c, 0)
 		first, last, real := l.Now(), int64(0), time.Duration(0)

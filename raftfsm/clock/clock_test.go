@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/clock/clocktest"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
@@ -23,7 +22,7 @@ func wantTime(t *testing.T, what string, got, want int64) {
 }
 
 func TestClockFirstStartIsWall(t *testing.T) {
-	c := clocktest.New()
+	c := testkit.NewClock()
 	start := Load(filepath.Join(t.TempDir(), FileName), c, 0)
 	l := NewLogical(c, start)
 	wantTime(t, "now", l.Now(), c.Wall().UnixMilli())
@@ -33,7 +32,7 @@ func TestClockFirstStartIsWall(t *testing.T) {
 
 func TestClockWallJumpMovesNothing(t *testing.T) {
 	for _, by := range []time.Duration{5 * time.Hour, -5 * time.Hour} {
-		c := clocktest.New()
+		c := testkit.NewClock()
 		l := NewLogical(c, 0)
 		begin := l.Now()
 		c.Jump(by)
@@ -53,7 +52,7 @@ func TestClockWallJumpMovesNothing(t *testing.T) {
 
 func TestClockSlewsToWallAndStaysThere(t *testing.T) {
 	for _, by := range []time.Duration{200 * time.Millisecond, -200 * time.Millisecond} {
-		c := clocktest.New()
+		c := testkit.NewClock()
 		l := NewLogical(c, 0)
 		c.Jump(by)
 		last := int64(0)
@@ -72,7 +71,7 @@ func TestClockSlewsToWallAndStaysThere(t *testing.T) {
 }
 
 func TestClockFailoverLosesNoTime(t *testing.T) {
-	a, b := clocktest.New(), clocktest.New()
+	a, b := testkit.NewClock(), testkit.NewClock()
 	b.Jump(-3 * time.Hour) // the follower's wall clock is wrong
 	leader, follower := NewLogical(a, 0), NewLogical(b, 0)
 	follower.EndReplay()
@@ -95,7 +94,7 @@ func TestClockFailoverLosesNoTime(t *testing.T) {
 
 func TestClockFollowsASlowerLeader(t *testing.T) {
 	for _, interval := range []time.Duration{5 * time.Millisecond, time.Second, time.Hour} {
-		a, b := clocktest.New(), clocktest.New()
+		a, b := testkit.NewClock(), testkit.NewClock()
 		leader, follower := NewLogical(a, 0), NewLogical(b, 0)
 		follower.EndReplay()
 		for range 10_000 {
@@ -116,7 +115,7 @@ func TestClockFollowsASlowerLeader(t *testing.T) {
 // After an outage, a replica applies entries that are minutes old, at once or as a backlog that takes a while.
 func TestClockLosesNoTimeToLateEntries(t *testing.T) {
 	for _, toApply := range []time.Duration{0, 100 * time.Millisecond} {
-		c := clocktest.New()
+		c := testkit.NewClock()
 		leader, follower := NewLogical(c, 0), NewLogical(c, 0)
 		follower.EndReplay()
 		follower.Applied(leader.Stamp())
@@ -141,7 +140,7 @@ func TestClockLosesNoTimeToLateEntries(t *testing.T) {
 // On a busy leader, entries are old by the time they are applied. If their time were taken for now, time
 // would stop.
 func TestClockApplyLagDoesNotSlow(t *testing.T) {
-	c := clocktest.New()
+	c := testkit.NewClock()
 	l := NewLogical(c, 0)
 	begin := l.Now()
 	l.EndReplay()
@@ -154,7 +153,7 @@ func TestClockApplyLagDoesNotSlow(t *testing.T) {
 }
 
 func TestClockReplayAndAdopt(t *testing.T) {
-	c := clocktest.New()
+	c := testkit.NewClock()
 	real := c.Wall().UnixMilli()
 	l := NewLogical(c, real+7_200_000) // as if Load had used a wall clock two hours ahead
 	l.Applied(real - 60_000)           // an old entry of the log
@@ -209,19 +208,19 @@ func keepOnce(t *testing.T, c Clock, l *Logical, index uint64) string {
 func TestClockRestart(t *testing.T) {
 	const hour = int64(3_600_000)
 	for name, c := range map[string]struct {
-		down func(*clocktest.Clock) // what happens while the node is down
-		want int64                  // milliseconds that pass
+		down func(*testkit.Clock) // what happens while the node is down
+		want int64                // milliseconds that pass
 	}{
-		"same boot":             {func(c *clocktest.Clock) { c.Pass(time.Hour) }, hour},
-		"same boot, wall jumps": {func(c *clocktest.Clock) { c.Pass(time.Hour); c.Jump(-9 * time.Hour) }, hour},
-		"boot clock set back":   {func(c *clocktest.Clock) { c.Pass(time.Hour); c.Since -= 2 * time.Hour }, 0},
-		"reboot":                {func(c *clocktest.Clock) { c.Pass(time.Hour); c.ID, c.Since = "b2", 0 }, hour},
-		"reboot, wall back":     {func(c *clocktest.Clock) { c.Jump(-9 * time.Hour); c.ID = "b2" }, 0},
-		"reboot, wall far off":  {func(c *clocktest.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 24 * hour},
-		"boot unknown":          {func(c *clocktest.Clock) { c.Pass(time.Hour); c.ID = "" }, hour},
+		"same boot":             {func(c *testkit.Clock) { c.Pass(time.Hour) }, hour},
+		"same boot, wall jumps": {func(c *testkit.Clock) { c.Pass(time.Hour); c.Jump(-9 * time.Hour) }, hour},
+		"boot clock set back":   {func(c *testkit.Clock) { c.Pass(time.Hour); c.Since -= 2 * time.Hour }, 0},
+		"reboot":                {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID, c.Since = "b2", 0 }, hour},
+		"reboot, wall back":     {func(c *testkit.Clock) { c.Jump(-9 * time.Hour); c.ID = "b2" }, 0},
+		"reboot, wall far off":  {func(c *testkit.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 24 * hour},
+		"boot unknown":          {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID = "" }, hour},
 	} {
 		t.Run(name, func(t *testing.T) {
-			clock := clocktest.New()
+			clock := testkit.NewClock()
 			l := NewLogical(clock, 1_000_000_000_000) // far from the wall clock's time
 			path := keepOnce(t, clock, l, 17)
 			c.down(clock)
@@ -236,7 +235,7 @@ func TestClockRestart(t *testing.T) {
 }
 
 func TestClockDamagedFile(t *testing.T) {
-	c := clocktest.New()
+	c := testkit.NewClock()
 	path := keepOnce(t, c, NewLogical(c, 0), 1)
 	good, err := os.ReadFile(path)
 	if err != nil {

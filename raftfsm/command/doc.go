@@ -4,5 +4,7 @@
 // An entry consists of a head, commands and a checksum. To write one, call Begin, Encode for each command, then End.
 // Reader decodes the commands, and allocates nothing for the frequent ones. testdata has a golden file for each op.
 //
+// An entry may also carry a vector clock, by which a continuous backup orders the entries of different groups: see vector.go.
+//
 // Begin reading at Encode in command.go.
 package command

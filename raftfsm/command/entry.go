@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard/opcode"
 )
@@ -45,7 +44,7 @@ func Begin(buf []byte) []byte {
 func End(buf []byte, h Head) []byte { return EndAfter(buf, h, nil) }
 
 // EndAfter is End for an entry whose commands may depend on the entries that the clock knows of. The clock may be nil.
-func EndAfter(buf []byte, h Head, causes *causal.Clock) []byte {
+func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 	buf[0], buf[1] = entryVersion, 0
 	if causes.Complete() {
 		buf[1] = flagCauses
@@ -63,13 +62,13 @@ func HasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
 
 // Causes returns the entries that an entry may depend on, in the memory of into. known is false if the entry does not say. An
 // entry without a proposer has no causes, because it concerns only its own group. The entry must have passed CheckEntry.
-func Causes(data []byte, into causal.Vector) (causes causal.Vector, known bool) {
+func Causes(data []byte, into Vector) (causes Vector, known bool) {
 	if !HasCauses(data) {
 		return into[:0], binary.LittleEndian.Uint64(data[10:]) == 0
 	}
-	_, vector, err := causal.Split(data[entryHeader : len(data)-EntryTrailer])
+	_, vector, err := SplitVector(data[entryHeader : len(data)-EntryTrailer])
 	if err == nil {
-		causes, err = causal.Decode(vector, into)
+		causes, err = DecodeVector(vector, into)
 	}
 	return causes, err == nil
 }

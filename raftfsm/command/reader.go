@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
@@ -80,7 +79,7 @@ func (r *Reader) Open(data []byte) error {
 	r.Buf = data[entryHeader : len(data)-EntryTrailer]
 	if data[1]&flagCauses != 0 {
 		var err error
-		if r.Buf, _, err = causal.Split(r.Buf); err != nil {
+		if r.Buf, _, err = SplitVector(r.Buf); err != nil {
 			r.Head.Count = 0
 			return fmt.Errorf("%w: %w", wire.ErrBadEntry, err)
 		}

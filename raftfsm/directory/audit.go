@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
@@ -18,7 +17,7 @@ const MaxAuditRecord = 4 << 10
 // BeginAudit records what an operator is about to do. out.Number is the entry's number.
 type BeginAudit struct {
 	Share   uint64
-	Routine bool // see audit.Routine
+	Routine bool // see AuditRoutine
 	Action  string
 }
 
@@ -35,9 +34,9 @@ func (c *BeginAudit) Fields(f *fields.Fields) {
 
 func (c *BeginAudit) apply(d *Directory, now int64, out *shard.Result) {
 	d.audit.last++
-	e := audit.Entry{Number: d.audit.last, At: now, Share: c.Share, Action: c.Action}
+	e := AuditEntry{Number: d.audit.last, At: now, Share: c.Share, Action: c.Action}
 	if c.Routine {
-		e.Pool = audit.Routine
+		e.Pool = AuditRoutine
 	}
 	d.audit.entries.Begin(e)
 	out.Number = e.Number
@@ -90,7 +89,7 @@ func (c *RedactAudit) apply(d *Directory, _ int64, _ *shard.Result) {
 // AuditEntries are entries of the audit log in a snapshot.
 type AuditEntries struct {
 	Last    uint32 // the newest number, whose entry may have been evicted
-	Entries []*audit.Entry
+	Entries []*AuditEntry
 }
 
 // entriesInCommand keeps an AuditEntries within opcode.MaxBytes.
@@ -102,9 +101,9 @@ func (*AuditEntries) Op() *opcode.Op { return opAuditEntries }
 
 func (c *AuditEntries) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Last)
-	fields.FixedList(f, fields.Len8, &c.Entries, entriesInCommand, func(f *fields.Fields, at **audit.Entry) {
+	fields.FixedList(f, fields.Len8, &c.Entries, entriesInCommand, func(f *fields.Fields, at **AuditEntry) {
 		if f.Reading() {
-			*at = new(audit.Entry)
+			*at = new(AuditEntry)
 		}
 		e := *at
 		fields.Fixed32(f, &e.Number)
@@ -134,7 +133,7 @@ func (d *Directory) RestoreAuditEntries(c *AuditEntries) error {
 // auditLog is the audit log. Clusters below shard.IsolationVersion write chunks, which stay after an upgrade.
 type auditLog struct {
 	last    uint32 // number of the newest entry or record; 0: there was none
-	entries audit.Log
+	entries AuditStore
 	chunks  auditChunks
 }
 
@@ -143,15 +142,15 @@ func (d *Directory) AuditLog() AuditLog {
 	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze()}
 }
 
-// AuditNotes returns entries of the audit log as [audit.Log.Notes] does.
-func (d *Directory) AuditNotes(seller string, venues []string) []*audit.Entry {
+// AuditNotes returns entries of the audit log as [AuditStore.Notes] does.
+func (d *Directory) AuditNotes(seller string, venues []string) []*AuditEntry {
 	return d.audit.entries.Notes(seller, venues)
 }
 
 // AuditLog is the audit log at one moment.
 type AuditLog struct {
 	last    uint32
-	entries []*audit.Entry
+	entries []*AuditEntry
 	chunks  []AuditChunk
 }
 
@@ -167,9 +166,9 @@ func (l AuditLog) Commands() (all []opcode.Command) {
 }
 
 // Newest returns the entries, the newest first. A record of a chunk is an entry's Action, also if it has a result.
-func (l AuditLog) Newest() iter.Seq[*audit.Entry] {
-	return func(see func(*audit.Entry) bool) {
-		entries := slices.SortedFunc(slices.Values(l.entries), func(a, b *audit.Entry) int { return cmp.Compare(b.Number, a.Number) })
+func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
+	return func(see func(*AuditEntry) bool) {
+		entries := slices.SortedFunc(slices.Values(l.entries), func(a, b *AuditEntry) int { return cmp.Compare(b.Number, a.Number) })
 		newerThan := func(number uint32) bool {
 			for ; len(entries) > 0 && entries[0].Number > number; entries = entries[1:] {
 				if !see(entries[0]) {

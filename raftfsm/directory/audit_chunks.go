@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/usherhq/usher/raftfsm/audit"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -114,7 +113,7 @@ func (d *Directory) RestoreAudit(c AuditChunk) bool {
 }
 
 // records returns the chunk's records; nil if it is malformed.
-func (c *AuditChunk) records() (all []*audit.Entry) {
+func (c *AuditChunk) records() (all []*AuditEntry) {
 	for data := c.Data; len(data) > 0; {
 		if len(data) < auditHead {
 			return nil
@@ -123,7 +122,7 @@ func (c *AuditChunk) records() (all []*audit.Entry) {
 		if data = data[auditHead:]; size > len(data) {
 			return nil
 		}
-		all = append(all, &audit.Entry{Number: c.First + uint32(len(all)), At: at, Action: string(data[:size])})
+		all = append(all, &AuditEntry{Number: c.First + uint32(len(all)), At: at, Action: string(data[:size])})
 		data = data[size:]
 	}
 	return all

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-
-	"github.com/usherhq/usher/raftfsm/audit"
 )
 
 // searchedAtOnce is how many entries of the audit log are read under one lock.
@@ -15,25 +13,25 @@ const searchedAtOnce = 1024
 // the directory's lock only briefly. Its functions run under that lock.
 type AuditSearch struct {
 	// Skips reports whether to leave out a whole share, given its oldest entry. It may be nil.
-	Skips   func(*Directory, *audit.Entry) bool
-	Selects func(*audit.Entry) bool
+	Skips   func(*Directory, *AuditEntry) bool
+	Selects func(*AuditEntry) bool
 }
 
 // Run returns a log with the selected entries, and with all records of chunks. view calls its argument with the directory.
 func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err error) {
-	add := func(entries []*audit.Entry) {
+	add := func(entries []*AuditEntry) {
 		for _, e := range entries {
 			if s.Selects(e) {
 				found.entries = append(found.entries, e)
 			}
 		}
 	}
-	var shares []audit.ShareID
+	var shares []AuditShareID
 	err = view(func(d *Directory) {
 		shares, found.chunks = d.audit.entries.Shares(), d.audit.chunks.freeze()
 		add(d.audit.entries.Pending())
 	})
-	var share audit.ShareID
+	var share AuditShareID
 	var left int
 	step := func(d *Directory) {
 		entries := d.audit.entries.Of(share)
@@ -50,9 +48,9 @@ func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err
 		}
 	}
 	// An entry that has ended or moved between two locks was found twice. The one with a result stays.
-	slices.SortFunc(found.entries, func(a, b *audit.Entry) int {
+	slices.SortFunc(found.entries, func(a, b *AuditEntry) int {
 		return cmp.Or(cmp.Compare(b.Number, a.Number), len(b.Result)-len(a.Result))
 	})
-	found.entries = slices.CompactFunc(found.entries, func(a, b *audit.Entry) bool { return a.Number == b.Number })
+	found.entries = slices.CompactFunc(found.entries, func(a, b *AuditEntry) bool { return a.Number == b.Number })
 	return found, err
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"github.com/usherhq/usher/raftfsm/lineage"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -21,7 +20,7 @@ type Era struct {
 	// restore clears it, because the restored cluster has another history from then on. Snapshots have it as a SetBackupID.
 	BackupID ID128
 	// Ancestry says which clusters this one replaces, or is a copy of. Snapshots have it as a SetAncestry.
-	Ancestry lineage.Ancestry
+	Ancestry Ancestry
 }
 
 // SetBackupID sets Era.BackupID, unless that is set already.
@@ -42,7 +41,7 @@ func (c *SetBackupID) apply(d *Directory, _ int64, _ *shard.Result) {
 func (d *Directory) BackupID() ID128 { return d.era.BackupID }
 
 // SetAncestry sets Era.Ancestry.
-type SetAncestry lineage.Ancestry
+type SetAncestry Ancestry
 
 var opSetAncestry = opcode.Define[SetAncestry](opcode.Op{Number: 205, Since: shard.LineageVersion, SnapshotOnly: true})
 
@@ -50,19 +49,19 @@ func (*SetAncestry) Op() *opcode.Op { return opSetAncestry }
 
 func (c *SetAncestry) Fields(f *fields.Fields) {
 	for _, names := range []*[][16]byte{&c.Replaced.Clusters, &c.Replaced.Secrets, &c.CopyOf} {
-		fields.FixedList(f, fields.Len8, names, lineage.MaxNames, func(f *fields.Fields, name *[16]byte) { f.Array(name[:]) })
+		fields.FixedList(f, fields.Len8, names, MaxAncestors, func(f *fields.Fields, name *[16]byte) { f.Array(name[:]) })
 	}
 	fields.Fixed64(f, &c.At)
 }
 
 // Ancestry returns Era.Ancestry.
-func (d *Directory) Ancestry() lineage.Ancestry { return d.era.Ancestry }
+func (d *Directory) Ancestry() Ancestry { return d.era.Ancestry }
 
 // RestoreAncestry sets Era.Ancestry, for a snapshot or a restore.
-func (d *Directory) RestoreAncestry(a lineage.Ancestry) { d.era.Ancestry = a }
+func (d *Directory) RestoreAncestry(a Ancestry) { d.era.Ancestry = a }
 
 // Names returns what identifies this cluster. Restored changes all of them.
-func (d *Directory) Names() (n lineage.Names) {
+func (d *Directory) Names() (n ClusterNames) {
 	if !d.nodes.Cluster.IsZero() {
 		n.Clusters = append(n.Clusters, d.nodes.Cluster)
 	}

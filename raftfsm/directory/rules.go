@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/raftfsm/peertls"
-	"github.com/usherhq/usher/raftfsm/placement"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -126,11 +125,11 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 
 // InitialVoters returns the voters of each group of a new cluster. All bootstrap nodes compute the same result.
 func InitialVoters(members []Member, groups, voters int) [][]string {
-	nodes := make([]placement.Node, len(members))
+	nodes := make([]PlacedNode, len(members))
 	for i := range members {
-		nodes[i] = placement.Node{ID: members[i].NodeID, Zone: members[i].Zone, Eligible: !members[i].ReadReplica, Answers: true}
+		nodes[i] = PlacedNode{ID: members[i].NodeID, Zone: members[i].Zone, Eligible: !members[i].ReadReplica, Answers: true}
 	}
-	return placement.Initial(nodes, groups, voters)
+	return InitialPlacement(nodes, groups, voters)
 }
 
 // PutMember adds a node or updates its entry. The node itself asks for it, so it does not change the node's

@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/peer"
-	"github.com/usherhq/usher/raftfsm/raftnet"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
+	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 )
 
 const (

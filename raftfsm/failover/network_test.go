@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/raftnet"
+	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 )
 
 // network connects replicas by pipes, so that they can run in virtual time.

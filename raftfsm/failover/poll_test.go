@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/raftnet"
+	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 )
 
 func TestWhoStands(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/raftfsm/machine"
-	"github.com/usherhq/usher/raftfsm/unapplied"
+	"github.com/usherhq/usher/raftfsm/store"
 )
 
 // replay returns the state after entry limit. It restores the newest valid snapshot up to
@@ -36,7 +36,7 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 // record says that nothing later was applied. Otherwise it returns nil, and the problem stays.
 func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, error) {
 	cause := g.panicked
-	record, err := unapplied.Open(g.dir, 0, 0)
+	record, err := store.OpenUnapplied(g.dir, 0, 0)
 	if err != nil || record.Doubt(record.From()) != "" {
 		return nil, nil
 	}

@@ -9,14 +9,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/clock/clocktest"
 	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // inBubble runs f with a Runner whose clock stands still. Real time passes only while all goroutines are blocked.
-func inBubble(t *testing.T, f func(t *testing.T, r *jobs.Runner, c *clocktest.Clock)) {
+func inBubble(t *testing.T, f func(t *testing.T, r *jobs.Runner, c *testkit.Clock)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := clocktest.New()
+		c := testkit.NewClock()
 		r := jobs.New(c).NewRunner(t.Context())
 		defer r.Close()
 		f(t, r, c)
@@ -31,7 +31,7 @@ func drain(t *testing.T, r *jobs.Runner) {
 }
 
 func TestJobsEndWithTheirTerm(t *testing.T) {
-	inBubble(t, func(t *testing.T, r *jobs.Runner, _ *clocktest.Clock) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, _ *testkit.Clock) {
 		var lead jobs.Leadership
 		var started, running atomic.Int32
 		start := func(term *jobs.Runner) {
@@ -67,7 +67,7 @@ func TestJobsEndWithTheirTerm(t *testing.T) {
 }
 
 func TestSleepEndsByTheFasterClock(t *testing.T) {
-	inBubble(t, func(t *testing.T, r *jobs.Runner, c *clocktest.Clock) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, c *testkit.Clock) {
 		var woke atomic.Int32
 		r.Go(func() {
 			for r.Sleep(r.Context(), time.Minute) {
@@ -88,7 +88,7 @@ func TestSleepEndsByTheFasterClock(t *testing.T) {
 }
 
 func TestCatchUp(t *testing.T) {
-	inBubble(t, func(t *testing.T, r *jobs.Runner, c *clocktest.Clock) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, c *testkit.Clock) {
 		var ran []string
 		work := 2
 		r.Poll(time.Hour, func() time.Duration {
@@ -143,7 +143,7 @@ func TestDrainFollowsChains(t *testing.T) {
 
 // Each delivery of a webhook may need seconds to store its progress. Close must not add them up.
 func TestJobsEndInParallel(t *testing.T) {
-	inBubble(t, func(t *testing.T, r *jobs.Runner, _ *clocktest.Clock) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, _ *testkit.Clock) {
 		for range 64 {
 			var lead jobs.Leadership
 			lead.Set(1)
@@ -163,7 +163,7 @@ func TestJobsEndInParallel(t *testing.T) {
 
 // TestCoarseClockDoesNotRunAhead: a clock that follows real time in steps must not make backoffs shorter.
 func TestCoarseClockDoesNotRunAhead(t *testing.T) {
-	inBubble(t, func(t *testing.T, r *jobs.Runner, c *clocktest.Clock) {
+	inBubble(t, func(t *testing.T, r *jobs.Runner, c *testkit.Clock) {
 		for range 100 {
 			time.Sleep(10 * time.Millisecond)
 			r.Now()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/archive"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -30,12 +29,12 @@ func (a *Archiving) newArchive() frame.Archive {
 	if a.After < 0 {
 		return nil
 	}
-	return archive.In(a.Dir)
+	return ArchiveIn(a.Dir)
 }
 
 // forgetParsed frees what reads have left in memory of an archive's events.
 func forgetParsed(to frame.Archive) {
-	if a, ok := to.(*archive.Archive); ok {
+	if a, ok := to.(*DiskArchive); ok {
 		a.ForgetParsed()
 	}
 }
@@ -90,11 +89,11 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 func (f *FSM) WipeArchive() error {
 	f.archiveMu.Lock()
 	defer f.archiveMu.Unlock()
-	var in *archive.Archive
+	var in *DiskArchive
 	var keep []frame.Stored
 	err := f.View(func(m Machine) {
 		if s, ok := m.(*Seats); ok { // the directory archives only settings
-			in, _ = s.archiveTo().(*archive.Archive)
+			in, _ = s.archiveTo().(*DiskArchive)
 			keep = s.Rooms.AppendStored(s.Office.AppendStored(s.State.AppendStored(nil)))
 		}
 	})

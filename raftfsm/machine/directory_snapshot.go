@@ -13,7 +13,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/lineage"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -252,7 +251,7 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 	case *directory.Membership:
 		d.SetMembership(*c)
 	case *directory.SetAncestry:
-		d.RestoreAncestry(lineage.Ancestry(*c))
+		d.RestoreAncestry(directory.Ancestry(*c))
 	case *directory.PutKey:
 		if !d.RestoreKey(directory.Key(*c)) {
 			return fmt.Errorf("key %s is invalid or a duplicate", c.ID)

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/usherhq/usher/raftfsm/peer"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
 )
 
 // The errors of consensus, beneath the state machine.

@@ -17,8 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/usherhq/usher/raftfsm/peer"
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -27,7 +26,7 @@ import (
 func TestErrorsOfCalls(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	newMux := func() *peer.Mux {
-		ln := peertest.Listen(t)
+		ln := testkit.Listen(t)
 		return peer.NewMux(ln, peer.WithIdentity(peer.Identity{Cluster: [16]byte{1}, Node: ln.Addr().String()}))
 	}
 	am, bm := newMux(), newMux()

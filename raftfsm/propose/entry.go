@@ -5,7 +5,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
@@ -23,15 +22,15 @@ type entry struct {
 	work      int              // cost of applying the entry, see commandsInEntry
 	proposed  time.Duration    // boot clock, before raft got the entry
 	future    raft.ApplyFuture
-	causes    *causal.Clock // may be nil
-	overhead  int           // bytes that followed the commands when this memory was last encoded
+	causes    *command.VectorClock // may be nil
+	overhead  int                  // bytes that followed the commands when this memory was last encoded
 }
 
 func (e *entry) isEmpty() bool { return len(e.requests)+len(e.holds) == 0 }
 
 // isFull reports whether the entry has no room for another request.
 func (e *entry) isFull() bool {
-	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > command.MaxEntry-command.MaxCommand-causal.MaxBytes
+	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > command.MaxEntry-command.MaxCommand-command.MaxVectorBytes
 }
 
 // vectorGrowth is room, in bytes, for a vector clock that is longer than the last one. If it does not suffice, the entry is copied.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/clock/clocktest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestEvidenceOfAMachineThatStoodStill checks that a leader whose machine was paused does not answer from memory before
@@ -17,7 +17,7 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 	believed := 0
 	for seed := range uint64(runs) {
 		dice := rand.New(rand.NewPCG(seed, 19))
-		c := clocktest.New()
+		c := testkit.NewClock()
 		c.Since = 10000 * time.Hour // so that the clock can be set back
 		b, e := clock.NewBoot(c), newLease(time.Second, 0)
 		var real, proposed time.Duration // real is the true time

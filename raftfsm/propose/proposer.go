@@ -12,7 +12,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/usherhq/usher/raftfsm/causal"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/machine"
@@ -41,7 +40,7 @@ type Config struct {
 	Clock   *clock.Logical
 	Boot    *clock.Boot
 	// Causes gives each entry its vector clock. It may be nil.
-	Causes *causal.Clock
+	Causes *command.VectorClock
 	// VoteHold is how long after a message from the leader a follower votes for no other node.
 	VoteHold time.Duration
 	// Limit is how many requests may be in progress. More are refused with outcome.ErrOverload.
@@ -74,7 +73,7 @@ type Proposer struct {
 	bootNow   func() time.Duration // Boot.Latest
 	began     func() time.Duration // Boot.Earliest
 	lease     *lease
-	causes    *causal.Clock
+	causes    *command.VectorClock
 	entries   *machine.ResultTable
 	limit     int // Config.Limit
 	observer  Observer

@@ -12,7 +12,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/clock"
-	"github.com/usherhq/usher/raftfsm/clock/clocktest"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -58,7 +57,7 @@ func newBench(t *testing.T) *bench {
 // newBenchOf returns a bench with machine m, which applies commands to the seats s.
 func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 	t.Helper()
-	clock := clock.NewLogical(clocktest.New(), 0)
+	clock := clock.NewLogical(testkit.NewClock(), 0)
 	results := machine.NewResultTable(7)
 	f := machine.NewFSM(machine.FSMConfig{Group: 1, Clock: clock, Results: results, Machine: m, OnHalt: func(err error) { t.Error(err) }})
 	b := &bench{boot: time.Hour, leads: true, ended: t.Context().Done()}

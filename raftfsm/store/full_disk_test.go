@@ -11,22 +11,21 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/disktest"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestNoHalfSnapshotStays: if a snapshot fills the disk, its space is free again at once. What a crash left
 // of one is removed at the next start.
 func TestNoHalfSnapshotStays(t *testing.T) {
-	if !disktest.RunWithOwnMounts(t) {
+	if !testkit.RunWithOwnMounts(t) {
 		return
 	}
-	dir := disktest.MountSmall(t, 8<<20)
+	dir := testkit.MountSmall(t, 8<<20)
 	left := filepath.Join(dir, "snapshots", "2-7-1700000000000.tmp")
 	if err := os.MkdirAll(left, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	disktest.Fill(t, filepath.Join(left, "state.bin"), 0)
+	testkit.FillDisk(t, filepath.Join(left, "state.bin"), 0)
 	var told []error
 	s, err := OpenSnapshots(dir, hclog.NewNullLogger(), func(err error) { told = append(told, err) })
 	if err != nil {
@@ -74,16 +73,16 @@ func TestNoHalfSnapshotStays(t *testing.T) {
 // TestFullDiskLosesNothing: the disk is full for an entry, the next segment or the list of segments. The
 // store returns that error, and once there is room again it has all entries that it accepted.
 func TestFullDiskLosesNothing(t *testing.T) {
-	if !disktest.RunWithOwnMounts(t) {
+	if !testkit.RunWithOwnMounts(t) {
 		return
 	}
 	eachKind(t, func(t *testing.T, kind Kind) {
 		for left := 0; left < 3*minSegmentBytes; left += minSegmentBytes / 8 {
-			full := disktest.MountSmall(t, 2<<20)
+			full := testkit.MountSmall(t, 2<<20)
 			dir, ballast := filepath.Join(full, "group"), filepath.Join(full, "ballast")
 			s := mustOpen(t, dir, kind)
 			mustStore(t, s.Log, testkit.Entries(1, 10, 1000))
-			disktest.Fill(t, ballast, left)
+			testkit.FillDisk(t, ballast, left)
 			last := uint64(10)
 			var err error
 			for ; err == nil; last += 3 {

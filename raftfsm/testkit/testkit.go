@@ -1,4 +1,5 @@
-// Package testkit has the small helpers that the tests of raftfsm and of the packages below it share.
+// Package testkit has helpers for tests of nodes: waits for conditions, a manual clock, ports and proxies, and a small disk
+// that can fill up.
 package testkit
 
 import (

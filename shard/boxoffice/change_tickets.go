@@ -9,10 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
@@ -39,11 +37,11 @@ type ChangeTickets struct {
 	Hold           uint32 // likewise the booking's hold
 	// From has the revision of the booking's tickets. With revision 0 it also has the tickets, because the office cannot compute prices.
 	From    Tickets
-	Changes []ticket.Change // all actions but ActionTakeBack
-	Resales []uint32        // ActionTakeBack: the numbers of the listings, ascending
-	Refund  int64           // minor units
-	Keep    int64           // ActionCancel: as in shard.CancelSeats
-	Payment Payment         // ActionExchange
+	Changes []TicketChange // all actions but ActionTakeBack
+	Resales []uint32       // ActionTakeBack: the numbers of the listings, ascending
+	Refund  int64          // minor units
+	Keep    int64          // ActionCancel: as in shard.CancelSeats
+	Payment Payment        // ActionExchange
 	// Override lets the holder exceed its limit. Claims of the same holder race with this command, so only the log can check that.
 	Override bool
 	Key      inventory.Key
@@ -66,7 +64,7 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.U32(&c.Settings)
 	f.U32(&c.Hold)
 	c.From.list(f)
-	ticket.ListChanges(f, &c.Changes)
+	ListChanges(f, &c.Changes)
 	f.U32s(&c.Resales, seating.MaxSeatsPerHold)
 	f.I64(&c.Refund)
 	key(f, &c.Key)
@@ -120,8 +118,8 @@ func (c *ChangeTickets) before(o *Office) Tickets {
 
 // After returns the tickets as the command leaves them. The list must accept the command's changes, and its listings must be
 // open. Read-only.
-func (c *ChangeTickets) After(o *Office, now int64, before ticket.List) ticket.List {
-	switch step := ticket.StepFor(o.seats.Event(c.Event).Salt()); c.Action {
+func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketList {
+	switch step := IssueStepFor(o.seats.Event(c.Event).Salt()); c.Action {
 	case ActionExchange:
 		return before.Exchange(c.Changes, step)
 	case ActionTakeBack:
@@ -135,7 +133,7 @@ func (c *ChangeTickets) After(o *Office, now int64, before ticket.List) ticket.L
 // carryOut makes a change that RefuseChange has accepted, and that needs no payment.
 func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	after := c.After(o, now, before.List)
-	free, take := ticket.Difference(before.List, after)
+	free, take := TicketDifference(before.List, after)
 	switch c.Action {
 	case ActionCancel:
 		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Keep: c.Keep})
@@ -150,7 +148,7 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 		o.seats.TakeBack(now, c.Event, c.Booking, take)
 	default:
 		if c.Refund > 0 {
-			o.seats.Refund(now, c.Event, c.Booking, c.Refund, journal.ForMove)
+			o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForMove)
 		}
 		o.reseat(now, c.Event, c.Booking, after)
 		e := o.seats.Own(c.Event)
@@ -161,7 +159,7 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 }
 
 // reseat gives a booking the places of its exchanged tickets, which must be its own or available.
-func (o *Office) reseat(now int64, event, booking uint32, tickets ticket.List) {
+func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 	kind := inventory.ChangeDetails
 	if seats := tickets.Seats(); !slices.Equal(seats, o.seats.Event(event).BookingSeats(booking)) {
 		kind = inventory.ChangeMoved
@@ -194,7 +192,7 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 			return err
 		}
 	}
-	_, take := ticket.Difference(before, after)
+	_, take := TicketDifference(before, after)
 	switch {
 	case after.CodesUsedUp(), e.HoldsUsedUp() && len(take) > 0:
 		return inventory.ErrTooManyHolds
@@ -247,7 +245,7 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, e *inventory.Event) 
 }
 
 // refuseOutdated returns an error if something that the change was worked out from has changed.
-func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before ticket.List) error {
+func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before TicketList) error {
 	switch {
 	case o.SettingsVersion(c.Event) != c.Settings:
 		return ErrSettingsChanged
@@ -259,7 +257,7 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before tic
 }
 
 // refuseMalformed rejects a command that the engine does not make.
-func (c *ChangeTickets) refuseMalformed(before ticket.List) error {
+func (c *ChangeTickets) refuseMalformed(before TicketList) error {
 	pays, refunds := c.Payment.Amount != 0, c.Refund != 0
 	switch {
 	case c.Action == 0, !before.Accepts(c.Changes), c.Refund < 0, c.Payment.Amount < 0, pays && refunds,
@@ -271,7 +269,7 @@ func (c *ChangeTickets) refuseMalformed(before ticket.List) error {
 }
 
 // refuseUsed returns an error if a ticket that must be unused is checked in.
-func (c *ChangeTickets) refuseUsed(o *Office, before ticket.List, out *shard.Result) error {
+func (c *ChangeTickets) refuseUsed(o *Office, before TicketList, out *shard.Result) error {
 	for _, change := range c.Changes {
 		switch n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, before[change.Index].Key}]; {
 		case n == 0:

@@ -11,8 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
-	"github.com/usherhq/usher/shard/passage"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // MaxDoor is the maximum size in bytes of a door's name.
@@ -31,7 +29,7 @@ var (
 // TicketRef names a ticket of a booking.
 type TicketRef struct {
 	Event, Booking uint32
-	// Code is one that the ticket has or had. In a Checkin, and to look one up, it is ticket.Ticket.Key.
+	// Code is one that the ticket has or had. In a Checkin, and to look one up, it is Ticket.Key.
 	Code uint32
 }
 
@@ -53,8 +51,8 @@ func (o *Office) RefuseTicket(t TicketRef) error {
 }
 
 // findTicket returns the ticket that has or had a code. It counts as ended if its booking is cancelled.
-func (o *Office) findTicket(t TicketRef) (found ticket.Ticket, known bool) {
-	e, found := o.seats.Event(t.Event), ticket.Sold(t.Code)
+func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
+	e, found := o.seats.Event(t.Event), SoldTicket(t.Code)
 	if e == nil || !hasBooking(e, t.Booking) {
 		return found, false
 	}
@@ -74,7 +72,7 @@ type Checkin struct {
 	Door   string
 	Undone int64    // when the check-in was undone, unix ms; 0: it counts
 	Once   [16]byte // of the request that made it
-	Kind   passage.Kind
+	Kind   ScanKind
 }
 
 // Fields lists the fields of the record.
@@ -84,12 +82,12 @@ func (c *Checkin) Fields(f *fields.Fields) {
 	f.Text(&c.Door, MaxDoor)
 	f.Raw(c.Once[:])
 	f.I64(&c.Undone)
-	fields.Enum(f, &c.Kind, passage.Duplicate)
+	fields.Enum(f, &c.Kind, ScanDuplicate)
 }
 
 // Scan returns check-in n as it is in its ticket's timeline.
-func (c *Checkin) Scan(n uint32) passage.Scan {
-	return passage.Scan{Number: n, Kind: c.Kind, At: c.At, Door: c.Door}
+func (c *Checkin) Scan(n uint32) Scan {
+	return Scan{Number: n, Kind: c.Kind, At: c.At, Door: c.Door}
 }
 
 func (c *Checkin) keptUntil() int64 {
@@ -103,7 +101,7 @@ func (c *Checkin) keptUntil() int64 {
 type checkins struct {
 	ledger[Checkin]
 	byOnce map[[16]byte]uint32
-	scans  map[TicketRef]passage.Timeline // those that are not undone
+	scans  map[TicketRef]ScanTimeline // those that are not undone
 
 	// These follow from scans.
 	byTicket map[TicketRef]uint32 // the first entries
@@ -113,16 +111,16 @@ type checkins struct {
 
 func (c *checkins) init() {
 	c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[string]uint32)
-	c.scans = make(map[TicketRef]passage.Timeline)
+	c.scans = make(map[TicketRef]ScanTimeline)
 	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
 		if c.byOnce[r.Once] = n; r.Undone == 0 {
-			c.reindex(r.Ticket, passage.Timeline.With, r.Scan(n))
+			c.reindex(r.Ticket, ScanTimeline.With, r.Scan(n))
 		}
 	}, func(_ uint32, r *Checkin) { delete(c.byOnce, r.Once) })
 }
 
 // reindex changes the timeline of a ticket, and what follows from it.
-func (c *checkins) reindex(t TicketRef, change func(passage.Timeline, passage.Scan) passage.Timeline, s passage.Scan) {
+func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTimeline, s Scan) {
 	scans := c.scans[t]
 	if first, came := scans.Arrival(); came {
 		delete(c.byTicket, t)
@@ -150,14 +148,14 @@ func (c *checkins) reindex(t TicketRef, change func(passage.Timeline, passage.Sc
 // take returns a copy of a scan that is not undone, and takes it out of the indexes until it is put again.
 func (c *checkins) take(n uint32) Checkin {
 	r := *c.get(n)
-	c.reindex(r.Ticket, passage.Timeline.Without, r.Scan(n))
+	c.reindex(r.Ticket, ScanTimeline.Without, r.Scan(n))
 	return r
 }
 
 // record stores a new scan, and returns its number.
 func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
 	n := c.add(gen, r)
-	if r.Kind == passage.Exit {
+	if r.Kind == ScanExit {
 		if reentry, ok := c.scans[r.Ticket].Cleared(r.Scan(n)); ok {
 			c.admit(gen, reentry.Number)
 		}
@@ -171,7 +169,7 @@ func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
 // admit makes a duplicate count as an entry.
 func (c *checkins) admit(gen uint64, n uint32) {
 	r := c.take(n)
-	r.Kind = passage.Entry
+	r.Kind = ScanEntry
 	c.put(gen, n, r)
 }
 
@@ -201,9 +199,9 @@ func (c *CheckIn) Fields(f *fields.Fields) {
 	f.Raw(c.Once[:])
 }
 
-// apply sets out.Number to the check-in's number. If it has stored a passage.Duplicate, out.Count is the entry that conflicts with it.
+// apply sets out.Number to the check-in's number. If it has stored a ScanDuplicate, out.Count is the entry that conflicts with it.
 func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
-	r, refusal, ok := c.resolve(o, now, passage.Entry, out)
+	r, refusal, ok := c.resolve(o, now, ScanEntry, out)
 	if !ok {
 		return
 	}
@@ -211,7 +209,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	n := known.byOnce[c.Once]
 	if n != 0 {
 		r = *known.get(n)
-		if out.Number, out.Replayed = n, true; r.Kind != passage.Duplicate || r.Undone != 0 {
+		if out.Number, out.Replayed = n, true; r.Kind != ScanDuplicate || r.Undone != 0 {
 			return
 		}
 	}
@@ -221,7 +219,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 		out.Count = other.Number
 		return
 	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
-		r.Kind, out.Count = passage.Duplicate, other.Number
+		r.Kind, out.Count = ScanDuplicate, other.Number
 		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
 		return
 	case conflicts && !refusal.replaced:
@@ -245,7 +243,7 @@ type refusal struct {
 }
 
 // resolve returns the record for a scan. ok is false if the command has failed.
-func (c *CheckIn) resolve(o *Office, now int64, kind passage.Kind, out *shard.Result) (r Checkin, why refusal, ok bool) {
+func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (r Checkin, why refusal, ok bool) {
 	if o.find(c.Ticket.Event, out) == nil {
 		return r, why, false
 	}
@@ -260,7 +258,7 @@ func (c *CheckIn) resolve(o *Office, now int64, kind passage.Kind, out *shard.Re
 	}
 	known := &o.read(c.Ticket.Event).checkins
 	if n := known.byOnce[c.Once]; n != 0 {
-		if first := known.get(n); first.Ticket != r.Ticket || (first.Kind == passage.Exit) != (kind == passage.Exit) {
+		if first := known.get(n); first.Ticket != r.Ticket || (first.Kind == ScanExit) != (kind == ScanExit) {
 			out.Number, out.Replayed, out.Err = n, true, inventory.ErrIdempotencyMismatch
 			return r, why, false
 		}
@@ -278,7 +276,7 @@ func (*CheckOut) Op() *opcode.Op { return opCheckOut }
 
 // apply sets out.Number to the scan's number.
 func (c *CheckOut) apply(o *Office, now int64, out *shard.Result) {
-	r, refusal, ok := c.resolve(o, now, passage.Exit, out)
+	r, refusal, ok := c.resolve(o, now, ScanExit, out)
 	if !ok {
 		return
 	}
@@ -344,7 +342,7 @@ func (o *Office) HasCheckinWith(event uint32, once [16]byte) bool {
 }
 
 // ScansOf returns the scans of a ticket that are not undone. Callers must not change or keep them. Read-only.
-func (o *Office) ScansOf(t TicketRef) passage.Timeline { return o.read(t.Event).checkins.scans[t] }
+func (o *Office) ScansOf(t TicketRef) ScanTimeline { return o.read(t.Event).checkins.scans[t] }
 
 // Inside returns how many tickets of an event have entered, and have not left since. Read-only.
 func (o *Office) Inside(event uint32) int { return o.read(event).checkins.inside }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/passage"
 )
 
 // sell books seats and returns the booking's number.
@@ -175,13 +174,13 @@ func TestADuplicateDoesNotOutliveAnUndo(t *testing.T) {
 func TestATicketKeepsItsArrivalAndItsNewestScans(t *testing.T) {
 	w := newWorld(t)
 	ticket := TicketRef{Booking: w.sell(3), Code: 3}
-	for i := range byte(passage.MaxScans) {
+	for i := range byte(MaxScans) {
 		in, out := w.do(&CheckIn{Ticket: ticket, Once: [16]byte{1, i}}), w.do(&CheckOut{CheckIn{Ticket: ticket, Once: [16]byte{2, i}}})
 		if in.Err != nil || out.Err != nil {
 			t.Fatalf("%d: %v, %v", i, in.Err, out.Err)
 		}
 	}
-	if scans := w.o.ScansOf(ticket); len(scans) != passage.MaxScans || scans[0].Number != 1 || scans.Inside() {
+	if scans := w.o.ScansOf(ticket); len(scans) != MaxScans || scans[0].Number != 1 || scans.Inside() {
 		t.Errorf("%d scans, from %+v", len(scans), scans[0])
 	}
 }

@@ -4,16 +4,15 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
 // CorrectLedger revises what staff have decided or entered about a booking's money. The booking may be cancelled.
 type CorrectLedger struct {
 	Event, Booking uint32
-	// Entries are ascending by payment, and their At is ignored. Each is a journal.Tender, or a refund with journal.OfKept, whose
+	// Entries are ascending by payment, and their At is ignored. Each is a shard.JournalTender, or a refund with shard.RefundOfKept, whose
 	// From is what the caller has read as shard.State.Kept.
-	Entries []journal.Entry
+	Entries []shard.JournalEntry
 	Key     inventory.Key
 }
 
@@ -24,7 +23,7 @@ func (*CorrectLedger) Op() *opcode.Op { return opCorrectLedger }
 func (c *CorrectLedger) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
-	fields.List(f, &c.Entries, maxExtraPayments, func(f *fields.Fields, e *journal.Entry) { e.Fields(f) })
+	fields.List(f, &c.Entries, maxExtraPayments, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
 	key(f, &c.Key)
 }
 
@@ -35,7 +34,7 @@ func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		for _, e := range c.Entries {
-			if e.At = now; e.Kind == journal.Tender {
+			if e.At = now; e.Kind == shard.JournalTender {
 				o.Record(c.Event, e)
 			} else {
 				o.seats.RefundKept(now, c.Event, e.Payment, e.Amount)
@@ -55,8 +54,8 @@ func (c *CorrectLedger) refuse(o *Office) error {
 		switch {
 		case !e.Valid(), i > 0 && e.Payment <= c.Entries[i-1].Payment, e.Payment != c.Booking && o.PaidFor(c.Event, e.Payment) != c.Booking:
 			return inventory.ErrBadRequest
-		case e.Kind == journal.Tender:
-		case e.Reason != journal.OfKept || e.Amount > e.From:
+		case e.Kind == shard.JournalTender:
+		case e.Reason != shard.RefundOfKept || e.Amount > e.From:
 			return inventory.ErrBadRequest
 		case e.From != o.seats.Kept(c.Event, e.Payment):
 			return ErrBookingChanged

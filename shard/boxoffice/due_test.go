@@ -3,16 +3,16 @@ package boxoffice
 import (
 	"testing"
 
-	"github.com/usherhq/usher/shard/due"
+	"github.com/usherhq/usher/shard"
 )
 
 // Most commands write to the event's seats too, which would hide a write to its file that is not counted.
 func TestWriteToAFileRefreshesItsDueTime(t *testing.T) {
 	w := newWorld(t)
-	var cache due.Cache
+	var cache shard.DueCache
 	cached := func() int64 {
-		return cache.Earliest(w.s.Writes(), w.s.Events(), w.now, func(event uint32) due.Times {
-			return due.Times{Seats: never, Rooms: never, Office: w.o.EventDue(event)}
+		return cache.Earliest(w.s.Writes(), w.s.Events(), w.now, func(event uint32) shard.DueTimes {
+			return shard.DueTimes{Seats: never, Rooms: never, Office: w.o.EventDue(event)}
 		}).Office
 	}
 	before := cached()

@@ -9,10 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // encodings has each kind of command as it is in logs. An encoding may only grow, by new fields at its end.
@@ -38,9 +36,9 @@ var encodings = []struct {
 	{&LimitHolds{Event: 1, IfVersion: 2, Limits: inventory.HoldLimits{Life: 3, BuyerSeats: 4}}, "01020304"},
 	{&DropCharts{Sums: shard.Sums{{3}}}, "0103"},
 	{&ChangeVouchers{Event: 1, IfVersion: 2, Limit: 3, List: []Voucher{{Code: "A", InSettings: true, Withdrawn: true, Uses: 4, Percent: 5, Amount: 6, Currency: [3]byte{'E', 'U', 'R'}}}, Key: inventory.Key{Hash: [16]byte{7}}}, "010203010a0000000141010104050c45555207"},
-	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Reason: journal.InCash, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030408000a016106"},
-	{&PayOut{Event: 1, Booking: 2, Payouts: []journal.Entry{{Payment: 2, Kind: journal.Payout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
-	{&CorrectLedger{Event: 1, Booking: 2, Entries: []journal.Entry{{Payment: 2, Kind: journal.Refund, Reason: journal.OfKept, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102010608000a016106"},
+	{&PayOut{Event: 1, Booking: 2, Payouts: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalPayout, Reason: shard.TenderCash, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030408000a016106"},
+	{&PayOut{Event: 1, Booking: 2, Payouts: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalPayout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
+	{&CorrectLedger{Event: 1, Booking: 2, Entries: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalRefund, Reason: shard.RefundOfKept, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102010608000a016106"},
 	{&ChangeVouchers{List: []Voucher{{Code: "A", Limits: VoucherLimits{Until: 1, Tickets: 3, PerUse: 4}}}}, "000000010d00000001410000000000000000020304"},
 	{&SetPartyTerms{Event: 1, Party: 2, Terms: Terms{Events: []EventTerms{{
 		Event: 1, Settings: 3, HoldTerms: HoldTerms{Types: []TicketType{{Name: "c", Count: 4}}, Voucher: "V", Discount: Discount{Listed: true, Percent: 6}},
@@ -48,8 +46,8 @@ var encodings = []struct {
 	}}}}, "0102" + strings.Repeat("00", 48) + "010103" + "010163040000" + "01560500" + "010006" + "02070809"},
 	{&ChangeTickets{
 		Event: 1, Booking: 2, Action: ActionExchange, Settings: 3, Hold: 4,
-		From:    Tickets{SoldAs: 5, List: ticket.List{{Key: 6, Code: 6, Seat: 6, Type: "a", Amount: 7, Off: 1, Ended: true, Revoked: 3, Reissue: 4, ReissuedAt: 5}}},
-		Changes: []ticket.Change{{Unused: true, Seat: 8, Type: "b", Amount: 9, Off: 2}}, Resales: []uint32{10}, Refund: 11, Key: inventory.Key{Hash: [16]byte{12}},
+		From:    Tickets{SoldAs: 5, List: TicketList{{Key: 6, Code: 6, Seat: 6, Type: "a", Amount: 7, Off: 1, Ended: true, Revoked: 3, Reissue: 4, ReissuedAt: 5}}},
+		Changes: []TicketChange{{Unused: true, Seat: 8, Type: "b", Amount: 9, Off: 2}}, Resales: []uint32{10}, Refund: 11, Key: inventory.Key{Hash: [16]byte{12}},
 		Override: true, Keep: 13, Payment: Payment{Amount: 14, Seller: "s"},
 	}, "01020203040005" + "0106060601610e020103040a" + "0100010801621204" + "010a" + "16" + "0c" + strings.Repeat("00", 47) + "011a" + "1c000000000000000173"},
 	{&ChangeHold{

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -17,7 +16,7 @@ import (
 // caller knows which payment methods these are, so it works out the entries.
 type PayOut struct {
 	Event, Booking uint32
-	Payouts        []journal.Entry // their At is ignored
+	Payouts        []shard.JournalEntry // their At is ignored
 	Key            inventory.Key
 }
 
@@ -27,7 +26,7 @@ var (
 )
 
 func (c *PayOut) Op() *opcode.Op {
-	if slices.ContainsFunc(c.Payouts, func(e journal.Entry) bool { return e.NamesTender() }) {
+	if slices.ContainsFunc(c.Payouts, func(e shard.JournalEntry) bool { return e.NamesTender() }) {
 		return opPayOutTender
 	}
 	return opPayOut
@@ -36,7 +35,7 @@ func (c *PayOut) Op() *opcode.Op {
 func (c *PayOut) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
-	fields.List(f, &c.Payouts, maxExtraPayments, func(f *fields.Fields, e *journal.Entry) { e.Fields(f) })
+	fields.List(f, &c.Payouts, maxExtraPayments, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
 	key(f, &c.Key)
 }
 
@@ -61,12 +60,12 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 		return inventory.ErrUnknownBooking
 	}
 	for i, p := range c.Payouts {
-		if !p.Valid() || p.Kind != journal.Payout || p.Payment != c.Booking && o.PaidFor(c.Event, p.Payment) != c.Booking ||
+		if !p.Valid() || p.Kind != shard.JournalPayout || p.Payment != c.Booking && o.PaidFor(c.Event, p.Payment) != c.Booking ||
 			p.Amount > o.seats.PaidAmount(e.Booking(p.Payment))-p.From {
 			return inventory.ErrBadRequest
 		}
-		overlaps := func(q journal.Entry) bool {
-			return q.Kind == journal.Payout && q.Payment == p.Payment && q.From < p.From+p.Amount && p.From < q.From+q.Amount
+		overlaps := func(q shard.JournalEntry) bool {
+			return q.Kind == shard.JournalPayout && q.Payment == p.Payment && q.From < p.From+p.Amount && p.From < q.From+q.Amount
 		}
 		if slices.ContainsFunc(c.Payouts[:i], overlaps) {
 			return inventory.ErrBadRequest
@@ -81,7 +80,7 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 }
 
 // journalRecord is an entry in its table.
-type journalRecord struct{ journal.Entry }
+type journalRecord struct{ shard.JournalEntry }
 
 func (r *journalRecord) keptUntil() int64 { return never }
 
@@ -96,10 +95,10 @@ func (t *entries) init() {
 	t.ledger = newLedger(frameJournal, func(n uint32, r *journalRecord) { addTo(t.byPayment, r.Payment, n) }, nil)
 }
 
-func (t *entries) of(payment uint32) iter.Seq[*journal.Entry] {
-	return func(yield func(*journal.Entry) bool) {
+func (t *entries) of(payment uint32) iter.Seq[*shard.JournalEntry] {
+	return func(yield func(*shard.JournalEntry) bool) {
 		for _, n := range t.byPayment[payment] {
-			if !yield(&t.get(n).Entry) {
+			if !yield(&t.get(n).JournalEntry) {
 				return
 			}
 		}
@@ -107,12 +106,12 @@ func (t *entries) of(payment uint32) iter.Seq[*journal.Entry] {
 }
 
 // Record implements shard.Office.
-func (o *Office) Record(event uint32, e journal.Entry) {
+func (o *Office) Record(event uint32, e shard.JournalEntry) {
 	o.write(event).journal.add(o.gen, journalRecord{e})
 }
 
 // Journal implements shard.Office.
-func (o *Office) Journal(event, payment uint32) iter.Seq[*journal.Entry] {
+func (o *Office) Journal(event, payment uint32) iter.Seq[*shard.JournalEntry] {
 	return o.read(event).journal.of(payment)
 }
 
@@ -120,13 +119,13 @@ func (o *Office) Journal(event, payment uint32) iter.Seq[*journal.Entry] {
 func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 	for n, r := range t.all() {
 		if !r.Valid() || !hasBooking(e, r.Payment) {
-			return fmt.Errorf("journal entry %d is %+v", n, r.Entry)
+			return fmt.Errorf("journal entry %d is %+v", n, r.JournalEntry)
 		}
 		if t.byPayment[r.Payment][0] != n {
 			continue
 		}
 		b := e.Booking(r.Payment)
-		kept, paidOut := journal.Sum(t.of(r.Payment), journal.Kept), journal.Sum(t.of(r.Payment), journal.Payout)
+		kept, paidOut := shard.JournalSum(t.of(r.Payment), shard.JournalKept), shard.JournalSum(t.of(r.Payment), shard.JournalPayout)
 		if amount := seats.PaidAmount(b); kept < 0 || kept > amount || paidOut > amount {
 			return fmt.Errorf("of the %d that booking %d has paid, %d is kept and %d was paid out", amount, r.Payment, kept, paidOut)
 		}
@@ -144,7 +143,7 @@ type sellerRun struct {
 // Fields lists the fields of the record.
 func (r *sellerRun) Fields(f *fields.Fields) {
 	f.U32(&r.From)
-	f.Text(&r.Seller, journal.MaxName)
+	f.Text(&r.Seller, shard.MaxJournalName)
 }
 
 func (r *sellerRun) keptUntil() int64 { return never }

@@ -6,8 +6,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // An exchange that costs the same or less takes one command, which also begins the refund. Otherwise it is a move that the
@@ -32,12 +30,12 @@ func (p *Payment) list(f *fields.Fields) {
 	f.Bytes(&p.Options, shard.MaxOptionsLen)
 	f.I64(&p.Grace)
 	f.I64(&p.TTL)
-	f.Text(&p.Seller, journal.MaxName)
+	f.Text(&p.Seller, shard.MaxJournalName)
 }
 
 // beginPayment begins the move for an exchange. It stores the tickets, whose revision tells later whether they have changed.
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
-	_, take := ticket.Difference(before.List, c.After(o, now, before.List))
+	_, take := TicketDifference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)
 	o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Revision: listed.Revision, Changes: c.Changes}, &c.Payment, take, c.Channel, out)
 	if out.Err == nil {
@@ -103,7 +101,7 @@ type moveRecord struct {
 	Exchange             // of a MoveBooking
 	// Of a ChangeTickets:
 	Revision uint32 // that the booking's tickets must have
-	Changes  []ticket.Change
+	Changes  []TicketChange
 }
 
 // Fields lists the fields of the record.
@@ -115,7 +113,7 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	f.I64(&r.EndedAt)
 	r.Exchange.list(f)
 	f.U32(&r.Revision)
-	ticket.ListChanges(f, &r.Changes)
+	ListChanges(f, &r.Changes)
 }
 
 // keptUntil is later than that of the checkout, which a late payment could still revive.
@@ -205,7 +203,7 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 			o.rebook(now, r.Event, r.Booking, &r.Exchange)
 			return
 		}
-		after := tickets.List.Exchange(r.Changes, ticket.StepFor(e.Salt()))
+		after := tickets.List.Exchange(r.Changes, IssueStepFor(e.Salt()))
 		o.write(r.Event).paid.setTickets(o.gen, r.Booking, tickets.next(after))
 		o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
 		o.reseat(now, r.Event, r.Booking, after)

@@ -39,7 +39,7 @@ type Order struct {
 // SeatName is the name of the person who will use a ticket.
 type SeatName struct {
 	Part uint32 // the event's place in a booking over several events, from 0
-	Seat uint32 // ticket.Ticket.Key
+	Seat uint32 // Ticket.Key
 	Name string // in a change, empty: remove it
 }
 

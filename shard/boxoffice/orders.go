@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -36,7 +35,7 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.I64(&p.Grace)
 	key(f, &p.Key)
 	c.Order.list(f)
-	f.Text(&p.Seller, journal.MaxName)
+	f.Text(&p.Seller, shard.MaxJournalName)
 	c.Order.listLater(f)
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // A booking's tickets follow from its seats and from the terms of its hold, so a sale stores none. The office lists them at their
@@ -17,7 +16,7 @@ import (
 type Tickets struct {
 	Revision uint32 // grows with each change; 0: they are not listed
 	SoldAs   uint32 // the hold whose terms they were sold on
-	List     ticket.List
+	List     TicketList
 }
 
 func (t *Tickets) list(f *fields.Fields) {
@@ -27,7 +26,7 @@ func (t *Tickets) list(f *fields.Fields) {
 }
 
 // next returns the revision that follows t.
-func (t Tickets) next(list ticket.List) Tickets { return Tickets{t.Revision + 1, t.SoldAs, list} }
+func (t Tickets) next(list TicketList) Tickets { return Tickets{t.Revision + 1, t.SoldAs, list} }
 
 // Tickets returns the listed tickets of a booking. Callers must not change them. Read-only.
 func (o *Office) Tickets(event, booking uint32) Tickets {
@@ -72,12 +71,12 @@ func listPlaces(f *fields.Fields, list *[]Place) {
 	fields.List(f, list, seating.MaxSeatsPerHold, func(f *fields.Fields, p *Place) { p.list(f) })
 }
 
-// merged sorts results of ticket.Place, and returns them in their memory as a list of seats, with one code for each area.
+// merged sorts results of TicketPlace, and returns them in their memory as a list of seats, with one code for each area.
 func merged(places []uint32) []uint32 {
 	slices.Sort(places)
 	codes := places[:0]
 	for _, p := range places {
-		if last := len(codes) - 1; last >= 0 && inArea(p) && ticket.Place(codes[last]) == p {
+		if last := len(codes) - 1; last >= 0 && inArea(p) && TicketPlace(codes[last]) == p {
 			codes[last]++
 		} else {
 			codes = append(codes, p)
@@ -191,7 +190,7 @@ func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 func hasPlace(seats []uint32, code uint32) bool {
 	i, found := slices.BinarySearch(seats, code)
 	_, ordinal, inArea := inventory.SplitCode(code)
-	return found || inArea && ordinal > 0 && i < len(seats) && ticket.Place(seats[i]) == ticket.Place(code)
+	return found || inArea && ordinal > 0 && i < len(seats) && TicketPlace(seats[i]) == TicketPlace(code)
 }
 
 // extras returns the ledger in which an event's extra payments are, without reading the archive if it has none.

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in an area. The commands in this
@@ -107,7 +106,7 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 				out.Number, out.Err = n, ErrAlreadyCheckedIn
 				return
 			}
-			p.Seat = ticket.Place(p.Seat)
+			p.Seat = TicketPlace(p.Seat)
 			given = append(given, p)
 		}
 		f := o.write(c.Event)
@@ -208,7 +207,7 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			addTo(bySeat, f.resale.get(n).Seat, n)
 		}
 		for _, seat := range seats {
-			records := bySeat[ticket.Place(seat)]
+			records := bySeat[TicketPlace(seat)]
 			records = records[len(records)-int(inventory.People([]uint32{seat})):] // the last ones have the worst chance to be sold
 			f.resale.withdraw(o.gen, now, records)
 			for _, n := range records {

@@ -8,10 +8,8 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/journal"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Pair is a place that a booking has, and the one that it gets for that. Both are as in Place.Seat.
@@ -35,8 +33,8 @@ func (x *Exchange) list(f *fields.Fields) {
 func (x *Exchange) Seats() (free, take []uint32) {
 	more := make(map[uint32]int) // by seat, or by one place in an area
 	for _, p := range x.Pairs {
-		more[ticket.Place(p.From)]--
-		more[ticket.Place(p.To)]++
+		more[TicketPlace(p.From)]--
+		more[TicketPlace(p.To)]++
 	}
 	for _, code := range slices.Sorted(maps.Keys(more)) {
 		for range -more[code] {
@@ -109,7 +107,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		if c.Refund > 0 {
-			o.seats.Refund(now, c.Event, c.Booking, c.Refund, journal.ForMove)
+			o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForMove)
 		}
 		o.rebook(now, c.Event, c.Booking, &c.Exchange)
 		_, take := c.Seats()
@@ -180,7 +178,7 @@ func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
 // booking gives back the last one first.
 func LastOf(places []Place, code uint32) int {
 	for i, p := range slices.Backward(places) {
-		if ticket.Place(p.Seat) == ticket.Place(code) {
+		if TicketPlace(p.Seat) == TicketPlace(code) {
 			return i
 		}
 	}
@@ -189,7 +187,7 @@ func LastOf(places []Place, code uint32) int {
 
 // WithPlace adds a place to an ascending list, after the others of its area. It returns the list and the place's code.
 func WithPlace(places []Place, p Place) ([]Place, uint32) {
-	if p.Seat = ticket.Place(p.Seat); inArea(p.Seat) {
+	if p.Seat = TicketPlace(p.Seat); inArea(p.Seat) {
 		if last := LastOf(places, p.Seat); last >= 0 {
 			p.Seat = places[last].Seat + 1
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer is refunded
@@ -28,7 +27,7 @@ func (o *Office) noteResold(now int64, f *file, seats []uint32) {
 	e := o.seats.Event(f.event)
 	for _, seat := range seats {
 		var unsold []uint32
-		for _, n := range slices.Clone(f.resale.open[ticket.Place(seat)]) {
+		for _, n := range slices.Clone(f.resale.open[TicketPlace(seat)]) {
 			if e.Booking(f.resale.get(n).Booking).State == inventory.BookingBooked {
 				unsold = append(unsold, n)
 			} else {
@@ -148,7 +147,7 @@ func (t *resale) init() {
 }
 
 // list puts some of a booking's tickets up for resale.
-func (t *resale) list(gen uint64, now int64, booking uint32, tickets ticket.List, changes []ticket.Change) {
+func (t *resale) list(gen uint64, now int64, booking uint32, tickets TicketList, changes []TicketChange) {
 	given := make([]Place, len(changes))
 	for i, c := range changes {
 		given[i] = Place{Seat: tickets[c.Index].Seat, Type: tickets[c.Index].Type, Amount: tickets[c.Index].Amount}
@@ -170,14 +169,14 @@ func (t *resale) areOpen(booking uint32, records []uint32) bool {
 }
 
 // restore returns a booking's tickets with those of some open records valid again.
-func (t *resale) restore(tickets ticket.List, records []uint32) ticket.List {
+func (t *resale) restore(tickets TicketList, records []uint32) TicketList {
 	var indexes []int
-	var others []ticket.Ticket
+	var others []Ticket
 	for _, n := range records {
 		if r := t.get(n); r.Ticket != 0 {
 			indexes = append(indexes, int(r.Ticket-1))
 		} else {
-			others = append(others, ticket.Ticket{Seat: r.Seat, Type: r.Type, Amount: r.Amount, Off: max(r.Off, 0)})
+			others = append(others, Ticket{Seat: r.Seat, Type: r.Type, Amount: r.Amount, Off: max(r.Off, 0)})
 		}
 	}
 	return tickets.Restore(indexes, others)

@@ -9,13 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/ticket"
 )
 
 // Limits of the terms of a claim.
 const (
-	MaxTypeName = ticket.MaxType // bytes of a ticket type's name
-	MaxVoucher  = 64             // bytes of a voucher's code
+	MaxTypeName = MaxTicketType // bytes of a ticket type's name
+	MaxVoucher  = 64            // bytes of a voucher's code
 )
 
 // Errors of claims with a voucher.

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/dense"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // recheckDelay is the time, in ms, after which the office checks whether a hold's terms are still needed. A hold that
@@ -97,7 +97,7 @@ func (r *termsRecord) keptUntil() int64 {
 // terms has the terms of an event's holds and bookings.
 type terms struct {
 	ledger[termsRecord]
-	byHold    dense.Map           // record numbers
+	byHold    table.DenseMap      // record numbers
 	byVoucher map[string][]uint32 // likewise, ascending
 	claimed   map[string]claimed  // by voucher
 	rechecks  rechecks
@@ -117,7 +117,7 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		return
 	}
 	if r.RecheckAt != 0 {
-		t.rechecks = dense.Append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
+		t.rechecks = table.Append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
 	m := r.more()

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
@@ -27,11 +26,11 @@ func TestIdleEventsAreNotRead(t *testing.T) {
 		m.ok(group.Envelope{Cmd: &waitroom.Join{Room: room, Entrants: []waitroom.Entrant{{ID: [16]byte{1}}}}})
 	}
 	m.at += 1000
-	m.due.Earliest(m.State.Writes(), m.State.Events(), m.at, func(event uint32) due.Times {
+	m.due.Earliest(m.State.Writes(), m.State.Events(), m.at, func(event uint32) shard.DueTimes {
 		t.Fatalf("event %d is read again", event)
-		return due.Never
+		return shard.NeverDue
 	})
-	if at := m.NextDue(&m.due, m.at).Rooms; at != due.Never.Rooms {
+	if at := m.NextDue(&m.due, m.at).Rooms; at != shard.NeverDue.Rooms {
 		t.Errorf("a room without seats is due at %d", at)
 	}
 	m.ok(group.Envelope{Cmd: &shard.Release{Event: 100, Hold: 1}})

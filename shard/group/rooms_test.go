@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/due"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
@@ -21,7 +20,7 @@ type world struct {
 	*group.Group
 	testing.TB
 	at  int64
-	due due.Cache
+	due shard.DueCache
 }
 
 const roomStart = 1_700_000_000_000
@@ -56,7 +55,7 @@ func (m *world) do(c group.Envelope) (out group.Result) {
 	if !m.Apply(m.at, &c, &out) {
 		m.Fatalf("command %d is not for shard groups", c.Cmd.Op().Number)
 	}
-	if got, want := m.NextDue(&m.due, m.at), m.NextDue(new(due.Cache), m.at); got != want {
+	if got, want := m.NextDue(&m.due, m.at), m.NextDue(new(shard.DueCache), m.at); got != want {
 		m.Fatalf("after command %d the cached due times are %+v, want %+v", c.Cmd.Op().Number, got, want)
 	}
 	return out

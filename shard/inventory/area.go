@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // Places in a standing area have no numbers. A list of seats (of a claim, hold or booking) names them by one code for
@@ -176,7 +175,7 @@ func (e *Event) checkAreas(codes []uint32) error {
 }
 
 // Lots returns the places that are off general sale. The caller must not write to them.
-func (e *Event) Lots() []standing.Lot { return e.lots.All() }
+func (e *Event) Lots() []Lot { return e.lots.All() }
 
 // UnsoldPlaces returns the places of an area that are still to be sold, to anybody or through a channel. Read-only.
 func (e *Event) UnsoldPlaces(area uint32) uint32 {
@@ -199,7 +198,7 @@ func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
 }
 
 // KeepPlaces takes places off general sale, and returns how many. RefusePlaces has allowed it. The label's channel exists.
-func (e *Event) KeepPlaces(codes []uint32, label standing.Label) uint32 {
+func (e *Event) KeepPlaces(codes []uint32, label LotLabel) uint32 {
 	for _, code := range codes {
 		no, n, _ := SplitCode(code)
 		e.lots.Add(no, n, label)
@@ -209,8 +208,8 @@ func (e *Event) KeepPlaces(codes []uint32, label standing.Label) uint32 {
 	return countPeople(codes)
 }
 
-// ReleasePlaces puts places on general sale as [standing.Lots.Release] does, and returns how many.
-func (e *Event) ReleasePlaces(codes []uint32, label standing.Label) (released uint32) {
+// ReleasePlaces puts places on general sale as [Lots.Release] does, and returns how many.
+func (e *Event) ReleasePlaces(codes []uint32, label LotLabel) (released uint32) {
 	for _, code := range codes {
 		no, n, _ := SplitCode(code)
 		if n = e.lots.Release(no, n, label); n > 0 {
@@ -223,7 +222,7 @@ func (e *Event) ReleasePlaces(codes []uint32, label standing.Label) (released ui
 }
 
 // endLots puts the free places of the lots that match on general sale. Their other places follow when they come back.
-func (e *Event) endLots(match func(*standing.Lot) bool) {
+func (e *Event) endLots(match func(*Lot) bool) {
 	for _, no := range e.lots.End(match) {
 		e.noteLotChange(no)
 		e.NoteFreed()

@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // A seat that is held or booked keeps the name of its channel, because its price may depend on that. If the channel ends or
@@ -216,7 +215,7 @@ func (e *Event) giveUp(c *ChannelChange) {
 	if c.End {
 		ended = no
 		e.putChannel(no, channel{name: c.Name})
-		e.endLots(func(lot *standing.Lot) bool { return lot.Channel == c.Name })
+		e.endLots(func(lot *Lot) bool { return lot.Channel == c.Name })
 	}
 	for seat := range e.seatsOfChannel(no) {
 		if !c.End && (c.Seats.has(seat) || c.IfFree.has(seat)) {

@@ -4,7 +4,6 @@ import (
 	"maps"
 
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // Counts are the numbers of an event's seats by status. They add up to all its seats.
@@ -46,7 +45,7 @@ type Event struct {
 	bookingPages []*bookingPage
 	keys         keyTable
 	reasons      map[uint32]*reasonPage // by the number of the page of seats; clone copies the map
-	lots         standing.Lots          // the places of areas that are off general sale; clone copies them
+	lots         Lots                   // the places of areas that are off general sale; clone copies them
 	nextEnd      int64                  // derived, unix ms: no block or allotment ends earlier
 	ring         []uint32               // the seat that version v changed is at v % len(ring); derived, see recordChange
 	ringFrom     uint64                 // the ring holds versions above this one

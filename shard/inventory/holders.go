@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/usherhq/usher/shard/dense"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // holderCounts has the seats and places of each holder, held plus booked. They are counted only if there is a limit. The counts
@@ -48,8 +48,8 @@ func (h *holderCounts) add(holder []byte, n int) {
 	s := h.find(holder, hash)
 	if s == nil {
 		h.index.add(hash, uint32(len(h.list)))
-		h.list = dense.Append(h.list, holderCount{len(h.text), uint32(len(holder)), uint32(n)})
-		h.text = dense.Append(h.text, holder...)
+		h.list = table.Append(h.list, holderCount{len(h.text), uint32(len(holder)), uint32(n)})
+		h.text = table.Append(h.text, holder...)
 	} else if h.list[s.record].seats += uint32(n); h.list[s.record].seats == 0 {
 		h.remove(s.record)
 	}

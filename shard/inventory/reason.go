@@ -4,8 +4,6 @@ import (
 	"iter"
 	"maps"
 	"slices"
-
-	"github.com/usherhq/usher/shard/standing"
 )
 
 // reasonPage says why the seats of one page are off sale, and until when. A snapshot shares it, like a seatPage.
@@ -139,7 +137,7 @@ func (e *Event) endBlocks(now int64) {
 			e.endBlock(seat)
 		}
 	}
-	e.endLots(func(lot *standing.Lot) bool { return orNever(lot.Until) <= now })
+	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now })
 	e.nextEnd = min(next, e.lots.NextEnd())
 }
 

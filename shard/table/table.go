@@ -1,5 +1,5 @@
-// Package table stores records by number, in pages that snapshots share. It keeps their digest up to date, and drops a page once
-// all its records may be forgotten.
+// Package table stores records by number. A [Table] keeps them in copy-on-write pages that snapshots share, keeps their
+// digest up to date, and drops a page once all its records may be forgotten. A [DenseMap] indexes them.
 package table
 
 import (

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // asExample is set in the environment of a test binary that is to run the example instead of the tests.
@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 // TestThreePrograms runs the example as its package comment describes, and counts the seats.
 func TestThreePrograms(t *testing.T) {
 	dir := t.TempDir()
-	join := []string{peertest.Reserve(t), peertest.Reserve(t), peertest.Reserve(t)}
+	join := []string{testkit.ReservePort(t), testkit.ReservePort(t), testkit.ReservePort(t)}
 	holds := make([]int, 3)
 	var selling, running sync.WaitGroup
 	sold := make(chan struct{})

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/usherhq/usher/raftfsm/peer/peertest"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // The port of a killed node stays in use for a moment. The next node waits for it, but not forever.
 func TestListenWaitsForThePortOfTheDead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		addr := peertest.Reserve(t) // so that no other process takes the port when it is free
+		addr := testkit.ReservePort(t) // so that no other process takes the port when it is free
 		before, err := net.Listen("tcp", addr)
 		if err != nil {
 			t.Fatal(err)

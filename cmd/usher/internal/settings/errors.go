@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/raftfsm/assembly"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
 )
 
 // FlagOf maps the fields of engine.Config, engine.Cluster and engine.RestoreOptions to the flags that set them.
@@ -39,7 +39,7 @@ func InFlags(err error) error {
 	if text := serverFields.Replace(err.Error()); text != err.Error() {
 		return &flagError{text, err}
 	}
-	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), assembly.StillAnswers) {
+	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), bootstrap.StillAnswers) {
 		return &flagError{err.Error() + "; if that directory is permanently lost, use --replace-lost", err}
 	}
 	var invalid *engine.InvalidError

@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/usherhq/usher/raftfsm/calmlog"
+	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
 // LogFlags are the flags of commands that log.
@@ -29,7 +29,7 @@ func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 	if f.LogFormat == "json" {
 		h = slog.NewJSONHandler(w, opts)
 	}
-	return calmlog.New(slog.New(h))
+	return telemetry.Throttle(slog.New(h))
 }
 
 // LogsJSON reports whether a command line asks for logs as JSON. It reads the arguments before they

@@ -1,6 +1,6 @@
 // The order in which "best available" sells a chart's seats to buyers who each ask for one, while the event allows orphans.
 //
-// It follows shard/seating.Best and engine/internal/floorplan: the seat nearest to the first focal point, on any floor, and of seats
+// It follows shard/seating.Best and engine/internal/core/catalog: the seat nearest to the first focal point, on any floor, and of seats
 // that are equally near the first in the chart. Distances are compared on the server's grid, whose rounding decides near ties.
 import type { Api } from '../../api/types';
 import { boxAround } from '../geometry/plane';

@@ -1,0 +1,236 @@
+package billing
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Account is all that callers are told about a booking's money. It is the only place that adds payments and refunds up.
+type Account struct {
+	Ledger *ledger.Ledger // nil if nothing has a price
+
+	// These are as in engine.Booking.
+	Method                     string
+	Currency                   [3]byte
+	Amount, Refunded, ToReturn int64
+	State                      inventory.MoneyState
+
+	Debts    []Debt
+	Disputes []shard.DisputeRecord
+
+	entries []ledger.Entry
+	byShop  bool // the shop has collected the sale's payment
+}
+
+// Debt is what the shop or an earlier system owes of one payment.
+type Debt struct {
+	Method string
+	Payout shard.JournalEntry // the entry that settles it
+}
+
+// AccountOf returns the account of a booking. For a booking over several events, call SplitByEvent next.
+func AccountOf(v txn.View, booking uint32) *Account {
+	ev := v.Inventory()
+	sale := paymentOf(v, booking, ledger.Sale)
+	a := &Account{Method: sale.entry.Method, Currency: sale.Currency, Amount: sale.entry.Amount, State: sale.Money, byShop: sale.byShop}
+	a.addPayment(v, &sale, true)
+	spent := v.Seats().ExtraPayments(v.No, booking)
+	for _, n := range v.Office.PaymentsOf(v.No, booking) {
+		p, isSpent := paymentOf(v, n, ledger.Move), slices.Contains(spent, n)
+		if isSpent {
+			a.Currency, a.Amount, a.State = p.Currency, a.Amount+p.Amount, stateOfBoth(a.State, p.Money)
+		}
+		if isSpent || p.entry.State == ledger.Succeeded { // money for a change that was not made is refunded
+			a.addPayment(v, &p, isSpent)
+		}
+	}
+	if a.Currency == [3]byte{} {
+		return a
+	}
+	at := func(e ledger.Entry) time.Time { return cmp.Or(e.At, sale.entry.At) }
+	rank := func(e ledger.Entry) int { // within a millisecond, payments come first
+		if e.Type == ledger.Payment {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(a.entries, func(x, y ledger.Entry) int { return cmp.Or(at(x).Compare(at(y)), rank(x)-rank(y)) })
+	a.Ledger = ledger.New(string(a.Currency[:]), a.entries)
+	if l := a.Ledger; l.Kept > max(l.Net, 0) { // a chargeback exceeds its own payment
+		all := refunds{entries: a.entries}
+		all.limitKept(l.Kept, l.Paid-l.ChargedBack)
+		a.entries, a.Ledger = all.entries, ledger.New(l.Currency, all.entries)
+	}
+	// A shop's backend need not record its payouts, so only the counter's debts keep a payment from being refunded.
+	if a.State == inventory.MoneyReturned && slices.ContainsFunc(a.Debts, func(d Debt) bool { return isTender(d.Method) }) {
+		a.State = inventory.MoneyReturning
+	}
+	for _, r := range v.Office.Resales(v.No, booking) {
+		if r.Status == boxoffice.ResaleOpen && ev.Booking(booking).State == inventory.BookingBooked {
+			a.Ledger.ForResale += r.Amount
+		}
+	}
+	return a
+}
+
+// ledgerOf returns the ledger of one payment.
+func ledgerOf(v txn.View, p *paymentRecord) *ledger.Ledger {
+	var a Account
+	a.addPayment(v, p, true)
+	return ledger.New(string(p.Currency[:]), a.entries)
+}
+
+// stateOfBoth returns the state that stands for two payments.
+func stateOfBoth(a, b inventory.MoneyState) inventory.MoneyState {
+	for _, state := range [...]inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyElsewhere, inventory.MoneyTaken} {
+		if a == state || b == state {
+			return state
+		}
+	}
+	return a
+}
+
+// paymentRecord is the booking record of a sale or of an extra payment.
+type paymentRecord struct {
+	*inventory.Booking
+	number    uint32
+	entry     ledger.Entry
+	byShop    bool
+	enteredAs string // the method before any correction
+}
+
+func paymentOf(v txn.View, n uint32, why ledger.Reason) paymentRecord {
+	ev := v.Inventory()
+	p := paymentRecord{Booking: ev.Booking(n), number: n}
+	p.entry = ledger.Entry{
+		Type: ledger.Payment, Reason: why, State: ledger.Succeeded, Amount: v.Seats().PaidAmount(p.Booking), At: localtime.FromLog(p.BookedAt),
+		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
+	}
+	p.enteredAs, p.entry.PaymentID, _ = strings.Cut(string(ev.BookingPayment(n)), ":")
+	p.entry.Method, p.byShop = correctedMethod(v, n, p.enteredAs), v.Catalog.CollectedByShop(p.enteredAs)
+	switch c, _ := v.Seats().Checkout(p.Checkout); {
+	case p.Money == inventory.MoneyElsewhere:
+		p.entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
+	case p.Money == inventory.MoneyUncollected, p.Money == inventory.MoneyReturned && p.Refunded == 0 && p.Amount > 0 && covered(v, n) == 0:
+		p.entry.State = ledger.Cancelled
+	case p.Money == inventory.MoneyReserved, c.State == shard.CheckoutUnwinding && !c.Taken:
+		p.entry.State = ledger.Pending
+	}
+	return p
+}
+
+var reasons = map[shard.RefundReason]ledger.Reason{
+	shard.RefundForCancellation: ledger.Cancellation, shard.RefundForMove: ledger.Move, shard.RefundForResale: ledger.Resale, shard.RefundOfKept: ledger.Waived,
+}
+
+// addPayment adds the entries of a payment. spent says whether it is part of the booking's Amount.
+func (a *Account) addPayment(v txn.View, p *paymentRecord, spent bool) {
+	if p.Currency == [3]byte{} {
+		return
+	}
+	first := p.entry
+	if first.Reason == ledger.Sale {
+		first.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, p.number)).Voucher
+	}
+	if a.entries = append(a.entries, first); first.State == ledger.Cancelled {
+		return
+	}
+	entries := v.Office.Journal(v.No, p.number)
+	kept, methodThen := shard.JournalSum(entries, shard.JournalKept), p.enteredAs
+	r := newRefunds(v, p, shard.JournalSum(entries, shard.JournalRefund), kept)
+	for e := range entries {
+		next := p.entry
+		next.Reason, next.Amount, next.At = reasons[e.Reason], e.Amount, localtime.FromLog(e.At)
+		switch e.Kind {
+		case shard.JournalKept:
+			next.Type, next.State = ledger.Kept, ledger.Succeeded
+			r.entries = append(r.entries, next)
+		case shard.JournalTender:
+			methodThen = tenders[e.Reason]
+		case shard.JournalRefund:
+			r.add(next, p.byShop || p.Money == inventory.MoneyElsewhere)
+		case shard.JournalPayout:
+			r.payOut(e, methodThen)
+		}
+	}
+	chargedBack := a.addDisputes(v, p, &r)
+	r.limitKept(kept, p.entry.Amount-chargedBack)
+	a.entries = append(a.entries, r.entries...)
+	debt := r.debt(p.number)
+	if debt.Amount > 0 {
+		a.Debts = append(a.Debts, Debt{p.entry.Method, debt})
+	}
+	// A shop that has collected the sale pays Refunded back, so it must not include what a provider has refunded.
+	if spent && p.Money != inventory.MoneyElsewhere && p.byShop == a.byShop {
+		a.Refunded += r.returned
+	} else {
+		a.ToReturn += debt.Amount
+	}
+}
+
+// SplitByEvent gives each event of a bundle its share of the entries. Money that leaves the payment, or is kept, uses up the
+// shares of the first events first, and the last event bears what exceeds the payment.
+func (a *Account) SplitByEvent(bundle *shard.BundleInfo, parts []records.Part) {
+	a.split(bundle, func(part int) string { return parts[part].Event.ID })
+}
+
+// KeepShare is SplitByEvent, but leaves only the entries of one part of the bundle in the ledger.
+func (a *Account) KeepShare(bundle *shard.BundleInfo, part int, eventID string) {
+	ids := make([]string, len(bundle.Parts))
+	ids[part] = eventID
+	if a.split(bundle, func(part int) string { return ids[part] }); a.Ledger != nil {
+		a.Ledger = a.Ledger.OfEvent(eventID)
+	}
+}
+
+func (a *Account) split(bundle *shard.BundleInfo, eventID func(part int) string) {
+	if a.Ledger == nil {
+		return
+	}
+	reversals := make(map[int64]int) // by amount
+	for _, e := range a.Ledger.Entries {
+		if e.Type == ledger.ChargebackReversal {
+			reversals[e.Amount]++
+		}
+	}
+	var split []ledger.Entry
+	used := int64(0)
+	for _, e := range a.Ledger.Entries {
+		from := int64(0)
+		switch {
+		case e.Type == ledger.Chargeback && reversals[e.Amount] > 0: // it uses nothing up, and is split like its reversal
+			reversals[e.Amount]--
+		case e.Type != ledger.Payment && e.Type != ledger.ChargebackReversal && e.State != ledger.Cancelled:
+			from, used = used, used+e.Amount
+		}
+		to := from + e.Amount
+		for i, p := range bundle.Parts {
+			end := min(to, p.Amount)
+			if i == len(bundle.Parts)-1 {
+				end = to
+			}
+			e.EventID, e.Amount = eventID(i), max(end-max(from, 0), 0)
+			if from, to = from-p.Amount, to-p.Amount; e.Amount > 0 || e.Type == ledger.Payment {
+				split = append(split, e)
+			}
+		}
+	}
+	a.Ledger = ledger.New(a.Ledger.Currency, split)
+}
+
+// HideStaff removes the names of sellers and operators, which are not for buyers.
+func (a *Account) HideStaff() {
+	for i := range a.entries {
+		a.entries[i].Seller, a.entries[i].PaidOutBy = "", ""
+	}
+}

@@ -1,0 +1,218 @@
+// Package billing works out what a hold costs, and what was paid for each place of a booking. The log stores only totals
+// and terms, so both are computed from the price list that the hold was made with. Package pricing has the arithmetic.
+//
+// refunds.go says who pays a refund out and how much the organizer keeps, account.go builds the ledger of a booking, and
+// orders.go validates what a shop stores with one.
+package billing
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Sale is the price of some places.
+type Sale struct {
+	codes []uint32 // one for each place, as eachPlace returns them
+	*pricing.Bill
+}
+
+// Compute works out the price of a hold's seats. The Bill is nil if nothing costs anything.
+func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (Sale, error) {
+	list, err := ref.PricesAt(terms.Hold)
+	if err != nil {
+		return Sale{}, err
+	}
+	s := Sale{codes: eachPlace(seats)}
+	if list.Currency == "" && len(terms.Types) == 0 {
+		return s, nil
+	}
+	places := AppendPlaces(make([]pricing.Place, 0, 6), list.Chart, s.codes)
+	for i, code := range s.codes {
+		if _, kept := slices.BinarySearch(terms.Channel.Seats, code); kept {
+			places[i].Channel = terms.Channel.Name
+		}
+	}
+	assignTypes(places, s.codes, terms.Types)
+	s.Bill = priceOn(list.List, places, &terms.HoldTerms)
+	if list.Chart != ref.Chart { // seats may have got other ids since
+		for i, code := range s.codes {
+			if no, _, ok := inventory.SplitCode(code); ok {
+				s.Places[i].AreaID = ref.Chart.Areas()[no].AreaID
+			} else {
+				s.Places[i].SeatID = ref.Chart.ID(code)
+			}
+		}
+	}
+	return s, nil
+}
+
+// priceOn returns the price of places with the voucher of some terms.
+func priceOn(list *pricing.List, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.Bill {
+	if t.Discount.Listed {
+		return list.PriceWith(places, listedVoucher(t))
+	}
+	return list.Price(places, t.Voucher)
+}
+
+// listedVoucher returns the voucher of a hold that has its discount in its terms.
+func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
+	v := pricing.CodedVoucher{Code: t.Voucher, Voucher: pricing.Voucher{Percent: pricing.Percent(t.Discount.Percent)}}
+	if v.Percent == 0 {
+		v.Amount = &pricing.Money{Amount: t.Discount.Amount}
+	}
+	return v
+}
+
+// OfHold returns the price of a hold that has these seats in this event.
+func OfHold(ctx context.Context, ref *catalog.Event, hold uint32, seats []uint32) (s Sale, err error) {
+	err = txn.Local(ctx, ref, func(v txn.View) (err error) {
+		terms := v.Office.PriceTerms(v.No, hold)
+		s, err = Compute(v.Event, seats, &terms)
+		return err
+	})
+	return s, err
+}
+
+// OfParts returns the price of a multi-event hold, and the amount of each part. The error is ErrUnknownHold if a part
+// ended so long ago that its seats are unknown.
+func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {
+	amounts = make([]int64, len(parts))
+	for i, p := range parts {
+		if len(p.Seats) == 0 {
+			return payment.Money{}, nil, nil, inventory.ErrUnknownHold
+		}
+		s, err := OfHold(ctx, p.Event, p.Hold, p.Seats)
+		if err != nil {
+			return payment.Money{}, nil, nil, err
+		}
+		if s.Bill != nil {
+			amounts[i] = s.Amount.Amount
+			total, price = Add(total, price, p.Event.ID, s.Bill)
+		}
+	}
+	return total, price, amounts, nil
+}
+
+// AppendPlaces appends the places of a chart with these codes, which eachPlace has returned. It leaves their channels empty.
+func AppendPlaces(places []pricing.Place, x *chart.Index, codes []uint32) []pricing.Place {
+	for _, code := range codes {
+		if no, _, ok := inventory.SplitCode(code); ok {
+			a := &x.Areas()[no]
+			places = append(places, pricing.Place{AreaID: a.AreaID, Category: a.Category})
+			continue
+		}
+		places = append(places, pricing.Place{SeatID: x.ID(code), Category: x.Category(code)})
+	}
+	return places
+}
+
+// assignTypes sets the ticket types of places whose codes in the log are codes: one for each place, in ascending order, with an
+// ordinal as the quantity of an area's code. Types that are not for a certain place go to the last ones that have none: seats
+// first. So do those for seats that the claim did not get, because it accepted others.
+func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
+	rest := make([]boxoffice.TicketType, 0, 4)
+	for _, t := range types {
+		i, ok := slices.BinarySearch(codes, t.Seat)
+		if t.OfSeat && ok {
+			places[i].Type = t.Name
+			continue
+		}
+		rest = append(rest, t)
+	}
+	for _, t := range rest {
+		area, _, ofArea := inventory.SplitCode(t.Seat)
+		left := t.Count
+		for _, areas := range []bool{false, true} {
+			for i := len(places) - 1; i >= 0 && left > 0; i-- {
+				in, _, isPlace := inventory.SplitCode(codes[i])
+				if places[i].Type == "" && isPlace == areas && (!t.OfSeat || !ofArea || isPlace && in == area) {
+					places[i].Type = t.Name
+					left--
+				}
+			}
+		}
+	}
+}
+
+// eachPlace returns one code for each place: an area's code of a quantity becomes that many, with ordinals from 1.
+// Without areas it returns codes itself.
+func eachPlace(codes []uint32) []uint32 {
+	if len(SeatsOf(codes)) == len(codes) {
+		return codes
+	}
+	out := make([]uint32, 0, len(codes))
+	for _, code := range codes {
+		area, n, ok := inventory.SplitCode(code)
+		if !ok {
+			out = append(out, code)
+			continue
+		}
+		for ordinal := uint32(1); ordinal <= n; ordinal++ {
+			out = append(out, inventory.AreaCode(area, ordinal))
+		}
+	}
+	return out
+}
+
+// SeatsOf returns the codes without those of areas, which come last.
+func SeatsOf(codes []uint32) []uint32 {
+	for i, c := range codes {
+		if _, _, area := inventory.SplitCode(c); area {
+			return codes[:i]
+		}
+	}
+	return codes
+}
+
+// Add adds the price of an event's places to that of others. price may be nil.
+func Add(total payment.Money, price *pricing.Price, eventID string, b *pricing.Bill) (payment.Money, *pricing.Price) {
+	if price == nil {
+		price = new(pricing.Price)
+	}
+	total.Amount += b.Amount.Amount
+	if b.Amount.Currency != "" {
+		total.Currency = b.Amount.Currency
+	}
+	for _, p := range b.Places {
+		p.EventID = eventID
+		price.Places = append(price.Places, p)
+	}
+	for _, f := range b.Fees {
+		f.EventID = eventID
+		price.Fees = append(price.Fees, f)
+	}
+	for _, d := range b.Discounts {
+		d.EventID = eventID
+		price.Discounts = append(price.Discounts, d)
+	}
+	return total, price
+}
+
+// TermsForLatePayment copies the pricing terms of an expired hold, for the hold that replaces it when its payment arrives
+// late. The result is nil if the new hold needs none.
+func TermsForLatePayment(ctx context.Context, ref *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
+	err = txn.Local(ctx, ref, func(v txn.View) error {
+		if was := v.Office.PriceTerms(v.No, expired); len(was.Types) > 0 || was.Voucher != "" || v.Prices.NeedsTerms || v.Version > 1 {
+			terms = &boxoffice.EventTerms{Event: v.No, HoldTerms: was.HoldTerms, Instead: was.Hold}
+		}
+		return nil
+	})
+	return terms, err
+}
+
+// Money converts an amount in the log. It returns nil without a currency.
+func Money(amount int64, currency [3]byte) *payment.Money {
+	if currency == [3]byte{} {
+		return nil
+	}
+	return &payment.Money{Amount: amount, Currency: string(currency[:])}
+}

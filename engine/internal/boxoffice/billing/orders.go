@@ -1,0 +1,280 @@
+package billing
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms),
+// converts it to its form in the log, and checks it against what an event's checkout requires.
+
+// OrderDetails has the fields of engine.OrderDetails.
+type OrderDetails struct {
+	OrderReference string
+	Names          map[string]string
+	Email          string
+	Metadata       map[string]any
+	BuyerName      string
+	AcceptedTerms  []string
+}
+
+// IsZero reports whether no field is set.
+func (d *OrderDetails) IsZero() bool {
+	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0 && d.BuyerName == "" && len(d.AcceptedTerms) == 0
+}
+
+// WithoutNames returns the details that do not refer to seats.
+func (d *OrderDetails) WithoutNames() *OrderDetails {
+	rest := *d
+	rest.Names = nil
+	return &rest
+}
+
+// OrderSeats are the places of a hold or a booking in one of its events.
+type OrderSeats struct {
+	EventID string
+	SeatIDs []string
+	Areas   map[string]int // how many places, by area id
+	// Keys takes the place of all the above for a booking, whose tickets may have changed. It has each ticket's boxoffice.Ticket.Key by its
+	// id, and by its seat's id or its PlaceInArea.
+	Keys map[string]uint32
+}
+
+// PlaceInArea returns how requests name the nth place that a hold or a booking has in an area, from 1.
+func PlaceInArea(areaID string, n int) string { return areaID + "#" + strconv.Itoa(n) }
+
+// key returns what the name for a place is stored under; false: there is no such place.
+func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (key uint32, ok bool, err error) {
+	if s.EventID == "" {
+		key, ok = s.Keys[id]
+		return key, ok, nil
+	}
+	at := strings.LastIndexByte(id, '#')
+	isSeat := slices.Contains(s.SeatIDs, id)
+	if !isSeat && at < 0 {
+		return 0, false, nil
+	}
+	ref, err := c.Event(ctx, s.EventID)
+	if err != nil {
+		return 0, false, err
+	}
+	if isSeat {
+		key, ok = ref.Chart.Find(id)
+		return key, ok, nil
+	}
+	n, _ := strconv.Atoi(id[at+1:])
+	area, ok := ref.Chart.FindArea(id[:at])
+	return inventory.AreaCode(uint32(area), uint32(n)), ok && n >= 1 && n <= s.Areas[id[:at]] && id == PlaceInArea(id[:at], n), nil
+}
+
+// ConvertOrder returns the details in their form in the log. seats are those that can have names, by event.
+// Empty names, and metadata without a value, remove what is there.
+func ConvertOrder(ctx context.Context, c *catalog.Catalog, d *OrderDetails, seats []OrderSeats) (o boxoffice.Order, err error) {
+	if o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference); err != nil {
+		return o, err
+	}
+	if o.Email, err = Email(d.Email); err != nil {
+		return o, err
+	}
+	if o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName); err != nil {
+		return o, err
+	}
+	if o.Terms, err = acceptedTerms(d.AcceptedTerms); err != nil {
+		return o, err
+	}
+	if o.Names, err = seatNames(ctx, c, d.Names, seats); err != nil {
+		return o, err
+	}
+	if len(d.Metadata) > boxoffice.MaxOrderFields {
+		return o, input.Invalid("metadata", "has %d fields, at most %d are allowed", len(d.Metadata), boxoffice.MaxOrderFields)
+	}
+	for _, k := range input.SortedKeys(d.Metadata) {
+		f, err := metadataField(k, d.Metadata[k])
+		if err != nil {
+			return o, err
+		}
+		o.Free = append(o.Free, f)
+	}
+	if !o.Fits() {
+		return o, ErrOrderTooLarge
+	}
+	return o, nil
+}
+
+// Email returns an e-mail address as it is stored. It may be empty. The error does not quote the text, because a rejection can be
+// stored as the response to an idempotency key, where no erasure finds it.
+func Email(text string) (string, error) {
+	email, err := orderText("email", text, boxoffice.MaxOrderEmail)
+	if user, host, _ := strings.Cut(email, "@"); email != "" && (user == "" || host == "" || strings.Contains(email, " ")) {
+		return "", input.Invalid("email", "is not an e-mail address, such as ann@example.org")
+	}
+	return email, err
+}
+
+// ErrOrderTooLarge means that a booking would have more names or metadata than fit.
+var ErrOrderTooLarge = input.Invalid("metadata", "the booking would have more than %d fields, or with its names more than %d KB", boxoffice.MaxOrderFields, boxoffice.MaxOrder>>10)
+
+// orderText returns a text as it is stored.
+func orderText(field, v string, limit int) (string, error) {
+	if v = input.NFC(v); hasOddSpace(v) {
+		v = strings.Join(strings.Fields(v), " ")
+	}
+	if !input.Printable(v, limit) {
+		return "", input.Invalid(field, "is longer than %d bytes, or has characters that cannot be printed", limit)
+	}
+	return v, nil
+}
+
+// hasOddSpace reports whether a text has any white space other than single spaces between words.
+func hasOddSpace(v string) bool {
+	last := ' '
+	for _, r := range v {
+		if unicode.IsSpace(r) && (r != ' ' || last == ' ') {
+			return true
+		}
+		last = r
+	}
+	return last == ' ' && v != ""
+}
+
+// seatNames finds the seats that are named. Seats of several events can have the same id, and then the same name.
+func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string, seats []OrderSeats) (list []boxoffice.SeatName, err error) {
+	list = slices.Grow(list, len(names))
+	for _, id := range input.SortedKeys(names) {
+		name, err := orderText("names."+id, names[id], boxoffice.MaxOrderName)
+		if err != nil {
+			return nil, err
+		}
+		known := false
+		for part := range seats {
+			key, ok, err := seats[part].key(ctx, c, id)
+			if err != nil {
+				return nil, err
+			}
+			if ok {
+				list, known = append(list, boxoffice.SeatName{Part: uint32(part), Seat: key, Name: name}), true
+			}
+		}
+		if !known {
+			return nil, input.Invalid("names."+id, "is not one of the seats or tickets. For a place in an area, write its number after the area's id, as in pit#2")
+		}
+	}
+	slices.SortStableFunc(list, boxoffice.CompareSeats)
+	return list, nil
+}
+
+// metadataField converts a field of the metadata. Without a value it is to be removed.
+func metadataField(key string, v any) (f boxoffice.OrderField, err error) {
+	field := "metadata." + key
+	if f.Key, err = orderText(field, key, boxoffice.MaxOrderKey); err != nil {
+		return f, err
+	}
+	if f.Key != key || key == "" || strings.Contains(key, ":") {
+		return f, input.Invalid(field, "has a key that is empty, has a colon, or has leading, trailing or repeated spaces")
+	}
+	switch v := v.(type) {
+	case nil:
+		return f, nil
+	case string:
+		f.Kind, f.Value = boxoffice.FreeText, input.NFC(v)
+	default:
+		text, err := json.Marshal(v)
+		if err != nil || len(text) == 0 || strings.ContainsAny(string(text[:1]), `{["n`) {
+			return f, input.Invalid(field, "must be a string, a number or a boolean")
+		}
+		if f.Kind, f.Value = boxoffice.FreeJSON, string(text); OrderOverflows(f.Value) {
+			return f, input.Invalid(field, "is a number beyond ±1.8e308, which clients cannot read: send it as a string")
+		}
+	}
+	if len(f.Value) > boxoffice.MaxOrderValue {
+		return f, input.Invalid(field, "has %d bytes, at most %d are allowed", len(f.Value), boxoffice.MaxOrderValue)
+	}
+	return f, nil
+}
+
+// OrderOverflows reports whether a JSON value is a number that no float64 holds. One such number makes a client in Go fail on
+// the whole response.
+func OrderOverflows(value string) bool {
+	_, err := strconv.ParseFloat(value, 64)
+	return errors.Is(err, strconv.ErrRange)
+}
+
+// OrderFingerprint returns the text that stands for an order in a fingerprint. Fingerprints are in the log, so it never changes.
+func OrderFingerprint(o *boxoffice.Order) string {
+	b := make([]byte, 0, 256)
+	add := func(texts ...string) {
+		for _, s := range texts {
+			b = append(b, s...)
+		}
+	}
+	add("{", o.Reference, " ", o.Email, " [")
+	for _, n := range o.Names {
+		add("{", strconv.FormatUint(uint64(n.Part), 10), " ", strconv.FormatUint(uint64(n.Seat), 10), " ", n.Name, "} ")
+	}
+	b = bytes.TrimSuffix(b, []byte(" "))
+	add("] [")
+	for _, f := range o.Free {
+		add("{", f.Key, " ", strconv.Itoa(int(f.Kind)), " ", f.Value, "} ")
+	}
+	b = bytes.TrimSuffix(b, []byte(" "))
+	add("]}")
+	if o.BuyerName != "" || len(o.Terms) > 0 {
+		add("\n", o.BuyerName, "\n", strings.Join(o.Terms, "\n")) // none of them has a line break
+	}
+	return string(b)
+}
+
+// AppendOrderAsSent appends an order to the fields of a fingerprint, with the request's names in place of its own, which have seat numbers.
+func AppendOrderAsSent(fields []string, o boxoffice.Order, names map[string]string) []string {
+	o.Names = nil
+	fields = append(fields, OrderFingerprint(&o))
+	for _, id := range input.SortedKeys(names) {
+		fields = append(fields, id, names[id])
+	}
+	return fields
+}
+
+// OrderQuery normalizes a search for orders. metadata is KEY:VALUE.
+func OrderQuery(reference, email, name, metadata string) (o boxoffice.OrderQuery, err error) {
+	o = boxoffice.OrderQuery{Reference: input.NFC(reference), Email: input.NFC(email), Name: input.NFC(name)}
+	for _, f := range [][2]string{{"order_reference", o.Reference}, {"email", o.Email}, {"name", o.Name}} {
+		if f[1] != "" && strings.TrimSpace(f[1]) == "" {
+			return o, input.Invalid(f[0], "has only white space")
+		}
+	}
+	if metadata != "" {
+		var ok bool
+		if o.Key, o.Value, ok = strings.Cut(input.NFC(metadata), ":"); !ok || o.Key == "" {
+			return o, input.Invalid("metadata", "%q is not a key and a value with a colon between them, such as crm_id:4711", metadata)
+		}
+	}
+	return o, nil
+}
+
+// SetName puts a name on one place of a single event's order. An empty name changes nothing.
+func SetName(o *boxoffice.Order, field string, code uint32, name string) (err error) {
+	n := boxoffice.SeatName{Seat: code}
+	if n.Name, err = orderText(field, name, boxoffice.MaxOrderName); err != nil || n.Name == "" {
+		return err
+	}
+	if i, known := slices.BinarySearchFunc(o.Names, n, boxoffice.CompareSeats); known {
+		o.Names[i] = n
+	} else {
+		o.Names = slices.Insert(o.Names, i, n)
+	}
+	if !o.Fits() {
+		return ErrOrderTooLarge
+	}
+	return nil
+}

@@ -1,0 +1,73 @@
+package billing
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// acceptedTerms returns the addresses of terms as they are stored: sorted, each once.
+func acceptedTerms(addresses []string) (list []string, _ error) {
+	if len(addresses) > shard.MaxItems {
+		return nil, input.Invalid("accepted_terms", "has %d addresses, at most %d are allowed", len(addresses), shard.MaxItems)
+	}
+	for i, address := range addresses {
+		address = strings.TrimSpace(address)
+		if err := input.CheckTermsURL(fmt.Sprintf("accepted_terms[%d]", i), address); err != nil {
+			return nil, err
+		}
+		list = append(list, address)
+	}
+	slices.Sort(list)
+	return slices.Compact(list), nil
+}
+
+// CheckAsked returns an error for the first thing that an event's checkout requires and that an order lacks. part is the event's
+// place in the hold, and seats are the hold's seats and areas there.
+func CheckAsked(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32) error {
+	c := ref.Settings.Checkout
+	missing := func(field string) error {
+		return input.Invalid(field, "is required by the checkout of event %s", ref.ID)
+	}
+	switch {
+	case c == nil:
+		return nil
+	case c.Email == eventspec.Required && o.Email == "":
+		return missing("email")
+	case c.Name == eventspec.Required && o.BuyerName == "":
+		return missing("buyer_name")
+	}
+	if c.TicketNames == eventspec.Required {
+		if id := firstUnnamed(o, ref, part, seats); id != "" {
+			return missing("names." + id)
+		}
+	}
+	if c.TermsURL != "" && !slices.Contains(o.Terms, c.TermsURL) {
+		return input.Invalid("accepted_terms", "must include %s, the terms of event %s", c.TermsURL, ref.ID)
+	}
+	return nil
+}
+
+// firstUnnamed returns the first place without a name, as requests refer to it; empty: all have one.
+func firstUnnamed(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32) string {
+	ref, seats = ref.Covering(seats)
+	for _, code := range seats {
+		area, places, inArea := inventory.SplitCode(code)
+		if !inArea && o.NameOn(part, code) == "" {
+			return ref.PlaceID(code)
+		}
+		for n := uint32(1); inArea && n <= places; n++ {
+			if o.NameOn(part, inventory.AreaCode(area, n)) == "" {
+				return PlaceInArea(ref.PlaceID(code), int(n))
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,100 @@
+package billing
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If the
+// office has not listed them, the revision and SoldAs are 0, and the valid tickets come first, in the order of their codes.
+func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
+	return ticketsOf(v, booking, false)
+}
+
+// TicketsToChange is Tickets with what the office must store when it lists them: SoldAs, and each ticket's Off.
+func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
+	tickets, err := ticketsOf(v, booking, true)
+	if err == nil {
+		tickets.SoldAs = v.Office.SoldAs(v.No, booking)
+	}
+	return tickets, err
+}
+
+func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, error) {
+	ev := v.Inventory()
+	if booking == 0 || booking > ev.Bookings() {
+		return boxoffice.Tickets{}, inventory.ErrUnknownBooking
+	}
+	tickets := v.Office.Tickets(v.No, booking)
+	if tickets.Revision != 0 {
+		return tickets, nil
+	}
+	if places, ok := v.Office.Places(v.No, booking); ok {
+		tickets.List = make(boxoffice.TicketList, len(places))
+		for i, p := range places {
+			tickets.List[i] = boxoffice.SoldTicket(p.Seat)
+			tickets.List[i].Type, tickets.List[i].Amount, tickets.List[i].Off = p.Type, p.Amount, max(p.Off, 0)
+		}
+		return tickets, nil
+	}
+	var err error
+	tickets.List, err = ticketsAsSold(v, ev.Booking(booking), ev.BookingSeats(booking), withOff)
+	return tickets, err
+}
+
+// ticketsAsSold computes the tickets of a booking from the terms of its hold. It may have lost some of its seats since.
+func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff bool) (boxoffice.TicketList, error) {
+	terms := v.Office.PriceTerms(v.No, b.Hold)
+	if terms.Seats == nil {
+		terms.Seats = seats
+	}
+	s, err := Compute(v.Event, terms.Seats, &terms)
+	if err != nil {
+		return nil, err
+	}
+	usual := s
+	if withOff && terms.Voucher != "" {
+		terms.Voucher, terms.Discount = "", boxoffice.Discount{}
+		if usual, err = Compute(v.Event, terms.Seats, &terms); err != nil {
+			return nil, err
+		}
+	}
+	left := eachPlace(seats)
+	valid, ended := make(boxoffice.TicketList, 0, len(s.codes)), boxoffice.TicketList(nil)
+	for i, code := range s.codes {
+		t := boxoffice.SoldTicket(code)
+		if s.Bill != nil {
+			if t.Type = s.Places[i].TicketType; b.Money != inventory.MoneyElsewhere {
+				t.Amount, t.Off = s.Paid[i], usual.Paid[i]-s.Paid[i]
+			}
+		}
+		if _, has := slices.BinarySearch(left, code); has {
+			valid = append(valid, t)
+		} else {
+			t.Ended = true
+			ended = append(ended, t)
+		}
+	}
+	return append(valid, ended...), nil
+}
+
+// Exchanged reports for each ticket whether it was sold with another place or type. Its code cannot tell, since a reissue changes
+// that too. terms are those of the sale. The first types of imported tickets are unknown.
+func Exchanged(b *inventory.Booking, tickets boxoffice.TicketList, terms *boxoffice.PriceTerms) []bool {
+	codes := eachPlace(terms.Seats)
+	sold := make([]pricing.Place, len(codes))
+	assignTypes(sold, codes, terms.Types)
+	exchanged := make([]bool, len(tickets))
+	for i, t := range tickets {
+		soldAs := ""
+		if at, found := slices.BinarySearch(codes, t.Key); found {
+			soldAs = sold[at].Type
+		}
+		exchanged[i] = t.Seat != boxoffice.TicketPlace(t.Key) || t.Type != soldAs && b.Money != inventory.MoneyElsewhere
+	}
+	return exchanged
+}

@@ -1,0 +1,62 @@
+package billing
+
+import (
+	"math"
+
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// nextHold stands for a hold that is yet to be made, and so has the current prices.
+const nextHold = math.MaxUint32
+
+// Quote returns what a hold of these seats would cost if it were made now. Those that are allotted to the named channel have its
+// prices, and so have as many places as the channel has free, or has given to the hold that is being replaced (0: none). The Bill
+// is nil if nothing costs anything.
+func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string, replaced uint32) (Sale, error) {
+	t := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
+	for _, seat := range SeatsOf(seats) {
+		if channel != "" && v.Inventory().Channel(seat) == channel {
+			t.Channel.Seats = append(t.Channel.Seats, seat)
+		}
+	}
+	for _, code := range seats[len(SeatsOf(seats)):] {
+		area, places, _ := inventory.SplitCode(code)
+		has, _ := v.Inventory().PlacesOfChannel(replaced, area)
+		t.Channel.AddPlaces(area, min(places, has+v.Inventory().ChannelPlaces(area, channel)))
+	}
+	return Compute(v.Event, seats, &t)
+}
+
+// HasRisen reports whether a hold's total, or any of its places, would cost more in a hold that is made now with the terms next. A place
+// that got cheaper does not make up for another, since the change may drop it. The hold's voucher counts only if next keeps it.
+func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms) (bool, error) {
+	then := v.Office.PriceTerms(v.No, hold.Number)
+	now := then
+	if now.Hold, now.Discount = nextHold, next.Discount; then.Voucher != next.Voucher {
+		then.HoldTerms = boxoffice.HoldTerms{Types: then.Types}
+		now.HoldTerms = then.HoldTerms
+	}
+	was, err := Compute(v.Event, hold.Seats, &then)
+	if err != nil {
+		return false, err
+	}
+	is, err := Compute(v.Event, hold.Seats, &now)
+	risen := is.Total().Amount > was.Total().Amount
+	if was.Bill != nil && is.Bill != nil {
+		for i, paid := range is.Paid {
+			risen = risen || paid > was.Paid[i]
+		}
+	}
+	return risen, err
+}
+
+// Total returns the sum of a sale; zero if nothing costs anything.
+func (s Sale) Total() (total payment.Money) {
+	if s.Bill != nil {
+		total = s.Amount
+	}
+	return total
+}

@@ -1,0 +1,36 @@
+package bookings
+
+import (
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// checkChannel rejects a channel that the event lacks. To a buyer it lacks all.
+func (p *planner) checkChannel() error {
+	if p.Channel != "" && (p.Buyer || p.Inventory().KeyOf(p.Channel) == [16]byte{}) {
+		return input.Invalid("channel", "the event has no channel %q", p.Channel)
+	}
+	return nil
+}
+
+// channelsFor returns the channels that are open to tickets which leave these places.
+func (p *planner) channelsFor(left []uint32) []string {
+	switch ev := p.Inventory(); {
+	case p.Channel != "":
+		return []string{p.Channel}
+	case p.OwnChannels && !p.Buyer:
+		return ev.ChannelsOf(ev.Booking(p.Booking).Hold, left)
+	}
+	return nil
+}
+
+// openChannel gives an exchange the channel that it needs, if that is open to it. It returns the seats and places that come from there.
+func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, after boxoffice.TicketList) []uint32 {
+	ev := p.Inventory()
+	free, take := boxoffice.TicketDifference(p.tickets.List, after)
+	cmd.Channel = ev.ChannelWithKey(ev.KeyFor(&inventory.Item{Seats: take}, p.channelsFor(free)))
+	taken := ev.FromChannel(cmd.Channel, take)
+	cmd.FromChannel = inventory.People(taken)
+	return taken
+}

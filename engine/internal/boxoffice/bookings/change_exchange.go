@@ -1,0 +1,207 @@
+package bookings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// exchanged has the changes of an exchange, by the indexes of their tickets.
+type exchanged map[uint32]*boxoffice.TicketChange
+
+// of returns the change of a ticket, which at first leaves it as it is.
+func (x exchanged) of(t *candidate) *boxoffice.TicketChange {
+	if x[t.number] == nil {
+		x[t.number] = &boxoffice.TicketChange{Index: t.number, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off}
+	}
+	x[t.number].Unused = t.unused
+	return x[t.number]
+}
+
+// exchange returns the places and types that the request gives to tickets. Their amounts are still the old ones.
+func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
+	if err := cmp.Or(c.checkChannel(), c.checkBest()); err != nil {
+		return nil, err
+	}
+	if n := len(c.Change.Seats) + len(c.Areas) + len(c.Types) + len(c.BestFor); n == 0 || max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
+		return nil, input.Invalid("seats", "must name 1 to %d seats and places, unless ticket_types does", seating.MaxSeatsPerHold)
+	}
+	x := make(exchanged)
+	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.moveToBest, c.changeTypes} {
+		if err := step(x); err != nil {
+			return nil, err
+		}
+	}
+	for _, i := range slices.Sorted(maps.Keys(x)) {
+		changes = append(changes, *x[i])
+	}
+	after := c.tickets.List.Exchange(changes, 1)
+	_, take := boxoffice.TicketDifference(c.tickets.List, after)
+	switch same := slices.Equal(after, c.tickets.List); {
+	case same && len(c.Types) > 0:
+		return nil, input.Invalid("ticket_types", "would leave the tickets with the types that they have")
+	case same, c.positional && len(take) == 0: // positions cannot be swapped
+		return nil, input.Invalid("seats", "would leave the booking with the seats that it has")
+	}
+	seats := after.Seats()
+	for i := 1; i < len(seats); i++ {
+		if seats[i] == seats[i-1] {
+			return nil, input.Invalid("seats", "would give the booking seat %s twice", c.PlaceID(seats[i]))
+		}
+	}
+	return changes, nil
+}
+
+func (c *candidates) moveSeats(x exchanged) error {
+	for _, from := range sortedKeys(c.Change.Seats) {
+		to, err := c.place(c.Change.Seats[from])
+		if err != nil {
+			return err
+		}
+		t, err := c.one(from)
+		if err != nil {
+			return err
+		}
+		x.of(t).Seat = to
+	}
+	return nil
+}
+
+// one picks the ticket with an id, the one for a seat, or one of those for an area.
+func (c *candidates) one(id string) (*candidate, error) {
+	if isTicketID(id) {
+		t, err := c.byID(id)
+		if err == nil {
+			t.picked = true
+		}
+		return t, err
+	}
+	place, err := c.place(id)
+	if err != nil {
+		return nil, err
+	}
+	taken, ok := c.take(place, 1, nil)
+	if !ok {
+		return nil, fmt.Errorf("%w: %s", c.missing, id)
+	}
+	return taken[0], nil
+}
+
+func (c *candidates) moveAreas(x exchanged) error {
+	for i, a := range c.Areas {
+		from, errFrom := c.area(a.AreaID)
+		to, errTo := c.area(a.ToAreaID)
+		if err := cmp.Or(errFrom, errTo); err != nil {
+			return err
+		}
+		if a.Quantity < 1 || a.Quantity > seating.MaxSeatsPerHold {
+			return input.Invalid(fmt.Sprintf("areas[%d].quantity", i), "%d is not between 1 and %d", a.Quantity, seating.MaxSeatsPerHold)
+		}
+		taken, ok := c.take(from, a.Quantity, nil)
+		if !ok {
+			return fmt.Errorf("%w: %s", c.missing, a.AreaID)
+		}
+		for _, t := range taken {
+			x.of(t).Seat = to
+		}
+	}
+	return nil
+}
+
+func (r *Change) checkBest() error {
+	switch {
+	case r.Best == nil && len(r.BestFor) > 0:
+		return input.Invalid("best", "is required with best_for")
+	case r.Best != nil && int(r.Best.Quantity) != len(r.BestFor):
+		return input.Invalid("best_for", "names %d tickets, but best.quantity is %d", len(r.BestFor), r.Best.Quantity)
+	}
+	return nil
+}
+
+// moveToBest gives tickets the best of the free seats that the request gives to no other.
+func (c *candidates) moveToBest(x exchanged) error {
+	if c.Best == nil {
+		return nil
+	}
+	var named, from []uint32
+	for _, change := range x {
+		named = append(named, change.Seat)
+	}
+	slices.Sort(named)
+	var moving []*boxoffice.TicketChange
+	for _, id := range c.BestFor {
+		t, err := c.one(id)
+		if err != nil {
+			return err
+		}
+		if x[t.number] != nil {
+			return input.Invalid("best_for", "has %s, which the request moves already", id)
+		}
+		moving, from = append(moving, x.of(t)), append(from, t.Seat)
+	}
+	ev := c.Inventory()
+	seats, err := ev.BestForChange(c.Best, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), nil, named)
+	for i, seat := range seats {
+		moving[i].Seat = seat
+	}
+	return err
+}
+
+func (c *candidates) changeTypes(x exchanged) error {
+	offered := c.Prices.Settings
+	if c.Buyer {
+		offered = c.Prices.ForBuyers
+	}
+	for _, id := range sortedKeys(c.Types) {
+		field, name := "ticket_types."+id, strings.TrimSpace(c.Types[id])
+		if p, unknown := errors.AsType[*pricing.Problem](offered.CheckType(field, name)); unknown && name != "" {
+			return input.Invalid(field, "%s", p.What)
+		}
+		t, err := c.toRetype(field, id)
+		if err != nil {
+			return err
+		}
+		x.of(t).Type = name
+	}
+	return nil
+}
+
+// toRetype returns the ticket with an id, or the one for a seat. It may be one that also moves.
+func (c *candidates) toRetype(field, id string) (*candidate, error) {
+	if isTicketID(id) {
+		return c.byID(id)
+	}
+	place, err := c.place(id)
+	if err != nil {
+		return nil, err
+	}
+	switch i := slices.IndexFunc(c.list, func(t candidate) bool { return t.Seat == place }); {
+	case i < 0:
+		return nil, fmt.Errorf("%w: %s", c.missing, id)
+	case c.list[i].InArea():
+		return nil, input.Invalid(field, "is an area: name one of its tickets by its ticket_id")
+	default:
+		return &c.list[i], nil
+	}
+}
+
+// place returns the code of a seat, or of one place in an area.
+func (p *planner) place(id string) (uint32, error) {
+	if seat, ok := p.Chart.Find(id); ok {
+		return seat, nil
+	}
+	if area, ok := p.Chart.FindArea(id); ok {
+		return inventory.AreaCode(uint32(area), 1), nil
+	}
+	return 0, &invalid.UnknownSeatError{SeatIDs: []string{id}}
+}

@@ -1,0 +1,171 @@
+package bookings
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// candidate is a ticket that a request may name.
+type candidate struct {
+	boxoffice.Ticket
+	number uint32 // its index, or the number of its listing
+	used   bool   // it is checked in
+	hasID  bool   // false for a listing that does not know its ticket
+	picked bool
+	unused bool // it was picked because it is unused
+}
+
+// candidates are in the order of their numbers.
+type candidates struct {
+	*planner
+	list    []candidate
+	missing error // for a ticket that is not in the list
+}
+
+// valid returns the booking's valid tickets.
+func (p *planner) valid() *candidates {
+	c := &candidates{planner: p, missing: inventory.ErrNotOfBooking}
+	for i, t := range p.tickets.List {
+		if !t.Ended {
+			_, used := p.Office.CheckinOf(boxoffice.TicketRef{Event: p.No, Booking: p.Booking, Code: t.Key})
+			c.list = append(c.list, candidate{Ticket: t, number: uint32(i), used: used, hasID: true})
+		}
+	}
+	return c
+}
+
+// listed returns the booking's tickets that are for resale.
+func (p *planner) listed() *candidates {
+	c := &candidates{planner: p, missing: boxoffice.ErrNotForResale}
+	for _, r := range p.Office.Resales(p.No, p.Booking) {
+		if r.Status == boxoffice.ResaleOpen {
+			c.list = append(c.list, candidate{Ticket: boxoffice.Ticket{Code: r.Code, Seat: r.Seat, Type: r.Type}, number: r.Number, hasID: r.Ticket != 0})
+		}
+	}
+	return c
+}
+
+// pick sets the tickets that the command changes.
+func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
+	if p.Action == boxoffice.ActionExchange {
+		cmd.Changes, err = p.valid().exchange()
+		return err
+	}
+	c := p.valid()
+	if p.Action == boxoffice.ActionTakeBack {
+		c = p.listed()
+	} else if len(c.list) == 0 {
+		return fmt.Errorf("%w: it has no seats left", inventory.ErrNotOfBooking)
+	}
+	if err := c.pickNamed(); err != nil {
+		return err
+	}
+	all := len(p.Places)+len(p.Typed)+len(p.TicketIDs) == 0
+	for _, t := range c.list {
+		switch {
+		case !t.picked && !all:
+		case p.Action == boxoffice.ActionTakeBack:
+			cmd.Resales = append(cmd.Resales, t.number)
+		default:
+			cmd.Changes = append(cmd.Changes, boxoffice.TicketChange{Index: t.number, Unused: t.unused})
+		}
+	}
+	return nil
+}
+
+// pickNamed picks the tickets of the request, the most specific first, so that a count does not take a ticket that is named.
+func (c *candidates) pickNamed() error {
+	for _, id := range c.TicketIDs {
+		t, err := c.byID(id)
+		if err != nil {
+			return err
+		}
+		if t.picked {
+			return input.Invalid("ticket_ids", "has %s twice", id)
+		}
+		t.picked = true
+	}
+	for _, typed := range c.Typed {
+		area, err := c.area(typed.AreaID)
+		if err != nil {
+			return err
+		}
+		if _, ok := c.take(area, typed.Count, &typed.Type); !ok {
+			return fmt.Errorf("%w: %d × %s with %s", c.missing, typed.Count, typed.AreaID, typeText(typed.Type))
+		}
+	}
+	for _, code := range c.Places {
+		if _, ok := c.take(boxoffice.TicketPlace(code), int(inventory.People([]uint32{code})), nil); !ok {
+			return fmt.Errorf("%w: %s", c.missing, c.PlaceID(code))
+		}
+	}
+	return nil
+}
+
+func typeText(name string) string {
+	if name == "" {
+		return "no ticket type"
+	}
+	return "the ticket type " + name
+}
+
+// take picks n more tickets for a seat or an area, of one type unless that is nil. It prefers unused ones, and then the last.
+func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candidate, ok bool) {
+	for _, anyone := range []bool{c.positional, true} { // a positional command takes the last ones, used or not
+		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
+			if t := &c.list[i]; t.Seat == place && !t.picked && (anyone || !t.used) && (ofType == nil || t.Type == *ofType) {
+				t.picked, t.unused = true, !anyone && t.InArea()
+				taken = append(taken, t)
+			}
+		}
+	}
+	return taken, len(taken) == n
+}
+
+// byID returns the ticket with an id.
+func (c *candidates) byID(id string) (*candidate, error) {
+	raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id))) // people type ids in capitals
+	if !ok || raw.Group != c.Group || raw.Event != c.No || raw.Booking != c.Booking || !raw.MadeWith(&c.Ciphers) {
+		return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
+	}
+	if i := slices.IndexFunc(c.list, func(t candidate) bool { return t.hasID && t.Code == raw.Code }); i >= 0 {
+		return &c.list[i], nil
+	}
+	if c.Action == boxoffice.ActionTakeBack {
+		return nil, fmt.Errorf("%w: %s", c.missing, id)
+	}
+	return nil, fmt.Errorf("%w: %s", boxoffice.ErrTicketEnded, id)
+}
+
+// area returns the code of one place in an area.
+func (p *planner) area(id string) (uint32, error) {
+	no, ok := p.Chart.FindArea(id)
+	if !ok {
+		return 0, fmt.Errorf("%w: %s", inventory.ErrUnknownArea, id)
+	}
+	return inventory.AreaCode(uint32(no), 1), nil
+}
+
+// sortedKeys returns the keys of a request's map with ticket ids first, as in pickNamed.
+func sortedKeys(m map[string]string) []string {
+	rank := func(id string) int {
+		if isTicketID(id) {
+			return 0
+		}
+		return 1
+	}
+	return slices.SortedFunc(maps.Keys(m), func(a, b string) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a, b)) })
+}
+
+func isTicketID(id string) bool {
+	_, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
+	return ok
+}

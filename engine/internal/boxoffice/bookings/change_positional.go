@@ -1,0 +1,76 @@
+package bookings
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// While a cluster is being upgraded to shard.TicketsVersion, the requests that its older nodes accept must go on working. They
+// are planned like all others, and then translated to the positional commands that those nodes know.
+
+// isPositional reports whether positional commands can express the request.
+func (r *Change) isPositional() bool {
+	for from := range r.Seats {
+		if isTicketID(from) {
+			return false
+		}
+	}
+	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Typed)+len(r.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) == 0
+}
+
+// asPositional translates a command about tickets that are not listed.
+func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
+	before, after := p.tickets.List, c.After(p.Office, p.Now, p.tickets.List)
+	free, _ := boxoffice.TicketDifference(before, after)
+	switch p.Action {
+	case boxoffice.ActionCancel:
+		cancel := shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Key: c.Key}
+		if differInArea(before.Valid()) { // the refund depends on which places are left
+			return &boxoffice.CancelPlaces{Cancel: cancel, Has: before.Seats()}
+		}
+		return &cancel
+	case boxoffice.ActionGiveBack:
+		has := slices.DeleteFunc(placesOf(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
+		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}
+	case boxoffice.ActionTakeBack:
+		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Places, Key: c.Key}
+	}
+	move := &boxoffice.MoveBooking{Event: c.Event, Booking: c.Booking, Hold: c.Hold, Settings: c.Settings, Refund: c.Refund, Payment: c.Payment, Key: c.Key}
+	places := placesOf(after)
+	for i, t := range before {
+		if !t.Ended && t.Code == after[i].Code {
+			move.Places, _ = boxoffice.WithPlace(move.Places, places[i])
+		}
+	}
+	for i, t := range before {
+		if t.Code != after[i].Code {
+			pair := boxoffice.Pair{From: t.Key}
+			places[i].Seat = after[i].Seat
+			move.Places, pair.To = boxoffice.WithPlace(move.Places, places[i])
+			move.Pairs = append(move.Pairs, pair)
+		}
+	}
+	return move
+}
+
+// placesOf returns a place for each ticket, named by its key.
+func placesOf(tickets boxoffice.TicketList) []boxoffice.Place {
+	places := make([]boxoffice.Place, len(tickets))
+	for i, t := range tickets {
+		places[i] = boxoffice.Place{Seat: t.Key, Type: t.Type, Amount: t.Amount, Off: t.Off}
+	}
+	return places
+}
+
+// differInArea reports whether two places of one area have cost different amounts.
+func differInArea(valid boxoffice.TicketList) bool {
+	for i := 1; i < len(valid); i++ {
+		if valid[i].Seat == valid[i-1].Seat && valid[i].Amount != valid[i-1].Amount {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,107 @@
+package bookings
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// breaches says how a booking's tickets break the rules that a claim must follow.
+type breaches struct {
+	missing       *pricing.Missing // the first ticket rule that is broken
+	unaccompanied int              // how many tickets break such rules
+	apart         []uint32         // the other seats of tables that the booking has only a part of
+}
+
+func breachesOf(v txn.View, tickets boxoffice.TicketList) (b breaches) {
+	count := make(map[string]int)
+	for _, t := range tickets.Valid() {
+		count[t.Type]++
+	}
+	b.missing, b.unaccompanied = v.Prices.Company(count), v.Prices.Unaccompanied(count)
+	if plan := v.Inventory().Plan(); plan != nil {
+		b.apart = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
+		b.apart = slices.DeleteFunc(b.apart, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
+	}
+	return b
+}
+
+// checkRules decides whether the event's rules allow a booking to have these tickets in place of its present ones. A booking may
+// already break a rule, after an import or an override, or because the rule is newer. A change then must not make that worse.
+//
+// The holder's limit and the seats of its invitations also depend on its other holds and bookings, which may change at any moment.
+// The log checks them, with the function that it uses for claims.
+func (p *planner) checkRules(tickets boxoffice.TicketList) error {
+	if p.overrides() {
+		return nil
+	}
+	before, after := breachesOf(p.View, p.tickets.List), breachesOf(p.View, tickets)
+	field, mayHave := "seat_ids", func(uint32) bool { return true }
+	switch p.Action {
+	case boxoffice.ActionExchange:
+		field = "seats"
+	case boxoffice.ActionTakeBack: // whoever had only a part of a table gets that part back
+		listed := p.listed().list
+		mayHave = func(seat uint32) bool {
+			return slices.ContainsFunc(listed, func(t candidate) bool { return t.Seat == seat })
+		}
+	}
+	for _, seat := range after.apart {
+		if !slices.Contains(before.apart, seat) && mayHave(seat) {
+			return input.Invalid(field, "would leave the booking with only some seats of %s, which is sold whole", tableOf(p.Chart, seat))
+		}
+	}
+	if after.unaccompanied > before.unaccompanied && !p.isBoxOfficeWork() {
+		return after.missing
+	}
+	return nil
+}
+
+// isBoxOfficeWork reports whether the request is one that only staff can make. Ticket rules do not stop those: an adult who
+// cannot come must be refunded, whoever then takes the child.
+func (r *Change) isBoxOfficeWork() bool {
+	return !r.Buyer && (r.Action == boxoffice.ActionCancel || r.Action == boxoffice.ActionExchange)
+}
+
+func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " + x.Row(seat) }
+
+// Warnings tells staff which rules a booking breaks after a request that they did not stop.
+func Warnings(v txn.View, r *Change) (all []chart.Problem, err error) {
+	ev := v.Inventory()
+	if !r.overrides() && !r.isBoxOfficeWork() || ev.Booking(r.Booking).State != inventory.BookingBooked {
+		return nil, nil
+	}
+	tickets, err := billing.Tickets(v, r.Booking)
+	if err != nil {
+		return nil, err
+	}
+	b := breachesOf(v, tickets.List)
+	if b.missing != nil {
+		all = append(all, chart.Problem{Where: "ticket_rules." + b.missing.Type, Problem: "overridden: " + b.missing.Error()})
+	}
+	if !r.overrides() {
+		return all, nil
+	}
+	for _, seat := range b.apart {
+		p := chart.Problem{Where: "seat_ids", Problem: fmt.Sprintf("overridden: %s is only sold whole", tableOf(v.Chart, seat))}
+		if !slices.Contains(all, p) {
+			all = append(all, p)
+		}
+	}
+	var over inventory.Outcome
+	if r.Action == boxoffice.ActionTakeBack && v.Seats().RefuseMore(v.No, ev.BookingHolder(r.Booking), 0, &over) != nil {
+		p := chart.Problem{Where: "limits.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats, and may have %d", over.Count, ev.Rules().PerHolder)}
+		if over.Number != 0 {
+			p = chart.Problem{Where: "invitation", Problem: fmt.Sprintf("overridden: the holder has %d seats, and is invited for %d", over.Count, over.Number)}
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}

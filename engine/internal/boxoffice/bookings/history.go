@@ -1,0 +1,208 @@
+package bookings
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/history"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file derives a booking's history from what the state has of it.
+
+// timeline collects the items of a history. What has happened in one log entry is one item.
+type timeline struct {
+	history.History
+	index map[key]int
+}
+
+type key struct {
+	history.Type
+	at   int64
+	door string
+}
+
+// History returns the history of a booking. The error is ErrUnknownBooking, or that of a read.
+func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.History, error) {
+	t := &timeline{}
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return inventory.ErrUnknownBooking
+		}
+		t.History, t.index = history.History{BookingID: v.BookingID(booking), EventID: v.ID, Ended: []history.Place{}}, map[key]int{}
+		t.addSale(v, booking)
+		return nil
+	}); err != nil {
+		return history.History{}, err
+	}
+	err := records.EachPart(ctx, records.Ref{Event: ref, Number: booking}, t.addTickets)
+	slices.SortStableFunc(t.Items, func(a, b history.Item) int { return cmp.Or(a.At.Compare(b.At), turn(a.Type)-turn(b.Type)) })
+	return t.History, err
+}
+
+// turn orders the items of one millisecond: the cancellation of an event comes before that of its booking, and that before a payout.
+func turn(kind history.Type) int {
+	return slices.Index([]history.Type{history.EventCancelled, history.Cancelled, history.KeptRefunded, history.PaidOut}, kind)
+}
+
+// item returns the item of a type at a time, and adds it if it is new. It is valid until the next call.
+func (t *timeline) item(kind history.Type, at time.Time, door string) *history.Item {
+	k := key{kind, at.UnixMilli(), door}
+	i, known := t.index[k]
+	if !known {
+		i, t.index[k] = len(t.Items), len(t.Items)
+		t.Items = append(t.Items, history.Item{Type: kind, At: at.UTC(), Door: door})
+	}
+	return &t.Items[i]
+}
+
+func (t *timeline) logged(kind history.Type, at int64) *history.Item {
+	return t.item(kind, localtime.FromLog(at), "")
+}
+
+// addSale adds what belongs to the booking as a whole.
+func (t *timeline) addSale(v txn.View, booking uint32) {
+	b, order := v.Inventory().Booking(booking), v.Office.Order(v.No, booking)
+	if order.Imported {
+		t.logged(history.Booked, order.BookedAt)
+		t.logged(history.Imported, b.BookedAt)
+	} else {
+		t.logged(history.Booked, b.BookedAt).By = v.Office.Seller(v.No, booking)
+	}
+	account := billing.AccountOf(v, booking)
+	if account.Ledger != nil {
+		t.addLedger(v, booking, account.Ledger)
+	}
+	if b.State == inventory.BookingCancelled {
+		t.logged(history.Cancelled, b.CancelledAt)
+	}
+	for _, n := range billing.Payments(v, booking) {
+		for _, c := range billing.Corrections(v, n) {
+			it := t.logged(history.TenderCorrected, c.At)
+			it.Method, it.By = c.Method, c.By
+		}
+	}
+	for _, d := range account.Disputes {
+		opened := t.logged(history.Disputed, d.OpenedAt)
+		opened.Reason, opened.Disputed = d.Reason, billing.Money(d.Amount, account.Currency)
+		if outcome, closed := outcomes[d.Status]; closed {
+			t.logged(outcome, d.ClosedAt).Disputed = billing.Money(d.Amount, account.Currency)
+		}
+	}
+}
+
+var outcomes = map[shard.DisputeStatus]history.Type{shard.DisputeWon: history.DisputeWon, shard.DisputeLost: history.DisputeLost}
+
+func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
+	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {
+		if first := it.Paid == nil && it.Refunded == nil && it.Owed == nil && it.Kept == nil; first {
+			it.Method = e.Method
+		} else if it.Method != e.Method {
+			it.Method = ""
+		}
+		*sum = &payment.Money{Amount: cmp.Or(*sum, &payment.Money{}).Amount + e.Amount, Currency: l.Currency}
+	}
+	b, unspent := v.Inventory().Booking(booking), unspentPayments(v, booking)
+	for _, e := range l.Entries {
+		kind := kinds[e.Reason]
+		switch {
+		case kind == "" || e.At.IsZero() || e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal:
+			continue // disputes have items of their own, and the refunds of old releases no time
+		case kind != history.Booked && slices.Contains(unspent, e.PaymentID):
+			if kind = history.Returned; e.Type == ledger.Payment {
+				continue
+			}
+		case kind == history.TicketsCancelled && b.State == inventory.BookingCancelled && e.At.UnixMilli() == b.CancelledAt:
+			kind = history.Cancelled
+		}
+		switch it := t.item(kind, e.At, ""); {
+		case e.Type == ledger.Kept: // also if it has gone back since
+			add(it, &it.Kept, &e)
+		case e.State == ledger.Cancelled:
+		case e.State == ledger.Owed:
+			add(it, &it.Owed, &e)
+		case e.Type == ledger.Payment:
+			add(it, &it.Paid, &e)
+			it.By = e.Seller
+		case e.Type == ledger.Refund:
+			add(it, &it.Refunded, &e)
+		}
+		if !e.PaidOutAt.IsZero() {
+			it := t.item(history.PaidOut, e.PaidOutAt, "")
+			e.Method = cmp.Or(e.PaidOutWith, e.Method)
+			add(it, &it.Refunded, &e)
+			it.By = e.PaidOutBy
+		}
+	}
+}
+
+var kinds = map[ledger.Reason]history.Type{
+	ledger.Sale: history.Booked, ledger.Move: history.Moved, ledger.Cancellation: history.TicketsCancelled, ledger.Resale: history.Resold,
+	ledger.Waived: history.KeptRefunded,
+}
+
+// unspentPayments returns the ids of the payments for moves that were not made.
+func unspentPayments(v txn.View, booking uint32) (ids []string) {
+	spent := v.Seats().ExtraPayments(v.No, booking)
+	for _, n := range v.Office.PaymentsOf(v.No, booking) {
+		if _, id, _ := strings.Cut(string(v.Inventory().BookingPayment(n)), ":"); id != "" && !slices.Contains(spent, n) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+var scans = map[boxoffice.ScanKind]history.Type{boxoffice.ScanEntry: history.CheckedIn, boxoffice.ScanExit: history.CheckedOut, boxoffice.ScanDuplicate: history.ScannedTwice}
+
+// addTickets adds what has happened in one event of the booking.
+func (t *timeline) addTickets(v txn.View, booking uint32) error {
+	tickets, err := billing.Tickets(v, booking)
+	if err != nil {
+		return err
+	}
+	b := v.Inventory().Booking(booking)
+	about := func(it *history.Item, seat uint32) { it.Places = append(it.Places, historyPlace(v, seat)) }
+	for _, one := range tickets.List {
+		if one.ReissuedAt != 0 {
+			about(t.logged(history.Reissued, one.ReissuedAt), one.Seat)
+		}
+		for _, scan := range v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: one.Key}) {
+			about(t.item(scans[scan.Kind], localtime.FromLog(scan.At), scan.Door), one.Seat)
+		}
+		if one.Ended || b.State == inventory.BookingCancelled {
+			t.Ended = append(t.Ended, historyPlace(v, one.Seat))
+		}
+	}
+	for _, r := range v.Office.Resales(v.No, booking) {
+		about(t.logged(history.Listed, r.GivenAt), r.Seat)
+		switch r.Status {
+		case boxoffice.ResaleSold:
+			about(t.logged(history.Resold, r.EndedAt), r.Seat)
+		case boxoffice.ResaleTakenBack:
+			about(t.logged(history.Withdrawn, r.EndedAt), r.Seat)
+		}
+	}
+	if c := v.Office.Cancellation(v.No); c.At != 0 && (b.State == inventory.BookingBooked || c.At <= b.CancelledAt) {
+		t.logged(history.EventCancelled, c.At).Reason = c.Reason
+	}
+	return nil
+}
+
+func historyPlace(v txn.View, seat uint32) history.Place {
+	if _, _, inArea := inventory.SplitCode(seat); inArea {
+		return history.Place{EventID: v.ID, AreaID: v.PlaceID(seat)}
+	}
+	return history.Place{EventID: v.ID, SeatID: v.PlaceID(seat)}
+}

@@ -1,0 +1,199 @@
+package bookings
+
+import (
+	"cmp"
+	"container/heap"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file finds bookings as a box office looks for them: by one text that may be a part of a name, an e-mail address, a
+// code, a ticket or a seat, and newest first. [Search] makes a page from what the text names exactly (search_exact.go), and then
+// from a scan of the orders (search_scan.go).
+//
+// The scan has no index, so a sale costs nothing more for it. It holds a group's lock only to copy a few records.
+
+// Query is a search. It does not use the Order, the Code and the SeatID of its filters.
+type Query struct {
+	records.BookingQuery
+	Text string // empty: all bookings
+	Owed bool   // leave out bookings that cannot owe anything. The caller checks the others
+	Scan *Scan  // may be nil
+}
+
+// Scan keeps a search from one page to the next.
+type Scan struct {
+	searcher *searcher
+	next     string // the cursor at which it can go on
+}
+
+// resume returns the searcher that has made the page before, or nil. A cursor is bound to its query, except for the scope.
+func (k *Scan) resume(q *Query) *searcher {
+	was := *k
+	if *k = (Scan{}); was.searcher == nil || was.next != q.After || was.searcher.Scope != q.Scope {
+		return nil
+	}
+	return was.searcher
+}
+
+// place is where a booking is stored.
+type place struct {
+	group         int
+	event, number uint32
+}
+
+func placeOf(r records.Ref) place { return place{r.Event.Group, r.Event.No, r.Number} }
+
+// rank is the position of a booking in the results, which are in descending order.
+type rank struct {
+	exact uint8 // 1 if the text names the booking
+	at    int64 // see sortTime
+	place
+}
+
+// top is above all ranks.
+var top = rank{exact: 2}
+
+func (a rank) compare(b rank) int {
+	return cmp.Or(cmp.Compare(a.exact, b.exact), cmp.Compare(a.at, b.at), cmp.Compare(a.group, b.group), cmp.Compare(a.event, b.event), cmp.Compare(a.number, b.number))
+}
+
+func (a rank) cursor(list []string) string {
+	b := binary.BigEndian.AppendUint64([]byte{a.exact, byte(a.group)}, uint64(a.at))
+	return publicid.SealPosition(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(b, a.event), a.number), list...)
+}
+
+func parseCursor(text string, list []string) (rank, error) {
+	if text == "" {
+		return top, nil
+	}
+	b, valid := publicid.OpenPosition(text, list...)
+	if !valid || len(b) != 18 {
+		return top, input.ErrCursor
+	}
+	return rank{b[0], int64(binary.BigEndian.Uint64(b[2:])), place{int(b[1]), binary.BigEndian.Uint32(b[10:]), binary.BigEndian.Uint32(b[14:])}}, nil
+}
+
+// lateSales is how long after the end of its sale an event's bookings still sort by their own times, in milliseconds.
+const lateSales = 24 * 60 * 60 * 1000
+
+// latest returns the highest sortTime in an event. It is known without reading an archived event, so a list of the newest
+// bookings can pass over those of the past.
+func latest(event shard.EventFacts) int64 {
+	if event.OffsaleAt == 0 {
+		return math.MaxInt64
+	}
+	return event.OffsaleAt + lateSales
+}
+
+// sortTime returns the time by which a booking is sorted. Within an event it grows with the booking's number.
+func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, latest(event)) }
+
+// searcher has what the rounds of a page share, and the pages of a Scan.
+type searcher struct {
+	Query
+	catalog *catalog.Catalog
+	only    *catalog.Event // nil: all events in scope
+	words   words
+	exact   map[place]rank // by the place of the whole booking
+	sources sources
+	buf     []searchCandidate
+	partial bool // a halted group was left out
+}
+
+// Search returns one page of bookings. read may get parts, as for records.Bookings, and must check the query's event, state and scope.
+func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Access, q Query, read records.Read[T]) (page records.Page[T], err error) {
+	list := append(q.List(""), "newest", q.Text)
+	after, err := parseCursor(q.After, list)
+	if err != nil {
+		return page, err
+	}
+	q.Scan = cmp.Or(q.Scan, new(Scan))
+	s := q.Scan.resume(&q)
+	if s == nil {
+		s = &searcher{Query: q, catalog: c, words: wordsOf(q.Text), exact: map[place]rank{}}
+		if err := s.prepare(ctx, secrets); err != nil {
+			return page, err
+		}
+	}
+	page.Items = []T{}
+	last := after // of the page's last item, so that a cursor tells nothing about bookings that the caller may not see
+	for want := q.Limit + 1; ; want = min(4*want, records.ScanAtOnce) {
+		found, err := s.highest(ctx, after, want)
+		if err != nil {
+			return page, err
+		}
+		for _, after = range found {
+			item, ok, err := readAt(ctx, c, after.place, read)
+			switch err = replicas.SkipHalted(err, &s.partial); {
+			case err != nil:
+				return page, err
+			case !ok:
+			case len(page.Items) == q.Limit:
+				page.Next, page.Incomplete = last.cursor(list), s.partial
+				*q.Scan = Scan{s, page.Next}
+				return page, nil
+			default:
+				page.Items, last = append(page.Items, item), after
+			}
+		}
+		if page.Incomplete = s.partial; len(found) < want {
+			return page, nil
+		}
+	}
+}
+
+func readAt[T any](ctx context.Context, c *catalog.Catalog, at place, read records.Read[T]) (item T, ok bool, err error) {
+	ref, err := c.ByNumber(ctx, at.group, at.event)
+	if err == nil {
+		item, ok, err = read(records.Ref{Event: ref, Number: at.number})
+	}
+	return item, ok && err == nil, ignoreUnknown(err)
+}
+
+// prepare finds the events to scan, and the exact matches.
+func (s *searcher) prepare(ctx context.Context, secrets *access.Access) (err error) {
+	switch {
+	case s.EventID == "":
+		s.partial, err = s.catalog.Replicas.EachRunningGroup(ctx, s.addSources)
+		heap.Init(&s.sources)
+	case !s.Scope.Reaches(s.EventID):
+		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, s.EventID)
+	default:
+		if s.only, err = s.catalog.Visible(ctx, s.EventID); err == nil {
+			s.sources = sources{sourceOf(s.only.Group, s.only.No, math.MaxInt64)}
+			err = s.catalog.Replicas.AwaitFreshness(ctx, s.only.Group)
+		}
+	}
+	if err != nil || s.Text == "" {
+		return err
+	}
+	return s.findExact(ctx, secrets)
+}
+
+// best collects the highest ranks that it is given.
+type best struct {
+	want  int
+	ranks []rank // descending, after trim
+}
+
+func (b *best) trim() {
+	slices.SortFunc(b.ranks, func(x, y rank) int { return y.compare(x) })
+	b.ranks = b.ranks[:min(len(b.ranks), b.want)]
+}
+
+// excludes reports whether it is too late for a rank. It must follow trim.
+func (b *best) excludes(r rank) bool {
+	return len(b.ranks) >= b.want && r.compare(b.ranks[b.want-1]) < 0
+}

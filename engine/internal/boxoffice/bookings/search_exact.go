@@ -1,0 +1,117 @@
+package bookings
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+const (
+	maxExact = 1000 // how many bookings with one order number or address come first. The scan finds the others
+	maxSeats = 200  // how many seats a label can name, in as many sections
+)
+
+// findExact finds the bookings that have the text as their id, ticket, seat, code, order number or e-mail address.
+func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error {
+	var named []records.Ref
+	for _, find := range []func() ([]records.Ref, error){
+		func() ([]records.Ref, error) {
+			ref, n, err := catalog.BookingID(strings.ToLower(s.Text))(ctx, s.catalog)
+			return []records.Ref{{Event: ref, Number: n}}, err
+		},
+		func() ([]records.Ref, error) { // also a ticket that has ended: its owner is the one who asks why
+			ref, t, err := tickets.Find(ctx, s.catalog, secrets, s.Text)
+			return []records.Ref{{Event: ref, Number: t.Booking}}, err
+		},
+		func() ([]records.Ref, error) { return s.ownersOfSeats(ctx) },
+		func() ([]records.Ref, error) {
+			code, err := publicid.ParseCode(s.Text)
+			if err != nil {
+				return nil, nil
+			}
+			return s.listed(ctx, records.BookingQuery{Code: &code})
+		},
+		func() ([]records.Ref, error) {
+			return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Reference: s.Text}})
+		},
+		func() ([]records.Ref, error) {
+			if !strings.Contains(s.Text, "@") {
+				return nil, nil
+			}
+			return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Email: s.Text}})
+		},
+	} {
+		if some, err := find(); err == nil {
+			named = append(named, some...)
+		} else if err = replicas.SkipHalted(ignoreUnknown(err), &s.partial); err != nil {
+			return err
+		}
+	}
+	for _, r := range named {
+		if err := replicas.SkipHalted(ignoreUnknown(s.addExact(ctx, r)), &s.partial); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ignoreUnknown drops the errors that only mean that nothing was found.
+func ignoreUnknown(err error) error {
+	if errors.Is(err, inventory.ErrUnknownBooking) || errors.Is(err, tickets.ErrInvalid) || errors.Is(err, shard.ErrUnknownEvent) {
+		return nil
+	}
+	return err
+}
+
+// listed asks the indexes that lists of bookings use.
+func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]records.Ref, error) {
+	q.EventID, q.HolderID, q.State, q.Scope, q.List, q.Limit = s.EventID, s.HolderID, s.State, s.Scope, s.List, maxExact
+	page, err := records.Bookings(ctx, s.catalog, q, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
+	return page.Items, err
+}
+
+// ownersOfSeats returns the bookings that have the seats that the text names. Every event has a seat A-1, so this needs one event.
+func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err error) {
+	if s.only == nil {
+		return nil, nil
+	}
+	ids := seatsNamed(s.only.Chart, s.Text)
+	for _, id := range ids[:min(len(ids), maxSeats)] {
+		owner, err := s.listed(ctx, records.BookingQuery{SeatID: id})
+		if err != nil && !errors.Is(err, inventory.ErrUnknownSeat) { // the chart may have changed since
+			return nil, err
+		}
+		owners = append(owners, owner...)
+	}
+	return owners, nil
+}
+
+func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
+	if !s.Scope.Reaches(r.Event.ID) {
+		return nil
+	}
+	if err := s.catalog.Replicas.AwaitFreshness(ctx, r.Event.Group); err != nil {
+		return err
+	}
+	whole, err := records.WholeBooking(ctx, r)
+	if err != nil {
+		return err
+	}
+	at := placeOf(whole)
+	return txn.Group(s.catalog.Replicas, at.group, func(state *shard.State) {
+		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.hasHolderAndState(ev, at.number) {
+			s.exact[at] = rank{exact: 1, at: ev.Booking(at.number).BookedAt, place: at}
+		}
+	})
+}

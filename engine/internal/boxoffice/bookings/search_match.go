@@ -1,0 +1,169 @@
+package bookings
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/spelling"
+)
+
+// word is what stands between spaces in a search, folded as package spelling does.
+type word struct {
+	text   string // with a space for its punctuation
+	joined string // without
+}
+
+// words are those of one search.
+type words struct {
+	all    []word
+	folded map[rune]string // the characters beyond ASCII that mayBeIn has seen
+}
+
+// maxWords is how many words of a search count. It is the number of bits in areIn's mask.
+const maxWords = 16
+
+func wordsOf(text string) words {
+	var all []word
+	fields := strings.Fields(text)
+	if slices.ContainsFunc(fields, isWord) { // a dash between two names is no part of either
+		fields = slices.DeleteFunc(fields, func(f string) bool { return !isWord(f) })
+	}
+	for _, f := range fields[:min(len(fields), maxWords)] {
+		folded := spelling.Fold(f)
+		all = append(all, word{folded, strings.ReplaceAll(folded, " ", "")})
+	}
+	return words{all, map[rune]string{}}
+}
+
+func isWord(text string) bool {
+	return strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPunct(r) })
+}
+
+// areIn reports whether each word is a part of an order's number, of its e-mail address, or of one of its names.
+func (ws words) areIn(o *boxoffice.Order) bool {
+	missing := uint16(1<<len(ws.all) - 1)
+	completes := func(text string) bool {
+		folded := ""
+		for i, w := range ws.all {
+			if missing&(1<<i) == 0 || !ws.mayBeIn(w.joined, text) {
+				continue
+			}
+			if folded == "" {
+				folded = spelling.Fold(text)
+			}
+			if w.isIn(folded) {
+				missing &^= 1 << i
+			}
+		}
+		return missing == 0
+	}
+	return completes(o.BuyerName) || completes(o.Email) || completes(o.Reference) ||
+		slices.ContainsFunc(o.Names, func(n boxoffice.SeatName) bool { return n.Name != o.BuyerName && completes(n.Name) })
+}
+
+// mayBeIn reports whether the characters of a text, each folded by itself, have the bytes of a word in their order. Folding the whole
+// text only drops more of them, and takes ten times as long.
+func (ws words) mayBeIn(word, text string) bool {
+	n := 0
+	for _, r := range text {
+		if n == len(word) {
+			break
+		}
+		if r < utf8.RuneSelf {
+			if 'A' <= r && r <= 'Z' {
+				r += 'a' - 'A'
+			}
+			if byte(r) == word[n] {
+				n++
+			}
+			continue
+		}
+		folded, known := ws.folded[r]
+		if !known {
+			folded = spelling.Fold(string(r))
+			ws.folded[r] = folded
+		}
+		for i := 0; i < len(folded) && n < len(word); i++ {
+			if folded[i] == word[n] {
+				n++
+			}
+		}
+	}
+	return n == len(word)
+}
+
+// isIn ignores spaces only from the start of a word: O'Brien is found as obrien, but Stefan Nagel not as anna.
+func (w word) isIn(folded string) bool {
+	if strings.Contains(folded, w.text) {
+		return true
+	}
+	for rest, more := folded, true; more; _, rest, more = strings.Cut(rest, " ") {
+		n := 0
+		for i := 0; i < len(rest) && n < len(w.joined) && (rest[i] == ' ' || rest[i] == w.joined[n]); i++ {
+			if rest[i] != ' ' {
+				n++
+			}
+		}
+		if n == len(w.joined) {
+			return true
+		}
+	}
+	return false
+}
+
+// maxLabel is the most tokens that a seat's label is looked for in.
+const maxLabel = 12
+
+// seatsNamed returns the seats that have a text as their id, or as their row and number. Words of the section's name may come
+// first: A3, "row A, seat 3" and "Stalls A 3" all name a seat.
+func seatsNamed(x *chart.Index, text string) (ids []string) {
+	if _, ok := x.Find(text); ok {
+		ids = append(ids, text)
+	}
+	said := tokens(text)
+	if len(said) == 0 || len(said) > maxLabel {
+		return ids
+	}
+	for _, section := range x.Chart().Sections {
+		name, ofSection := tokens(section.Name), 0
+		for ofSection < len(said) && slices.Contains(name, said[ofSection]) {
+			ofSection++
+		}
+		for _, row := range section.Rows {
+			label := tokens(row.Name)
+			for from := 0; from <= ofSection && from+len(label) < len(said); from++ {
+				if from+len(label) == 0 || !slices.Equal(said[from:from+len(label)], label) {
+					continue
+				}
+				for _, seat := range row.Seats {
+					if slices.Equal(tokens(seat.Number), said[from+len(label):]) {
+						ids = append(ids, seat.SeatID)
+					}
+				}
+			}
+		}
+	}
+	return ids
+}
+
+// tokens splits a label into its runs of letters and of digits, without the words that only say what follows.
+func tokens(label string) (all []string) {
+	for _, f := range strings.FieldsFunc(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		for f != "" {
+			digits := unicode.IsDigit([]rune(f)[0])
+			end := strings.IndexFunc(f, func(r rune) bool { return unicode.IsDigit(r) != digits })
+			if end < 0 {
+				end = len(f)
+			}
+			if f[:end] != "row" && f[:end] != "seat" {
+				all = append(all, f[:end])
+			}
+			f = f[end:]
+		}
+	}
+	return all
+}

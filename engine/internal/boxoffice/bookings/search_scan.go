@@ -1,0 +1,207 @@
+package bookings
+
+import (
+	"cmp"
+	"container/heap"
+	"context"
+	"math"
+	"sort"
+
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
+const copiedAtOnce = 512
+
+// source is an event to scan. It has the event's place, and no result that is left in the event has a higher rank.
+type source struct{ rank }
+
+func sourceOf(group int, event uint32, newest int64) *source {
+	return &source{rank{at: newest, place: place{group, event, math.MaxUint32}}}
+}
+
+// sources is a heap with the highest first, so that a page scans only the events that it can have results of.
+type sources []*source
+
+func (h sources) Len() int           { return len(h) }
+func (h sources) Less(i, j int) bool { return h[i].compare(h[j].rank) > 0 }
+func (h sources) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *sources) Push(src any)      { *h = append(*h, src.(*source)) }
+
+func (h *sources) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
+}
+
+// addSources adds the events of a group that can have results.
+func (s *searcher) addSources(group int) error {
+	g := s.catalog.Replicas.Reader(group)
+	archived := map[string]int64{} // the result of latest, by id
+	for no, more := uint32(0), true; more; {
+		if err := g.View(func(state *shard.State) {
+			for end := min(no+copiedAtOnce, uint32(state.Events())); no < end; no++ {
+				switch facts := state.Facts(no); {
+				case facts.Deleted || !s.Scope.Reaches(facts.ID):
+				case state.Archived(no) && s.Text != "":
+					archived[facts.ID] = latest(facts)
+				case state.Archived(no):
+					s.sources = append(s.sources, sourceOf(group, no, latest(facts)))
+				case state.Event(no).Bookings() > 0:
+					ev := state.Event(no)
+					s.sources = append(s.sources, sourceOf(group, no, sortTime(facts, ev.Booking(ev.Bookings()).BookedAt)))
+				}
+			}
+			more = int(no) < state.Events()
+		}); err != nil {
+			return err
+		}
+	}
+	// Reading every archived event would take too long, so the index of whole words says which are worth it.
+	q := boxoffice.OrderQuery{Name: s.Text, Done: len(archived) == 0, Reaches: func(id string) bool { return archived[id] != 0 }}
+	for !q.Done {
+		if err := g.ViewOffice(func(o *boxoffice.Office) {
+			q.Budget = records.ScanAtOnce
+			for _, at := range o.FindOrders(&q, nil) {
+				if id := o.Seats().Facts(at.Event).ID; archived[id] != 0 {
+					s.sources, archived[id] = append(s.sources, sourceOf(group, at.Event, archived[id])), 0
+				}
+			}
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// highest returns the next results below a rank, which must not be higher than in the call before. If there are fewer than
+// wanted, they are the last.
+func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, error) {
+	found := &best{want: want}
+	for _, r := range s.exact {
+		if r.compare(below) < 0 {
+			found.ranks = append(found.ranks, r)
+		}
+	}
+	found.trim()
+	var unfinished []*source
+	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
+		src := heap.Pop(&s.sources).(*source)
+		first, err := s.scan(ctx, src, below, found)
+		if s.only != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
+			return nil, err
+		}
+		if first != (rank{}) {
+			src.rank, unfinished = first, append(unfinished, src)
+		}
+	}
+	for _, src := range unfinished {
+		heap.Push(&s.sources, src)
+	}
+	return found.ranks, nil
+}
+
+// searchCandidate is a booking that has passed the filters, and has yet to be compared with the text.
+type searchCandidate struct {
+	rank
+	order  boxoffice.Order
+	isPart bool // its order is stored with another event
+}
+
+// scan adds the results of one event, from its newest booking below a rank. It returns the highest rank that such a result
+// can have; zero if there is none.
+func (s *searcher) scan(ctx context.Context, src *source, below rank, found *best) (first rank, _ error) {
+	var excluded rank
+	for next := -1; next != 0; {
+		batch := s.buf[:0]
+		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
+			facts, ev := o.Seats().Facts(src.event), o.Seats().Event(src.event)
+			rankOf := func(n int) rank {
+				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), place: place{src.group, src.event, uint32(n)}}
+			}
+			if next < 0 || next > int(ev.Bookings()) { // the state may have been replaced between two locks
+				next = sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(i+1).compare(below) >= 0 })
+			}
+			for end := max(next-copiedAtOnce, 0); next > end; next-- {
+				c := searchCandidate{rank: rankOf(next)}
+				if found.excludes(c.rank) {
+					excluded, next = c.rank, 0
+					return
+				}
+				if s.admits(o, ev, &c) {
+					batch = append(batch, c)
+				}
+			}
+		})); err != nil {
+			return first, err
+		}
+		s.buf = batch
+		had := len(found.ranks)
+		for i := range batch {
+			matches, err := s.matches(ctx, &batch[i])
+			if err = replicas.SkipHalted(ignoreUnknown(err), &s.partial); err != nil {
+				return first, err
+			} else if matches {
+				found.ranks, first = append(found.ranks, batch[i].rank), cmp.Or(first, batch[i].rank)
+			}
+		}
+		if len(found.ranks) > had {
+			found.trim()
+		}
+	}
+	return cmp.Or(first, excluded), nil
+}
+
+// admits applies the filters to a booking, and completes its candidate.
+func (s *searcher) admits(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
+	if !s.hasHolderAndState(ev, c.number) {
+		return false
+	}
+	if c.isPart = !o.Seats().BookingIsShown(c.event, c.number); c.isPart && (s.only == nil || o.PaidFor(c.event, c.number) != 0) {
+		return false
+	}
+	if s.Owed && !mayOwe(o, ev, c.number) {
+		return false
+	}
+	if s.Text != "" {
+		c.order = o.Order(c.event, c.number).Order
+	}
+	return true
+}
+
+func (s *searcher) hasHolderAndState(ev *inventory.Event, booking uint32) bool {
+	return (s.State == 0 || ev.Booking(booking).State == s.State) && (s.HolderID == "" || string(ev.BookingHolder(booking)) == s.HolderID)
+}
+
+// mayOwe is false for a booking that has never had a refund, as most have not. That saves working out their ledgers.
+func mayOwe(o *boxoffice.Office, ev *inventory.Event, booking uint32) bool {
+	for range o.Journal(ev.No(), booking) {
+		return true
+	}
+	b := ev.Booking(booking)
+	return b.State != inventory.BookingBooked || b.Refunded > 0 || len(o.PaymentsOf(ev.No(), booking)) > 0
+}
+
+// matches reports whether a booking's order has the text, unless it is an exact match, which is listed elsewhere.
+func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error) {
+	if s.Text == "" {
+		return true, nil
+	}
+	home := c.place
+	if c.isPart {
+		whole, err := records.WholeBooking(ctx, records.Ref{Event: s.only, Number: c.number})
+		if err != nil {
+			return false, err
+		}
+		home = placeOf(whole)
+		if err := s.catalog.Replicas.Reader(home.group).ViewOffice(func(o *boxoffice.Office) { c.order = o.Order(home.event, home.number).Order }); err != nil {
+			return false, err
+		}
+	}
+	_, listed := s.exact[home]
+	return !listed && s.words.areIn(&c.order), nil
+}

@@ -1,0 +1,154 @@
+package checkout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+const (
+	// disputesEvery is how often the leader of group 1 asks the providers for disputes. A webhook reports one at once.
+	disputesEvery = time.Hour
+	// bookingsAtOnce is how many bookings the search for a payment reads under one lock.
+	bookingsAtOnce = 4096
+)
+
+// WatchDisputes starts the job that finds the disputes whose webhooks were lost.
+func (s *Payments) WatchDisputes(r *jobs.Runner) {
+	r.Go(func() {
+		for ctx := r.Context(); r.Sleep(ctx, disputesEvery); {
+			if s.Replicas.Leader(1) == nil || s.catalog.Ready() != nil {
+				continue
+			}
+			for _, method := range input.SortedKeys(s.Providers) {
+				if _, err := s.SyncDisputes(ctx, method, "", ""); err != nil && ctx.Err() == nil {
+					s.Logger.Warn("usher: checkout: a payment provider's disputes could not be recorded", "method", method, "err", err)
+				}
+			}
+		}
+	})
+}
+
+// SyncDisputes asks a provider for the disputes of a payment, or of all payments if paymentID is empty, and records what is
+// new. charge is the payment's, if the caller knows it. known reports whether any dispute is about a payment of this shop.
+func (s *Payments) SyncDisputes(ctx context.Context, method, paymentID, charge string) (known bool, err error) {
+	all, err := s.askForDisputes(ctx, method, paymentID)
+	if err != nil || len(all) == 0 {
+		return false, err
+	}
+	if !s.Replicas.Supports(shard.TicketsVersion) {
+		s.Logger.Warn("usher: checkout: there are disputes, which are recorded once all nodes are upgraded", "method", method, "payment", all[0].PaymentID)
+		return false, nil
+	}
+	for i := range all {
+		all[i].Charge = cmp.Or(all[i].Charge, charge)
+		ours, failed := s.syncDispute(ctx, method, &all[i])
+		known, err = known || ours, errors.Join(err, failed)
+	}
+	return known, err
+}
+
+func (s *Payments) askForDisputes(ctx context.Context, method, paymentID string) ([]payment.Dispute, error) {
+	lister, ok := s.Providers[method].(payment.DisputeLister)
+	if !ok {
+		return nil, nil
+	}
+	turn, err := s.awaitTurn(ctx, method, "disputes", turns.Background)
+	if err != nil {
+		return nil, err
+	}
+	defer turn.End()
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	all, err := lister.Disputes(ctx, paymentID)
+	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		return nil, fmt.Errorf("usher: payment provider %s: %w", method, err)
+	}
+	return all, nil
+}
+
+// syncDispute records a provider's dispute, unless the log has it like that.
+func (s *Payments) syncDispute(ctx context.Context, method string, d *payment.Dispute) (ours bool, err error) {
+	hold, try, ok := saga.ParseChargeKey(d.Charge)
+	if !ok {
+		return false, nil
+	}
+	ref, n, err := catalog.HoldID(hold)(ctx, s.catalog)
+	if errors.Is(err, inventory.ErrUnknownHold) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	r := shard.DisputeReport{
+		ID: d.ID, Status: statuses[d.Status], Amount: d.Amount.Amount, Method: method, PaymentID: d.PaymentID,
+		Reason: strings.ToValidUTF8(d.Reason[:min(len(d.Reason), shard.MaxDisputeText)], ""),
+	}
+	copy(r.Currency[:], d.Amount.Currency)
+	if !d.RespondBy.IsZero() {
+		r.RespondBy = d.RespondBy.UnixMilli()
+	}
+	news := true
+	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+		for _, has := range st.Disputes().All() {
+			if has.Event == ref.No && has.Method == method && has.PaymentID == r.PaymentID && has.ID == r.ID {
+				if r.DisputedPayment = has.DisputedPayment; has.Reason == shard.ErasedDisputeReason {
+					r.Reason = has.Reason
+				}
+				news = has.ChangedBy(&r)
+			}
+		}
+	}); err != nil || !news {
+		return true, err
+	}
+	if r.DisputedPayment == (shard.DisputedPayment{}) {
+		if r.DisputedPayment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, n, try); err != nil {
+			return true, err
+		}
+	}
+	var res shard.Result
+	cmd, err := s.DisputeCommand(ctx, ref, &r)
+	if err == nil {
+		res, err = s.Replicas.Commit(ctx, ref.Group, cmd)
+	}
+	if errors.Is(err, inventory.ErrUnknownBooking) || errors.Is(err, shard.ErrUnknownEvent) {
+		return false, nil // the event was deleted, or the sale was lost in a restore
+	} else if err != nil {
+		return true, err
+	}
+	s.AfterDispute(ctx, ref, &r, &res)
+	return true, s.Replicas.AwaitWrites(ctx, ref.Group)
+}
+
+// findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
+// checkout is remembered.
+func (s *Payments) findPayment(ctx context.Context, ref *catalog.Event, text string, hold, try uint32) (p shard.DisputedPayment, err error) {
+	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Leader)
+	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
+		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+			e := st.Event(ref.No)
+			for end := min(n+bookingsAtOnce, e.Bookings()); n < end && p.Booking == 0; {
+				if n++; string(e.BookingPayment(n)) == text {
+					p.Booking = n
+				}
+			}
+			more = n < e.Bookings()
+		})
+	}
+	if p.Booking == 0 {
+		p.Hold, p.Try = hold, try
+	}
+	return p, err
+}

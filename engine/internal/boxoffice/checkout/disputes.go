@@ -1,0 +1,229 @@
+package checkout
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Withheld tells staff why a refund waits.
+const Withheld = "the payment is disputed, so the bank has returned the money: do not refund the buyer another way"
+
+var statuses = map[payment.DisputeStatus]shard.DisputeStatus{payment.DisputeOpen: shard.DisputeOpen, payment.DisputeWon: shard.DisputeWon, payment.DisputeLost: shard.DisputeLost}
+
+// statusNames has the public names of the states of a dispute.
+var statusNames = [...]payment.DisputeStatus{shard.DisputeOpen: payment.DisputeOpen, shard.DisputeWon: payment.DisputeWon, shard.DisputeLost: payment.DisputeLost}
+
+func newDisputeCounter() *prometheus.CounterVec {
+	c := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Namespace: "usher", Name: "disputes_total", Help: "Chargebacks that this node has recorded, by their new status: open, won or lost.",
+	}, []string{"status"})
+	for status := range statuses {
+		c.WithLabelValues(string(status)) // so that the first one is an increase
+	}
+	return c
+}
+
+// DisputeMetric returns the metric of disputes.
+func (s *Payments) DisputeMetric() prometheus.Collector { return s.disputes }
+
+// DisputeCommand returns the command that records a report. It cancels the booking if one of its events says so, but not
+// once one of them has begun: a buyer who was there would get a refund if the dispute is won.
+func (s *Payments) DisputeCommand(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport) (*shard.RecordDispute, error) {
+	cmd := &shard.RecordDispute{DisputeReport: *r}
+	if r.Booking == 0 || r.Status == shard.DisputeWon {
+		return cmd, nil
+	}
+	bundle, err := txn.Get(ctx, ref, func(v txn.View) (b shard.BundleInfo, _ error) {
+		if r.Booking > v.Inventory().Bookings() {
+			return b, inventory.ErrUnknownBooking
+		}
+		b, _ = v.Seats().Bundle(v.Inventory().Booking(r.Booking).Bundle)
+		return b, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	parts, err := records.Parts(ctx, ref, &bundle)
+	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
+	cancels := func(p records.Part) bool {
+		when := p.Event.Settings.CancelOnDispute
+		return when == payment.DisputeOpen || when == statusNames[r.Status]
+	}
+	parts = append(parts, records.Part{Event: ref})
+	cmd.Cancel = slices.ContainsFunc(parts, cancels) && !slices.ContainsFunc(parts, hasBegun)
+	return cmd, err
+}
+
+// AfterDispute tells operators of a dispute's new status, and the other groups of a bundle of its cancellation.
+func (s *Payments) AfterDispute(ctx context.Context, ref *catalog.Event, r *shard.DisputeReport, res *shard.Result) {
+	booking := ""
+	if res.Number != 0 {
+		booking = ref.BookingID(res.Number)
+		s.Bundles.TellOfBooking(ctx, ref.Group, ref.No, res.Number)
+	}
+	if res.Changed() == 0 || res.Replayed {
+		return
+	}
+	s.disputes.WithLabelValues(string(statusNames[r.Status])).Inc()
+	level := slog.LevelWarn
+	if r.Status == shard.DisputeWon {
+		level = slog.LevelInfo
+	}
+	s.Logger.Log(ctx, level, "usher: checkout: a dispute is "+string(statusNames[r.Status]), "event", ref.ID, "booking", booking, "method", r.Method,
+		"payment", r.PaymentID, "dispute", r.ID, "amount", payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])}.String()) // no erasure could remove a reason from here
+}
+
+// CheckDispute rejects what is invalid whatever the booking.
+func CheckDispute(q *ledger.DisputeRequest) error {
+	if q.Status == "" {
+		return input.Invalid("status", "is required")
+	}
+	if q.Amount != nil && (q.Amount.Amount <= 0 || q.Amount.Amount > shard.MaxDisputeAmount) {
+		return input.Invalid("amount", "must be 1 to %d minor units", int64(shard.MaxDisputeAmount))
+	}
+	return cmp.Or(input.CheckText("dispute_id", q.DisputeID), checkStatus(q.Status), input.CheckPrintable("reason", q.Reason, shard.MaxDisputeText))
+}
+
+func checkStatus(s payment.DisputeStatus) error {
+	if _, ok := statuses[s]; !ok && s != "" {
+		return input.Invalid("status", "%q is not open, won or lost", s)
+	}
+	return nil
+}
+
+// DisputeReport returns what a request says about a booking's dispute. Fields that it omits keep their values.
+func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r shard.DisputeReport, err error) {
+	st, e := v.Seats(), v.Inventory()
+	if !st.BookingIsShown(v.No, booking) {
+		return r, inventory.ErrUnknownBooking
+	}
+	for _, n := range billing.Payments(v, booking) {
+		p := shard.DisputedPayment{Event: v.No, Booking: n}
+		paid := billing.SaleOf(v, n)
+		if q.PaymentID != "" && q.PaymentID != paid.PaymentID {
+			continue
+		}
+		if at, has := st.Disputes().Find(p, q.DisputeID); at != 0 {
+			r = has.DisputeReport
+		} else if r.ID == "" {
+			r = shard.DisputeReport{DisputedPayment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: e.Booking(n).Currency, Method: paid.Method, PaymentID: paid.PaymentID}
+		}
+	}
+	switch {
+	case r.ID == "":
+		return r, input.Invalid("payment_id", "%q is not a payment of this booking", q.PaymentID)
+	case r.Amount == 0:
+		return r, input.Invalid("booking_id", "nothing was paid for this booking")
+	case q.Amount != nil && q.Amount.Currency != string(r.Currency[:]):
+		return r, input.Invalid("amount", "must be in %s, like the payment", r.Currency[:])
+	case q.Amount != nil:
+		r.Amount = q.Amount.Amount
+	}
+	if r.Status = statuses[q.Status]; r.Reason != shard.ErasedDisputeReason {
+		r.Reason = cmp.Or(q.Reason, r.Reason)
+	}
+	return r, nil
+}
+
+// DescribeDispute converts a record. booking is the one that callers see; 0: none.
+func DescribeDispute(ref *catalog.Event, booking uint32, r *shard.DisputeRecord) ledger.Dispute {
+	d := ledger.Dispute{
+		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: statusNames[r.Status], Reason: r.Reason,
+		Amount:    payment.Money{Amount: r.Amount, Currency: string(r.Currency[:])},
+		RespondBy: localtime.Optional(r.RespondBy), OpenedAt: localtime.FromLog(r.OpenedAt), ClosedAt: localtime.Optional(r.ClosedAt),
+	}
+	if booking != 0 {
+		d.BookingID = ref.BookingID(booking)
+	}
+	if r.Covered > 0 {
+		d.Covered = &payment.Money{Amount: r.Covered, Currency: d.Amount.Currency}
+	}
+	return d
+}
+
+// ListDisputes returns a page of disputes, the oldest first. They are few, so it reads all.
+func (s *Payments) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (page ledger.DisputePage, err error) {
+	const list = "disputes"
+	after, ok := publicid.OpenPosition(q.After, list)
+	if !ok && q.After != "" {
+		return page, input.ErrCursor
+	}
+	if err := checkStatus(q.Status); err != nil {
+		return page, err
+	}
+	type listed struct {
+		shard.DisputeRecord
+		shown    uint32 // the booking that callers see
+		group    int
+		position string // sorts by age, and says nothing about other organizers' disputes
+	}
+	var only *catalog.Event
+	if q.EventID != "" {
+		only, _ = s.catalog.Event(ctx, q.EventID) // an unknown event has no disputes, and a halted group makes the page incomplete
+	}
+	var found []listed
+	page.Incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
+		return s.Replicas.Reader(group).View(func(st *shard.State) {
+			for _, r := range st.Disputes().All() {
+				id := st.Facts(r.Event).ID
+				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != statuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, only) {
+					continue
+				}
+				if at := positionOf(r, id); at > string(after) {
+					found = append(found, listed{*r, cmp.Or(st.PaidFor(r.Event, r.Booking), r.Booking), group, at})
+				}
+			}
+		})
+	})
+	if err != nil {
+		return page, err
+	}
+	slices.SortFunc(found, func(a, b listed) int { return strings.Compare(a.position, b.position) })
+	if len(found) > q.Limit {
+		found = found[:q.Limit]
+		page.Next = publicid.SealPosition([]byte(found[q.Limit-1].position), list)
+	}
+	page.Items = make([]ledger.Dispute, len(found))
+	for i, f := range found {
+		ref, err := s.catalog.ByNumber(ctx, f.group, f.Event)
+		if err != nil {
+			return ledger.DisputePage{}, err
+		}
+		page.Items[i] = DescribeDispute(ref, f.shown, &f.DisputeRecord)
+	}
+	return page, nil
+}
+
+// hasPartIn reports whether a dispute of a group is about a multi-event booking with tickets for an event, which may be nil.
+func hasPartIn(st *shard.State, group int, r *shard.DisputeRecord, event *catalog.Event) bool {
+	if event == nil || r.Booking == 0 {
+		return false
+	}
+	b, _ := st.Bundle(st.Event(r.Event).Booking(r.Booking).Bundle)
+	return slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return cmp.Or(int(p.Group), group) == event.Group && p.Event == event.No })
+}
+
+// positionOf orders disputes of the same millisecond by their ids. The payment's id, which is random, only breaks a tie of those.
+func positionOf(r *shard.DisputeRecord, eventID string) string {
+	id, paid := input.Fingerprint("dispute", eventID, r.ID), input.Fingerprint(r.PaymentID, strconv.Itoa(int(r.Booking)))
+	return string(slices.Concat(binary.BigEndian.AppendUint64(nil, uint64(r.OpenedAt)), id[:8], paid[:8]))
+}

@@ -1,0 +1,404 @@
+package checkout
+
+import (
+	"cmp"
+	"container/heap"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/shard"
+)
+
+// driver makes the provider calls for one checkout, as package saga decides. At any time it is in one
+// place: its provider's queue, its worker's runners, the recorder, or the resting heap.
+type driver struct {
+	w      *worker
+	number uint32
+	method string
+	began  int64
+
+	// The runner or the recorder that has the driver owns these fields. The worker's mu guards them
+	// while it rests.
+	mem    saga.Memory
+	report *report         // reused for each call; nil while the driver rests, as very many may
+	names  Names           // empty until findNames has succeeded
+	alarms map[string]bool // texts that alarm has already reported
+	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
+
+	disputed *payment.Charge // the provider has mentioned a dispute that the log may lack
+	synced   bool            // the payment's disputes have been asked for
+
+	// These are only for providers with limits.
+	turn      turns.Turn
+	turnFor   string // the call that turn allows; empty: the driver has no turn
+	inherited bool   // the payment began under another leader, and has not been looked up here
+	updated   bool   // the provider has reported an update that no lookup has seen yet
+	watched   string // the charge under which pendingPayments has the driver; empty: it does not
+
+	// forBuyer says that the driver's place among those at work does not count in providerQueue.withoutBuyer. It changes
+	// only under the service's mu: while the driver is queued, or on the runner that has it.
+	forBuyer bool
+
+	// Guarded by the worker's mu.
+	heapIndex int     // index in the worker's resting heap; -1: the driver works, or is queued
+	changed   bool    // the checkout has changed since it was read
+	uncertain bool    // this process lost leadership and regained it
+	update    *update // the provider has reported one since the checkout was read
+	polls     bool    // cancel ends a poll's wait for its turn
+	asked     shard.CheckoutState
+	cancel    context.CancelFunc // ends the call in progress; nil: there is none
+	buyer     json.RawMessage    // what the provider wants from the buyer, while it waits for the buyer
+	problem   string             // the last alarm
+
+	onItsWay bool // the refund was made, and has not arrived
+}
+
+// run works until there is a response to record, or nothing more to do for now. The driver keeps its place among those at
+// work while its response is recorded.
+func (d *driver) run() {
+	if d.report != nil {
+		d.afterRecord()
+	}
+	for stopped := false; !stopped; {
+		if d.disputed != nil {
+			d.w.runners.mayBlock(d.syncDisputes)
+		}
+		if d.report == nil {
+			d.report = new(report)
+		}
+		if !d.read(&d.report.before) {
+			d.endTurn()
+			d.watch(nil)
+			stopped = d.end()
+			continue
+		}
+		if d.forBuyer && !d.paying && !d.w.s.continueWithoutBuyer(d) {
+			d.requeue()
+			return
+		}
+		var more bool
+		d.w.runners.mayBlock(func() { more = d.step(&d.report.before) })
+		switch {
+		case d.report.due:
+			d.w.recorder.add(d)
+			return
+		case !more:
+			d.endTurn()
+			d.report = nil
+			stopped = d.rest()
+		}
+	}
+	d.w.s.finished(d)
+}
+
+// requeue gives the driver's place to the next one, and queues the driver again. The caller must not use it any more.
+func (d *driver) requeue() {
+	d.endTurn()
+	d.watch(nil)
+	d.report = nil
+	d.w.s.finished(d)
+	d.w.s.begin(d)
+}
+
+// read writes the present state of the checkout to info. busy is false if this process has nothing to do
+// for it.
+func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
+	w := d.w
+	w.mu.Lock()
+	d.changed = false
+	if d.uncertain {
+		d.uncertain, d.mem.Doubt = false, true
+	}
+	if d.update != nil {
+		d.mem.PaymentID = cmp.Or(d.mem.PaymentID, d.update.paymentID)
+		d.mem.Wake()
+		d.update, d.updated = nil, true
+	}
+	w.mu.Unlock()
+	if !d.mayWork() {
+		return false
+	}
+	err := w.s.Replicas.Reader(w.group).View(func(s *shard.State) { *info, busy = s.Checkout(d.number) })
+	d.paying = info.State == shard.CheckoutPaying
+	return err == nil && busy && info.Busy()
+}
+
+// mayWork reports whether this process leads the group and the engine is not being closed.
+func (d *driver) mayWork() bool {
+	return d.w.s.ctx.Err() == nil && d.w.s.Replicas.Leader(d.w.group) != nil
+}
+
+// end removes the driver from its worker. It returns false if the checkout has changed again, so
+// that the driver must go on.
+func (d *driver) end() bool {
+	w := d.w
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if d.changed && d.mayWork() {
+		return false
+	}
+	delete(w.drivers, d.number)
+	return true
+}
+
+// rest leaves the driver with its worker, which resumes it at mem.At. It returns false if the
+// driver must go on at once.
+func (d *driver) rest() bool {
+	w := d.w
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if d.changed || w.s.ctx.Err() != nil {
+		d.mem.Wake()
+		return false
+	}
+	heap.Push(&w.resting, d)
+	w.sleep.Wake()
+	return true
+}
+
+// step makes the next call, or waits for its turn. It returns false if there is nothing to do
+// before mem.At. It sets report.due if the response must be recorded.
+func (d *driver) step(info *shard.CheckoutInfo) bool {
+	if !d.findNames(info) {
+		d.mem.Later(d.now())
+		return false
+	}
+	d.watch(info)
+	step := saga.Next(d.names.Hold, info, &d.mem, d.now())
+	if step.Ask == saga.None {
+		return false
+	}
+	if !d.itsTurn(info, &step) {
+		return true // the wait took time, so the checkout must be read again
+	}
+	answer, asked := d.ask(info, step)
+	d.endTurn()
+	if !asked {
+		d.mem.Later(d.now())
+		return false
+	}
+	if answer.Err == nil {
+		d.inherited, d.updated = false, false
+	}
+	if answer.Payment.Disputed && !d.synced || errors.Is(answer.Err, payment.ErrDisputed) {
+		d.disputed = &payment.Charge{Key: saga.ChargeKey(d.names.Hold, info.Try), PaymentID: cmp.Or(info.Payment, answer.Payment.ID)}
+	}
+	v := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
+	d.publish()
+	if d.mem.Stuck != "" {
+		d.alarm(info, "a refund needs manual action", errors.New(d.mem.Stuck))
+	}
+	if v.Alarm != "" {
+		d.alarm(info, v.Alarm, v.Why)
+	}
+	if v.Settled {
+		if d.names.KeepsHold {
+			saga.KeepHold(&v.Settle)
+		}
+		d.report.settle = v.Settle
+		d.report.due = d.reserveIfLate(info, &d.report.settle)
+	}
+	return true
+}
+
+// syncDisputes records the payment's disputes. If that fails, a webhook or the hourly poll finds them.
+func (d *driver) syncDisputes() {
+	s := d.w.s
+	if err := s.Shop.SyncDisputes(s.ctx, d.method, d.disputed.PaymentID, d.disputed.Key); err != nil && s.ctx.Err() == nil {
+		s.logFailedCall(d.method, "disputes", err)
+	}
+	d.disputed, d.synced = nil, true
+}
+
+func (d *driver) now() saga.Times {
+	s := d.w.s
+	return saga.Times{Log: s.Replicas.Reader(d.w.group).Now(), Run: s.Jobs.Now(), Jitter: rand.Float64()}
+}
+
+// findNames looks up the ids of the event and the hold, once. It returns false if that fails.
+func (d *driver) findNames(info *shard.CheckoutInfo) bool {
+	if d.names != (Names{}) {
+		return true
+	}
+	s := d.w.s
+	names, err := s.Shop.CheckoutNames(s.ctx, d.w.group, info.Event, info.Hold)
+	if err != nil {
+		return false // the engine is not ready yet, or is being closed
+	}
+	d.names = names
+	return true
+}
+
+// ask makes the call to the provider. asked is false if the provider is not configured.
+func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, asked bool) {
+	s := d.w.s
+	p, ok := s.Providers[info.Method]
+	if !ok {
+		d.alarm(info, "the payment provider is not configured", nil)
+		return a, false
+	}
+	ctx := &callContext{parent: s.ctx, deadline: time.Now().Add(CallTimeout)}
+	defer ctx.cancel()
+	d.noteCall(info.State, ctx.cancel)
+	a.Payment, a.Err = s.Ask(d.withCause(ctx, info), info.Method, p, step)
+	d.noteCall(0, nil)
+	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
+		d.w.noteProblem(info.Number, crash.Error(), nil)
+	} else if a.Err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+		s.logFailedCall(info.Method, step.Ask.String(), a.Err)
+	}
+	return a, true
+}
+
+// logFailedCall logs a call without a clear response. Such a failure usually affects every checkout of the provider, so
+// it is logged only once in failedCallLogEvery.
+func (s *Service) logFailedCall(method, call string, err error) {
+	if errors.Is(err, payment.ErrRejected) || errors.Is(err, payment.ErrUnknownPayment) || !s.mayLogFailedCall(method) {
+		return
+	}
+	s.Logger.Warn("usher: checkout: a call to a payment provider failed; retrying", "method", method, "call", call, "err", err)
+}
+
+// noteCall stores cancel, so that the worker can end the call when the checkout leaves the state
+// asked.
+func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) {
+	d.w.mu.Lock()
+	defer d.w.mu.Unlock()
+	d.asked, d.cancel, d.polls = asked, cancel, false
+}
+
+// Ask makes a step's call to the provider of a method, and counts it.
+func (s *Service) Ask(ctx context.Context, method string, p payment.Provider, step saga.Step) (got payment.Payment, err error) {
+	if s.Replicas.Tracer != nil {
+		var span trace.Span
+		ctx, span = s.startCall(ctx, method, step.Ask)
+		defer endCall(span, &got, &err)
+	}
+	defer s.metrics.countCall(step.Ask, time.Now(), &got, &err)
+	switch step.Ask {
+	case saga.Authorize:
+		return p.Authorize(ctx, step.Charge)
+	case saga.Lookup:
+		return p.Lookup(ctx, step.Charge)
+	case saga.Capture:
+		return p.Capture(ctx, step.Call)
+	case saga.Void:
+		return p.Void(ctx, step.Call)
+	case saga.Refund:
+		return p.Refund(ctx, step.Call)
+	}
+	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
+}
+
+// reserveIfLate completes the report of a checkout that has expired. It returns false if the report cannot be recorded
+// yet. The provider is then asked again.
+func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) bool {
+	if info.State != shard.CheckoutLapsed {
+		return true
+	}
+	s := d.w.s
+	ctx, cancel := s.writeContext()
+	defer cancel()
+	err := s.Shop.ReserveAgain(ctx, d.w.group, info, settle)
+	if err != nil {
+		s.Logger.Debug("usher: checkout: late payment; the availability of its seats is not known yet", logAttrs(d.names, info, err)...)
+	}
+	return err == nil
+}
+
+// writeContext returns the context for a write that follows from a provider's response. Closing the engine does not cancel it.
+func (s *Service) writeContext() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(s.ctx), replicas.ElectionWait)
+}
+
+// afterRecord handles the log's result for the report.
+func (d *driver) afterRecord() {
+	r := d.report
+	r.due = false
+	switch {
+	case r.err != nil:
+		d.report = nil // the proposer may still read it
+	case errors.Is(r.res.Err, shard.ErrOtherPayment):
+		d.alarm(&r.before, OtherPayment, fmt.Errorf("it reports %q", r.settle.Payment))
+	case r.res.Err != nil:
+		d.alarm(&r.before, "the log rejected the provider's response", r.res.Err)
+	case r.res.Checkout != r.before.State:
+		d.afterStep(&r.before, &r.settle, &r.res)
+	}
+}
+
+// afterStep reports a checkout's new state in metrics and the log, and to the other groups of its
+// bundle.
+func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *shard.Result) {
+	s := d.w.s
+	s.CountStep(res.Checkout)
+	switch res.Checkout {
+	case shard.CheckoutUncollected:
+		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
+	case shard.CheckoutFailed:
+		if !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)}) { // a declined card is no fault
+			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
+		}
+	}
+	if len(info.Parts) == 0 || s.ctx.Err() != nil {
+		return
+	}
+	d.w.runners.mayBlock(func() {
+		ctx, cancel := s.writeContext()
+		defer cancel()
+		if res.Number != 0 { // a booking; a late payment may have booked another hold than the one that was paid
+			s.Bundles.TellOfBooking(ctx, d.w.group, info.Event, res.Number)
+		} else {
+			s.Bundles.TellOfHold(ctx, d.w.group, info.Event, info.Hold)
+		}
+	})
+}
+
+// whyRefused returns why the provider refused the last call. The text is technical, and only for
+// operators.
+func (d *driver) whyRefused() error {
+	if d.mem.Refused == "" {
+		return nil
+	}
+	return errors.New(d.mem.Refused)
+}
+
+// publish copies the provider's response to the fields that others may read. If the provider wants something from the
+// buyer, the worker tells the waiters. It reads the checkout again for that, because the response may be out of date.
+func (d *driver) publish() {
+	w := d.w
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	d.buyer, d.onItsWay = d.mem.Buyer, d.mem.OnItsWay
+	if len(d.buyer) > 0 && len(w.waiting[d.number]) > 0 {
+		w.toInform = append(w.toInform, d.number)
+		w.sleep.Wake()
+	}
+}
+
+// OtherPayment is the alarm for a provider that names another payment for a checkout than the log
+// does.
+const OtherPayment = "the provider reports a different payment than before"
+
+// alarm calls Service.Alarm, once for each text.
+func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {
+	if d.alarms[what] {
+		return
+	}
+	if d.alarms == nil {
+		d.alarms = make(map[string]bool)
+	}
+	d.alarms[what] = true
+	d.w.s.Alarm(d.w.group, d.names, info, what, err)
+}

@@ -1,0 +1,81 @@
+package checkout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// EndRequest has the fields of engine.EndPaymentRequest.
+type EndRequest struct{ CheckoutID, By, Reason string }
+
+// End ends a payment without its provider: the part that is open in the log, and a refund that failed later. The result has
+// no State if the checkout's record is gone; its booking has the state then.
+func (s *Payments) End(ctx context.Context, r EndRequest) (Payment, error) {
+	if err := cmp.Or(input.CheckText("by", r.By), input.CheckReason(r.Reason, inventory.MaxReasonLen)); err != nil {
+		return Payment{}, err
+	}
+	charge, step, ok := parseCheckoutID(r.CheckoutID)
+	if !ok {
+		return Payment{}, inventory.ErrUnknownHold
+	}
+	p, err := s.endOpen(ctx, &r, charge, step)
+	if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
+		return p, err
+	}
+	switch refund, refundErr := s.Refunds.end(ctx, &r); {
+	case refundErr != nil && err == nil: // the open part may have ended
+		return p, replicas.MaybeApplied(refundErr)
+	case refundErr != nil:
+		return p, refundErr
+	case refund != nil && err != nil: // the hold's record is gone, but its failed refund is known
+		return *refund, nil
+	}
+	return p, err
+}
+
+// endOpen ends the part of a payment that is open in the log.
+func (s *Payments) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
+	ref, c, err := s.catalog.Checkout(ctx, charge)
+	if err == nil && c.Number == 0 { // completed long ago, or not on this replica yet
+		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err == nil {
+			ref, c, err = s.catalog.Checkout(ctx, charge)
+		}
+	}
+	if err != nil {
+		return Payment{}, err
+	}
+	p := Describe(ref, c)
+	p.CheckoutID = r.CheckoutID
+	if c.Number == 0 {
+		p.State = ""
+		return p, nil
+	}
+	res, err := s.Replicas.Commit(ctx, ref.Group, &shard.EndPayment{Checkout: c.Number, Step: step, By: []byte(r.By), Reason: []byte(r.Reason)})
+	switch {
+	case errors.Is(err, shard.ErrUnknownCheckout):
+		return p, nil // the checkout was completed, and its record has just been removed
+	case errors.Is(err, shard.ErrMoneyWanted):
+		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, cmp.Or(wantedFor[res.Checkout], Withheld))
+	case err != nil:
+		return Payment{}, err
+	}
+	p.State = StateName(res.Checkout)
+	if res.Changed() > 0 {
+		s.Logger.Warn("usher: checkout: an operator resolved a payment without its provider", "event", ref.ID, "checkout", r.CheckoutID,
+			"method", c.Method, "payment", c.Payment, "state", p.State, "by", r.By, "reason", r.Reason)
+	}
+	return p, replicas.Applied(s.Replicas.AwaitWrites(ctx, ref.Group))
+}
+
+// wantedFor says what must happen before a payment in this state can be ended.
+var wantedFor = map[shard.CheckoutState]string{
+	shard.CheckoutPaying: "the hold is being paid; release it, or wait until it ends",
+	shard.CheckoutBooked: "its seats are booked, and the payment will be captured; cancel the booking first",
+}

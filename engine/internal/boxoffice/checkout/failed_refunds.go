@@ -1,0 +1,293 @@
+package checkout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// A refund can fail days after it was made. By then the checkout is complete, and its record may be gone.
+// So these refunds are not in the log: only the provider remembers them.
+
+const (
+	// failedEvery is how often the leader of group 1 asks the providers for refunds that failed late. A
+	// provider webhook reports one at once.
+	failedEvery = 10 * time.Minute
+	// failedFresh is how long the providers' last response is used without asking again.
+	failedFresh = 10 * time.Second
+
+	// failedTimeout is how long a list of open payments waits for the providers.
+	failedTimeout = 5 * time.Second
+
+	refundFailedLate = "a refund failed after the provider had accepted it, and the buyer has not received the money"
+)
+
+// FailedRefund has the fields of engine.FailedRefund.
+type FailedRefund struct {
+	Payment
+	RefundID, Reason string
+	Amount           *payment.Money
+	FailedAt         time.Time
+}
+
+// FailedRefunds asks the providers for refunds that failed late, and caches their last response.
+type FailedRefunds struct {
+	checkouts *Service
+	catalog   *catalog.Catalog
+	watchers  map[string]payment.RefundWatcher // the providers that can list failed refunds, by method
+
+	queryLock chan struct{} // a lock with a timeout: full while a call asks the providers, which can take long
+
+	mu         sync.Mutex    // not held while a provider is asked, since metrics need it
+	freshUntil time.Duration // of their last response, by the jobs' clock
+	outdated   bool          // something has changed since the last response: ask again
+	found      []FailedRefund
+	err        error
+	alarmed    map[string]bool // refunds that have raised an alarm here, by id
+	lastCount  int             // for metrics: how many refunds this node found last time
+}
+
+func newFailedRefunds(checkouts *Service, c *catalog.Catalog) *FailedRefunds {
+	f := &FailedRefunds{checkouts: checkouts, catalog: c, watchers: make(map[string]payment.RefundWatcher), queryLock: make(chan struct{}, 1)}
+	for method, p := range checkouts.Providers {
+		if w, ok := p.(payment.RefundWatcher); ok {
+			f.watchers[method] = w
+		}
+	}
+	return f
+}
+
+// Register creates the metric and registers it with add.
+func (f *FailedRefunds) Register(add func(...prometheus.Collector) error) error {
+	return add(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were issued; the buyers must be refunded some other way. Only the leader of group 1 counts them, up to 10 minutes late.",
+	}, f.last))
+}
+
+// Watch starts the job that polls for failed refunds while this process leads group 1. Its schedule does not depend on
+// terms of leadership, so frequent elections neither starve it nor clear its metric.
+func (f *FailedRefunds) Watch(r *jobs.Runner) {
+	if len(f.watchers) == 0 {
+		return
+	}
+	r.Go(func() {
+		for r.Sleep(r.Context(), failedEvery) {
+			f.Poll(r.Context())
+		}
+	})
+}
+
+// Poll raises an alarm for each refund that failed late.
+func (f *FailedRefunds) Poll(ctx context.Context) {
+	if f.checkouts.Replicas.Leader(1) == nil || f.catalog.Ready() != nil {
+		f.count(0)
+		return
+	}
+	found, err := f.list(ctx)
+	if err != nil && ctx.Err() == nil {
+		f.checkouts.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
+	}
+	for i := range found {
+		f.alarm(&found[i])
+	}
+	f.count(len(found))
+}
+
+func (f *FailedRefunds) count(n int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.lastCount = n
+}
+
+// last returns how many failed refunds this node found last time; 0 on nodes that do not poll.
+func (f *FailedRefunds) last() float64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return float64(f.lastCount)
+}
+
+// Recent is list for a caller that waits at most failedTimeout.
+func (f *FailedRefunds) Recent(ctx context.Context) ([]FailedRefund, error) {
+	ctx, cancel := context.WithTimeout(ctx, failedTimeout)
+	defer cancel()
+	return f.list(ctx)
+}
+
+// list asks the providers, unless their last response is recent. If one of them fails, it returns the refunds
+// of the others with the error.
+func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
+	select {
+	case f.queryLock <- struct{}{}:
+		defer func() { <-f.queryLock }()
+	case <-ctx.Done():
+		return nil, fmt.Errorf("payment providers have not yet returned their failed refunds: %w", ctx.Err())
+	}
+	if found, err, fresh := f.cached(); fresh {
+		return found, err
+	}
+	var found []FailedRefund
+	var errs []error
+	for _, method := range input.SortedKeys(f.watchers) {
+		all, err := f.ofProvider(ctx, method)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", method, err))
+		}
+		found = append(found, all...)
+	}
+	if ctx.Err() != nil {
+		f.invalidate() // some providers have not responded
+		return found, ctx.Err()
+	}
+	err := errors.Join(errs...)
+	f.cache(found, err)
+	return found, err
+}
+
+// cached returns the providers' last response. If fresh is false, the caller must ask them now.
+func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	fresh = !f.outdated && f.checkouts.Jobs.Now() < f.freshUntil
+	f.outdated = false
+	return f.found, f.err, fresh
+}
+
+func (f *FailedRefunds) cache(found []FailedRefund, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.freshUntil, f.found, f.err = f.checkouts.Jobs.Now()+failedFresh, found, err
+}
+
+// ofProvider returns the failed refunds of one provider, without those that a checkout still retries.
+func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []FailedRefund, err error) {
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	turn, err := f.checkouts.AwaitTurn(ctx, method, "notices", turns.Background)
+	if err != nil {
+		return nil, err
+	}
+	all, err := f.watchers[method].FailedRefunds(ctx)
+	turn.End()
+	for i := range all {
+		refund, late, lost := f.convert(ctx, method, &all[i])
+		if lost != nil {
+			return found, lost
+		}
+		if late {
+			found = append(found, refund)
+		}
+	}
+	return found, err
+}
+
+// convert converts a provider's failed refund. late is false if the payment is not of this shop, or if its
+// checkout is still open and retries the refund itself.
+func (f *FailedRefunds) convert(ctx context.Context, method string, said *payment.FailedRefund) (out FailedRefund, late bool, err error) {
+	hold, _, ok := saga.ParseChargeKey(said.Charge)
+	if !ok {
+		return out, false, nil
+	}
+	ref, n, err := catalog.HoldID(hold)(ctx, f.catalog)
+	if errors.Is(err, inventory.ErrUnknownHold) {
+		return out, false, nil
+	} else if err != nil {
+		return out, false, err
+	}
+	c := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: n, Method: method} // used if the checkout's record is gone
+	if _, known, err := f.catalog.Checkout(ctx, said.Charge); err == nil {
+		c = known
+	} else if !errors.Is(err, inventory.ErrUnknownHold) {
+		return out, false, err
+	}
+	if c.Busy() {
+		return out, false, nil
+	}
+	out = FailedRefund{Payment: Describe(ref, c), RefundID: said.Refund, Amount: &said.Amount, Reason: said.Reason, FailedAt: said.At}
+	out.CheckoutID, out.PaymentID = said.Charge, said.PaymentID
+	if err := f.checkouts.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+		for _, d := range st.Disputes().All() {
+			if d.Event == ref.No && d.PaymentID == said.PaymentID && d.Status != shard.DisputeWon {
+				out.Reason = said.Reason + "; " + Withheld
+			}
+		}
+	}); err != nil {
+		return out, false, err
+	}
+	if step, ok := saga.ParseRefundKey(said.Call); ok {
+		out.CheckoutID = ID(said.Charge, 0, step)
+	}
+	return out, true, nil
+}
+
+// alarm raises one alarm for each refund that failed late.
+func (f *FailedRefunds) alarm(r *FailedRefund) {
+	if !f.isFirstAlarm(r.RefundID) {
+		return
+	}
+	f.checkouts.Alarms.Inc()
+	f.checkouts.Logger.Error("usher: checkout: "+refundFailedLate, "event", r.EventID, "hold", r.HoldID, "booking", r.BookingID, "method", r.Method,
+		"payment", r.PaymentID, "refund", r.RefundID, "amount", r.Amount.String(), "reason", r.Reason)
+}
+
+// isFirstAlarm returns true only the first time for each refund.
+func (f *FailedRefunds) isFirstAlarm(refund string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.alarmed[refund] {
+		return false
+	}
+	if f.alarmed == nil {
+		f.alarmed = make(map[string]bool)
+	}
+	f.alarmed[refund] = true
+	return true
+}
+
+// invalidate makes the next call of list ask the providers, even if their last response is recent.
+func (f *FailedRefunds) invalidate() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.outdated = true
+}
+
+// end tells the provider that a failed refund was made some other way. seen is nil if there is no failed refund for
+// this ID.
+func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, err error) {
+	if len(f.watchers) == 0 {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	f.invalidate()
+	found, err := f.list(ctx)
+	if err != nil { // continue: the part in the log has ended, and the refund stays in the list
+		f.checkouts.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
+	}
+	for i := range found {
+		refund := &found[i]
+		if refund.CheckoutID != r.CheckoutID {
+			continue
+		}
+		if err := f.watchers[refund.Method].SeeTo(ctx, refund.RefundID, r.By+": "+r.Reason); err != nil {
+			return nil, fmt.Errorf("usher: payment provider %s: %w", refund.Method, err)
+		}
+		f.invalidate()
+		f.checkouts.Logger.Warn("usher: checkout: an operator has resolved a failed refund", "event", refund.EventID, "checkout", refund.CheckoutID,
+			"method", refund.Method, "payment", refund.PaymentID, "refund", refund.RefundID, "by", r.By, "reason", r.Reason)
+		seen = &refund.Payment
+	}
+	return seen, nil
+}

@@ -1,0 +1,131 @@
+package checkout
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
+)
+
+// PaymentQuery has the fields of engine.PaymentQuery, with a valid Limit.
+type PaymentQuery struct {
+	After string
+	Limit int
+}
+
+// ListOpen returns a page of the checkouts that need another step by their provider, the longest waiting first.
+func (s *Payments) ListOpen(ctx context.Context, q PaymentQuery) (found []PaymentEntry[Open], next string, incomplete bool, err error) {
+	return page(ctx, s, q, "open payments",
+		func(g *raftfsm.Group, after shard.Place, most int) ([]Open, error) {
+			return LongestWaiting(g, after, most, ScanAtOnce)
+		},
+		func(c *Open) (uint32, shard.Place) { return c.Event, c.Place() })
+}
+
+// ListEnded returns a page of the payments that operators have ended, the oldest first.
+func (s *Payments) ListEnded(ctx context.Context, q PaymentQuery) (found []PaymentEntry[shard.EndingInfo], next string, incomplete bool, err error) {
+	return page(ctx, s, q, "ended payments",
+		func(g *raftfsm.Group, after shard.Place, most int) (found []shard.EndingInfo, err error) {
+			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, most) })
+			return found, err
+		},
+		func(d *shard.EndingInfo) (uint32, shard.Place) {
+			return d.Event, shard.Place{At: d.At, Number: d.Number}
+		})
+}
+
+// Open is an open checkout, with the time since when it has waited.
+type Open struct {
+	shard.CheckoutInfo
+	Since int64 // unix ms
+}
+
+// Place returns the position of the checkout in the list of its group.
+func (c *Open) Place() shard.Place { return shard.Place{At: c.Since, Number: c.Number} }
+
+// LongestWaiting returns up to most of a group's open checkouts after a position; those that have waited
+// longest come first. It scans all open checkouts, atOnce under one lock.
+func LongestWaiting(g *raftfsm.Group, after shard.Place, most, atOnce int) (found []Open, err error) {
+	last, looked := uint32(0), atOnce
+	for looked == atOnce && err == nil {
+		looked = 0
+		err = g.View(func(st *shard.State) {
+			for info := range st.OpenCheckouts(last) {
+				if c := (Open{info, st.OwedSince(&info)}); c.Place().Compare(after) > 0 {
+					found = append(found, c)
+				}
+				last = info.Number
+				if looked++; looked == atOnce {
+					break
+				}
+			}
+		})
+		slices.SortFunc(found, func(a, b Open) int { return a.Place().Compare(b.Place()) })
+		found = found[:min(most, len(found))]
+	}
+	return found, err
+}
+
+// PaymentEntry is an entry of a list over all groups.
+type PaymentEntry[T any] struct {
+	Item  T
+	Event *catalog.Event
+	group int
+	shard.Place
+}
+
+func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
+	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.group, q.group), cmp.Compare(p.Number, q.Number))
+}
+
+// page merges the entries of all running groups after a position; read returns one page from a group. of
+// returns an entry's event and its position in the group.
+func page[T any](ctx context.Context, s *Payments, q PaymentQuery, list string,
+	read func(*raftfsm.Group, shard.Place, int) ([]T, error), of func(*T) (uint32, shard.Place),
+) (found []PaymentEntry[T], next string, incomplete bool, err error) {
+	var after PaymentEntry[T]
+	if q.After != "" {
+		b, ok := publicid.OpenPosition(q.After, list)
+		if !ok || len(b) != 13 {
+			return nil, "", false, input.ErrCursor
+		}
+		after.group, after.Place = int(b[0]), shard.Place{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
+	}
+	if incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
+		from := after.Place
+		switch {
+		case group < after.group:
+			from.Number = ^uint32(0)
+		case group > after.group:
+			from.Number = 0
+		}
+		got, err := read(s.Replicas.Reader(group), from, q.Limit+1)
+		for i := range got {
+			_, at := of(&got[i])
+			found = append(found, PaymentEntry[T]{Item: got[i], group: group, Place: at})
+		}
+		return err
+	}); err != nil {
+		return nil, "", false, err
+	}
+	slices.SortFunc(found, func(a, b PaymentEntry[T]) int { return a.compare(&b) })
+	if len(found) > q.Limit {
+		found = found[:q.Limit]
+		last := &found[q.Limit-1]
+		b := binary.BigEndian.AppendUint64([]byte{byte(last.group)}, uint64(last.At))
+		next = publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.Number), list)
+	}
+	for i := range found {
+		no, _ := of(&found[i].Item)
+		if found[i].Event, err = s.catalog.ByNumber(ctx, found[i].group, no); err != nil {
+			return nil, "", false, err
+		}
+	}
+	return found, next, incomplete, nil
+}

@@ -1,0 +1,139 @@
+package checkout
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file has what callers and operators do with checkouts: check a payment before it starts, wait for its
+// outcome, handle provider webhooks, and list or end payments that are stuck. A [Service] executes them.
+
+// Payments adds the callers' side to the service that executes checkouts.
+type Payments struct {
+	*Service
+	Refunds *FailedRefunds
+
+	disputes *prometheus.CounterVec // by status
+	catalog  *catalog.Catalog
+	engine   replicas.Owner
+}
+
+// NewPayments returns a service. Waiting calls return when the engine ends.
+func NewPayments(checkouts *Service, c *catalog.Catalog, engine replicas.Owner) *Payments {
+	return &Payments{checkouts, newFailedRefunds(checkouts, c), newDisputeCounter(), c, engine}
+}
+
+// Payment has the fields of engine.Payment.
+type Payment struct{ CheckoutID, EventID, HoldID, BookingID, State, Method, PaymentID string }
+
+// Check rejects a payment method that the caller cannot use, and options that its provider does not understand.
+func (s *Payments) Check(caller *access.Identity, method string, options json.RawMessage) error {
+	p, ok := s.Providers[method]
+	if !ok {
+		return input.Invalid("payment.method", "%q is not one of %s", method, strings.Join(input.SortedKeys(s.Providers), ", "))
+	}
+	if err := checkMethod(method); err != nil {
+		return err
+	}
+	if _, believes := p.(payment.Believer); believes && !caller.May(access.Run) {
+		return fmt.Errorf("%w: the payment method %q records money that was collected elsewhere, which needs the permission to run sales", access.ErrForbidden, method)
+	}
+	if len(options) > shard.MaxOptionsLen {
+		return input.Invalid("payment", "%d bytes, at most %d are allowed", len(options), shard.MaxOptionsLen)
+	}
+	if err := p.Check(options); err != nil {
+		return badPayment(err)
+	}
+	return nil
+}
+
+// Prepaid reports whether a valid payment says that its money has been taken already, as one by the method external does.
+func (s *Payments) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
+	_, believes := s.Providers[method].(payment.Believer)
+	return believes && s.Check(caller, method, options) == nil
+}
+
+// Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
+func (s *Payments) Collected(caller *access.Identity, method string, options json.RawMessage) payment.Money {
+	var said struct{ Amount payment.Money }
+	if !s.Prepaid(caller, method, options) || json.Unmarshal(options, &said) != nil {
+		return payment.Money{}
+	}
+	return said.Amount
+}
+
+// badPayment turns a provider's rejection of the payment object into an *InvalidError, with the field if the
+// provider names one. A panic of the provider stays a separate error.
+func badPayment(err error) error {
+	var crash *guard.Panic
+	var option *payment.OptionError
+	switch {
+	case errors.As(err, &crash):
+		return err
+	case !errors.As(err, &option):
+		return input.Invalid("payment", "%s", err.Error())
+	case option.Field == "":
+		return input.Invalid("payment", "%s", option.Problem)
+	}
+	return input.Invalid("payment."+option.Field, "%s", option.Problem)
+}
+
+// checkMethod reports whether the log accepts a payment method's name. Config.Payments may contain other
+// names, but nobody can pay with them.
+func checkMethod(name string) error {
+	if name == "" || len(name) > shard.MaxMethodLen || strings.Contains(name, ":") {
+		return input.Invalid("payment.method", "%q is not 1 to %d bytes without a colon", name, shard.MaxMethodLen)
+	}
+	return nil
+}
+
+// Describe returns a checkout as operators see it.
+func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
+	hold := ref.HoldID(c.Hold)
+	p := Payment{
+		CheckoutID: ID(hold, c.Try, c.Returned), EventID: ref.ID, HoldID: hold, State: StateName(c.State),
+		Method: c.Method, PaymentID: c.Payment,
+	}
+	if c.Booking != 0 {
+		p.BookingID = ref.BookingID(c.Booking)
+	}
+	return p
+}
+
+// ID names the part of a hold's payment that is to be refunded next.
+func ID(hold string, try uint32, returned int64) string {
+	id := saga.ChargeKey(hold, try)
+	if returned > 0 {
+		id += ":" + strconv.FormatInt(returned, 10)
+	}
+	return id
+}
+
+// parseCheckoutID is the reverse of checkoutID.
+func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
+	charge, step, later := strings.Cut(id, ":")
+	if !later {
+		return charge, 0, true
+	}
+	returned, err := strconv.ParseInt(step, 10, 64)
+	return charge, returned, err == nil && returned > 0
+}
+
+// raiseAlarm tells operators that payments and bookings may be inconsistent.
+func (s *Payments) raiseAlarm(ref *catalog.Event, c *shard.CheckoutInfo, what string, err error) {
+	s.Alarm(ref.Group, Names{Event: ref.ID, Hold: ref.HoldID(c.Hold)}, c, what, err)
+}

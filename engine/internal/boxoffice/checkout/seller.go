@@ -1,0 +1,35 @@
+package checkout
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
+)
+
+// Seller returns who takes a payment or pays a refund out: the name that staff state in this field, or else that of the caller's
+// key. For a buyer it is the key that has signed the token.
+func (s *Payments) Seller(caller *access.Identity, field, stated string) (string, error) {
+	switch stated = input.NFC(strings.TrimSpace(stated)); {
+	case stated != "" && !caller.May(access.Run):
+		return "", fmt.Errorf("%w: stating a seller needs the permission to run sales", access.ErrForbidden)
+	case !input.Printable(stated, shard.MaxJournalName):
+		return "", input.Invalid(field, "is longer than %d bytes, or has characters that cannot be printed", shard.MaxJournalName)
+	case stated != "" || caller == nil || caller.Name == "" || !s.Replicas.Supports(shard.TicketsVersion):
+		return stated, nil
+	case len(caller.Name) > shard.MaxJournalName:
+		return strings.ToValidUTF8(caller.Name[:shard.MaxJournalName], ""), nil
+	}
+	return caller.Name, nil
+}
+
+// CollectedByShop reports whether the shop collects the payments of a method itself, and so has to pay their refunds out. A
+// method that is no longer configured is known by its name.
+func CollectedByShop(providers map[string]payment.Provider, method string) bool {
+	p, configured := providers[method]
+	_, believes := p.(payment.Believer)
+	return believes || !configured && (method == "external" || method == "cash" || method == "card")
+}

@@ -1,0 +1,311 @@
+package checkout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// WebhookResult has the fields of engine.NoticeResult.
+type WebhookResult struct{ Known, Repeated bool }
+
+// HandleWebhook verifies a provider's webhook, asks the provider for the payment's state, and records that in the log.
+func (s *Payments) HandleWebhook(ctx context.Context, method string, h http.Header, body []byte) (WebhookResult, error) {
+	p, ok := s.Providers[method].(payment.Notifier)
+	if !ok {
+		return WebhookResult{}, input.Invalid("provider", "%q is not a payment provider that sends webhooks", method)
+	}
+	n, err := p.ReadNotice(h, body, s.Wall())
+	if err != nil {
+		return WebhookResult{}, err
+	}
+	if n.Payment.Disputed && n.Payment.Status == "" {
+		known, err := s.SyncDisputes(ctx, method, n.Payment.ID, n.Charge)
+		return WebhookResult{Known: known}, err
+	}
+	if n.RefundFailed != nil {
+		return s.handleRefundFailure(ctx, method, p, &n)
+	}
+	key := webhookKey(method, &n)
+	var turn turns.Turn
+	defer turn.End()
+	for first := true; ; first = false {
+		ref, c, err := s.checkoutOf(ctx, method, n.Charge)
+		switch {
+		case err != nil:
+			return WebhookResult{}, err
+		case ref == nil:
+			s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", method, "notice", n.ID, "charge", n.Charge)
+			return WebhookResult{}, nil
+		}
+		if seen, err := s.isHandled(ctx, ref, key); err != nil || seen {
+			return WebhookResult{Known: true, Repeated: seen}, err
+		}
+		if first {
+			s.alarmIfSumsDiffer(ref, c, &n.Payment)
+		}
+		if s.isExpected(ctx, ref, c, &n.Payment) {
+			return WebhookResult{Known: true}, nil
+		}
+		if first {
+			if left, err := s.leaveToDriver(ctx, ref, c, &n.Payment); err != nil {
+				return WebhookResult{Known: true}, err
+			} else if left {
+				continue // the driver may have seen an older state of the payment
+			}
+		}
+		if !turn.Waited {
+			priority := turns.Background
+			if c.State == shard.CheckoutPaying {
+				priority = turns.Paid
+			}
+			if turn, err = s.awaitTurn(ctx, method, saga.Lookup.String(), priority); err != nil {
+				return WebhookResult{Known: true}, err
+			}
+			if turn.Waited {
+				continue // the checkout may have changed during the wait
+			}
+		}
+		report, err := s.lookUpPayment(ctx, p, ref, c, &n.Payment)
+		if turn.End(); err != nil || report == nil {
+			return WebhookResult{Known: true}, err
+		}
+		if refused := saga.RefusedFirst(c, report); refused != nil {
+			if _, err := s.Record(ctx, ref.Group, refused); err != nil {
+				return WebhookResult{Known: true}, err
+			}
+		}
+		report.Key = key
+		res, err := s.Record(ctx, ref.Group, report)
+		if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
+			if _, now, err := s.catalog.Checkout(ctx, n.Charge); err == nil {
+				c = now
+			}
+		}
+		return s.webhookResult(ref, c, report, &res, err)
+	}
+}
+
+// handleRefundFailure handles a webhook that a refund has failed.
+func (s *Payments) handleRefundFailure(ctx context.Context, method string, p payment.Provider, n *payment.Notice) (WebhookResult, error) {
+	charge := n.Charge
+	if charge == "" { // an operator made this refund at the provider, perhaps to replace a failed one
+		var err error
+		if charge, err = s.chargeOf(ctx, method, p, n.Payment.ID); err != nil {
+			return WebhookResult{}, err
+		}
+	}
+	failed := payment.FailedRefund{RefundFailedError: *n.RefundFailed, PaymentID: n.Payment.ID, Charge: charge, At: s.Wall()}
+	f, late, err := s.Refunds.convert(ctx, method, &failed)
+	switch {
+	case err != nil:
+		return WebhookResult{}, err
+	case late:
+		s.Refunds.alarm(&f)
+		s.Refunds.invalidate()
+		return WebhookResult{Known: true}, nil
+	}
+	ref, c, err := s.checkoutOf(ctx, method, charge)
+	if err != nil || ref == nil {
+		return WebhookResult{}, err
+	}
+	// Without this request, the leader would look the payment up only in two hours.
+	told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: c.Number, Look: true})
+	if (err != nil || !told.Driven) && s.Refunds.isFirstAlarm(n.RefundFailed.Refund) {
+		s.raiseAlarm(ref, c, saga.RefundFailed, n.RefundFailed)
+	}
+	return WebhookResult{Known: true}, nil
+}
+
+// chargeOf asks the provider for the charge of a payment. It is empty if the provider does not know it.
+func (s *Payments) chargeOf(ctx context.Context, method string, p payment.Provider, paymentID string) (string, error) {
+	turn, err := s.awaitTurn(ctx, method, saga.Lookup.String(), turns.Background)
+	if err != nil {
+		return "", err
+	}
+	defer turn.End()
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	got, err := s.Ask(ctx, method, p, saga.Step{Ask: saga.Lookup, Charge: payment.Charge{PaymentID: paymentID}})
+	if err != nil && !errors.Is(err, payment.ErrUnknownPayment) {
+		return "", fmt.Errorf("usher: payment provider %s: %w", method, err)
+	}
+	return got.Charge, nil
+}
+
+// alarmIfSumsDiffer raises an alarm if a webhook has another amount than was booked: the seats are sold, but
+// the provider took another sum. Old sales are not compared, because their checkouts are forgotten.
+func (s *Payments) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
+	due := billing.Money(c.Amount, c.Currency)
+	if c.Number == 0 || c.Booking == 0 || due == nil || reported.ID != c.Payment || reported.Amount == (payment.Money{}) || reported.Amount.Matches(*due) {
+		return
+	}
+	s.raiseAlarm(ref, c, "the provider's webhook has a different amount than the booking", &payment.AmountError{Paid: reported.Amount, Due: *due})
+}
+
+// awaitTurn waits until the provider's limits allow a call, for as long as a call may take.
+func (s *Payments) awaitTurn(ctx context.Context, method, call string, p turns.Priority) (turns.Turn, error) {
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	turn, err := s.AwaitTurn(ctx, method, call, p)
+	if err != nil {
+		err = fmt.Errorf("usher: payment provider %s: too many calls are waiting: %w", method, err)
+	}
+	return turn, err
+}
+
+// leaveToDriver passes a webhook about a payment in progress to its driver, and waits until the log has the outcome. It does so
+// for providers with limits: the driver's node has most of them, and its polls would look the payment up a second time.
+func (s *Payments) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (left bool, err error) {
+	if c.State != shard.CheckoutPaying || !s.HasLimits(c.Method) || reported.Amount.Amount != c.Amount {
+		return false, nil
+	}
+	if told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: c.Number, Look: true, PaymentID: reported.ID}); err != nil || !told.Driven {
+		return false, nil
+	}
+	w := s.Wait(ref.Group, c.Number)
+	defer w.Leave()
+	for timeout := w.After(CallTimeout); ; {
+		select {
+		case u := <-w.Updates():
+			if u.Info.State != shard.CheckoutPaying {
+				return true, nil
+			}
+		case <-timeout:
+			return true, nil
+		case <-ctx.Done():
+			return true, ctx.Err()
+		case <-s.engine.Done():
+			return true, s.engine.Err()
+		}
+	}
+}
+
+// isExpected reports whether a webhook reports nothing new: providers send several for each sale and refund. If the
+// log does not have its content yet, the leader that executes the checkout looks the payment up.
+func (s *Payments) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
+	if s.HasLimits(c.Method) && repeats(c, reported) {
+		return true
+	}
+	if reported.ID != c.Payment {
+		return false
+	}
+	switch {
+	case c.Number == 0:
+		return true // the payment was captured, and nothing is left to do
+	case c.State == shard.CheckoutBooked && reported.Status == payment.Authorized, c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
+		return true
+	case c.State == shard.CheckoutBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
+		told, err := s.AskDriver(ctx, ref.Group, Question{Checkout: c.Number, Look: true})
+		return err == nil && told.Driven
+	}
+	return false
+}
+
+// repeats reports whether a webhook is not worth a request within the provider's limits: its status is one that the checkout
+// has seen. Whatever has happened to the payment since has a webhook of its own.
+func repeats(c *shard.CheckoutInfo, reported *payment.Payment) bool {
+	if reported.Status == payment.Pending {
+		return true
+	}
+	switch c.State {
+	case shard.CheckoutCaptured:
+		return reported.ID == c.Payment
+	case shard.CheckoutDeclined, shard.CheckoutFailed, shard.CheckoutVoided:
+		return reported.Status == payment.Declined || reported.Status == payment.Voided
+	}
+	return false
+}
+
+// webhookKey returns the key under which the log remembers a webhook.
+func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
+	k.Print = input.Fingerprint("payment notice", method, n.ID) // wording:keep, since it is hashed into the log
+	copy(k.Hash[:], k.Print[:])
+	return k
+}
+
+// checkoutOf returns the checkout of a charge. ref is nil if the charge does not belong to this shop.
+func (s *Payments) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
+	ref, c, err := s.catalog.Checkout(ctx, charge)
+	switch {
+	case errors.Is(err, inventory.ErrUnknownHold), err == nil && c.Method != method:
+		return nil, nil, nil
+	case err != nil:
+		return nil, nil, err
+	}
+	return ref, c, nil
+}
+
+// isHandled reports whether the log already has a webhook.
+func (s *Payments) isHandled(ctx context.Context, ref *catalog.Event, key inventory.Key) (seen bool, err error) {
+	g := s.Replicas.Reader(ref.Group)
+	err = g.View(func(st *shard.State) {
+		var res shard.Result
+		seen = st.Replay(g.Now(), ref.No, &key, &res)
+	})
+	return seen, err
+}
+
+// lookUpPayment asks the provider for a payment's state, and returns what to record, or nil. The webhook may
+// be the first to name the payment, or may name another one than the log has. In these cases the webhook's
+// amount counts.
+func (s *Payments) lookUpPayment(ctx context.Context, p payment.Provider, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (*shard.Settle, error) {
+	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	lookup := saga.Look(ref.HoldID(c.Hold), c)
+	another := c.Payment != "" && reported.ID != "" && reported.ID != c.Payment
+	if another || c.Payment == "" {
+		lookup.Charge.PaymentID = reported.ID
+	}
+	got, err := s.Ask(ctx, c.Method, p, lookup)
+	switch {
+	case errors.Is(err, payment.ErrUnknownPayment):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("usher: payment provider %s: %w", c.Method, err)
+	case another && got.Status != payment.Authorized && got.Status != payment.Captured:
+		return nil, nil // nothing was charged, so there is nothing to refund
+	case (another || c.Payment == "") && reported.Amount != payment.Money{}:
+		got.Amount = reported.Amount // it is checked when it is recorded
+	}
+	v := saga.JudgePayment(c, got)
+	if v.Alarm != "" {
+		s.raiseAlarm(ref, c, v.Alarm, v.Why)
+	}
+	if !v.Settled {
+		return nil, nil
+	}
+	if ref.Settings.KeepAfterDecline {
+		saga.KeepHold(&v.Settle)
+	}
+	return &v.Settle, nil
+}
+
+// webhookResult returns the result of a webhook after its payment was recorded.
+func (s *Payments) webhookResult(ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle, res *shard.Result, err error) (WebhookResult, error) {
+	switch {
+	case err != nil:
+		return WebhookResult{Known: true}, err
+	case errors.Is(res.Err, shard.ErrUnknownCheckout) && string(report.Payment) == c.Payment:
+		return WebhookResult{Known: true}, nil // the checkout was completed long ago
+	case errors.Is(res.Err, shard.ErrOtherPayment), errors.Is(res.Err, shard.ErrUnknownCheckout):
+		s.raiseAlarm(ref, c, OtherPayment, fmt.Errorf("it names payment %q", report.Payment))
+		return WebhookResult{Known: true}, nil
+	case res.Err != nil:
+		return WebhookResult{Known: true}, replicas.NotApplied(res.Err)
+	case !res.Replayed && res.Checkout != c.State:
+		s.CountStep(res.Checkout)
+	}
+	return WebhookResult{Known: true, Repeated: res.Replayed}, nil
+}

@@ -1,0 +1,124 @@
+package erasures
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/url"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// redactAtOnce is how many redactions are in flight, so that they share log entries.
+const redactAtOnce = 16
+
+// redactAudit removes the person from the audit log. The entries stay, with their key, action and status.
+func (r *run) redactAudit(ctx context.Context) error {
+	if err := r.catchUp(ctx, 0); err != nil {
+		return err
+	}
+	s, err := r.searchAudit()
+	if err != nil {
+		return err
+	}
+	var commits errgroup.Group
+	commits.SetLimit(redactAtOnce)
+	count := uint32(0)
+	for e := range s.found.Newest() { // with all records of chunks
+		var was, result directory.AuditRecord
+		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &was) != nil || was.Holder+was.Reason == "" && !strings.ContainsAny(was.Action, "@%") {
+			continue
+		}
+		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
+		searched, erased, err := r.refersTo(was.Action + "/" + result.Made)
+		if err != nil {
+			return errors.Join(err, commits.Wait())
+		}
+		isOwn := s.ownKeys[was.KeyID] || was.Venues != "" && r.hasAll(strings.Split(was.Venues, ","))
+		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
+			continue
+		}
+		if next := r.redacted(was, erased || r.Kind == directory.OfEvent && was.Holder != ""); next != was {
+			text, _ := json.Marshal(next) // strings and numbers can always be encoded
+			count++
+			commits.Go(func() error { return r.commit(ctx, 0, &directory.RedactAudit{Number: e.Number, Action: string(text)}) })
+		}
+	}
+	if err := commits.Wait(); err != nil {
+		return err
+	}
+	r.progress.Found.AuditEntries += count
+	return nil
+}
+
+var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party}
+
+// refersTo reports whether a path names something of an event that the erasure searches, and a hold or booking that it has erased,
+// or a check-in of such a booking.
+func (r *run) refersTo(path string) (searched, erased bool, err error) {
+	parts := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
+	for i, part := range parts {
+		if i > 0 && parts[i-1] == "events" {
+			id, _ := url.PathUnescape(part) // "" is no event's id
+			searched = searched || r.hasVenueOf(id) && (r.Kind != directory.OfEvent || id == r.EventID)
+		}
+		for _, kind := range kindsInPaths {
+			if id, ok := publicid.Parse(kind, part); ok {
+				at := place{id.Group, id.Event}
+				searched = searched || r.searches(at)
+				erased = erased || kind != publicid.Party && r.erased[record{at, kind == publicid.Booking, id.Number}]
+			}
+		}
+		if id, ok := publicid.ParseCheckin(part); ok && r.searches(place{id.Group, id.Event}) {
+			of, err := r.isErasedCheckin(id)
+			if err != nil {
+				return false, false, err
+			}
+			searched, erased = true, erased || of
+		}
+	}
+	return searched, erased, nil
+}
+
+// isErasedCheckin reports whether a check-in is of a booking that this run has erased. One that was undone may be forgotten after
+// inventory.Retention. It can then be of any booking of its event.
+func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
+	var scan boxoffice.Checkin
+	var known bool
+	at := place{id.Group, id.Event}
+	if err := r.viewOffice(id.Group, func(o *boxoffice.Office) { scan, known = o.Checkin(id.Event, id.Number) }); err != nil || known {
+		return r.erased[record{at, true, scan.Ticket.Booking}], err
+	}
+	for one := range r.erased {
+		if one.place == at && one.booking {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// redacted returns a record without the subject. No text gets longer. A reason is free text, so it goes as a whole.
+func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRecord {
+	mentions := func(part string) bool {
+		plain, err := url.PathUnescape(part)
+		return r.isMentioned([]byte(part)) || err == nil && r.isMentioned([]byte(plain))
+	}
+	path, query, _ := strings.Cut(e.Action, "?")
+	if isAbout = isAbout || r.is([]byte(e.Holder)); isAbout || mentions(query) {
+		e.Action, e.Holder = path, ""
+	}
+	if isAbout || r.isMentioned([]byte(e.Reason)) || r.is([]byte(e.Reason)) {
+		e.Reason = ""
+	}
+	for part := range strings.SplitSeq(path, "/") {
+		if mentions(part) {
+			e.Action = strings.Replace(e.Action, part, "-", 1)
+		}
+	}
+	return e
+}

@@ -1,0 +1,103 @@
+package erasures
+
+import (
+	"encoding/json"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// The audit log has the sales of all organizers, and decoding an entry is expensive. So an erasure skips the shares of other
+// organizers, and preselects the remaining entries by their JSON text, without allocating.
+
+// auditSearch has the entries that an erasure must decode.
+type auditSearch struct {
+	*run
+	ownKeys map[string]bool // those that have no venues but the erasure's
+	found   directory.AuditLog
+}
+
+func (r *run) searchAudit() (s *auditSearch, err error) {
+	s = &auditSearch{run: r, ownKeys: make(map[string]bool)}
+	if err := r.viewDirectory(func(d *directory.Directory) {
+		for _, k := range d.Keys() {
+			if r.hasAll(k.Venues) {
+				s.ownKeys[k.ID] = true
+			}
+		}
+	}); err != nil {
+		return nil, err
+	}
+	s.found, err = directory.AuditSearch{Skips: s.isForeign, Selects: s.selects}.Run(r.viewDirectory)
+	return s, err
+}
+
+// hasAll reports whether a caller is limited to venues of the erasure.
+func (r *run) hasAll(venues []string) bool {
+	return len(venues) > 0 && !slices.ContainsFunc(venues, func(v string) bool { return !r.hasVenueOf(v) })
+}
+
+// isForeign reports whether the share of an entry belongs to an organizer who has none of the erasure's venues. Only the rejected
+// calls of such an organizer can name something in them.
+func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry) bool {
+	var venues []string
+	if v := rawField(e.Action, `"v":"`); v != "" {
+		venues = strings.Split(v, ",")
+	} else if k := d.Key(rawField(e.Action, `"k":"`)); k != nil {
+		venues = slices.Sorted(slices.Values(k.Venues))
+	}
+	if e.Pool == directory.AuditRejected || len(venues) == 0 || slices.ContainsFunc(venues, s.hasVenueOf) {
+		return false
+	}
+	// A node that did not know the key has put the entry among those of all venues.
+	var record directory.AuditRecord
+	return json.Unmarshal([]byte(e.Action), &record) == nil && e.Share == directory.AuditShareOf(strings.Join(venues, ","), record.Name)
+}
+
+// selects reports whether an entry may have personal data, and its caller or its path may be of the erasure's venues.
+func (s *auditSearch) selects(e *directory.AuditEntry) bool {
+	text := e.Action
+	if e.At > s.Until[0] || !strings.Contains(text, `"h":"`) && !strings.Contains(text, `"r":"`) && !strings.ContainsAny(text, "@%") {
+		return false
+	}
+	venue, _, _ := strings.Cut(rawField(text, `"v":"`), ",")
+	return s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)] || s.mayReferTo(text) || s.mayReferTo(e.Result)
+}
+
+// rawField returns a field of an directory.AuditRecord whose value needs no escapes. opening cannot occur inside a JSON string.
+func rawField(text, opening string) string {
+	_, value, _ := strings.Cut(text, opening)
+	value, _, _ = strings.Cut(value, `"`)
+	return value
+}
+
+// mayReferTo is true for the JSON of each path in which refersTo finds something.
+func (s *auditSearch) mayReferTo(text string) bool {
+	previous := ""
+	for part := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == '/' || c == '?' || c == '"' }) {
+		if previous == "events" {
+			id, _, _ := strings.Cut(part, "%3A") // the venue is enough, and rarely needs a copy
+			if id, _ = url.PathUnescape(id); s.hasVenueOf(id) {
+				return true
+			}
+		}
+		for _, kind := range kindsInPaths {
+			if id, ok := publicid.Parse(kind, part); ok && s.knows(place{id.Group, id.Event}) {
+				return true
+			}
+		}
+		if id, ok := publicid.ParseCheckin(part); ok && s.knows(place{id.Group, id.Event}) {
+			return true
+		}
+		previous = part
+	}
+	return false
+}
+
+func (r *run) knows(at place) bool {
+	_, ok := r.events[at]
+	return ok
+}

@@ -1,0 +1,262 @@
+// Package erasures removes personal data from the state of all groups.
+//
+// [Service.Begin] lists an erasure in the directory, with only a keyed hash of the person. The directory's leader then searches
+// each group for that hash, outside the log and a few records at a time, and commits group.Erase commands that name records by
+// number. Once the state has nothing more, each node purges its own files: see purge.go in package raftfsm. [Reapply] makes the
+// same search in a restored state, and also revokes the API keys again that were revoked after it.
+//
+// Start reading at [Service.Begin], then at apply in run.go.
+package erasures
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// ErrUnknown means that there is no erasure with an id.
+var ErrUnknown = errors.New("usher: no such erasure")
+
+// Wait is how long Begin waits until the state is erased. An erasure spares everything that is created later than that, so
+// it never hits what was created after Begin has returned.
+const Wait = 10 * time.Second
+
+// Service begins erasures, and applies them.
+type Service struct {
+	Replicas *replicas.Set
+	Within   time.Duration // from the request to the deadline
+	Logger   *slog.Logger
+
+	adding sync.Map // by organizer: see lock
+}
+
+// Request is a valid request for an erasure.
+type Request struct {
+	Kind    directory.ErasureKind
+	Subject string // the holder id, the e-mail address or the event's id
+	Venues  []string
+	// Organizer has the venues of the caller's key, of which Venues may be a part. Both are sorted.
+	Organizer []string
+	// Caller and Key are the caller's name and idempotency key. Key may be empty.
+	Caller, Key string
+}
+
+// Progress is an erasure, with the nodes whose files may still have its data.
+type Progress struct {
+	*directory.Erasure
+	Unpurged []string
+}
+
+// Begin records an erasure, and waits up to Wait until the state is erased.
+func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
+	k, err := s.key(ctx)
+	if err != nil {
+		return Progress{}, err
+	}
+	if r.Key == "" {
+		r.Key = rand.Text()
+	}
+	id, err := s.add(ctx, k, &r)
+	if errors.Is(err, inventory.ErrIdempotencyMismatch) { // another organizer may have just taken the unscoped id
+		if err = s.catchUp(ctx, 0); err == nil {
+			id, err = s.add(ctx, k, &r)
+		}
+	}
+	if err != nil {
+		return Progress{}, err
+	}
+	p, err := s.await(ctx, id)
+	return p, replicas.Applied(err)
+}
+
+// idOf returns the id of a request's erasure, and whether that exists. Nodes below shard.LineageVersion derive an id without the
+// organizer. While a retry may reach such a node, that id is used unless another organizer has it.
+func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exists bool, err error) {
+	version, err := s.Replicas.Version(ctx, shard.LineageVersion)
+	if err != nil {
+		return id, false, err
+	}
+	scoped, unscoped := k.sum("scoped erasure", strings.Join(r.Organizer, ","), r.Caller, r.Key), k.sum("erasure", r.Caller, r.Key)
+	err = s.viewDirectory(func(d *directory.Directory) {
+		id = [16]byte(scoped[:])
+		switch old := d.Erasure([16]byte(unscoped[:])); {
+		case d.Erasure(id) != nil:
+			exists = true
+		case old != nil && slices.Equal(old.Venues, r.Venues):
+			id, exists = old.ID, true
+		case old == nil && version < shard.LineageVersion:
+			id = [16]byte(unscoped[:])
+		}
+	})
+	return id, exists, err
+}
+
+// add lists an erasure in the directory, and waits until this node shows it. A retry needs no share.
+func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err error) {
+	unlock, err := s.lock(ctx, r.Organizer)
+	if err != nil {
+		return id, err
+	}
+	defer unlock()
+	id, exists, err := s.idOf(ctx, k, r)
+	if err == nil && !exists {
+		_, open := s.open()
+		err = checkShare(r.Organizer, open)
+	}
+	if err != nil {
+		return id, err
+	}
+	now := s.Replicas.Reader(0).Now()
+	c := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
+	if r.Kind == directory.OfEvent {
+		c.EventID = r.Subject
+	} else {
+		c.Subject = newSubject(k, c).hash([]byte(r.Subject))
+	}
+	for g := range s.Replicas.Groups() {
+		c.Until = append(c.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())
+	}
+	if _, err := s.Replicas.Commit(ctx, 0, (*directory.PutErasure)(c)); errors.Is(err, directory.ErrConflict) {
+		return id, overloaded("%d erasures are in progress", directory.MaxOpenErasures)
+	} else if err != nil {
+		return id, err
+	}
+	return id, replicas.Applied(s.Replicas.AwaitWrites(ctx, 0))
+}
+
+// await returns an erasure once this node's reads show nothing of the person, or after Wait.
+func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error) {
+	wait, cancel := context.WithTimeout(ctx, Wait)
+	defer cancel()
+	for late := false; ; {
+		dir := s.Replicas.Reader(0)
+		seen := dir.Applied()
+		if p, err = s.progress(id); err != nil || late && !p.Erased {
+			return p, errors.Join(err, ctx.Err())
+		}
+		if p.Erased {
+			break
+		}
+		late = dir.WaitApplied(wait, seen+1) != nil
+	}
+	for g := 1; g < s.Replicas.Groups() && err == nil; g++ {
+		err = s.Replicas.CatchUp(ctx, g, replicas.Linearizable)
+	}
+	return p, err
+}
+
+// key returns the cluster's key. The first erasure stores it.
+func (s *Service) key(ctx context.Context) (k key, err error) {
+	if err := s.Replicas.AwaitVersion(ctx, shard.RecoveryVersion, "erasures"); err != nil {
+		return k, err
+	}
+	var events []*directory.Listed
+	read := func(d *directory.Directory) { k, events = d.ErasureKey(), d.Events() }
+	if err := s.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return k, err
+	}
+	if err := s.viewDirectory(read); err != nil || k != (key{}) {
+		return k, err
+	}
+	if len(events) == 0 {
+		rand.Read(k[:])
+	} else if k, err = keyOfEvent(events[0]); err != nil {
+		return k, err
+	}
+	if err := s.commit(ctx, 0, &directory.SetErasureKey{Key: k}); err != nil {
+		return k, err
+	}
+	err = s.viewDirectory(read) // another call may have been first
+	return k, err
+}
+
+// Get returns the erasure with a public id. Error: ErrUnknown.
+func (s *Service) Get(ctx context.Context, publicID string) (Progress, error) {
+	raw, err := publicid.Encoding.DecodeString(strings.TrimPrefix(publicID, idPrefix))
+	var id [16]byte
+	if copy(id[:], raw); err != nil || PublicID(id) != publicID {
+		return Progress{}, ErrUnknown
+	}
+	if err := s.Replicas.AwaitFreshness(ctx, 0); err != nil {
+		return Progress{}, err
+	}
+	p, err := s.progress(id)
+	if !s.Replicas.MayBeBehind(ctx, err) {
+		return p, err
+	}
+	if err := s.Replicas.CatchUpToReject(ctx, 0); err != nil {
+		return p, err
+	}
+	return s.progress(id)
+}
+
+func (s *Service) progress(id [16]byte) (p Progress, err error) {
+	err = s.viewDirectory(func(d *directory.Directory) {
+		if p.Erasure = d.Erasure(id); p.Erasure != nil {
+			p.Unpurged = s.Replicas.Node().Unpurged(d, p.Erasure)
+		}
+	})
+	if err == nil && p.Erasure == nil {
+		err = ErrUnknown
+	}
+	return p, err
+}
+
+const idPrefix = "erase_"
+
+// PublicID returns an erasure's id as callers see it.
+func PublicID(id [16]byte) string { return idPrefix + publicid.Encoding.EncodeToString(id[:]) }
+
+// open returns the key, and the erasures that are not finished; none if the directory has halted.
+func (s *Service) open() (k key, open []*directory.Erasure) {
+	_ = s.viewDirectory(func(d *directory.Directory) {
+		all := d.Erasures()
+		k, open = d.ErasureKey(), make([]*directory.Erasure, d.OpenErasures())
+		for i, left := len(all)-1, len(open); left > 0; i-- {
+			if all[i].Sequence == 0 {
+				left--
+				open[left] = all[i]
+			}
+		}
+	})
+	return k, open
+}
+
+func (s *Service) viewDirectory(f func(*directory.Directory)) error {
+	return s.Replicas.Reader(0).ViewDirectory(f)
+}
+
+func (s *Service) viewOffice(group int, f func(*boxoffice.Office)) error {
+	return s.Replicas.Reader(group).ViewOffice(f)
+}
+
+func (s *Service) viewRooms(group int, f func(*waitroom.Rooms)) error {
+	return s.Replicas.Reader(group).ViewRooms(f)
+}
+
+func (s *Service) canNote() bool { return s.Replicas.Supports(shard.LineageVersion) }
+
+func (s *Service) catchUp(ctx context.Context, group int) error {
+	return s.Replicas.CatchUp(ctx, group, replicas.Linearizable)
+}
+
+func (s *Service) commit(ctx context.Context, group int, c command.Command) error {
+	if _, err := s.Replicas.Commit(ctx, group, c); err != nil {
+		return err
+	}
+	return s.Replicas.AwaitWrites(ctx, group)
+}

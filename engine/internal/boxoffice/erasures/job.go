@@ -1,0 +1,82 @@
+package erasures
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
+)
+
+const (
+	pollInterval = 50 * time.Millisecond
+	retryBackoff = 5 * time.Second
+)
+
+// job applies erasures during one term of the directory's leader.
+type job struct {
+	*Service
+	failedAt map[[16]byte]time.Time
+	rotation rotation
+}
+
+// Start starts the job that applies erasures while this process leads the directory. Only one process may: a second one could
+// still be searching when the caller has got its response, and erase what is created then.
+func (s *Service) Start(r *jobs.Runner) {
+	for _, n := range s.Replicas.Nodes() {
+		r.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) {
+			j := &job{Service: s, failedAt: make(map[[16]byte]time.Time)}
+			term.Poll(pollInterval, func() time.Duration { return j.applyOpen(term.Context()) })
+		})
+	}
+}
+
+// applyOpen continues the erasures that are not finished. For its result see jobs.Runner.Poll.
+func (j *job) applyOpen(ctx context.Context) time.Duration {
+	if _, open := j.open(); len(open) == 0 {
+		j.rotation = rotation{}
+		return jobs.Never
+	}
+	if j.Replicas.CatchUp(ctx, 0, replicas.Leader) != nil { // a new leader may not have applied its predecessor's progress yet
+		return jobs.Never
+	}
+	k, open := j.open()
+	for _, e := range open {
+		if e.Erased { // it only waits for payments
+			j.attempt(ctx, k, e)
+		} else if waiting := j.waiting(); len(waiting) > 0 { // read again, so that a new erasure does not wait for the whole line
+			j.attempt(ctx, k, j.rotation.next(waiting))
+		}
+	}
+	if _, left := j.open(); !slices.Equal(left, open) {
+		return 0 // the purge may be due already
+	}
+	return jobs.Never
+}
+
+// waiting returns the erasures whose search can begin, in order. Those that have failed come last: while a group is down, the
+// others must still get their turn in the remaining groups.
+func (j *job) waiting() []*directory.Erasure {
+	_, open := j.open()
+	open = slices.DeleteFunc(open, func(e *directory.Erasure) bool { return e.Erased || j.backsOff(e) })
+	slices.SortStableFunc(open, func(a, b *directory.Erasure) int { return j.failedAt[a.ID].Compare(j.failedAt[b.ID]) })
+	return open
+}
+
+func (j *job) backsOff(e *directory.Erasure) bool {
+	at, failed := j.failedAt[e.ID]
+	return failed && time.Since(at) < retryBackoff
+}
+
+func (j *job) attempt(ctx context.Context, k key, e *directory.Erasure) {
+	if j.backsOff(e) || ctx.Err() != nil {
+		return
+	}
+	delete(j.failedAt, e.ID)
+	if err := apply(ctx, j.Service, k, e, j.Replicas.Reader(0).Now()); err != nil && ctx.Err() == nil {
+		j.failedAt[e.ID] = time.Now()
+		j.Logger.Warn("usher: could not complete an erasure; retrying", "erasure_id", PublicID(e.ID), "err", err)
+	}
+}

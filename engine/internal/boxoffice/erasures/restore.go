@@ -1,0 +1,188 @@
+package erasures
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/raftfsm/backup/continuous"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Records returns the erasures and the revocations of keys for a continuous backup to keep, except for those that it has stored. Each
+// is a command, and never changes. An erasure has a keyed hash of the person, and not the key.
+func (s *Service) Records(stored func(name string) bool) (records []continuous.Record, err error) {
+	var all []*directory.Erasure
+	var keys []*directory.Key
+	err = s.viewDirectory(func(d *directory.Directory) { all, keys = d.Erasures(), d.Keys() })
+	add := func(name string, c command.Command) {
+		if !stored(name) {
+			data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it was in the log, so it fits
+			records = append(records, continuous.Record{Name: name, Data: data})
+		}
+	}
+	for _, e := range all {
+		id := publicid.Encoding.EncodeToString(e.ID[:]) // without the prefix: an object's name has no _
+		add(continuous.ErasureDir+id, (*directory.PutErasure)(&e.ErasureSpec))
+		for i, note := range e.Notes {
+			add(fmt.Sprintf("%serased-%s-%d", continuous.RecordDir, id, i), note)
+		}
+	}
+	for _, k := range keys {
+		if k.Revoked != 0 {
+			sum := sha256.Sum256([]byte(k.ID))
+			add(fmt.Sprintf("%srevoked-%x", continuous.RecordDir, sum[:16]), &directory.RevokeKey{ID: k.ID})
+		}
+	}
+	return records, err
+}
+
+// Reapplied is what Reapply has done.
+type Reapplied struct {
+	Erasures int
+	Keys     []string // the ids of those that it has revoked
+	Warnings []string
+}
+
+// Reapply applies erasures and revocations to a restored state, except for those that it has already. machines has all groups by
+// number, at a consistent cut. records has the data of Records, in any order, and may have duplicates.
+func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
+	r := &restored{machines: machines, dir: machines[0].(*machine.Directory).Dir}
+	var list []*directory.PutErasure
+	notes := make(map[[16]byte][]command.Command)
+	for _, data := range records {
+		switch c := decodeRecord(data).(type) {
+		case *directory.PutErasure:
+			list = append(list, c)
+		case *directory.NoteErased:
+			notes[c.ID] = append(notes[c.ID], c)
+		case *directory.RevokeKey:
+			r.revoke(c)
+		default:
+			return r.done, fmt.Errorf("%w: an erasure or a revocation is in an unknown format", fields.ErrCorrupt)
+		}
+	}
+	slices.SortFunc(list, func(a, b *directory.PutErasure) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), slices.Compare(a.ID[:], b.ID[:]))
+	})
+	for _, c := range slices.CompactFunc(list, func(a, b *directory.PutErasure) bool { return a.ID == b.ID }) {
+		if err := r.erase(c, notes[c.ID]); err != nil {
+			return r.done, fmt.Errorf("erasure %s: %w", PublicID(c.ID), err)
+		}
+	}
+	return r.done, nil
+}
+
+// decodeRecord returns nil for data that is no command.
+func decodeRecord(data []byte) command.Command {
+	if len(data) == 0 || opcode.Find(data[0], false) == nil {
+		return nil
+	}
+	c := opcode.Find(data[0], false).New()
+	if _, err := new(fields.Fields).Decode(data[1:], c, 0); err != nil {
+		return nil
+	}
+	return c
+}
+
+// revoke revokes a key, if the state has it, and says so in the audit log. The other groups need no entry: no node of the new
+// cluster has ever accepted the key.
+func (r *restored) revoke(c *directory.RevokeKey) {
+	if r.apply(0, c).Count == 0 {
+		return
+	}
+	r.done.Keys = append(r.done.Keys, c.ID)
+	// Strings and numbers can always be encoded.
+	action, _ := json.Marshal(directory.AuditRecord{Name: "restore", Action: "DELETE /v1/keys/" + c.ID, Reason: "it was revoked after the moment that was restored"})
+	result, _ := json.Marshal(directory.AuditRecord{Status: http.StatusOK})
+	r.apply(0, &directory.EndAudit{Number: r.apply(0, &directory.BeginAudit{Action: string(action)}).Number, Result: string(result)})
+}
+
+func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error {
+	if e := r.dir.Erasure(c.ID); e != nil && e.Erased {
+		return nil
+	}
+	warn := func(text string) { r.done.Warnings = append(r.done.Warnings, "erasure "+PublicID(c.ID)+" "+text) }
+	k, found := findKey(r.dir, c.KeyID)
+	if !found {
+		if len(r.dir.Events()) > 0 {
+			warn("was not applied, because the restored state is older than its key: repeat it")
+		}
+		return nil
+	}
+	for _, step := range append([]command.Command{&directory.SetErasureKey{Key: k}, c}, notes...) {
+		if err := r.apply(0, step).Err; err != nil {
+			return err
+		}
+	}
+	e := r.dir.Erasure(c.ID)
+	if r.done.Erasures++; c.Kind == directory.OfEmail && len(e.Notes) == 0 {
+		warn("has no list of what it had found: if the person's e-mail address was changed after the cut, erase the earlier one too")
+	}
+	return apply(context.Background(), r, k, e, r.dir.Now())
+}
+
+// findKey returns the key with an id: the directory's or, before the first erasure, that of one of its events.
+func findKey(d *directory.Directory, id [8]byte) (key, bool) {
+	if k := key(d.ErasureKey()); k != (key{}) {
+		return k, k.id() == id
+	}
+	for _, l := range d.Events() {
+		if k, err := keyOfEvent(l); err == nil && k.id() == id {
+			return k, true
+		}
+	}
+	return key{}, false
+}
+
+// restored is a cluster of state machines that no log drives. Their time stands still.
+type restored struct {
+	machines []machine.Machine
+	dir      *directory.Directory
+	done     Reapplied
+	mu       sync.Mutex // for concurrent commits; views are not concurrent with them
+}
+
+func (r *restored) viewDirectory(f func(*directory.Directory)) error {
+	f(r.dir)
+	return nil
+}
+
+func (r *restored) viewOffice(group int, f func(*boxoffice.Office)) error {
+	f(r.machines[group].(*machine.Seats).Office)
+	return nil
+}
+
+func (r *restored) viewRooms(group int, f func(*waitroom.Rooms)) error {
+	f(r.machines[group].(*machine.Seats).Rooms)
+	return nil
+}
+
+// canNote is false: only the original run has seen the addresses that the person had in the end.
+func (*restored) canNote() bool { return false }
+
+func (*restored) catchUp(context.Context, int) error { return nil }
+
+func (r *restored) commit(_ context.Context, group int, c command.Command) error {
+	return r.apply(group, c).Err
+}
+
+func (r *restored) apply(group int, c command.Command) (out command.Result) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	m := r.machines[group]
+	m.Apply(m.Advance(m.Now()), &command.Envelope{Cmd: c}, &out)
+	return out
+}

@@ -1,0 +1,80 @@
+package erasures
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// Organizers share the slots for open erasures, and the time of the job. A node checks the share before it proposes. The log knows
+// only the total, so replicas of all releases agree, and a restore is never refused for a share.
+
+// reserved is how many of the last slots are only for organizers without an open erasure. Otherwise ten keys with different venues,
+// or one of all venues, could take all.
+const reserved = directory.MaxOpenErasures / 10
+
+// checkShare returns an error unless an organizer may open another erasure. It may take half of what the others leave free.
+// Erasures in some of its venues count as its own, because a page's origin narrows the venues of a key.
+func checkShare(organizer []string, open []*directory.Erasure) error {
+	own, free := 0, directory.MaxOpenErasures-len(open)
+	isForeign := func(venue string) bool { return !slices.Contains(organizer, venue) }
+	for _, e := range open {
+		if (len(e.Venues) == 0) == (len(organizer) == 0) && !slices.ContainsFunc(e.Venues, isForeign) {
+			own++
+		}
+	}
+	if own > 0 && (free <= reserved || len(organizer) > 0 && own >= free) {
+		return overloaded("the caller's share of erasures is used up, with %d in progress", own)
+	}
+	return nil
+}
+
+func overloaded(format string, args ...any) error {
+	return replicas.NotApplied(fmt.Errorf("%w: %s", outcome.ErrOverload, fmt.Sprintf(format, args...)))
+}
+
+// lock lets this process add one erasure of an organizer at a time, so that concurrent calls exceed a share by at most one for each
+// other node.
+func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), err error) {
+	stored, _ := s.adding.LoadOrStore(strings.Join(organizer, ","), make(chan struct{}, 1))
+	slot := stored.(chan struct{})
+	wait, cancel := context.WithTimeout(ctx, Wait)
+	defer cancel()
+	if replicas.Acquire(wait, slot) == nil {
+		return func() { <-slot }, nil
+	}
+	if ctx.Err() != nil {
+		return nil, replicas.NotApplied(ctx.Err())
+	}
+	return nil, overloaded("too many erasures of the caller are being recorded")
+}
+
+// rotation gives turns to the first venues of erasures, and then to the lists that begin with that venue. So an organizer gets no
+// more turns than it has venues, however many keys it has. The zero value has served nobody.
+type rotation struct {
+	turns         int
+	venues, lists map[string]int // their latest turns
+}
+
+// next returns the erasure whose turn it is. Of one list it takes the first. waiting must not be empty.
+func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
+	if r.turns++; r.turns == 1 {
+		r.venues, r.lists = make(map[string]int), make(map[string]int)
+	}
+	venue := func(e *directory.Erasure) string { return cmp.Or(e.Venues...) }
+	list := func(e *directory.Erasure) string { return strings.Join(e.Venues, ",") }
+	e := slices.MinFunc(waiting, func(a, b *directory.Erasure) int {
+		if order := r.venues[venue(a)] - r.venues[venue(b)]; order != 0 || slices.Equal(a.Venues, b.Venues) {
+			return order
+		}
+		return r.lists[list(a)] - r.lists[list(b)]
+	})
+	r.venues[venue(e)], r.lists[list(e)] = r.turns, r.turns
+	return e
+}

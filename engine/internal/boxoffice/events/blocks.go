@@ -1,0 +1,100 @@
+package events
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+const (
+	maxNamedSeats  = 20 // in one warning
+	maxNamedBlocks = 50 // in one response; each seat can have its own reason
+)
+
+// block is the part of a block, or of a channel, that a change affects.
+type block struct {
+	inventory.LotLabel
+	seats  []uint32
+	places int
+}
+
+// blocks groups seats and standing places by why they are off general sale, in the order in which they are added.
+type blocks struct {
+	list    []*block
+	byLabel map[inventory.LotLabel]*block
+}
+
+func (bs *blocks) of(label inventory.LotLabel) *block {
+	b := bs.byLabel[label]
+	if b == nil {
+		if bs.byLabel == nil {
+			bs.byLabel = make(map[inventory.LotLabel]*block)
+		}
+		b = &block{LotLabel: label}
+		bs.list, bs.byLabel[label] = append(bs.list, b), b
+	}
+	return b
+}
+
+// addSeat adds a seat of the event's chart, if it is blocked or in a channel.
+func (bs *blocks) addSeat(v txn.View, seat uint32) {
+	ev := v.Inventory()
+	label := inventory.LotLabel{Channel: ev.KeptFor(seat), Reason: ev.Reason(seat), Until: ev.Until(seat)}
+	if (label.Channel != "" || ev.Status(seat) == inventory.Blocked) && inForce(label, v.Now) {
+		b := bs.of(label)
+		b.seats = append(b.seats, seat)
+	}
+}
+
+// inForce is false for a block whose end has passed, although the log has not ended it yet.
+func inForce(label inventory.LotLabel, now int64) bool { return label.Until == 0 || label.Until > now }
+
+// warnings has a sentence for each block, which begins with its name. what returns the rest.
+func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
+	for i, b := range bs.list {
+		if i == maxNamedBlocks {
+			return append(all, chart.Problem{Where: "blocks", Problem: fmt.Sprintf("the same applies to %d more of the blocks and channels", len(bs.list)-i)})
+		}
+		where, name := "blocks", "a block"
+		if b.Channel != "" {
+			where, name = "channels."+b.Channel, fmt.Sprintf("the channel %q", b.Channel)
+		} else if b.Reason != "" {
+			name = fmt.Sprintf("the block %q", b.Reason)
+		}
+		all = append(all, chart.Problem{Where: where, Problem: name + " " + what(b)})
+	}
+	return all
+}
+
+func (b *block) size() string {
+	var parts []string
+	if len(b.seats) > 0 {
+		parts = append(parts, counted(len(b.seats), "seat"))
+	}
+	if b.places > 0 {
+		parts = append(parts, counted(b.places, "standing place"))
+	}
+	return strings.Join(parts, " and ")
+}
+
+func counted(n int, what string) string {
+	if n != 1 {
+		what += "s"
+	}
+	return fmt.Sprint(n, " ", what)
+}
+
+// seatList returns the end of a warning about seats. The console replaces the ids after the last colon with labels.
+func seatList(x *chart.Index, seats []uint32) string {
+	var ids []string
+	for _, seat := range seats[:min(len(seats), maxNamedSeats)] {
+		ids = append(ids, x.ID(seat))
+	}
+	if more := len(seats) - len(ids); more > 0 {
+		ids = append(ids, fmt.Sprintf("and %d more", more))
+	}
+	return ": " + strings.Join(ids, ", ")
+}

@@ -1,0 +1,67 @@
+package events
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
+)
+
+// setRounding makes new or changed settings give amounts that a card can be charged, once all nodes would compute the same ones.
+func (m *Manager) setRounding(ctx context.Context, s *settings.Settings) (err error) {
+	if s.Rounded = payment.Step(s.Pricing().Currency()) > 1; s.Rounded {
+		s.Rounded, err = m.reads(ctx, shard.LineageVersion)
+	}
+	return err
+}
+
+// checkCharges rejects a price that no payment method accepts, since a buyer can buy a single seat.
+func (m *Manager) checkCharges(s *pricing.Settings) error {
+	for price, field := range s.ForPlaces() {
+		if why := m.whyNotCharged(price); len(why) > 0 && len(why) == len(m.Providers) {
+			return input.Invalid(field+".amount", "%s", strings.Join(why, "; "))
+		}
+	}
+	return nil
+}
+
+// whyNotCharged returns the reason of each payment method that does not accept a price. One that cannot say accepts it.
+func (m *Manager) whyNotCharged(price payment.Money) (why []string) {
+	for _, method := range input.SortedKeys(m.Providers) {
+		if p, ok := m.Providers[method].(payment.PriceChecker); ok && price.Amount > 0 {
+			if refused, is := errors.AsType[*payment.PriceError](p.CheckPrice(price)); is {
+				why = append(why, fmt.Sprintf("%s does not take %v", method, refused))
+			}
+		}
+	}
+	return why
+}
+
+// chargeWarnings warns once of each price that some buyers cannot pay, and of fixed fees that are rounded.
+func (m *Manager) chargeWarnings(s *settings.Settings) (warnings []chart.Problem) {
+	seen := make(map[payment.Money]bool)
+	for price, field := range s.Pricing().ForPlaces() {
+		if seen[price] {
+			continue
+		}
+		seen[price] = true
+		why := strings.Join(m.whyNotCharged(price), "; ")
+		if step := (payment.Money{Amount: payment.Step(price.Currency), Currency: price.Currency}); why == "" && price.Amount%step.Amount != 0 {
+			why = fmt.Sprintf("%v cannot be charged to a card, which takes only multiples of %v", price, step)
+		}
+		if why != "" {
+			warnings = append(warnings, chart.Problem{Where: field, Problem: why})
+		}
+	}
+	for _, name := range input.SortedKeys(s.Fees) {
+		warnings = append(warnings, settings.RoundingWarning("fees."+name, s.Fees[name].Amount)...)
+	}
+	return warnings
+}

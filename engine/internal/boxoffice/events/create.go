@@ -1,0 +1,380 @@
+// Package events manages the life of an event: its creation with its waiting room, changes of its settings, date and
+// chart, the live figures of its sale, its end and its deletion. Package settings has the checks that need no state.
+package events
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Manager creates events and plans their changes.
+type Manager struct {
+	Replicas  *replicas.Set
+	Charts    *catalog.ChartStore
+	Catalog   *catalog.Catalog
+	Queues    *queue.Queues
+	Bundles   *claims.Coordinator
+	Logger    *slog.Logger
+	Wall      func() time.Time
+	Venues    func(context.Context) []string // of a request's caller; none: it has all
+	Providers map[string]payment.Provider    // by method: at least one must accept each price of an event
+
+	planning sync.Map // a caller's venues → chan struct{}: see planAlone
+}
+
+// Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
+// when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about prices
+// and vouchers.
+func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
+	set, err := settings.New(spec)
+	if err != nil {
+		return nil, nil, err
+	}
+	created, warnings, err := m.create(ctx, set, spec, key)
+	if key.Value == "" || !replicas.IsRejection(err) {
+		return created, warnings, err
+	}
+	created, err = m.createdBefore(ctx, set, key, err)
+	return created, nil, err
+}
+
+// createdBefore returns the settings of the event that an earlier attempt of a rejected request has created, on a chart that was
+// changed since, for example. If there is none, the error is why.
+func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key txn.Key, why error) (*settings.Settings, error) {
+	id := set.EventID()
+	var p *directory.Placement
+	var sum [32]byte
+	if err := cmp.Or(m.Replicas.CatchUp(ctx, 0, replicas.Linearizable), m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		p = d.Placement(id)
+		sum, _ = d.ChartNamed(set.ChartID)
+	})); err != nil {
+		return nil, err
+	}
+	if p == nil || p.Create.Epoch != keyEpoch(key.Caller, id, key.Value) && (!key.MayRetryAnonymous || p.Create.Epoch != keyEpoch("", id, key.Value)) {
+		return nil, why
+	}
+	first, err := settings.Read(id, p.Create.Meta)
+	if err != nil {
+		return nil, err
+	}
+	set.Rounded = first.Rounded // the cluster may have been upgraded since
+	if sum != p.Create.Chart {  // the seats of channels are stored by their numbers in the chart
+		set.FirstChannels = first.FirstChannels
+	}
+	if meta, err := set.Encode(); err != nil || !bytes.Equal(meta, p.Create.Meta) {
+		return nil, why
+	}
+	return &first, nil
+}
+
+// create is Create for settings that are valid by themselves.
+func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
+	sum, err := m.Catalog.ChartForEvent(ctx, spec.ChartID, "")
+	if err != nil {
+		return nil, nil, err
+	}
+	x, err := m.Charts.Index(sum)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := cmp.Or(set.CheckPrices(x), set.SetInitialChannels(spec.Channels, x), m.setRounding(ctx, set)); err != nil {
+		return nil, nil, err
+	}
+	place, err := newPlacement(set, sum, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	if place.By, err = m.Scope(ctx); err != nil {
+		return nil, nil, err
+	}
+	if err := m.checkPossible(ctx, set, place.By); err != nil {
+		return nil, nil, err
+	}
+	if place.Create.OffsaleAt, err = m.saleEnd(ctx, set); err != nil {
+		return nil, nil, err
+	}
+	if place.Create.Plan, err = m.Charts.PutPlan(ctx, x); err != nil {
+		return nil, nil, err
+	}
+	return set, slices.Concat(set.PriceWarnings(x.Chart()), m.chargeWarnings(set), vouchers.WarningsOf(set.Vouchers)), m.place(ctx, place, key)
+}
+
+// place commits a placement. It is safe to retry: a second placement with the same epoch finds the first one's event.
+func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key txn.Key) error {
+	id := place.Create.ID
+	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.RecoveryVersion) {
+		place.Avoid = halted
+	}
+	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, place)) }
+	err := commit()
+	if errors.Is(err, shard.ErrEventExists) {
+		if free, _ := m.finishDeletion(ctx, id); free { // after an error the id counts as taken
+			err = commit()
+		}
+	}
+	if errors.Is(err, shard.ErrEventExists) && key.MayRetryAnonymous && key.Value != "" {
+		// The caller may have created the event before its requests counted as retries of anonymous ones.
+		place.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
+		err = commit()
+	}
+	if errors.Is(err, shard.ErrEventExists) {
+		return existsError(ctx, m.Catalog, id)
+	}
+	if errors.Is(err, inventory.ErrIdempotencyMismatch) {
+		return fmt.Errorf("%w: it created %s with other settings: change that event with PATCH or, in Go, ChangeEvent", err, id)
+	}
+	if err != nil {
+		return err
+	}
+	// This process may still know an earlier event with the id.
+	if ref := m.Catalog.Cached(id); ref != nil {
+		_, _ = m.Catalog.Current(ctx, ref) // it forgets the event if that is deleted
+	}
+	return replicas.Applied(m.Replicas.AwaitWrites(ctx, 0))
+}
+
+// newPlacement returns the command that places the event in the directory. The epoch is derived from the idempotency key,
+// if there is one, so a retry is recognised however late it comes.
+func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory.PlaceEvent, error) {
+	meta, err := set.Encode()
+	if err != nil {
+		return nil, err
+	}
+	p := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID}
+	p.Create = shard.CreateEvent{ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), OnsaleAt: set.Onsale()}
+	randomize(p.Create.Secret[:], p.Create.Epoch[:])
+	if key.MayRetryAnonymous {
+		key.Caller = "" // the same request gives the same event, with or without a caller's name
+	}
+	if key.Value != "" {
+		p.Create.Epoch = keyEpoch(key.Caller, p.Create.ID, key.Value)
+	}
+	return p, nil
+}
+
+func randomize(fields ...[]byte) {
+	for _, b := range fields {
+		_, _ = rand.Read(b) // it never fails
+	}
+}
+
+// checkPossible rejects a new event that conflicts with the payment methods, the cluster's version or other events.
+func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by directory.Scope) error {
+	if err := m.checkCharges(set.Pricing()); err != nil {
+		return err
+	}
+	if what := set.NeedsBoxOffice(); what != "" {
+		if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, what); err != nil {
+			return err
+		}
+	}
+	if err := cmp.Or(m.awaitIsolation(ctx, set), m.checkSeries(ctx, set, by), m.checkRoom(ctx, set, by)); err != nil {
+		return err
+	}
+	err := checkTimeIsFree(ctx, m.Catalog, set, set.EventID())
+	if errors.Is(err, shard.ErrEventExists) {
+		if placed, placedErr := m.isPlaced(ctx, set.EventID()); placed || placedErr != nil {
+			return placedErr // this may be a retry
+		}
+	}
+	return err
+}
+
+// awaitIsolation waits until all nodes enforce the settings. An older node would ignore some of them.
+func (m *Manager) awaitIsolation(ctx context.Context, set *settings.Settings) error {
+	if set.IDSuffix != 0 {
+		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "events with id_suffix")
+	}
+	if _, named := set.TicketTypeInfo[""]; named { // an older node would reject every later change of the event
+		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "names for the base ticket type")
+	}
+	if what := set.NeedsCheckout(); what != "" {
+		return m.Replicas.AwaitVersion(ctx, raftfsm.CheckoutVersion, what)
+	}
+	if what := set.NeedsTickets(); what != "" {
+		return m.Replicas.AwaitVersion(ctx, raftfsm.TicketsVersion, what)
+	}
+	if what := set.NeedsIsolation(); what != "" {
+		return m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, what)
+	}
+	return nil
+}
+
+// holdLimits returns the limits on holds that an event gets. Large claims are no new feature, so they do not wait for the end
+// of an upgrade: the first claim of a buyer after it stores the limits.
+func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
+	if l := set.HoldLimits(); l.Life != 0 || m.Replicas.Supports(raftfsm.IsolationVersion) {
+		return l
+	}
+	return inventory.HoldLimits{}
+}
+
+// checkSeries keeps organizers out of each other's series while the cluster has nodes whose directory does not.
+func (m *Manager) checkSeries(ctx context.Context, set *settings.Settings, by directory.Scope) error {
+	venues := m.Venues(ctx)
+	if set.Series == "" || len(venues) == 0 || len(by) > 0 {
+		return nil
+	}
+	all, err := m.Catalog.All()
+	if slices.ContainsFunc(all, func(l *directory.Listed) bool { return l.Series == set.Series && !slices.Contains(venues, l.Venue()) }) {
+		return fmt.Errorf("%w: the series %q has events of other venues", access.ErrForbidden, set.Series)
+	}
+	return err
+}
+
+// keyEpoch returns the epoch of an event that a caller creates with an idempotency key.
+func keyEpoch(caller, eventID, key string) (epoch [16]byte) {
+	h := sha256.Sum256([]byte("epoch\x00" + caller + "\x00" + eventID + "\x00" + key))
+	copy(epoch[:], h[:])
+	return epoch
+}
+
+// Finish creates a placed event in its group, opens its waiting room, and marks it active in the directory.
+func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
+	var create shard.CreateEvent
+	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { create = d.CreationOf(p) }); err != nil {
+		return err
+	}
+	group := int(p.Group)
+	if err := m.Replicas.Upgrade(ctx, group); err != nil {
+		return err
+	}
+	set, err := settings.Read(create.ID, create.Meta)
+	if err != nil {
+		return err
+	}
+	create.Limits = m.holdLimits(&set)
+	activate := &directory.ActivateEvent{EventID: create.ID}
+	if m.Replicas.Supports(raftfsm.IsolationVersion) { // from then on, an id can be used again
+		create.Epoch, activate.Placement = directory.UniqueEpoch(&create), p.Nonce()
+	}
+	if create.Channels, err = set.InitialChannels(); err != nil {
+		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
+	}
+	var res shard.Result
+	err = m.Charts.RetryIfDropped(ctx, group, func() (err error) {
+		if err = m.sendCharts(ctx, group, &create); err == nil {
+			res, err = m.Replicas.Commit(ctx, group, &create)
+		}
+		return err
+	})
+	// Another node may have finished the event, and it may have been changed since. It has its room then.
+	changed := errors.Is(err, shard.ErrEventExists) && m.exists(ctx, group, &create)
+	if err != nil && !changed {
+		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
+	}
+	if set.WaitingRoom != nil && !changed {
+		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
+		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
+			return err
+		}
+	}
+	if _, err = m.Replicas.Commit(ctx, 0, activate); err != nil {
+		return err
+	}
+	return m.Replicas.AwaitWrites(ctx, group) // the replica may still have an earlier event with the id
+}
+
+// exists reports whether a group has the event that the command creates, rather than another one with its id.
+func (m *Manager) exists(ctx context.Context, group int, create *shard.CreateEvent) (same bool) {
+	err := cmp.Or(m.Replicas.CatchUp(ctx, group, replicas.Linearizable), m.Replicas.Reader(group).View(func(s *shard.State) {
+		no, found := s.Find(create.ID)
+		same = found && s.Event(no).Secret() == create.Secret
+	}))
+	return err == nil && same
+}
+
+// sendCharts copies a new event's chart and plan to its group.
+func (m *Manager) sendCharts(ctx context.Context, group int, create *shard.CreateEvent) error {
+	if err := m.Charts.Copy(ctx, group, create.Chart); err != nil {
+		return err
+	}
+	err := m.Charts.Copy(ctx, group, create.Plan)
+	if !errors.Is(err, directory.ErrUnknownChart) {
+		return err
+	}
+	// The directory has dropped the plan as unused, just before the event was placed.
+	x, err := m.Charts.Index(create.Chart)
+	if err == nil {
+		_, err = m.Charts.PutPlan(ctx, x)
+	}
+	return cmp.Or(err, m.Replicas.AwaitWrites(ctx, 0), m.Charts.Copy(ctx, group, create.Plan))
+}
+
+// saleEnd returns when a new event's sale ends, in unix ms; 0 means never. Without OffsaleAt it is the end
+// of the event's day, unless that has passed or the sale begins only after it.
+func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
+	now := time.UnixMilli(m.Replicas.Reader(0).Now())
+	if set.OffsaleAt == nil {
+		end, err := set.DefaultOffsale(now)
+		if err != nil || end == 0 {
+			return 0, err
+		}
+		if reads, err := m.reads(ctx, raftfsm.SaleEndsVersion); err != nil || !reads {
+			return 0, err
+		}
+		return end, nil
+	}
+	if now.Before(set.EndOfDay()) && !now.Before(*set.OffsaleAt) {
+		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
+		if err == nil && !placed {
+			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.Format(*set.OffsaleAt), set.EventDate)
+		}
+		if err != nil {
+			return 0, err
+		}
+	}
+	return max(set.OffsaleAt.UnixMilli(), 1), m.Replicas.AwaitVersion(ctx, raftfsm.SaleEndsVersion, "events with offsale_at")
+}
+
+// reads reports whether all nodes support a cluster version. A cluster that was just bootstrapped has no
+// version yet, so reads waits for that briefly. It does not wait for an upgrade to finish.
+func (m *Manager) reads(ctx context.Context, want uint32) (bool, error) {
+	version, err := m.Replicas.Version(ctx, want)
+	if err == nil && version == 0 {
+		if err = m.Replicas.AwaitVersion(ctx, 1, "new events"); errors.Is(err, outcome.ErrStarting) {
+			return false, nil
+		}
+		if err == nil {
+			version, err = m.Replicas.Version(ctx, want)
+		}
+	}
+	return version >= want, err
+}
+
+// isPlaced reports whether the directory has the event.
+func (m *Manager) isPlaced(ctx context.Context, eventID string) (there bool, err error) {
+	if err := m.Replicas.AwaitWrites(ctx, 0); err != nil {
+		return false, err
+	}
+	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { there = d.Placement(eventID) != nil })
+	return there, err
+}

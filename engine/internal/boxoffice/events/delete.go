@@ -1,0 +1,135 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Delete deletes an event in two steps. Its group decides, since it has the bookings. Then the directory removes the event. If that
+// step is lost, a retry, a new event with the id, or the group's leader takes it: see Reconcile.
+func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, "deletions"); err != nil {
+		return err
+	}
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return err
+	}
+	cmd := &boxoffice.DeleteEvent{ID: id, Key: key.OfSubject(id)}
+	var p *directory.Placement
+	done := false
+	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		p, done = d.Placement(id), d.HasDeleted(d.Now(), cmd.Key)
+	}); err != nil || done {
+		return err
+	}
+	if p == nil {
+		return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id)
+	}
+	var unfinished error // it counts only if the group lacks the event: one that cannot be completed can still be deleted
+	if !p.Active {
+		unfinished = m.Finish(replicas.WithoutCaller(ctx), p)
+	}
+	cmd.Placement = p.Nonce()
+	if _, err := m.Replicas.Commit(ctx, int(p.Group), cmd); errors.Is(err, shard.ErrUnknownEvent) {
+		return cmp.Or(unfinished, err)
+	} else if err != nil {
+		return err
+	}
+	if _, err := m.Replicas.Commit(replicas.WithoutCaller(ctx), 0, (*directory.RemoveEvent)(cmd)); err != nil {
+		return replicas.Applied(err)
+	}
+	return replicas.Applied(m.forget(ctx, id, int(p.Group)))
+}
+
+// DeleteChart deletes a chart, or its old versions.
+func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions bool, key txn.Key) error {
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, "deletions"); err != nil {
+		return err
+	}
+	// The directory must know which charts the events are on, also those that moved before the cluster was upgraded.
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return err
+	}
+	for group := 1; group < m.Replicas.Groups(); group++ {
+		if err := m.Reconcile(ctx, group); err != nil {
+			return err
+		}
+	}
+	if err := m.Catalog.CheckPage(ctx, chartID); err != nil {
+		return err
+	}
+	if !oldVersions {
+		if err := m.checkDraftOwner(ctx, chartID); err != nil {
+			return err
+		}
+	}
+	cmd := &directory.DeleteChart{ChartID: chartID, By: m.Venues(ctx), OldVersions: oldVersions}
+	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
+	if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
+		if i := m.Catalog.Identity(ctx); i != nil && len(i.Venues) < len(cmd.By) && errors.Is(err, directory.ErrChartInUse) {
+			return directory.ErrChartInUse // without the event, which may be of a venue that does not allow the caller's page
+		}
+		return err
+	}
+	return replicas.Applied(m.forget(ctx, "", 0))
+}
+
+// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The log knows only the venues that
+// share the caller's quotas, and a page's origin or a limit to some events can leave the caller fewer.
+func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
+	var draft *directory.Draft
+	err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })
+	if err != nil || draft == nil {
+		return err
+	}
+	return m.Catalog.CheckChartOwner(ctx, chartID)
+}
+
+// forget frees what this process has cached of an event that has changed in a group, and of deleted charts. Other nodes do that
+// at their next poll.
+func (m *Manager) forget(ctx context.Context, id string, group int) error {
+	if err := cmp.Or(m.Replicas.AwaitWrites(ctx, group), m.Replicas.AwaitWrites(ctx, 0)); err != nil {
+		return err
+	}
+	if ref := m.Catalog.Cached(id); ref != nil {
+		m.Catalog.SettingsChanged(ref.Group, []uint32{ref.No}) // the replica reports it only at the end of a batch
+	}
+	m.Catalog.Prune()
+	return nil
+}
+
+// finishDeletion removes an event from the directory if its group has deleted it, and reports whether the id is free.
+func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err error) {
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return false, err
+	}
+	l, err := m.listed(id)
+	if err != nil || l == nil {
+		return err == nil, err
+	}
+	if err := m.Replicas.CatchUp(ctx, int(l.Group), replicas.Linearizable); err != nil {
+		return false, err
+	}
+	var cmd boxoffice.DeleteEvent
+	if err := m.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) { cmd, free = o.Deletion(id, l.Nonce) }); err != nil || !free {
+		return false, err
+	}
+	_, err = m.Replicas.Commit(ctx, 0, (*directory.RemoveEvent)(&cmd))
+	return err == nil, err
+}
+
+// listed returns an event's entry in this replica of the directory, or nil.
+func (m *Manager) listed(id string) (l *directory.Listed, err error) {
+	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { l = d.Listed(id) })
+	return l, err
+}

@@ -1,0 +1,129 @@
+package events
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// PollInterval is how often leaders check for events that have ended.
+const PollInterval = 10 * time.Second
+
+// notifyWithin is how long after its end an event still gets a notification. It keeps an upgraded cluster from publishing
+// the end of every event that it ever had.
+const notifyWithin = 7 * 24 * time.Hour
+
+// Watch starts the job that does what a group's log cannot do by itself: it publishes that events have ended, and has
+// other groups cancel the bookings of cancelled events that they decide about.
+func (m *Manager) Watch(term *jobs.Runner, group int) {
+	ctx, starts := term.Context(), make(map[uint32]start)
+	term.Poll(PollInterval, func() time.Duration {
+		if version, err := m.Replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
+			m.endEvents(ctx, group, starts)
+			m.cancelElsewhere(ctx, group)
+		}
+		return jobs.Never
+	})
+}
+
+// endEvents publishes which events of a group have ended. starts has the events whose sale was found to be over outside the
+// time for a notification, so that their settings are not decoded at each poll.
+func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]start) {
+	type event struct {
+		no      uint32
+		version uint32
+		meta    []byte
+		offsale int64
+	}
+	now := m.Wall()
+	var over []event                                                    // the sales of these events are over
+	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { // a replica that has halted ends nothing
+		for no := range uint32(o.Seats().Events()) {
+			if o.Seats().Archived(no) {
+				delete(starts, no) // it ended long ago, and stays out of memory
+				continue
+			}
+			version := o.SettingsVersion(no)
+			if s := starts[no]; s.version == version && !isTimeToNotify(s.at, now) || !o.NeedsEndedNotification(now.UnixMilli(), no) {
+				continue
+			}
+			ev := o.Seats().Event(no)
+			if over = append(over, event{no, version, ev.Meta(), ev.OffsaleAt()}); len(over) == boxoffice.MaxEnded {
+				break // the next poll finds the others
+			}
+		}
+	})
+	cmd := &boxoffice.EndEvents{}
+	for _, ev := range over {
+		var s settings.Settings
+		switch err := json.Unmarshal(ev.meta, &s); {
+		case err != nil:
+			starts[ev.no] = start{version: ev.version}
+		case !isTimeToNotify(s.StartsAt, now):
+			starts[ev.no] = start{s.StartsAt, ev.version}
+		case settings.HasEnded(s.StartsAt, ev.offsale, now):
+			cmd.Events = append(cmd.Events, ev.no)
+		}
+	}
+	if len(cmd.Events) == 0 {
+		return
+	}
+	if _, err := m.Replicas.Commit(ctx, group, cmd); err != nil {
+		m.Logger.Debug("usher: the end of events could not be stored; retrying", "group", group, "err", err)
+	}
+}
+
+func isTimeToNotify(startsAt, now time.Time) bool {
+	since := now.Sub(startsAt)
+	return settings.EndsAfter <= since && since <= settings.EndsAfter+notifyWithin
+}
+
+// cancelElsewhere cancels bookings over several events whose first event is in another group.
+func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
+	type booking struct {
+		home int
+		at   uint32
+	}
+	var found []booking
+	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+		for event, n := range o.CancelElsewhere() {
+			b := o.Seats().Event(event).Booking(n)
+			if r, ok := o.Seats().Bundle(b.Bundle); ok && b.State == inventory.BookingBooked {
+				found = append(found, booking{int(r.Home), r.At})
+			}
+		}
+	})
+	for _, b := range found {
+		if err := m.cancelBundle(ctx, b.home, b.at); err != nil {
+			m.Logger.Debug("usher: a booking of a cancelled event could not be cancelled in another group; retrying", "group", b.home, "err", err)
+		}
+	}
+}
+
+// cancelBundle cancels a multi-event booking in the group that decides about it.
+func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) error {
+	if err := m.Replicas.CatchUp(ctx, home, replicas.Linearizable); err != nil {
+		return err
+	}
+	var first shard.Part
+	if err := m.Replicas.Reader(home).View(func(s *shard.State) {
+		if r, ok := s.Bundle(bundle); ok && r.State == shard.BundleBooked {
+			first = r.Parts[0]
+		}
+	}); err != nil || first.Booking == 0 {
+		return err
+	}
+	_, err := m.Replicas.Commit(ctx, home, &shard.CancelSeats{Event: first.Event, Booking: first.Booking})
+	if err == nil {
+		m.Bundles.TellOfBooking(ctx, home, first.Event, first.Booking)
+	}
+	return err
+}

@@ -1,0 +1,114 @@
+package events
+
+import (
+	"context"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/onsale"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file reads the live figures of a sale. Under the group's lock it only looks up counters and searches by bisection.
+// What takes all bookings comes from the cached sums of package report.
+
+const (
+	recent = 5 * time.Minute
+	day    = inventory.Retention * time.Millisecond
+	// latencyWindow is that of raftfsm.Group.ClaimLatency.
+	latencyWindow = 5 * time.Second
+	// leaderWait keeps a leader that has failed from delaying the other figures.
+	leaderWait = 500 * time.Millisecond
+)
+
+// ReadFigures returns the figures that this replica has now, without places and categories. latency asks the leader of a group.
+func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx context.Context, group int) (time.Duration, error)) (onsale.Figures, error) {
+	claimed := false
+	f, err := txn.Get(ctx, ref, func(v txn.View) (onsale.Figures, error) {
+		ev, now := v.Inventory(), time.UnixMilli(max(v.Now, v.Seats().Now())).UTC()
+		newest, ok := ev.Hold(ev.LastHold())
+		claimed = ok && now.Sub(time.UnixMilli(newest.HeldAt())) < latencyWindow
+		return onsale.Figures{
+			EventID: v.ID, ServerTime: now, Bookings: int(ev.Bookings()), BookingsLastMinute: bookedSince(ev, now.Add(-time.Minute)),
+			Recent: checkouts(v, now.Add(-recent)), LastDay: checkouts(v, now.Add(-day)),
+		}, nil
+	})
+	// Without claims of its own, the latency would only show when another organiser sells.
+	if err != nil || !claimed {
+		return f, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, leaderWait)
+	defer cancel()
+	if p99, err := latency(ctx, ref.Group); err == nil && p99 > 0 {
+		f.Latency = &onsale.Latency{P99MS: float64(p99.Microseconds()) / 1000, WindowSeconds: int(latencyWindow / time.Second)}
+	}
+	return f, nil
+}
+
+// checkouts counts from the first whole minute after from.
+func checkouts(v txn.View, from time.Time) onsale.Checkouts {
+	since := from.Truncate(time.Minute).Add(time.Minute)
+	failures := v.Seats().FailuresSince(v.No, since.UnixMilli())
+	return onsale.Checkouts{Since: since, Booked: bookedSince(v.Inventory(), since), Declined: failures.Declined, Failed: failures.Failed}
+}
+
+// bookedSince relies on the log's time, which is monotonic: bookings are numbered in its order.
+func bookedSince(ev *inventory.Event, since time.Time) int {
+	all := int(ev.Bookings())
+	return all - sort.Search(all, func(i int) bool { return ev.Booking(uint32(i+1)).BookedAt >= since.UnixMilli() })
+}
+
+// FiguresByCategory counts the places of a chart. packed has the status of its seats and areas the counts of its areas, both in chart
+// order.
+func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (all onsale.Places, list []onsale.Category) {
+	byName := map[string]int{}
+	category := func(name string) *onsale.Category {
+		i, known := byName[name]
+		if !known {
+			i, byName[name] = len(list), len(list)
+			list = append(list, onsale.Category{Name: name})
+		}
+		return &list[i]
+	}
+	for _, c := range x.Chart().Categories {
+		category(c.Name)
+	}
+	var c *onsale.Category
+	for i := range uint32(x.Len()) {
+		if name := x.Category(i); c == nil || c.Name != name { // neighbours mostly have the same
+			c = category(name)
+		}
+		c.Total++
+		switch inventory.Status(packed[i/4] >> (2 * (i % 4)) & 3) {
+		case inventory.Available:
+			c.Free++
+		case inventory.Held:
+			c.Held++
+		case inventory.Booked:
+			c.Booked++
+		default:
+			c.Blocked++
+		}
+	}
+	for i, places := range areas {
+		c := category(x.Areas()[i].Category)
+		add(&c.Places, places)
+		c.Standing += places.Total
+	}
+	for _, c := range list {
+		add(&all, c.Places)
+	}
+	return all, append([]onsale.Category{}, slices.DeleteFunc(list, func(c onsale.Category) bool { return c.Total == 0 })...)
+}
+
+func add(to *onsale.Places, p onsale.Places) {
+	to.Total += p.Total
+	to.Free += p.Free
+	to.Held += p.Held
+	to.Booked += p.Booked
+	to.Blocked += p.Blocked
+}

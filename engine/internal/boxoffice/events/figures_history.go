@@ -1,0 +1,90 @@
+package events
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/onsale"
+	"github.com/usherhq/usher/engine/report"
+)
+
+const (
+	maxSteps = 180
+	hour     = 3600 // seconds, like all times in this file
+)
+
+// course is what a history is made from.
+type course struct {
+	movements iter.Seq[report.Movement]
+	currency  string
+	line      []queue.Sample
+}
+
+// span returns the first and the last second to show. An import does not begin a sale: it may be from years ago.
+func (c course) span(now int64, minutes int) (first, last int64, begun bool) {
+	first = math.MaxInt64
+	for m := range c.movements {
+		if last = max(last, m.At); m.Bookings > 0 {
+			first = min(first, m.At)
+		}
+	}
+	if n := len(c.line); n > 0 {
+		if first, last = min(first, c.line[0].At), max(last, c.line[n-1].At); c.line[n-1].Waiting > 0 {
+			last = now
+		}
+	}
+	if minutes > 0 {
+		first = max(first, now-60*int64(minutes))
+	}
+	if minutes > 0 || now-last < hour {
+		last = now
+	}
+	return min(first, last), last, first != math.MaxInt64
+}
+
+func stepFor(span int64) int64 {
+	for _, step := range []int64{5, 10, 30, 60, 120, 300, 600, 1800, hour, 3 * hour, 6 * hour} {
+		if span < step*maxSteps {
+			return step
+		}
+	}
+	return 24 * hour * (span/(24*hour*maxSteps) + 1)
+}
+
+// history returns points at multiples of the step, so that they stay the same from one poll to the next.
+func (c course) history(now int64, minutes int) (_ []onsale.Point, stepSeconds int) {
+	first, last, begun := c.span(now, minutes)
+	step := stepFor(last - first)
+	if !begun {
+		return []onsale.Point{}, int(step)
+	}
+	first -= first % step
+	pointAfter := func(second int64) int { return int(max(min(second, last)-first+step, 0) / step) }
+	points := make([]onsale.Point, pointAfter(last)+1)
+	for m := range c.movements {
+		p := &points[pointAfter(m.At)]
+		if p.Tickets, p.Bookings = p.Tickets+int(m.Tickets), p.Bookings+int(m.Bookings); m.Net.Currency == c.currency {
+			p.Revenue += m.Net.Amount
+		}
+	}
+	var sum onsale.Point
+	for i, p := range points {
+		at := time.Unix(min(first+int64(i)*step, last+1), 0).UTC()
+		sum = onsale.Point{At: at, Tickets: sum.Tickets + p.Tickets, Bookings: sum.Bookings + p.Bookings, Revenue: sum.Revenue + p.Revenue}
+		points[i] = sum
+	}
+	for i, s := range c.line {
+		until := last
+		if i+1 < len(c.line) {
+			until = max(s.At, c.line[i+1].At-1)
+		}
+		for n := pointAfter(s.At); until >= first-step && n <= pointAfter(until); n++ {
+			most := cmp.Or(points[n].Line, &s.Line)
+			points[n].Line = &onsale.Line{Waiting: max(most.Waiting, s.Waiting), Inside: max(most.Inside, s.Inside), AdmittedMinute: max(most.AdmittedMinute, s.AdmittedMinute)}
+		}
+	}
+	return points, int(step)
+}

@@ -1,0 +1,88 @@
+package events
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/onsale"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// SummarizedSale is what a summary is read from.
+type SummarizedSale struct {
+	Event   *catalog.Event
+	Reports *report.Service
+	Room    *queue.Room // nil: it has none
+	// The free and held places of the event, and of all that share its waiting room.
+	Left, LeftInRoom int
+}
+
+// Summary adds up the sale. minutes is as in onsale.SummaryQuery.
+func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Summary, error) {
+	totals, movements, err := sale.Reports.Movements(ctx, sale.Event.ID)
+	if err != nil {
+		return onsale.Summary{}, err
+	}
+	now, err := txn.Get(ctx, sale.Event, func(v txn.View) (int64, error) { return max(v.Now, v.Seats().Now()) / 1000, nil })
+	if err != nil {
+		return onsale.Summary{}, err
+	}
+	s, c := onsale.Summary{Revenue: revenueOf(&totals)}, course{movements: movements, currency: totals.Total.Net.Currency}
+	for m := range movements {
+		if s.Tickets, s.Bookings = s.Tickets+int(m.Tickets), s.Bookings+int(m.Bookings); m.At > now-60 {
+			s.TicketsLastMinute, s.BookingsLastMinute = s.TicketsLastMinute+int(m.Tickets), s.BookingsLastMinute+int(m.Bookings)
+		}
+	}
+	if sale.Room != nil {
+		info, at, err := sale.Room.Info(ctx)
+		if err != nil {
+			return onsale.Summary{}, err
+		}
+		c.line, s.Demand = sale.Room.Samples(&info, at), demandOf(&info, &s, sale.LeftInRoom)
+	}
+	s.SellOutSeconds = sellOut(&s, sale.Left)
+	s.History, s.StepSeconds = c.history(now, minutes)
+	return s, nil
+}
+
+func revenueOf(r *report.Report) []payment.Money {
+	all := []payment.Money{}
+	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
+		if sales.Total.Net.Currency != report.NoCurrency {
+			all = append(all, sales.Total.Net)
+		}
+	}
+	return all
+}
+
+func demandOf(info *waitroom.RoomInfo, s *onsale.Summary, left int) *onsale.Demand {
+	people := int(info.InLobby + info.Waiting + info.Admitted + info.InShop)
+	d := &onsale.Demand{People: people, Tickets: people, PlacesLeft: left, Wait: queue.LongestWait(info)}
+	if s.Bookings > 0 {
+		d.Tickets = (people*s.Tickets + s.Bookings/2) / s.Bookings
+	}
+	return d
+}
+
+const (
+	// fewestBookings in a minute make a pace. One group's order does not.
+	fewestBookings = 5
+	// blindForecast is how far a pace is extrapolated if no line shows who is still to come, in seconds.
+	blindForecast = 30 * 60
+)
+
+// sellOut returns onsale.Summary.SellOutSeconds.
+func sellOut(s *onsale.Summary, left int) int {
+	if s.BookingsLastMinute < fewestBookings {
+		return 0
+	}
+	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute
+	if d := s.Demand; d == nil && seconds <= blindForecast || d != nil && d.Wait != nil && d.Tickets >= d.PlacesLeft {
+		return seconds
+	}
+	return 0
+}

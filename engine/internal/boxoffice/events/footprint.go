@@ -1,0 +1,229 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Scope returns the venues of a request's caller as commands carry them: none while the cluster has older nodes.
+func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
+	venues := m.Venues(ctx)
+	if len(venues) == 0 {
+		return nil, nil
+	}
+	if reads, err := m.reads(ctx, raftfsm.IsolationVersion); err != nil || !reads {
+		return nil, err
+	}
+	return venues, nil
+}
+
+// reserve takes from the venue's quota what an event needs after a change: the settings meta, beside the present ones if the change
+// is priced, and whatever want has.
+func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, priced bool, want directory.Footprint) error {
+	by, err := m.Scope(ctx)
+	if err != nil {
+		return err
+	}
+	want.Version, want.Settings = ref.Version, want.Settings+uint32(len(meta))
+	if err := m.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
+		if want.Settings += extraBytes(o, ref.No); priced && o.Seats().Event(ref.No).LastHold() > 0 {
+			want.Settings += uint32(len(o.Seats().Meta(ref.No)))
+		}
+	}); err != nil {
+		return err
+	}
+	needed := len(want.Charts) > 0 // a chart must not be deleted under the event, whatever the quotas are
+	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		l := d.Listed(ref.ID)
+		needed = needed || l != nil && d.Limited(l.Venue(), by) && !l.Covers(&want)
+	}); err != nil || !needed {
+		return err
+	}
+	if reads, err := m.reads(ctx, raftfsm.IsolationVersion); err != nil || !reads {
+		return err
+	}
+	err = catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
+	if errors.Is(err, directory.ErrConflict) {
+		return fmt.Errorf("%w: too many changes of the event's chart have failed in the last minute", outcome.ErrOverload)
+	}
+	return err
+}
+
+// voucherBytes is what an entry of an event's voucher list counts as: about its size in the settings.
+const voucherBytes = 64
+
+// ReserveVouchers takes room for n more vouchers of an event from its venue's quota.
+func (m *Manager) ReserveVouchers(ctx context.Context, ref *catalog.Event, n int) error {
+	meta, err := txn.Get(ctx, ref, func(v txn.View) ([]byte, error) { return v.Inventory().Meta(), nil })
+	if err != nil {
+		return err
+	}
+	return m.reserve(ctx, ref, meta, false, directory.Footprint{Settings: uint32(n) * voucherBytes})
+}
+
+// extraBytes returns what counts as an event's settings besides the present ones: the past ones, and the voucher list.
+func extraBytes(o *boxoffice.Office, event uint32) uint32 {
+	n := uint32(o.VoucherEntries(event)) * voucherBytes
+	for _, p := range o.PastSettings(event) {
+		n += uint32(len(p.Meta))
+	}
+	return n
+}
+
+// LeaveChart frees what an event no longer needs after it has moved from the chart that was has. What fails is left to KeepReconciled.
+func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
+	if !m.Replicas.Supports(raftfsm.IsolationVersion) {
+		return
+	}
+	ctx = replicas.WithoutCaller(context.WithoutCancel(ctx)) // each step has a timeout of its own
+	_, err := m.Replicas.Commit(ctx, was.Group, &boxoffice.DropCharts{Sums: shard.Sums{was.ChartSum, was.PlanSum}})
+	if err = cmp.Or(err, m.Replicas.AwaitWrites(ctx, 0), m.Reconcile(ctx, was.Group)); err != nil {
+		m.Logger.Debug("usher: an event's previous chart could not be freed; retrying", "event_id", was.ID, "err", err)
+	}
+	m.Catalog.Prune()
+}
+
+// KeepReconciled starts the job of a group's leader that calls Reconcile, and drops the charts that failed requests have left
+// behind. The leader of group 1 does the latter for the directory too.
+func (m *Manager) KeepReconciled(term *jobs.Runner, group int) {
+	ctx := term.Context()
+	var inGroup, inDirectory leftovers
+	term.Every(PollInterval, func() {
+		if !m.Replicas.Supports(raftfsm.IsolationVersion) {
+			return
+		}
+		var drop boxoffice.DropCharts
+		err := cmp.Or(m.Reconcile(ctx, group), m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			drop.Sums = inGroup.idle(o.UnusedCharts(), o.Seats().Charts.Get)
+		}))
+		if len(drop.Sums) > 0 {
+			_, err = m.Replicas.Commit(ctx, group, &drop)
+		}
+		if group == 1 {
+			err = errors.Join(err, m.dropFromDirectory(ctx, &inDirectory))
+		}
+		if err != nil {
+			m.Logger.Debug("usher: a group could not be reconciled with the directory; retrying", "group", group, "err", err)
+		}
+	})
+}
+
+func (m *Manager) dropFromDirectory(ctx context.Context, left *leftovers) (err error) {
+	var drop directory.DropCharts
+	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { drop.Sums = left.idle(d.UnusedCharts(), d.Document) })
+	if len(drop.Sums) > 0 {
+		_, err = m.Replicas.Commit(ctx, 0, &drop)
+	}
+	return err
+}
+
+// leftovers has the unused charts of the last poll, with the number of their bytes that had arrived.
+type leftovers map[[32]byte]int
+
+// idle returns those of the unused charts that were unused at the last poll too, and have not grown since. The others may be in flight.
+func (l *leftovers) idle(unused shard.Sums, get func([32]byte) *shard.Chart) (idle shard.Sums) {
+	now := make(leftovers)
+	for _, sum := range unused {
+		now[sum] = len(get(sum).Data)
+		if was, ok := (*l)[sum]; ok && was == now[sum] && len(idle) < shard.MaxSums {
+			idle = append(idle, sum)
+			delete(now, sum)
+		}
+	}
+	*l = now
+	return idle
+}
+
+// Reconcile tells the directory what this replica of a group knows and the directory does not: which events are deleted, which are
+// archived, and what those that have changed take of their quotas.
+func (m *Manager) Reconcile(ctx context.Context, group int) error {
+	all, err := m.Catalog.All()
+	if err != nil {
+		return err
+	}
+	// A replica that is behind the directory may have an earlier event under an id.
+	if err := m.Replicas.CatchUp(ctx, group, replicas.Leader); err != nil {
+		return err
+	}
+	now := m.Replicas.Reader(0).Now()
+	for some := range slices.Chunk(all, directory.MaxMeasured) { // so that the group's lock is held briefly
+		var cmds []command.Command
+		if err := m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { cmds = corrections(o, group, some, now) }); err != nil {
+			return err
+		}
+		for _, cmd := range cmds {
+			if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// corrections returns the commands that bring the directory's entries of a group's events up to date.
+func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now int64) (cmds []command.Command) {
+	var batch *directory.Measure
+	charts := 0 // in batch, whose size it bounds
+	for _, l := range events {
+		if int(l.Group) != group {
+			continue
+		}
+		if deletion, deleted := o.Deletion(l.ID, l.Nonce); deleted {
+			cmds = append(cmds, new(directory.RemoveEvent(deletion))) // a copy, so that the other events allocate nothing
+			continue
+		}
+		p, differs := measure(o, l, now)
+		if !differs {
+			continue
+		}
+		if charts += len(p.Charts); batch == nil || charts > directory.MaxMeasured {
+			batch, charts = new(directory.Measure), len(p.Charts)
+			cmds = append(cmds, batch)
+		}
+		batch.Events = append(batch.Events, directory.EventFootprint{ID: l.ID, Placement: l.Nonce, Footprint: p})
+	}
+	return cmds
+}
+
+// measure returns an event's footprint, if the directory has another one and would accept it.
+func measure(o *boxoffice.Office, l *directory.Listed, now int64) (p directory.Footprint, differs bool) {
+	no, found := o.Seats().Find(l.ID)
+	if !found || !l.Active || !l.Accepts(now, o.SettingsVersion(no)) {
+		return p, false
+	}
+	p = l.Footprint
+	p.Version, p.Archived = o.SettingsVersion(no), o.Seats().Archived(no)
+	// The voucher list changes without the version.
+	if p.Version == l.Version && l.ReservedAt == 0 && (p.Archived || uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == l.Settings) {
+		return p, p.Archived != l.Archived
+	}
+	ev := o.Seats().Event(no)
+	placed, err := l.Placement()
+	if err != nil {
+		return p, false
+	}
+	set, _ := settings.Read(l.ID, ev.Meta()) // an event whose settings are corrupt keeps its chart without the id
+	p.Seats, p.Settings = ev.Seats(), uint32(len(ev.Meta()))+extraBytes(o, no)
+	p.Charts = []directory.ChartUse{{ChartID: set.ChartID, Sum: ev.Chart(), Plan: ev.PlanSum(), Changed: ev.ChartHasChanged()}}
+	for _, past := range o.PastSettings(no) {
+		if !slices.ContainsFunc(p.Charts, func(u directory.ChartUse) bool { return u.Sum == past.Chart && u.Plan == past.Plan }) {
+			p.Charts = append(p.Charts, directory.ChartUse{Sum: past.Chart, Plan: past.Plan, Changed: past.Plan != placed.Create.Plan})
+		}
+	}
+	return p, true
+}

@@ -1,0 +1,189 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// moveWarnings lists what an event loses on another chart, and the categories without a price. renamed has the new names of categories.
+func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) ([]chart.Problem, error) {
+	var removed, priced []uint32
+	for place := range uint32(ref.Chart.Shown().Len()) {
+		if seat := ref.Chart.Number(place); move.index.Place(seat) == chart.NoSeat {
+			removed = append(removed, seat)
+			if _, has := ref.Settings.SeatPrices[ref.Chart.ID(seat)]; has {
+				priced = append(priced, seat)
+			}
+		}
+	}
+	var seats blocks
+	var places []blocks
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		if v.Version == ref.Version { // otherwise the move is rejected, and planned again
+			for _, seat := range removed {
+				seats.addSeat(v, seat)
+			}
+			places = lostPlaces(v, move.index)
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	all := seats.warnings(func(b *block) string {
+		return "loses " + b.size() + " that the new chart lacks" + seatList(ref.Chart, b.seats)
+	})
+	for area := range places {
+		all = append(all, places[area].warnings(func(b *block) string {
+			return "loses " + b.size() + " that the new chart lacks: " + ref.Chart.Areas()[area].AreaID
+		})...)
+	}
+	if len(priced) > 0 {
+		all = append(all, chart.Problem{Where: "seat_prices", Problem: "individual prices are lost for " + counted(len(priced), "seat") + " that the new chart lacks" + seatList(ref.Chart, priced)})
+	}
+	ofCategories, err := categoryLosses(ctx, ref, move.index, renamed)
+	return slices.Concat(move.next.PriceWarnings(move.index.Shown().Chart()), all, ofCategories), err
+}
+
+// lostPlaces returns, by area, the places that inventory.Lots.Shrink would remove: the newest blocks lose theirs first.
+func lostPlaces(v txn.View, next *chart.Index) []blocks {
+	ev := v.Inventory()
+	lost, room := make([]blocks, ev.Areas()), make([]int, ev.Areas())
+	for i := range room {
+		room[i] = max(next.Areas()[i].Capacity-int(ev.Area(i).Held+ev.Area(i).Booked), 0)
+	}
+	for _, lot := range ev.Lots() {
+		if inForce(lot.LotLabel, v.Now) {
+			stay := min(int(lot.Free), room[lot.Area])
+			if room[lot.Area] -= stay; stay < int(lot.Free) {
+				lost[lot.Area].of(lot.LotLabel).places += int(lot.Free) - stay
+			}
+		}
+	}
+	return lost
+}
+
+// categoryLosses lists the prices of ticket types and channels that seats lose with their category, and the parties who would wait
+// for a category that is gone.
+func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) (all []chart.Problem, _ error) {
+	was, is := categoriesInUse(ref.Chart), categoriesInUse(next)
+	heirs := make(map[string]bool)
+	for _, name := range renamed {
+		heirs[name] = true
+	}
+	split := make(map[string]string) // a category → a new one that gets some of its seats or areas
+	note := func(from, to string) {
+		if !was[to] && !heirs[to] {
+			split[from] = to
+		}
+	}
+	for seat := range uint32(ref.Chart.Len()) {
+		if ref.Chart.Place(seat) != chart.NoSeat && next.Place(seat) != chart.NoSeat {
+			note(ref.Chart.Seat(seat).Category, next.Seat(seat).Category)
+		}
+	}
+	for i, a := range ref.Chart.Areas() {
+		if b := next.Areas()[i]; a.Capacity > 0 && b.Capacity > 0 {
+			note(a.Category, b.Category)
+		}
+	}
+	waiting, err := countWaiting(ctx, ref)
+	for i, c := range ref.Chart.Chart().Categories {
+		warn := func(format string, args ...any) {
+			all = append(all, chart.Problem{Where: "categories." + c.Name, Problem: fmt.Sprintf(format, args...)})
+		}
+		gone := was[c.Name] && !is[c.Name] && renamed[c.Name] == ""
+		switch prices, to := specialPrices(&ref.Settings, c.Name), split[c.Name]; {
+		case prices == "":
+		case gone:
+			warn("the new chart has nothing in the category %q, so its prices for %s no longer apply", c.Name, prices)
+		case to != "" && specialPrices(&ref.Settings, to) == "":
+			warn("what moves from the category %q to %q loses its prices for %s", c.Name, to, prices)
+		}
+		if n := waiting[uint32(i+1)]; gone && n > 0 {
+			warn("the new chart has nothing in the category %q, so %s on the waiting list will get no offer", c.Name, counted(n, "buyer"))
+		}
+	}
+	return all, err
+}
+
+func categoriesInUse(x *chart.Index) map[string]bool {
+	names := make(map[string]bool)
+	for _, c := range x.Shown().Chart().Contents().Categories {
+		names[c.Name] = c.Seats+c.Standing > 0
+	}
+	return names
+}
+
+// specialPrices names the ticket types and channels that have a price for a category.
+func specialPrices(s *settings.Settings, category string) string {
+	has := func(prices map[string]payment.Money) bool { _, ok := prices[category]; return ok }
+	var names []string
+	for _, name := range input.SortedKeys(s.TicketTypes) {
+		if has(s.TicketTypes[name]) {
+			names = append(names, fmt.Sprintf("the ticket type %q", cmp.Or(s.TicketTypeInfo[name].DisplayName, name)))
+		}
+	}
+	for _, name := range input.SortedKeys(s.ChannelPrices) {
+		if c := s.ChannelPrices[name]; has(c.Prices) || slices.ContainsFunc(slices.Collect(maps.Values(c.TicketTypes)), has) {
+			names = append(names, fmt.Sprintf("the channel %q", name))
+		}
+	}
+	return strings.Join(names, " and ")
+}
+
+// partiesAtOnce is how many parties of a waiting list are read under one lock of their group.
+const partiesAtOnce = 1024
+
+// countWaiting counts the waiting parties by the number of their category, as in boxoffice.Wish.
+func countWaiting(ctx context.Context, ref *catalog.Event) (map[uint32]int, error) {
+	counts := make(map[uint32]int)
+	for after := uint32(0); ; {
+		page, err := txn.Get(ctx, ref, func(v txn.View) ([]boxoffice.Party, error) { return v.Office.Parties(v.No, after, partiesAtOnce), nil })
+		if len(page) == 0 {
+			return counts, err
+		}
+		for _, p := range page {
+			if after = p.Number; p.Status == boxoffice.PartyWaiting {
+				counts[p.Wish.Category]++
+			}
+		}
+	}
+}
+
+// channelWarnings lists the seats that changes of channels take from blocks, and from channels whose seats they do not set.
+func channelWarnings(ctx context.Context, ref *catalog.Event, changes inventory.ChannelChanges) (all []chart.Problem, _ error) {
+	replaced := make(map[string]bool)
+	for _, c := range changes {
+		replaced[c.Name] = c.End || c.SetSeats
+	}
+	for _, c := range changes {
+		var taken blocks
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			for seat := range c.Seats.All() {
+				if !replaced[v.Inventory().KeptFor(seat)] {
+					taken.addSeat(v, seat)
+				}
+			}
+			return nil
+		}); err != nil {
+			return nil, err
+		}
+		all = append(all, taken.warnings(func(b *block) string {
+			return fmt.Sprintf("loses %s to the channel %q%s", b.size(), c.Name, seatList(ref.Chart, b.seats))
+		})...)
+	}
+	return all, nil
+}

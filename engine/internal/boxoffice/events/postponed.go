@@ -1,0 +1,87 @@
+package events
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+)
+
+// leftBehind lists what stays as it is when an event gets another start: the ends of blocks, channels and vouchers, and check-ins.
+// Ends do not move, because only staff know whether one depends on the show, like house seats, or on the calendar, like a presale.
+func leftBehind(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
+	var timed blocks
+	var vouchers, inside int
+	var now, firstEnd int64
+	if err := txn.Read(ctx, ref, func(v txn.View) error {
+		now, timed, inside = v.Now, timedBlocks(v), v.Office.Inside(v.No)
+		vouchers, firstEnd = timedVouchers(v, next)
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	shift := next.StartsAt.UnixMilli() - ref.Settings.StartsAt.UnixMilli()
+	all := timed.warnings(func(b *block) string {
+		text := fmt.Sprintf("still releases %s on %s", b.size(), next.Relative(time.UnixMilli(b.Until)))
+		if moved := b.Until + shift; moved > now && shift != 0 {
+			text += ". To move it with the event, set its end to " + next.Format(time.UnixMilli(moved))
+		}
+		return text
+	})
+	if vouchers > 0 {
+		all = append(all, chart.Problem{Where: "vouchers", Problem: fmt.Sprintf(
+			"the validity of %s does not move with the event: the earliest end is %s", counted(vouchers, "voucher"), next.Relative(time.UnixMilli(firstEnd)))})
+	}
+	if inside > 0 && next.EventDate != ref.Settings.EventDate {
+		all = append(all, chart.Problem{Where: "checkins", Problem: fmt.Sprintf(
+			"the door will reject %s as already used: undo the check-ins to admit the guests on the new date", counted(inside, "ticket"))})
+	}
+	return all, nil
+}
+
+// timedBlocks returns the blocks and channels whose ends are still to come.
+func timedBlocks(v txn.View) (timed blocks) {
+	ev := v.Inventory()
+	for seat := range ev.Seats() {
+		if ev.Until(seat) != 0 {
+			timed.addSeat(v, seat)
+		}
+	}
+	for _, lot := range ev.Lots() {
+		if lot.Until > v.Now {
+			timed.of(lot.LotLabel).places += int(lot.Free + lot.Taken)
+		}
+	}
+	return timed
+}
+
+// timedVouchers counts the vouchers whose ends are still to come, unless the settings next change them. first is in unix ms.
+func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64) {
+	note := func(code string, end int64) {
+		if end <= v.Now {
+			return
+		}
+		_, own := v.Settings.Vouchers[code]
+		if is, named := next.Vouchers[code]; (own || named) && settings.VoucherLimits(&is).Until != end {
+			return
+		}
+		if count++; count == 1 || end < first {
+			first = end
+		}
+	}
+	for code, own := range v.Settings.Vouchers {
+		if _, overridden := v.Office.Voucher(v.No, code); !overridden {
+			note(code, settings.VoucherLimits(&own).Until)
+		}
+	}
+	for _, entry := range v.Office.Vouchers(v.No, 0) {
+		if !entry.Withdrawn {
+			note(entry.Code, entry.Limits.Until)
+		}
+	}
+	return count, first
+}

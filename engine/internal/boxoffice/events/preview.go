@@ -1,0 +1,201 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/preview"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
+const previewedAtOnce = 128
+
+// bundleAt is a multi-event booking in the group that decides about it and refunds it.
+type bundleAt struct {
+	home   int
+	number uint32
+}
+
+// cancellation sums up a preview.
+type cancellation struct {
+	preview.Cancellation
+	bundles map[bundleAt]int // their tickets for the event
+}
+
+// PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
+// does. Sales continue meanwhile, so the result is of no single moment. Its refunds leave out the shares of events beyond the caller's
+// scope.
+func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
+	ctx = replicas.OneRead(ctx)
+	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int)}
+	err := ref.Replicas.AwaitFreshness(ctx, ref.Group)
+	for next, last := uint32(1), uint32(1); next <= last && err == nil; err = cmp.Or(err, ctx.Err()) {
+		err = txn.Local(ctx, ref, func(v txn.View) error {
+			last = v.Inventory().Bookings()
+			for end := min(last, next+previewedAtOnce-1); next <= end; next++ {
+				c.addRecord(v, next)
+			}
+			return nil
+		})
+	}
+	if err = cmp.Or(err, ctx.Err()); err == nil {
+		err = c.addBundles(ctx, ref)
+	}
+	if err != nil {
+		return preview.Cancellation{}, err
+	}
+	slices.SortFunc(c.Refunds, func(a, b preview.Refunds) int { return strings.Compare(a.Currency, b.Currency) })
+	return c.Cancellation, nil
+}
+
+func (c *cancellation) addRecord(v txn.View, n uint32) {
+	b := v.Inventory().Booking(n)
+	if b.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
+		return
+	}
+	tickets := 0
+	for _, code := range v.Inventory().BookingSeats(n) {
+		if _, places, inArea := inventory.SplitCode(code); inArea {
+			tickets += int(places)
+		} else {
+			tickets++
+		}
+	}
+	switch bundle, ok := v.Seats().Bundle(b.Bundle); {
+	case !ok:
+		c.add(tickets, billing.RemainingOf(v, n))
+	case bundle.Home == 0:
+		c.bundles[bundleAt{v.Group, bundle.Number}] += tickets
+	default:
+		c.bundles[bundleAt{int(bundle.Home), bundle.At}] += tickets
+	}
+}
+
+// addBundles adds the multi-event bookings. Their money is recorded with their first parts.
+func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error {
+	for at, tickets := range c.bundles {
+		if err := ref.Replicas.AwaitFreshness(ctx, at.home); err != nil {
+			return err
+		}
+		var bundle shard.BundleInfo
+		if err := txn.Group(ref.Replicas, at.home, func(s *shard.State) { bundle, _ = s.Bundle(at.number) }); err != nil {
+			return err
+		}
+		if bundle.State != shard.BundleBooked {
+			continue // it is cancelled, and this event's group has yet to learn that
+		}
+		first, err := ref.Catalog.ByNumber(ctx, at.home, bundle.Parts[0].Event)
+		if err != nil {
+			return err
+		}
+		own, err := partsInScope(ctx, first, &bundle)
+		if err != nil {
+			return err
+		}
+		if err := txn.Local(ctx, first, func(v txn.View) error {
+			c.add(tickets, billing.RemainingOfParts(v, &bundle, own))
+			return nil
+		}); err != nil {
+			return err
+		}
+		c.MultiEventBookings++
+	}
+	return nil
+}
+
+// partsInScope says for each part of a bundle whether the caller may know its money.
+func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.BundleInfo) ([]bool, error) {
+	own, caller := make([]bool, len(bundle.Parts)), first.Catalog.Identity(ctx)
+	for i, p := range bundle.Parts {
+		if own[i] = !caller.Limited(); !own[i] {
+			ref, err := first.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), first.Group), p.Event)
+			if err != nil {
+				return nil, err
+			}
+			own[i] = caller.Reaches(ref.ID)
+		}
+	}
+	return own, nil
+}
+
+func (c *cancellation) add(tickets int, left billing.Remaining) {
+	c.Bookings++
+	c.Tickets += tickets
+	if left.ByProvider+left.ByHand == 0 {
+		return
+	}
+	i := slices.IndexFunc(c.Refunds, func(r preview.Refunds) bool { return r.Currency == left.Currency })
+	if i < 0 {
+		i, c.Refunds = len(c.Refunds), append(c.Refunds, preview.Refunds{Currency: left.Currency})
+	}
+	r := &c.Refunds[i]
+	r.Bookings++
+	r.ByProvider += left.ByProvider
+	r.ByStaff += left.ByHand
+	r.Amount = r.ByProvider + r.ByStaff
+}
+
+// PreviewChart checks a move as PlanChart and the log would, and writes nothing. res.Err is the log's reason to reject it. Quotas
+// are not checked, because only a reservation does that.
+func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move) (p preview.ChartChange, res shard.Result, err error) {
+	done, err := m.planAlone(ctx)
+	if err != nil {
+		return p, res, err
+	}
+	defer done()
+	move, err := m.checkChart(ctx, ref, to)
+	if err != nil {
+		return p, res, err
+	}
+	plan, err := seating.DecodePlan(move.plan.Data)
+	if err != nil {
+		return p, res, err
+	}
+	if p.Warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories); err != nil {
+		return p, res, err
+	}
+	shown := move.index.Shown()
+	p.Seats, p.Warnings = shown.Len(), append(p.Warnings, m.chargeWarnings(move.next)...)
+	for _, a := range shown.Areas() {
+		p.Standing += a.Capacity
+	}
+	var relabeled []uint32
+	for seat := range uint32(ref.Chart.Len()) {
+		switch {
+		case ref.Chart.Place(seat) == chart.NoSeat:
+		case !plan.Has(seat):
+			p.RemovedSeats++
+		case !sameLabel(ref.Chart, move.index, seat):
+			relabeled = append(relabeled, seat)
+		}
+	}
+	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		if res = (shard.Result{}); v.Version != ref.Version {
+			res.Err = boxoffice.ErrSettingsChanged // the plan continues the numbers of ref
+			return nil
+		}
+		res.Err = v.Office.RefuseChart(v.No, plan, &res)
+		res.Version = v.Inventory().Version()
+		forResale := v.Office.ForResale(v.No) // their tickets can be taken back
+		for _, seat := range relabeled {
+			_, listed := slices.BinarySearch(forResale, seat)
+			if status := v.Inventory().Status(seat); listed || status == inventory.Held || status == inventory.Booked {
+				p.Relabeled = append(p.Relabeled, ref.Chart.ID(seat))
+			}
+		}
+		return nil
+	})
+	return p, res, err
+}

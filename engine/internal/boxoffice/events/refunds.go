@@ -1,0 +1,125 @@
+package events
+
+import (
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Refunds counts the refunds of a cancelled event, as engine.RefundCounts does.
+type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
+
+// CountRefunds counts the refunds of an event that was cancelled at this time, in unix ms.
+func CountRefunds(ctx context.Context, checkouts *checkout.Service, ref *catalog.Event, at int64) (*Refunds, error) {
+	c := &Refunds{}
+	for next, last := uint32(1), uint32(1); next <= last; {
+		var bundles []bundle
+		err := txn.Local(ctx, ref, func(v txn.View) error {
+			last = v.Inventory().Bookings()
+			for end := min(next+records.ScanAtOnce-1, last); next <= end; next++ {
+				bundles = c.add(v, next, at, bundles)
+			}
+			return nil
+		})
+		for i := 0; i < len(bundles) && err == nil; i++ {
+			err = c.addBundle(ctx, ref, bundles[i])
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if c.Done < c.Total {
+		// Only the leader knows which refunds the providers reject, and it may be unreachable.
+		ctx, cancel := context.WithTimeout(ctx, askRefunds)
+		defer cancel()
+		if a, err := checkouts.AskDriver(ctx, ref.Group, checkout.Question{Refunds: true, Event: ref.No}); err == nil {
+			c.Failed = min(a.Failed, c.Total-c.Done)
+		}
+	}
+	return c, nil
+}
+
+// askRefunds is how long to wait for the node that refunds.
+const askRefunds = time.Second
+
+// refund is that of a booking for which no provider has anything left to do.
+type refund struct {
+	ofEvent bool             // Usher has recorded its payment, and it was not cancelled before the event
+	owedBy  billing.Refunder // ByProvider: nothing is owed
+}
+
+// bundle is a multi-event booking in the group that decides about it. Only that group knows whether it is still owed.
+type bundle struct {
+	refund
+	group  int
+	number uint32
+}
+
+// add counts a booking with the payments for its moves, or appends it to bundles.
+func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundle) []bundle {
+	s, ev := v.Seats(), v.Inventory()
+	if s.PaidFor(v.No, n) != 0 {
+		return bundles
+	}
+	b := ev.Booking(n)
+	cancelled := b.State == inventory.BookingCancelled
+	r, back := refund{}, true
+	for _, record := range append(s.ExtraPayments(v.No, n), n) {
+		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
+			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && (!cancelled || b.CancelledAt >= at)
+			back = back && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
+			if by := billing.RefunderOf(v, record); cancelled && by > r.owedBy && (b.Bundle != 0 || billing.Owes(v, record)) {
+				r.owedBy = by
+			}
+		}
+	}
+	switch of, _ := s.Bundle(b.Bundle); {
+	case r.ofEvent && (!cancelled || !back && of.Home == 0): // otherwise another group refunds it
+		c.Total++
+	case r.owedBy == billing.ByProvider || b.Bundle == 0:
+		c.count(r)
+	case of.Home != 0:
+		return append(bundles, bundle{r, int(of.Home), of.At})
+	default:
+		return append(bundles, bundle{r, v.Group, b.Bundle})
+	}
+	return bundles
+}
+
+func (c *Refunds) count(r refund) {
+	switch {
+	case r.ofEvent && r.owedBy == billing.ByShop:
+		c.Total, c.Done, c.WithShop = c.Total+1, c.Done+1, c.WithShop+1
+	case r.owedBy != billing.ByProvider:
+		c.Owed++
+	case r.ofEvent:
+		c.Total, c.Done = c.Total+1, c.Done+1
+	}
+}
+
+// addBundle counts a bundle. It is owed unless its group tells otherwise.
+func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundle) error {
+	var b shard.BundleInfo
+	if err := txn.Group(ref.Replicas, at.group, func(s *shard.State) { b, _ = s.Bundle(at.number) }); err != nil || b.State != shard.BundleCancelled {
+		c.count(at.refund)
+		return nil
+	}
+	first, err := ref.Catalog.ByNumber(ctx, at.group, b.Parts[0].Event)
+	if err != nil {
+		return err
+	}
+	return txn.Local(ctx, first, func(v txn.View) error {
+		if n := b.Parts[0].Booking; n <= v.Inventory().Bookings() && !billing.Owes(v, n) {
+			at.owedBy = billing.ByProvider
+		}
+		c.count(at.refund)
+		return nil
+	})
+}

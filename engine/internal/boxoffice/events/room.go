@@ -1,0 +1,122 @@
+package events
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// ErrNoWaitingRoom means that an event has no waiting room.
+var ErrNoWaitingRoom = errors.New("usher: the event has no waiting room")
+
+// Room returns the waiting room of an event. It opens the room of an event that was created by a release without waiting
+// rooms.
+func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, error) {
+	if room := ref.Room.Load(); room != nil {
+		return room, nil
+	}
+	if ref.Settings.WaitingRoom == nil {
+		return nil, fmt.Errorf("%w: %s", ErrNoWaitingRoom, ref.ID)
+	}
+	room, night, err := m.Queues.RoomOfEvent(ctx, ref.Group, ref.No)
+	if errors.Is(err, replicas.ErrNotHere) {
+		if err = m.openRoom(ctx, ref.Group, ref.No, ref.ID, ref.SeriesNo, &ref.Settings); err != nil {
+			return nil, err
+		}
+		if err = m.Replicas.AwaitWrites(ctx, ref.Group); err == nil {
+			room, night, err = m.Queues.RoomOfEvent(ctx, ref.Group, ref.No)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	found := &catalog.Room{Room: room, Night: night}
+	ref.Room.Store(found)
+	return found, nil
+}
+
+// readsRooms returns nil if all nodes can read the commands of waiting rooms, else ErrNoWaitingRoom.
+func (m *Manager) readsRooms(ctx context.Context) error {
+	version, err := m.Replicas.Version(ctx, raftfsm.RoomsVersion)
+	if err == nil && version < raftfsm.RoomsVersion {
+		err = fmt.Errorf("%w: the cluster's version is %d, waiting rooms need %d: some nodes run an older version of usher", ErrNoWaitingRoom, version, raftfsm.RoomsVersion)
+	}
+	return err
+}
+
+// openRoom creates the event's waiting room, or adds the event to its series' room. It is safe to retry: the
+// random values of later calls have no effect.
+func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id string, seriesNo uint32, s *settings.Settings) error {
+	if err := m.readsRooms(ctx); err != nil {
+		return err
+	}
+	room := &waitroom.OpenRoom{ID: "event/" + id, Event: event, Config: s.RoomConfig()}
+	if s.WaitingRoom.Scope == eventspec.ScopeSeries {
+		if room.ID = "series/" + s.Series; seriesNo > 0 {
+			room.ID += fmt.Sprint("/", seriesNo)
+		}
+	}
+	randomize(room.Secret[:], room.Seed[:], room.Epoch[:])
+	if _, err := m.Replicas.Commit(ctx, group, room); err != nil {
+		return fmt.Errorf("usher: cannot open waiting room %s in group %d: %w", room.ID, group, err)
+	}
+	return nil
+}
+
+// checkRoom rejects a new event whose waiting room differs from that of its series, because the events of a
+// series share one room. If two events are created at the same moment, the settings of the first one count.
+func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by directory.Scope) error {
+	if set.WaitingRoom == nil {
+		return nil
+	}
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.RoomsVersion, "waiting rooms"); err != nil {
+		return err
+	}
+	if set.WaitingRoom.InvitedOnly {
+		if err := m.Replicas.AwaitVersion(ctx, raftfsm.InvitationsVersion, "invitation-only waiting rooms"); err != nil {
+			return err
+		}
+	}
+	if set.WaitingRoom.Scope != eventspec.ScopeSeries {
+		return nil
+	}
+	if err := m.Replicas.AwaitWrites(ctx, 0); err != nil {
+		return err
+	}
+	var series []*directory.Listed
+	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
+		return err
+	}
+	nights := 0
+	for _, p := range series {
+		if p.ID == set.EventID() {
+			continue
+		}
+		other, err := settings.Initial(p)
+		switch {
+		case err != nil:
+			return err
+		case other.WaitingRoom == nil || other.WaitingRoom.Scope != eventspec.ScopeSeries:
+			continue
+		case !settings.SameRoom(other.WaitingRoom, set.WaitingRoom):
+			name := "another event"
+			if m.Catalog.Identity(ctx).Reaches(p.ID) {
+				name = p.ID
+			}
+			return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
+		}
+		if nights++; nights >= waitroom.MaxNights {
+			return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, nights)
+		}
+	}
+	return nil
+}

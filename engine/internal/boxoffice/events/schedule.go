@@ -1,0 +1,173 @@
+package events
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// An event's id has the date that it was created with, and keeps it when the event is postponed. So ids alone do not keep two
+// events from selling a venue's seats for the same time.
+
+// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms; 0: never. Without OffsaleAt it is
+// the end that the event would have had if it had been created with them.
+func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
+	if next.OffsaleAt != nil {
+		return max(next.OffsaleAt.UnixMilli(), 1), nil
+	}
+	if was := &ref.Settings; was.OffsaleAt == nil && was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt) {
+		return ref.Offsale, nil // events of earlier releases have no end, and an unrelated change gives them none
+	}
+	return next.DefaultOffsale(time.UnixMilli(ref.Created))
+}
+
+// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds,
+// its blocks and its waiting room.
+func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings, offsale int64) ([]chart.Problem, error) {
+	was, now := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}, m.Replicas.Reader(ref.Group).Now()
+	all := settings.Schedule{Settings: next, Offsale: offsale}.Warnings(was, time.UnixMilli(now))
+	if next.MovedFrom(was.Settings) {
+		stay, err := leftBehind(ctx, ref, next)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, stay...)
+		n, err := countHolds(ctx, ref, next.Outlasts(now))
+		if err != nil {
+			return nil, err
+		}
+		if n > 0 {
+			all = append(all, chart.Problem{Where: "event_date", Problem: fmt.Sprintf(
+				"holds that outlast the event on %s: %d. If they are not paid, their seats stay empty: shorten or release them", next.When(), n)})
+		}
+	}
+	if next.WaitingRoom != nil && next.Onsale() != was.Onsale() && next.Onsale() > now {
+		opened, err := m.roomHasOpened(ref)
+		if err != nil {
+			return nil, err
+		}
+		if opened {
+			all = append(all, chart.Problem{Where: "waiting_room", Problem: fmt.Sprintf(
+				"has opened already, and goes on admitting people who cannot buy before %s: pause it until then", next.Format(*next.OnsaleAt))})
+		}
+	}
+	return all, nil
+}
+
+// countHolds counts the event's active holds whose end, in unix ms, matches.
+func countHolds(ctx context.Context, ref *catalog.Event, matches func(expires int64) bool) (int, error) {
+	return txn.Get(ctx, ref, func(v txn.View) (count int, _ error) {
+		ev := v.Inventory()
+		for n := ev.NextHeld(0); n != 0; n = ev.NextHeld(n) {
+			if h, _ := ev.Hold(n); matches(h.Expires()) {
+				count++
+			}
+		}
+		return count, nil
+	})
+}
+
+// roomHasOpened reports whether the event's waiting room is past the time at which a change could move its opening.
+func (m *Manager) roomHasOpened(ref *catalog.Event) (opened bool, err error) {
+	g := m.Replicas.Reader(ref.Group)
+	err = g.ViewRooms(func(rs *waitroom.Rooms) {
+		if no, found := rs.ForEvent(ref.No); found {
+			opened = rs.Room(no).Info(g.Now()).Config.OpensAt <= g.Now()
+		}
+	})
+	return opened, err
+}
+
+func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
+
+// checkTimeIsFree returns ErrEventExists if an event other than own takes place at the venue, date and time of these settings.
+// Cancelled events do not count. It reads this node's replicas, so it misses a change of the same moment.
+func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, own string) error {
+	candidates, err := mayBeAt(c, s)
+	if err != nil {
+		return err
+	}
+	for _, id := range candidates {
+		if id == own {
+			continue
+		}
+		other, err := c.Event(ctx, id)
+		if errors.Is(err, shard.ErrUnknownEvent) {
+			continue // it has just been deleted
+		}
+		if err != nil {
+			return err
+		}
+		if other.Settings.Slot() != s.Slot() {
+			continue
+		}
+		cancelled, err := other.Cancellation()
+		if err != nil {
+			return err
+		}
+		if cancelled.At == 0 {
+			return fmt.Errorf("%w: %s takes place at that date and time. Choose another date or show_time", shard.ErrEventExists, id)
+		}
+	}
+	return nil
+}
+
+// mayBeAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
+// created so, and the venue's events in memory whose settings were changed.
+func mayBeAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
+	createdSo, byGroup := s.Slot(), make([][]*directory.Listed, c.Replicas.Groups())
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		for _, id := range d.EventsAt(s.VenueID) {
+			if p := d.Listed(id); strings.HasPrefix(id, createdSo) {
+				ids = append(ids, id)
+			} else {
+				byGroup[p.Group] = append(byGroup[p.Group], p)
+			}
+		}
+	}); err != nil {
+		return nil, err
+	}
+	for group, placed := range byGroup {
+		if len(placed) == 0 || c.Replicas.Halted(group) {
+			continue
+		}
+		if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			for _, p := range placed {
+				if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
+					ids = append(ids, p.ID)
+				}
+			}
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return ids, nil
+}
+
+// existsError returns the error for a new event whose id is taken.
+func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
+	if ref, err := c.Event(ctx, id); err == nil {
+		fate := ""
+		if ref.Settings.EventID() != id {
+			fate = "moved to " + ref.Settings.When()
+		} else if cancelled, _ := ref.Cancellation(); cancelled.At != 0 {
+			fate = "cancelled"
+		}
+		if fate != "" {
+			return fmt.Errorf("%w: %s was %s and keeps its id. To create another event at its old date and time, use id_suffix %d",
+				shard.ErrEventExists, id, fate, max(ref.Settings.IDSuffix, 1)+1)
+		}
+	}
+	return fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time", shard.ErrEventExists, id)
+}

@@ -1,0 +1,108 @@
+package events
+
+import (
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Sales knows which groups have an event on sale. Their voters do not move.
+type Sales struct {
+	Catalog *catalog.Catalog
+	Opened  <-chan struct{} // closed once all nodes are open
+
+	mu     sync.Mutex
+	at     time.Time
+	groups map[int]bool
+	starts map[[16]byte]start // of events whose sale has no end, by their nonces
+}
+
+// start is when an event starts by one version of its settings.
+type start struct {
+	at      time.Time
+	version uint32
+}
+
+// salesCachedFor is how long the cache is valid.
+const salesCachedFor = time.Second
+
+// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt. It ends at OffsaleAt
+// (without one, when the event begins), or earlier once no seat or place is left to sell or to pay for.
+func (s *Sales) IsSelling(group int) bool {
+	select {
+	case <-s.Opened:
+	default:
+		return true // nodes may ask before the engine is open
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now(); s.groups == nil || now.Sub(s.at) > salesCachedFor {
+		groups, err := s.Groups(now.UTC())
+		if err != nil {
+			return true // unknown: the group may be selling
+		}
+		s.groups, s.at = groups, now
+	}
+	return s.groups[group]
+}
+
+// Groups returns which groups have an event on sale at a time.
+func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
+	all, err := s.Catalog.All()
+	if err != nil {
+		return nil, err
+	}
+	groups := make(map[int]bool)
+	for _, p := range all {
+		if g := int(p.Group); !groups[g] && !s.Catalog.Replicas.Halted(g) {
+			if groups[g], err = s.sells(p, now); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return groups, nil
+}
+
+// sells reports whether an event is on sale. Its group has the times of the sale, because they can change.
+func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err error) {
+	var meta []byte
+	var version uint32 // of the settings, if the sale has no end
+	if err := s.Catalog.Replicas.Reader(int(p.Group)).ViewOffice(func(o *boxoffice.Office) {
+		if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) {
+			ev := o.Seats().Event(no)
+			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
+			if ev.OffsaleAt() == 0 {
+				meta, version = ev.Meta(), o.SettingsVersion(no)
+			}
+		}
+	}); err != nil || !selling || version == 0 {
+		return selling, err
+	}
+	if s.starts[p.Nonce].version != version {
+		set, err := settings.Read(p.ID, meta)
+		if err != nil {
+			return false, err
+		}
+		if s.starts == nil {
+			s.starts = make(map[[16]byte]start)
+		}
+		s.starts[p.Nonce] = start{set.StartsAt, version}
+	}
+	return now.Before(s.starts[p.Nonce].at), nil
+}
+
+// hasSeatsLeft reports whether an event has seats or places that are neither booked nor blocked.
+func hasSeatsLeft(ev *inventory.Event) bool {
+	c := ev.Counts()
+	left := c.Available+c.Held > 0
+	for i := range ev.Areas() {
+		a := ev.Area(i)
+		left = left || a.Free()+a.Held > 0
+	}
+	return left
+}

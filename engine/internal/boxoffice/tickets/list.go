@@ -1,0 +1,165 @@
+package tickets
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Listed is a valid ticket in a door list.
+type Listed struct {
+	position
+	boxoffice.Ticket
+}
+
+// position is a place in a door list.
+type position struct {
+	Booking uint32
+	// code is the seat's number. For the booking's nth ticket in an area, ended ones included, it is the code of n places.
+	code uint32
+}
+
+// lister makes one page.
+type lister struct {
+	*index
+	v       txn.View
+	tickets map[uint32]boxoffice.TicketList // by booking
+	err     error
+}
+
+// ticketsOf returns the tickets of a booking; none if it is cancelled, or cannot be read.
+func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
+	list, known := l.tickets[booking]
+	if !known && booking != 0 && l.v.Inventory().Booking(booking).State == inventory.BookingBooked {
+		all, err := billing.Tickets(l.v, booking)
+		list, l.tickets[booking], l.err = all.List, all.List, cmp.Or(l.err, err)
+	}
+	return list
+}
+
+// List returns one page of an event's valid tickets in chart order, areas last, and the cursor of the next page, or "".
+// sections are as in engine.GuestQuery. A cancelled event has no valid tickets.
+func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (page []Listed, next string, err error) {
+	var last position
+	if cursor != "" {
+		b, ok := publicid.OpenPosition(cursor, "guests", v.ID)
+		if !ok || len(b) != 8 {
+			return nil, "", input.ErrCursor
+		}
+		last = position{Booking: binary.BigEndian.Uint32(b), code: binary.BigEndian.Uint32(b[4:])}
+	}
+	places, areas, err := inSections(v.Chart, sections)
+	if err != nil || v.Office.IsCancelled(v.No) {
+		return nil, "", err
+	}
+	x := l.index(v)
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.catchUp(v)
+	lister := &lister{index: x, v: v, tickets: make(map[uint32]boxoffice.TicketList)}
+	for t := range lister.after(last, places, areas) {
+		if page = append(page, t); len(page) > limit {
+			break
+		}
+	}
+	if len(page) <= limit || lister.err != nil {
+		return page, "", lister.err
+	}
+	last = page[limit-1].position
+	b := binary.BigEndian.AppendUint32(nil, last.Booking)
+	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.code), "guests", v.ID), nil
+}
+
+// after yields the valid tickets that follow a position, in the list's order; the zero position is before all. places and areas
+// are ascending.
+func (l *lister) after(last position, places []span, areas []uint32) iter.Seq[Listed] {
+	return func(yield func(Listed) bool) {
+		ev, c := l.v.Inventory(), l.v.Chart
+		for _, s := range places {
+			for place := max(s.from, placeOf(c, last)); place < s.to; place++ {
+				seat := c.Number(place)
+				at := position{l.bySeat[seat], seat}
+				if ev.Status(seat) != inventory.Booked || seat == last.code && at.Booking <= last.Booking {
+					continue
+				}
+				list := l.ticketsOf(at.Booking)
+				if i := slices.IndexFunc(list, func(t boxoffice.Ticket) bool { return t.Seat == seat && !t.Ended }); i >= 0 && !yield(Listed{at, list[i]}) {
+					return
+				}
+			}
+		}
+		lastArea, _, inArea := inventory.SplitCode(last.code)
+		for _, area := range areas {
+			if inArea && area < lastArea {
+				continue
+			}
+			from := position{}
+			if inArea && area == lastArea {
+				from = last
+			}
+			if !l.inArea(area, from, yield) {
+				return
+			}
+		}
+	}
+}
+
+// inArea yields the valid tickets for an area that follow a position, by booking. It returns false if yield does.
+func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) bool {
+	from, _ := slices.BinarySearch(l.byArea[area], last.Booking)
+	for _, booking := range l.byArea[area][from:] {
+		at := position{booking, inventory.AreaCode(area, 0)}
+		for _, t := range l.ticketsOf(booking) {
+			if t.Seat != inventory.AreaCode(area, 1) {
+				continue
+			}
+			if at.code++; !t.Ended && (booking != last.Booking || at.code > last.code) && !yield(Listed{at, t}) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// placeOf returns the place of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
+func placeOf(c *chart.Index, t position) uint32 {
+	if t.Booking == 0 || int(t.code) >= c.Len() {
+		return t.code
+	}
+	return c.Place(t.code)
+}
+
+// span has the places of a chart with from ≤ place < to.
+type span struct{ from, to uint32 }
+
+// inSections returns the places and the areas of the sections, both ascending. No names stand for the whole chart.
+func inSections(c *chart.Index, names []string) (places []span, areas []uint32, err error) {
+	if names = splitSections(c, names); len(names) == 0 {
+		for i := range c.Areas() {
+			areas = append(areas, uint32(i))
+		}
+		return []span{{0, uint32(c.Shown().Len())}}, areas, nil
+	}
+	for _, name := range names {
+		if i, ok := c.FindArea(name); ok {
+			areas = append(areas, uint32(i))
+		} else if from, to, ok := c.Shown().SectionRange(name); ok {
+			places = append(places, span{from, to})
+		} else {
+			return nil, nil, fmt.Errorf("%w: %s", input.ErrUnknownSection, name)
+		}
+	}
+	slices.SortFunc(places, func(a, b span) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
+	slices.Sort(areas)
+	return slices.Compact(places), slices.Compact(areas), nil
+}

@@ -1,0 +1,107 @@
+package tickets
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Part is a booking's record in one of its events. Each has its own tickets.
+type Part struct {
+	Event     *catalog.Event
+	Booking   uint32 // 0: the event's group has not booked it yet
+	TicketIDs []string
+}
+
+// partsOf returns the parts of a booking, in order.
+func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []Part, err error) {
+	var bundle shard.BundleInfo
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return inventory.ErrUnknownBooking
+		}
+		bundle, _ = v.Seats().Bundle(v.Inventory().Booking(booking).Bundle)
+		return nil
+	})
+	if err != nil || bundle.Number == 0 {
+		return []Part{{Event: ref, Booking: booking}}, err
+	}
+	all, err := records.Parts(ctx, ref, &bundle)
+	for _, p := range all {
+		parts = append(parts, Part{Event: p.Event, Booking: p.Booking})
+	}
+	return parts, err
+}
+
+// ByPart returns the parts of a booking that have one of some tickets, each with their ids. Without ids it returns the parts whose
+// events are not cancelled, or all if there are none.
+func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, ids []string) ([]Part, error) {
+	parts, err := partsOf(ctx, ref, booking)
+	if err != nil {
+		return nil, err
+	}
+	if len(ids) == 0 {
+		return withoutCancelled(ctx, parts)
+	}
+	for _, id := range ids {
+		raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
+		i := slices.IndexFunc(parts, func(p Part) bool { return p.Event.Group == raw.Group && p.Event.No == raw.Event })
+		if !ok || i < 0 {
+			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
+		}
+		parts[i].TicketIDs = append(parts[i].TicketIDs, id)
+	}
+	return slices.DeleteFunc(parts, func(p Part) bool { return len(p.TicketIDs) == 0 }), nil
+}
+
+func withoutCancelled(ctx context.Context, parts []Part) (others []Part, _ error) {
+	for _, p := range parts {
+		cancelled, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) { return v.Office.IsCancelled(v.No), nil })
+		if err != nil {
+			return nil, err
+		}
+		if !cancelled {
+			others = append(others, p)
+		}
+	}
+	if len(others) == 0 {
+		return parts, nil
+	}
+	return others, nil
+}
+
+// Nameable returns the tickets of a booking that can be given names.
+func Nameable(ctx context.Context, ref *catalog.Event, booking uint32) ([]billing.OrderSeats, error) {
+	parts, err := partsOf(ctx, ref, booking)
+	seats := make([]billing.OrderSeats, len(parts))
+	for i := 0; i < len(parts) && err == nil; i++ {
+		if p := parts[i]; p.Booking != 0 {
+			seats[i].Keys, err = txn.Get(ctx, p.Event, func(v txn.View) (map[string]uint32, error) { return keysOf(v, p.Booking) })
+		}
+	}
+	return seats, err
+}
+
+// keysOf returns billing.OrderSeats.Keys for a booking's record.
+func keysOf(v txn.View, booking uint32) (map[string]uint32, error) {
+	all, err := billing.Tickets(v, booking)
+	keys, inArea := make(map[string]uint32), make(map[string]int)
+	for _, t := range all.List.Valid() {
+		id := v.PlaceID(t.Seat)
+		if t.InArea() {
+			inArea[id]++
+			id = billing.PlaceInArea(id, inArea[id])
+		}
+		keys[id], keys[v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)] = t.Key, t.Key
+	}
+	return keys, err
+}

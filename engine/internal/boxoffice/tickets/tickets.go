@@ -1,0 +1,112 @@
+// Package tickets finds the ticket that a scanned or typed text names, and lists an event's valid tickets for the door.
+// signature.go has the signed format.
+package tickets
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/keyboard"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// ErrInvalid means that a text is neither a signed ticket nor a ticket's id, or that this cluster did not issue it.
+var ErrInvalid = errors.New("usher: this ticket was not issued by this server")
+
+// ErrLost means that a ticket is genuine, but from after the backup that was restored.
+var ErrLost = errors.New("usher: this ticket is genuine, but its sale or its last change was lost when the data was restored from a backup")
+
+// Lost returns an ErrLost that also matches kind, for callers that do not know ErrLost.
+func Lost(kind error) error { return lostError{kind} }
+
+type lostError struct{ kind error }
+
+func (lostError) Error() string     { return ErrLost.Error() }
+func (e lostError) Unwrap() []error { return []error{ErrLost, e.kind} }
+
+// Key returns the key that signs an event's tickets.
+func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKey, error) {
+	secret, known, err := secrets.EventSecret(ctx, eventID, "ticket signature")
+	if err == nil && !known {
+		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, eventID)
+	}
+	return NewSigningKey(secret), err
+}
+
+// Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
+func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
+	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners end a text as a keyboard does
+	defer func() {
+		if fault != "" && errors.Is(err, ErrInvalid) && !errors.Is(err, ErrLost) {
+			err = fmt.Errorf("%w, or it was misread: %s", err, fault)
+		}
+	}()
+	if text == "" {
+		return nil, t, input.Missing("ticket", ErrInvalid)
+	}
+	signed, id := strings.Contains(text, "."), strings.ToLower(text) // people type ids in capitals
+	if signed {
+		if id, err = SignedTicketID(text); err != nil {
+			return nil, t, ErrInvalid
+		}
+	}
+	raw, ok := publicid.ParseTicket(id)
+	if ref, err = c.Owner(ctx, raw.Group, raw.Event, ok, ErrInvalid); err != nil {
+		return nil, t, err
+	}
+	current := raw.MadeWith(&ref.Ciphers)
+	if !current && !signed && !raw.MadeEarlier(&ref.Ciphers) {
+		return nil, t, ErrInvalid
+	}
+	if signed {
+		key, err := Key(ctx, secrets, ref.ID)
+		if err != nil {
+			return nil, t, err
+		}
+		if key.Check(text) != nil {
+			return nil, t, ErrInvalid
+		}
+	}
+	if !current {
+		return nil, t, Lost(ErrInvalid)
+	}
+	return ref, boxoffice.TicketRef{Event: ref.No, Booking: raw.Booking, Code: raw.Code}, nil
+}
+
+// Explain returns a rejection of a genuine ticket, as an ErrLost if its code comes from a move or a reissue that a restore has lost.
+func Explain(v txn.View, t boxoffice.TicketRef, rejection error) error {
+	if errors.Is(rejection, boxoffice.ErrTicketEnded) && v.Inventory().WasRestored() && v.Office.Tickets(v.No, t.Booking).List.Lacks(t.Code) {
+		return Lost(rejection)
+	}
+	return rejection
+}
+
+// CheckinID is the catalog.Target for a check-in's id. It writes the number of the ticket's booking to booking.
+func CheckinID(text string, booking *uint32) catalog.Target {
+	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
+		if text == "" {
+			return nil, 0, input.Missing("checkin_id", boxoffice.ErrUnknownCheckin)
+		}
+		id, ok := publicid.ParseCheckin(strings.TrimSpace(text))
+		ref, err := c.Owner(ctx, id.Group, id.Event, ok, boxoffice.ErrUnknownCheckin)
+		if err != nil {
+			return nil, 0, err
+		}
+		return ref, id.Number, txn.Read(ctx, ref, func(v txn.View) error {
+			in, known := v.Office.Checkin(id.Event, id.Number)
+			if !known || !id.Names(&v.Ciphers, in.Ticket.Booking, in.At) {
+				return boxoffice.ErrUnknownCheckin
+			}
+			*booking = in.Ticket.Booking
+			return nil
+		})
+	}
+}

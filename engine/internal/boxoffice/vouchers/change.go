@@ -1,0 +1,174 @@
+package vouchers
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
+)
+
+// perCommand is how many vouchers one command carries, so that the longest ones fit.
+const perCommand = 800
+
+var errTooMany = fmt.Errorf("%w: the limit is %d", boxoffice.ErrTooManyVouchers, Max)
+
+// Reserve takes room for n more vouchers of an event from its venue's quota.
+type Reserve func(ctx context.Context, ref *catalog.Event, n int) error
+
+// Add adds vouchers, and replaces those whose codes the event has. It returns how many are new, and those that got a
+// generated code. Nothing is added unless all are valid and fit. reserve takes room for the new ones from the venue's quota.
+func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key, reserve Reserve) (added int, made []pricing.CodedVoucher, err error) {
+	if len(list) > Max {
+		return 0, nil, errTooMany
+	}
+	if ref, err = ref.Catalog.Current(ctx, ref); err != nil {
+		return 0, nil, err
+	}
+	fresh, err := makeCodes(ctx, ref, list, key)
+	if err != nil {
+		return 0, nil, err
+	}
+	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
+	var invalid error // it may depend on the event's currency, so it does not stop a retry
+	for i, v := range list {
+		if err := ref.Settings.NormalizeVoucherEnd(&v.Voucher, ""); err != nil {
+			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		}
+		if v.Code == "" {
+			v.Code = fresh[len(made)]
+			made = append(made, v)
+		}
+		v.Code = pricing.Code(v.Code)
+		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && invalid == nil {
+			invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		}
+		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
+	}
+	// Before the first part is added, although only a later one may need the version.
+	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since >= shard.TicketsVersion {
+		if err := ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers); err != nil {
+			return 0, nil, err
+		}
+	}
+	added, err = commit(ctx, ref, entries, key, sync.OnceValue(func() error {
+		if invalid != nil {
+			return invalid
+		}
+		return makeRoom(ctx, ref, entries, reserve)
+	}))
+	return added, made, err
+}
+
+// makeRoom rejects a list that is too long before any part of it is added.
+func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, reserve Reserve) error {
+	has, fresh := 0, 0
+	for part := range slices.Chunk(entries, perCommand) { // so that the group's lock is held briefly
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			has = v.Office.VoucherEntries(v.No)
+			for i := range part {
+				_, own := v.Settings.Vouchers[part[i].Code]
+				if _, listed := v.Office.Voucher(v.No, part[i].Code); !listed && !own {
+					fresh++
+				}
+			}
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	switch {
+	case fresh == 0:
+		return nil
+	case has+fresh > Max:
+		return fmt.Errorf("%w, and it has %d", errTooMany, has)
+	}
+	return reserve(ctx, ref, fresh)
+}
+
+// makeCodes returns a code for each voucher that has none. A retry with the idempotency key gets the same ones.
+func makeCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) ([]string, error) {
+	missing := 0
+	for i := range list {
+		if list[i].Code == "" {
+			missing++
+		}
+	}
+	seed := rand.Text()
+	if key.Value != "" {
+		seed = key.Caller + "\x00" + key.Value
+	}
+	secret, err := txn.Get(ctx, ref, func(v txn.View) ([32]byte, error) { return v.Inventory().Secret(), nil })
+	return publicid.GenerateCodes(sha256.Sum256(append(secret[:], "usher vouchers"...)), seed, missing), err
+}
+
+func check(v *pricing.CodedVoucher, currency string, twice bool) error {
+	if p, bad := errors.AsType[*pricing.Problem](v.Check(currency)); bad {
+		return input.Invalid(p.Field, "%s", p.What)
+	}
+	if twice {
+		return input.Invalid("code", "%q is in the list twice: codes are case-insensitive", v.Code)
+	}
+	return nil
+}
+
+// Withdraw withdraws the vouchers with these codes, and returns how many of them the event had.
+func Withdraw(ctx context.Context, ref *catalog.Event, typed []string, key txn.Key) (int, error) {
+	var entries []boxoffice.Voucher
+	for _, code := range typed {
+		if code = pricing.Code(code); code != "" && len(code) <= boxoffice.MaxVoucher {
+			entries = append(entries, boxoffice.Voucher{Code: code, Withdrawn: true})
+		}
+	}
+	return commit(ctx, ref, entries, key, func() error { return nil })
+}
+
+// commit sends changes in as many commands as they need, one after the other, so that other commands of the group come between
+// them. It returns how many codes were added or withdrawn. check precedes each command that is not a retry.
+func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, key txn.Key, check func() error) (count int, _ error) {
+	request, operation := fingerprint(entries), key.Operation
+	for from := 0; from < len(entries); from += perCommand {
+		key.Operation = fmt.Sprint(operation, " ", from)
+		n, err := txn.Commit(ctx, txn.Op[int]{
+			Event: ref, Key: key, Fields: []string{request}, Optimistic: true,
+			Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+				part := slices.Clone(entries[from:min(from+perCommand, len(entries))])
+				for i := range part {
+					_, part[i].InSettings = ref.Settings.Vouchers[part[i].Code]
+				}
+				return &boxoffice.ChangeVouchers{Event: ref.No, IfVersion: ref.Version, Limit: Max, List: part, Key: key}, check()
+			},
+			Result: func(res *shard.Result) int { return int(res.Count) },
+		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
+		if err != nil {
+			return 0, replicas.AfterSteps(from, err)
+		}
+		count += n
+	}
+	return count, nil
+}
+
+// fingerprint tells a retry from another list.
+func fingerprint(entries []boxoffice.Voucher) string {
+	h := sha256.New()
+	for part := range slices.Chunk(entries, perCommand) {
+		h.Write(fields.Append(nil, &boxoffice.ChangeVouchers{List: part}))
+	}
+	return string(h.Sum(nil))
+}

@@ -1,0 +1,139 @@
+package vouchers
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// Edit is the part of a change of an event's settings that concerns vouchers.
+//
+// Holds get their prices from the settings, and an event has room for only so many past settings. So an edit adds new vouchers to
+// the stored settings, but leaves the old ones there, and overrides them in the list. The stored settings are brought up to date
+// when prices change anyway, or when they would become too large.
+type Edit struct {
+	ref    *catalog.Event
+	before map[string]pricing.Voucher // as the change gets them
+}
+
+// Begin begins an edit of the vouchers in an event's settings, and of those in its list that have the named codes. It returns
+// them for the change.
+func Begin(ctx context.Context, ref *catalog.Event, named []string) (e *Edit, shown map[string]pricing.Voucher, err error) {
+	e, shown = &Edit{ref, map[string]pricing.Voucher{}}, map[string]pricing.Voucher{}
+	err = txn.Local(ctx, ref, func(v txn.View) error {
+		for _, code := range slices.AppendSeq(slices.Clone(named), maps.Keys(ref.Settings.Vouchers)) {
+			code = pricing.Code(code)
+			if one, valid := Find(v, code); valid {
+				e.before[code] = one
+				shown[code], _ = Find(v, code) // a copy that the change may write to
+			}
+		}
+		return nil
+	})
+	if len(shown) == 0 {
+		shown = nil
+	}
+	return e, shown, err
+}
+
+// Warnings returns the warnings about the codes that the changed settings add.
+func (e *Edit) Warnings(next *settings.Settings) []chart.Problem {
+	fresh := maps.Clone(next.Vouchers)
+	maps.DeleteFunc(fresh, func(code string, _ pricing.Voucher) bool { _, had := e.before[code]; return had })
+	return WarningsOf(fresh)
+}
+
+// Finish writes the changed settings to a command, whose Priced says whether other prices than vouchers have changed.
+func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffice.ChangeEvent) error {
+	ref, after := e.ref, next.Vouchers
+	listed := map[string]boxoffice.Voucher{}
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		for _, code := range e.codes(after) {
+			if entry, ok := v.Office.Voucher(v.No, code); ok {
+				listed[code] = entry
+			}
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	stored, err := *next, error(nil)
+	if !cmd.Priced {
+		stored.Vouchers, cmd.Vouchers = e.plan(after, listed, false)
+		cmd.Meta, err = stored.Encode()
+		if err == nil && e.canCarry(cmd) {
+			return nil
+		}
+	}
+	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, true)
+	cmd.Priced, cmd.DropOverrides = true, ref.OverridesVouchers || e.rewrites(stored.Vouchers)
+	if len(cmd.Vouchers) > boxoffice.MaxVoucherChanges {
+		return input.Invalid("vouchers", "changes %d vouchers, at most %d are allowed", len(cmd.Vouchers), boxoffice.MaxVoucherChanges)
+	}
+	cmd.Meta, err = stored.Encode()
+	return err
+}
+
+// rewrites reports whether settings with these vouchers change or drop one that a party of the waiting list may have asked for.
+func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
+	for code, was := range e.ref.Settings.Vouchers {
+		if is, has := stored[code]; !has || entryOf(code, is) != entryOf(code, was) {
+			return e.ref.Replicas.Supports(raftfsm.TicketsVersion)
+		}
+	}
+	return false
+}
+
+// canCarry reports whether a command can be proposed with its changes of the list.
+func (e *Edit) canCarry(cmd *boxoffice.ChangeEvent) bool {
+	n := len(cmd.Vouchers)
+	return n == 0 || n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey && e.ref.Replicas.Supports(raftfsm.IsolationVersion)
+}
+
+// maxKey is the size in bytes of the idempotency key that the command gets later.
+const maxKey = 48
+
+// codes returns all codes that the edit concerns, in order.
+func (e *Edit) codes(after map[string]pricing.Voucher) []string {
+	all := slices.Concat(input.SortedKeys(e.ref.Settings.Vouchers), input.SortedKeys(e.before), input.SortedKeys(after))
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// plan returns the vouchers to store in the settings, and the changes of the list, which has the entries listed. With rewrite the
+// settings get the vouchers as they are to be, and the list is to drop its overrides.
+func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffice.Voucher, rewrite bool) (stored map[string]pricing.Voucher, changes []boxoffice.Voucher) {
+	stored = map[string]pricing.Voucher{}
+	for _, code := range e.codes(after) {
+		own, inSettings := e.ref.Settings.Vouchers[code]
+		was, had := e.before[code]
+		is, has := after[code]
+		if inSettings && !rewrite || !inSettings && had { // the list gets the change
+			if inSettings {
+				stored[code] = own
+			}
+			if entry := entryOf(code, is); had != has || entry != entryOf(code, was) {
+				entry.InSettings, entry.Withdrawn = inSettings, !has
+				changes = append(changes, entry)
+			}
+			continue
+		}
+		if has {
+			stored[code] = is
+		}
+		if entry, ok := listed[code]; ok && !entry.InSettings { // it would override the settings
+			changes = append(changes, boxoffice.Voucher{Code: code, Withdrawn: true})
+		}
+	}
+	return stored, changes
+}

@@ -1,0 +1,138 @@
+// Package vouchers presents an event's vouchers as one set. They are stored in two places: in the event's settings, which have
+// room for a few, and in its voucher list in the log, which overrides them: see boxoffice.Voucher.
+//
+//	vouchers  finds and lists them
+//	change    adds and withdraws them
+//	edit      converts a change of the settings' vouchers, so that it uses up no price change
+//	guess     warns of codes that are easy to guess
+package vouchers
+
+import (
+	"encoding/base64"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Max is the maximum number of an event's vouchers, besides those in its settings.
+const Max = 200_000
+
+// SetTerms completes the terms of a claim, which have a voucher's code. It returns false if the event has no such voucher.
+func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err error) {
+	own, found := ref.Settings.Vouchers[t.Voucher]
+	t.VoucherUses, t.Limits = uint32(own.Uses), settings.VoucherLimits(&own)
+	if found && !ref.OverridesVouchers {
+		return true, nil
+	}
+	code := t.Voucher
+	var v boxoffice.Voucher
+	listed := false
+	err = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { v, listed = o.Voucher(ref.No, code) })
+	if listed {
+		v.SetTerms(t)
+		found = !v.Withdrawn
+	}
+	return found, err
+}
+
+// Find returns the voucher with a code, which is in its stored form. The caller may change the result.
+func Find(v txn.View, code string) (pricing.Voucher, bool) {
+	if entry, listed := v.Office.Voucher(v.No, code); listed {
+		return voucherOf(v, &entry), !entry.Withdrawn
+	}
+	own, found := v.Settings.Vouchers[code]
+	if own.Amount != nil {
+		own.Amount = new(*own.Amount) // the settings are shared
+	}
+	own.ValidUntil = v.Settings.VoucherEnd(settings.VoucherLimits(&own).Until) // the time zone may have changed
+	return own, found
+}
+
+// Any reports whether the event has a voucher that was not withdrawn.
+func Any(v txn.View) bool {
+	for code := range v.Settings.Vouchers {
+		if entry, _ := v.Office.Voucher(v.No, code); !entry.Withdrawn {
+			return true
+		}
+	}
+	return v.Office.VoucherEntries(v.No) > len(v.Settings.Vouchers) // the list has an entry for each of those, to withdraw it
+}
+
+func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
+	v := pricing.Voucher{
+		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),
+		ValidUntil: view.Settings.VoucherEnd(entry.Limits.Until), Tickets: int(entry.Limits.Tickets), TicketsPerUse: int(entry.Limits.PerUse),
+	}
+	if v.Percent == 0 {
+		v.Amount = &pricing.Money{Amount: entry.Amount, Currency: string(entry.Currency[:])}
+	}
+	return v
+}
+
+// entryOf returns a checked voucher in the form of the log.
+func entryOf(code string, v pricing.Voucher) boxoffice.Voucher {
+	entry := boxoffice.Voucher{Code: code, Percent: uint32(v.Percent), Uses: uint32(v.Uses), Limits: settings.VoucherLimits(&v)}
+	if v.Amount != nil {
+		entry.Amount = v.Amount.Amount
+		copy(entry.Currency[:], v.Amount.Currency)
+	}
+	return entry
+}
+
+// Page returns up to limit vouchers after a cursor, and the next cursor, which is empty at the end. Those of the settings come
+// first, by code, and then the others in the order in which they were added.
+func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, next string, err error) {
+	afterCode, after, err := parseCursor(cursor)
+	if err != nil {
+		return nil, "", err
+	}
+	if after == 0 {
+		for _, code := range input.SortedKeys(v.Settings.Vouchers) {
+			if one, valid := Find(v, code); valid && code > afterCode {
+				if len(page) == limit {
+					return page, next, nil
+				}
+				page, next = append(page, pricing.CodedVoucher{Code: code, Voucher: one}), codeCursor+base64.RawURLEncoding.EncodeToString([]byte(code))
+			}
+		}
+	}
+	for n, entry := range v.Office.Vouchers(v.No, after) {
+		if _, own := v.Settings.Vouchers[entry.Code]; !own && !entry.Withdrawn {
+			if len(page) == limit {
+				return page, next, nil
+			}
+			page, next = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(v, entry)}), strconv.FormatUint(uint64(n), 10)
+		}
+	}
+	return page, "", nil
+}
+
+// codeCursor begins a cursor that has the last code of the settings. Other cursors are the number of an entry of the list.
+const codeCursor = "c"
+
+func parseCursor(cursor string) (code string, n uint32, _ error) {
+	if encoded, ok := strings.CutPrefix(cursor, codeCursor); ok || cursor == "" {
+		if code, err := base64.RawURLEncoding.DecodeString(encoded); err == nil {
+			return string(code), 0, nil
+		}
+	} else if n, err := strconv.ParseUint(cursor, 10, 32); err == nil {
+		return "", uint32(n), nil
+	}
+	return "", 0, input.ErrCursor
+}
+
+// CheckCurrency rejects a new currency of an event whose voucher list has amounts in another one.
+func CheckCurrency(v txn.View, currency string) error {
+	for _, entry := range v.Office.Vouchers(v.No, 0) {
+		if !entry.InSettings && entry.Percent == 0 && string(entry.Currency[:]) != currency {
+			return input.Invalid("prices", "cannot be in %s while the event has vouchers in %s, such as %s", currency, entry.Currency[:], entry.Code)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,196 @@
+package webhooks
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+const (
+	// pageSize is how many changes are read at a time.
+	pageSize = 100
+	// logTimeout bounds how long writing to the log may delay deliveries.
+	logTimeout = 2 * time.Second
+)
+
+// delivery sends one group's feed to one receiver. The fields belong to one goroutine. A second
+// goroutine, resendLoop, uses only those that never change.
+type delivery struct {
+	box   *Outbox
+	to    *receiver
+	group int
+
+	idle, idleResend *jobs.Waiter // on which run and resendLoop wait for work
+
+	view     view
+	at       uint64 // Seq of the last change that was delivered
+	stored   uint64 // the value of at in the log
+	since    int    // deliveries since stored
+	storedAt time.Duration
+	buf      []inventory.FeedEntry
+	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver took them
+}
+
+func (o *Outbox) newDelivery(to *receiver, group int) *delivery {
+	return &delivery{box: o, to: to, group: group, idle: o.Jobs.NewWaiter(), idleResend: o.Jobs.NewWaiter(), view: view{scope: to.first}}
+}
+
+// changed returns a channel that the group's next change closes. It is nil for a venue's webhook, which the fanout wakes.
+func (d *delivery) changed() <-chan struct{} {
+	if d.to.webhook != nil {
+		return nil
+	}
+	return d.box.Replicas.Changes.Group(d.group)
+}
+
+// run delivers until ctx ends or the receiver is gone.
+func (d *delivery) run(ctx context.Context) {
+	d.to.delivering[d.group].Lock()
+	defer d.to.delivering[d.group].Unlock()
+	if !d.findPosition(ctx) {
+		return
+	}
+	d.to.delivers[d.group].Store(true) // not earlier, because only now the receiver's position is known
+	defer d.to.delivers[d.group].Store(false)
+	ctx, stop := context.WithCancel(ctx)
+	var again sync.WaitGroup
+	again.Add(1)
+	d.box.Jobs.Go(func() {
+		defer again.Done()
+		d.resendLoop(ctx)
+	})
+	defer again.Wait()
+	defer stop() // the receiver may be gone
+	for ctx.Err() == nil && !d.to.gone.Load() {
+		changed := d.changed()
+		feed := d.readNext()
+		for i := range d.buf {
+			if !d.deliver(ctx, feed, &d.buf[i]) {
+				break
+			}
+		}
+		if len(d.buf) == 0 {
+			d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))
+			d.awaitChange(ctx, changed)
+		}
+	}
+	// Otherwise the next leader would send these messages again. That may be this process after a
+	// restart.
+	d.storeProgress(context.WithoutCancel(ctx))
+}
+
+// findPosition reads the receiver's position from the log. It catches up first: a new leader, or a
+// node that has just started, may not have applied the whole log yet, and would send old changes
+// again. It returns false if ctx has ended.
+func (d *delivery) findPosition(ctx context.Context) bool {
+	for ctx.Err() == nil {
+		err := d.box.Replicas.CatchUp(ctx, d.group, replicas.Linearizable)
+		if err == nil {
+			err = d.box.Replicas.Reader(d.group).View(func(s *shard.State) { d.at = s.DeliveredUpTo(d.to.id) })
+		}
+		if err == nil {
+			d.stored, d.storedAt, d.probed = d.at, d.box.Jobs.Now(), make(map[uint64]bool)
+			d.to.lastSeq[d.group].Store(d.at)
+			return true
+		}
+		d.box.Jobs.Sleep(ctx, retryBackoff.Min)
+	}
+	return false
+}
+
+// readNext reads the next changes into buf. It reads nothing if the replica has halted.
+func (d *delivery) readNext() (feed Feed) {
+	d.buf = d.buf[:0]
+	_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) {
+		feed, d.buf = feedOf(d.group, s), d.view.next(s, d.at, pageSize, d.buf)
+	})
+	return feed
+}
+
+// deliver sends one change until the receiver has taken it, no longer needs it, or has refused it for so long that it
+// was dead-lettered. It returns false if ctx has ended or the receiver is gone.
+func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntry) bool {
+	t := trial{d: d, feed: feed, change: f, setAsideAfter: d.to.setAsideAfter, probe: d.probe}
+	if d.probed[f.Seq] {
+		t.result = resultTaken
+	}
+	delete(d.probed, f.Seq)
+	for t.result == resultOpen && ctx.Err() == nil && !d.to.gone.Load() {
+		t.try(ctx)
+	}
+	switch t.result {
+	case resultOpen:
+		return false
+	case resultTaken:
+		d.since++
+	case resultSetAside: // dead-lettering has moved the position in the log
+		d.stored, d.storedAt, d.since = f.Seq, d.box.Jobs.Now(), 0
+	}
+	d.at = f.Seq
+	d.to.lastSeq[d.group].Store(d.at)
+	if d.since >= progressMessages || d.box.Jobs.Now()-d.storedAt >= progressEvery {
+		d.storeProgress(ctx)
+	}
+	return true
+}
+
+// awaitChange waits until the group changes, and writes the progress to the log when that is due.
+func (d *delivery) awaitChange(ctx context.Context, changed <-chan struct{}) {
+	due := jobs.Never
+	if d.at > d.stored {
+		due = d.storedAt + progressEvery
+	}
+	if d.idle.Wait(ctx, changed, due); ctx.Err() == nil && d.box.Jobs.Now() >= due {
+		d.storeProgress(ctx)
+	}
+}
+
+// storeProgress writes the receiver's position to the log. If that fails, a later call writes a
+// newer position.
+func (d *delivery) storeProgress(ctx context.Context) {
+	if d.at <= d.stored {
+		return
+	}
+	d.storedAt = d.box.Jobs.Now()
+	_, err := d.writeToLog(ctx, &shard.Deliver{Subscriber: d.to.id, Seq: d.at})
+	if err != nil {
+		d.to.log.Debug("usher: could not store the progress of a webhook", "group", d.group, "err", err)
+		return
+	}
+	d.stored, d.since = d.at, 0
+}
+
+// writeToLog writes a command about the hook to the log. If the log has no room for a new hook,
+// writeToLog makes room and tries again.
+func (d *delivery) writeToLog(ctx context.Context, c command.Command) (shard.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	res, err := d.propose(ctx, c)
+	if errors.Is(err, inventory.ErrBadRequest) && d.makeRoom(ctx) {
+		res, err = d.propose(ctx, c)
+	}
+	return res, err
+}
+
+func (d *delivery) propose(ctx context.Context, c command.Command) (shard.Result, error) {
+	return d.box.Replicas.Commit(ctx, d.group, c)
+}
+
+// makeRoom deletes the hooks of the receiver's kind from the log that no longer exist, or are not configured here. It returns
+// false if it deleted none.
+func (d *delivery) makeRoom(ctx context.Context) (made bool) {
+	if d.to.webhook != nil {
+		return d.box.forgetDeleted(ctx, d.group)
+	}
+	known, configured := slices.DeleteFunc(d.box.subscribers(d.group), shard.IsVenueSubscriber), d.box.Configured()
+	return len(known) >= shard.MaxSubscribers &&
+		d.box.forget(ctx, d.group, slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) }))
+}

@@ -1,0 +1,137 @@
+package webhooks
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// fanout follows the feed of a group that this process leads, and wakes the deliveries of the venues that have changes. So a
+// sale costs the same however many webhooks other venues have. It never waits for a delivery.
+type fanout struct {
+	box   *Outbox
+	term  *jobs.Runner
+	group *raftfsm.Group
+
+	hooks   *venueHooks
+	running map[*receiver]runningDelivery // only of venues that have events in the group
+	at      uint64                        // Seq of the last change that was handed on
+	retries uint64                        // shard.State.RetryCount at that time
+	buf     []inventory.FeedEntry
+}
+
+type runningDelivery struct {
+	*delivery
+	stop context.CancelFunc
+}
+
+func (f *fanout) run(ctx context.Context) {
+	for idle := f.term.NewWaiter(); ctx.Err() == nil; {
+		changed := f.box.Replicas.Changes.Group(f.group.No())
+		if hooks := f.box.venues.Load(); hooks != f.hooks {
+			f.follow(hooks)
+		}
+		if len(f.hooks.byID) == 0 {
+			changed = f.hooks.replaced
+		} else if f.handOn() {
+			continue
+		}
+		idle.Wait(ctx, changed, jobs.Never)
+	}
+}
+
+// follow stops the deliveries to former receivers, and starts those to new ones.
+func (f *fanout) follow(hooks *venueHooks) {
+	for r, d := range f.running {
+		if hooks.byID[r.id] != r {
+			d.stop()
+			delete(f.running, r)
+		}
+	}
+	if f.hooks = hooks; len(hooks.byID) == 0 {
+		return
+	}
+	venues := map[string]bool{}
+	_ = f.group.View(func(s *shard.State) { // a replica that has halted has nothing to deliver
+		if len(f.running) == 0 {
+			f.at = s.FeedEnd() // a new delivery reads the earlier changes by itself
+		}
+		for no := range uint32(s.Events()) {
+			venues[access.VenueOf(s.Facts(no).ID)] = true
+		}
+	})
+	for venue := range venues {
+		for _, r := range hooks.byVenue[venue] {
+			f.deliveryTo(r)
+		}
+	}
+}
+
+// handOn wakes the deliveries that the next changes are for. It reports whether there may be more.
+func (f *fanout) handOn() (more bool) {
+	var venues []string
+	retries := f.retries
+	f.buf = f.buf[:0]
+	_ = f.group.View(func(s *shard.State) {
+		f.buf, retries = s.Feed(f.at, pageSize, f.buf), s.RetryCount()
+		for _, change := range f.buf {
+			if venue := access.VenueOf(s.Facts(change.Event).ID); !slices.Contains(venues, venue) {
+				venues = append(venues, venue)
+			}
+			f.at = change.Seq
+		}
+	})
+	for _, venue := range venues {
+		for _, r := range f.hooks.byVenue[venue] {
+			f.deliveryTo(r).idle.Wake()
+		}
+	}
+	if retries != f.retries {
+		f.retries = retries
+		for _, d := range f.running {
+			d.idleResend.Wake()
+		}
+	}
+	return len(f.buf) == pageSize
+}
+
+// deliveryTo returns the delivery to a receiver, and starts it if necessary.
+func (f *fanout) deliveryTo(r *receiver) *delivery {
+	if d, ok := f.running[r]; ok {
+		return d.delivery
+	}
+	ctx, stop := context.WithCancel(f.term.Context())
+	d := f.box.newDelivery(r, f.group.No())
+	f.running[r] = runningDelivery{d, stop}
+	f.term.Go(func() { d.run(ctx) })
+	return d
+}
+
+// forgetInterval is how often a group's leader looks for the positions of deleted webhooks.
+const forgetInterval = 10 * time.Second
+
+// forgetDeleted removes the positions and dead letters of deleted webhooks from a group. It reports whether there were any.
+func (o *Outbox) forgetDeleted(ctx context.Context, group int) (forgot bool) {
+	ids, running := o.subscribers(group), o.venues.Load()
+	ids = slices.DeleteFunc(ids, func(id [16]byte) bool { return !shard.IsVenueSubscriber(id) || running.byID[id] != nil })
+	// This replica of the directory may be behind the node that has stored a position.
+	if len(ids) == 0 || o.Replicas.CatchUp(ctx, 0, replicas.Linearizable) != nil {
+		return false
+	}
+	x, err := o.Integrations()
+	if err != nil {
+		return false
+	}
+	exists := make(map[[16]byte]bool, len(x.Webhooks))
+	for _, w := range x.Webhooks {
+		exists[shard.VenueSubscriber(w.ID)] = true
+	}
+	return o.forget(ctx, group, slices.DeleteFunc(ids, func(id [16]byte) bool { return exists[id] }))
+}

@@ -1,0 +1,37 @@
+package webhooks
+
+import (
+	"strconv"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// resultCounters counts the results of deliveries to one receiver.
+type resultCounters struct{ delivered, failed, gone, setAside prometheus.Counter }
+
+// register creates the metrics. Their labels use a hook's number, because its URL may contain a
+// secret.
+func (o *Outbox) register(add func(...prometheus.Collector) error) error {
+	o.results = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Namespace: "usher", Name: "hook_deliveries_total",
+		Help: "Delivery attempts, by the webhook's index in the configuration (venues: the webhooks of all venues) and by result: delivered, failed (will be retried), gone (410: delivery has stopped). set_aside counts dead-lettered messages.",
+	}, []string{"hook", "result"})
+	all := []prometheus.Collector{o.results}
+	for i, r := range o.receivers {
+		r.counts = o.counters(strconv.Itoa(i))
+		of := prometheus.Labels{"hook": strconv.Itoa(i)}
+		all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Namespace: "usher", Name: "hook_lag", ConstLabels: of,
+			Help: "Changes that were not delivered to the webhook yet, in the groups that this process leads.",
+		}, func() float64 { return float64(r.lag(o.Replicas)) }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Namespace: "usher", Name: "hook_set_aside", ConstLabels: of,
+			Help: "Dead-lettered messages that wait for an operator, in the groups that this process leads.",
+		}, func() float64 { return float64(r.countSetAside(o.Replicas)) }))
+	}
+	return add(all...)
+}
+
+func (o *Outbox) counters(hook string) resultCounters {
+	by := func(result string) prometheus.Counter { return o.results.WithLabelValues(hook, result) }
+	return resultCounters{by("delivered"), by("failed"), by("gone"), by("set_aside")}
+}

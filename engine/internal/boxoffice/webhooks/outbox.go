@@ -1,0 +1,248 @@
+package webhooks
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file tells shops about changes of bookings. Reader reads the feed of all groups, and
+// Outbox delivers it to the receivers of webhooks. Waiters wakes the readers that wait for more.
+//
+// A group's feed lists its bookings in the order of their last change (shard/feed.go). For each
+// receiver and group there is one delivery at a time, in the feed's order, on the node that leads
+// the group. All deliveries to one receiver share its gate. While the receiver is down, only one of
+// them tries at a time. This does not delay other receivers.
+//
+// A receiver's position is stored in the group's log, but not after every delivery. After a failover or a crash some
+// messages are therefore sent again, and receivers recognize them by their ids. A new leader always continues from the
+// position in the log. A message that is rejected permanently is dead-lettered in the log, until operators have it sent
+// again.
+//
+// A hook that is no longer configured keeps its position in the logs. If it comes back, it
+// continues from there, and the nodes need not get a new hook at the same moment. If a log has no
+// room for another hook, the leader deletes those that it is not configured with.
+//
+// The webhooks of venues come from the directory (venues.go), and are delivered in the same way. A
+// fanout for each group wakes only those that have work.
+//
+// Config.Message makes the message for a change.
+
+// Config holds what an Outbox needs.
+type Config struct {
+	Jobs     *jobs.Runner // ends when the engine is closed
+	Replicas *replicas.Set
+	Catalog  *catalog.Catalog
+	Hooks    []Hook
+	Networks Networks // that the webhooks of venues may reach
+	Logger   *slog.Logger
+	Wall     func() time.Time
+	// Message returns the message for a change. It returns nil if the booking has changed since,
+	// because another message will report that, or if it is out of scope.
+	Message func(ctx context.Context, e *Entry, scope *access.Identity) (*Message, error)
+}
+
+const (
+	responseTimeout = 15 * time.Second
+	// A delivery writes its progress to the log after this time, or after this many messages.
+	progressEvery    = time.Second
+	progressMessages = 100
+)
+
+var retryBackoff = Backoff{Min: time.Second, Max: 5 * time.Minute}
+
+// Message is the message to a receiver.
+type Message struct {
+	ID, Type       string
+	Event, Booking string // the ids that users see
+	Body           []byte // JSON
+}
+
+// Outbox delivers the feeds of the groups that this process leads to all receivers.
+type Outbox struct {
+	Config
+	Waiters   Waiters     // the callers who wait for the feed
+	receivers []*receiver // in the order of Config.Hooks
+	venues    atomic.Pointer[venueHooks]
+	results   *prometheus.CounterVec
+}
+
+// receiver is the receiver of one hook's messages.
+type receiver struct {
+	id     [16]byte
+	host   string
+	log    *slog.Logger // names the hook
+	sender *Sender
+	gate   *Gate // shared by the deliveries of all groups
+	counts resultCounters
+
+	subscription
+	first, whole *access.Identity // the scopes of a booking's first event, and of all its events
+
+	webhook        *directory.Webhook // nil unless it is a venue's
+	lastingSecrets []signed.Secret    // those that stay after webhook.OldUntil; nil if all do
+
+	setAsideAfter time.Duration   // how long a message may be rejected before it is dead-lettered; negative: forever
+	gone          atomic.Bool     // the receiver responded with 410: send nothing more until the process restarts, or the webhook changes
+	taken         atomic.Uint64   // how many messages the receiver has taken from this process
+	lastSeq       []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
+	delivers      []atomic.Bool   // by group: this process delivers it
+	delivering    []sync.Mutex    // by group: held by its delivery, so that a new term or revision waits for the previous one
+	reportedFull  []atomic.Bool   // by group: operators have been told that nothing more can be dead-lettered
+	lastSetAside  atomic.Pointer[setAsideRecord]
+}
+
+// NewOutbox returns an outbox and registers its metrics with add. The engine's nodes must exist. The
+// outbox delivers nothing before Start.
+func NewOutbox(cfg Config, add func(...prometheus.Collector) error) (*Outbox, error) {
+	o := &Outbox{Config: cfg}
+	o.venues.Store(newVenueHooks())
+	for i, h := range cfg.Hooks {
+		o.receivers = append(o.receivers, o.newReceiver(h.ID(), &h, NewSender(h, responseTimeout), "hook", i))
+	}
+	return o, o.register(add)
+}
+
+// newReceiver returns the receiver of a hook. name has the attributes that name it in the log.
+func (o *Outbox) newReceiver(id [16]byte, h *Hook, sender *Sender, name ...any) *receiver {
+	groups, scope := o.Replicas.Groups(), &access.Identity{Venues: h.Venues}
+	return &receiver{
+		id: id, host: h.Host(), log: o.Logger.With(name...).With("host", h.Host()), sender: sender, gate: NewGate(retryBackoff, o.Jobs.Scheduler),
+		subscription: subscription{h.News, h.Imported}, first: scope, whole: scope, setAsideAfter: cmp.Or(h.SetAsideAfter, DefaultSetAsideAfter),
+		lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups), delivering: make([]sync.Mutex, groups),
+	}
+}
+
+// alert logs a problem of the receiver, and what the operator can do. A venue's receiver is not the operator's to fix, so its
+// problems are only warnings.
+func (r *receiver) alert(problem, remedy string, args ...any) {
+	if r.webhook != nil {
+		r.log.Warn(problem, args...)
+		return
+	}
+	r.log.Error(problem+remedy, args...)
+}
+
+// subscription says which optional kinds of change a receiver gets, as in webhooks.Hook.
+type subscription struct{ news, imported bool }
+
+// wants reports whether the receiver is to get a change.
+func (s subscription) wants(f *inventory.FeedEntry) bool {
+	if f.Kind == inventory.ChangeImported {
+		return s.imported
+	}
+	return s.news || !f.Kind.IsNews()
+}
+
+// ReplaceSecrets makes the messages to a hook be signed with other secrets. It returns false if there is no
+// such hook.
+func (o *Outbox) ReplaceSecrets(id [16]byte, secrets []signed.Secret) (known bool, err error) {
+	for _, r := range o.receivers {
+		if r.id == id {
+			return true, r.sender.Replace(secrets)
+		}
+	}
+	return false, nil
+}
+
+// Start starts the deliveries of a group that this process leads.
+func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
+	for _, r := range o.receivers {
+		d := o.newDelivery(r, g.No())
+		term.Go(func() { d.run(term.Context()) })
+	}
+	f := &fanout{box: o, term: term, group: g, running: map[*receiver]runningDelivery{}}
+	term.Go(func() { f.run(term.Context()) })
+	term.Poll(forgetInterval, func() time.Duration {
+		o.forgetDeleted(term.Context(), g.No())
+		return jobs.Never
+	})
+}
+
+// Close closes the idle connections. Call it after the jobs have ended. o may be nil.
+func (o *Outbox) Close() {
+	if o == nil {
+		return
+	}
+	for _, r := range o.receivers {
+		r.sender.Close()
+	}
+	for _, r := range o.venues.Load().byID {
+		r.sender.Close()
+	}
+}
+
+// markUp tells the receiver's gate that the receiver is up. Receivers on the same host are often down
+// together, so the others are tried at once.
+func (o *Outbox) markUp(r *receiver, pass Pass) {
+	if !pass.Up() {
+		return
+	}
+	r.log.Info("usher: a webhook receiver is up again")
+	for _, other := range o.receivers {
+		if other != r && r.webhook == nil && other.host == r.host {
+			other.gate.Hurry()
+		}
+	}
+}
+
+// markDown tells the receiver's gate that the receiver did not respond, or responded as if it were down. It returns
+// true if the gate delays the next attempt long enough.
+func (o *Outbox) markDown(r *receiver, pass Pass, wait time.Duration, err error) bool {
+	held, news := pass.Down(wait)
+	if news {
+		r.log.Warn("usher: a webhook receiver is down: one message at a time is retried until it responds", "err", err)
+	}
+	return held
+}
+
+// Configured returns the subscribers of Config.Hooks, in their order.
+func (o *Outbox) Configured() (ids [][16]byte) {
+	for _, r := range o.receivers {
+		ids = append(ids, r.id)
+	}
+	return ids
+}
+
+// subscribers returns those that a group's log has; none if the replica has halted.
+func (o *Outbox) subscribers(group int) (ids [][16]byte) {
+	_ = o.Replicas.Reader(group).View(func(s *shard.State) { ids = s.Subscribers() })
+	return ids
+}
+
+// forget removes subscribers from a group's log. It reports whether it removed any.
+func (o *Outbox) forget(ctx context.Context, group int, ids [][16]byte) (forgot bool) {
+	for _, id := range ids {
+		_, err := o.Replicas.Commit(ctx, group, &shard.Deliver{Subscriber: id, Gone: true})
+		forgot = forgot || err == nil
+	}
+	return forgot
+}
+
+// lag returns how many changes the receiver has not had yet, in the groups that this process leads.
+func (r *receiver) lag(set *replicas.Set) (n uint64) {
+	for group := 1; group < len(r.delivers); group++ {
+		if !r.delivers[group].Load() {
+			continue
+		}
+		had := r.lastSeq[group].Load()
+		// A replica that has halted adds nothing, because it cannot be read.
+		_ = set.Reader(group).View(func(s *shard.State) { n += max(s.FeedEnd(), had) - had })
+	}
+	return n
+}

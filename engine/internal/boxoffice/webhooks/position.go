@@ -1,0 +1,88 @@
+package webhooks
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+)
+
+// Position is how far a reader has read a group's feed.
+type Position struct {
+	Era uint64 // changes after a restore from a backup
+	Seq uint64 // of the last change that was read; 0: none
+	// Encrypted means that Era and Seq together are the ciphertext of a position, by the feed's key.
+	Encrypted bool
+}
+
+// unread is the position of a new reader in a group that has halted, whose era it cannot know. It is the beginning of any era.
+var unread = Position{Era: math.MaxUint64}
+
+// encrypt returns the position for a reader that must not learn its Seq.
+func (p Position) encrypt(key *shard.FeedKey) Position {
+	if !key.Covers(p.Seq) {
+		return p
+	}
+	return p.transform(key, cipher.Block.Encrypt)
+}
+
+// decrypt reverses encrypt. With another key, the result has an era that no feed has.
+func (p Position) decrypt(key *shard.FeedKey) Position { return p.transform(key, cipher.Block.Decrypt) }
+
+func (p Position) transform(key *shard.FeedKey, with func(c cipher.Block, dst, src []byte)) Position {
+	c, _ := aes.NewCipher(key.Secret[:]) // the length is valid
+	b := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, p.Era), p.Seq)
+	with(c, b, b)
+	return Position{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), !p.Encrypted}
+}
+
+// A cursor has the era and the Seq of each group. If any is encrypted, a mask of those comes first, and the list has
+// another name.
+const (
+	feedList          = "feed"
+	encryptedFeedList = "encrypted feed"
+)
+
+// FormatPositions returns the text for a reader's position in all groups.
+func FormatPositions(at []Position) string {
+	var b []byte
+	var mask uint64
+	for i, p := range at {
+		if b = binary.AppendUvarint(binary.AppendUvarint(b, p.Era), p.Seq); p.Encrypted {
+			mask |= 1 << i
+		}
+	}
+	if mask == 0 {
+		return publicid.SealPosition(b, feedList)
+	}
+	return publicid.SealPosition(slices.Concat(binary.AppendUvarint(nil, mask), b), encryptedFeedList)
+}
+
+// ParsePositions reverses FormatPositions.
+func ParsePositions(text string) (at []Position, ok bool) {
+	var mask uint64
+	b, ok := publicid.OpenPosition(text, feedList)
+	if !ok {
+		mask, b, ok = uvarint(publicid.OpenPosition(text, encryptedFeedList))
+	}
+	for ok && len(b) > 0 && len(at) < replicas.MaxGroups {
+		p := Position{Encrypted: mask>>len(at)&1 == 1}
+		p.Era, b, ok = uvarint(b, ok)
+		p.Seq, b, ok = uvarint(b, ok)
+		at = append(at, p)
+	}
+	return at, ok && len(b) == 0
+}
+
+func uvarint(b []byte, ok bool) (uint64, []byte, bool) {
+	v, n := binary.Uvarint(b)
+	if !ok || n <= 0 {
+		return 0, nil, false
+	}
+	return v, b[n:], true
+}

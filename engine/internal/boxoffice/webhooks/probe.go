@@ -1,0 +1,61 @@
+package webhooks
+
+import (
+	"context"
+	"maps"
+	"math/rand/v2"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// probe sends a later change than the one that blocks the others. If the receiver takes it, the receiver is up, and that
+// change is not sent again at its turn.
+func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.FeedEntry) {
+	change := d.chooseProbe(blocking.Seq)
+	if change == nil {
+		return
+	}
+	pass, ok := d.to.gate.Enter(ctx, true)
+	if !ok {
+		return
+	}
+	item, err := d.box.Message(ctx, &Entry{feed, *change}, d.to.whole)
+	if err != nil || item == nil {
+		pass.Drop()
+		d.probed[change.Seq] = false // or the round could never end
+		return
+	}
+	d.probed[change.Seq] = d.send(ctx, pass, item).taken
+}
+
+// chooseProbe returns a change after blocking, or nil if none is left to send. The search starts at random, because the next
+// changes may fail for the same reason. Each failed probe costs a backoff of minutes, so a change is chosen again only after
+// all others have been tried.
+func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
+	start := blocking
+	_ = d.box.Replicas.Reader(d.group).View(func(s *shard.State) {
+		if end := s.FeedEnd(); end > blocking {
+			start += rand.Uint64N(end - blocking)
+		}
+	})
+	maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq < blocking }) // replaced before their turn
+	for range 2 {
+		for _, after := range []uint64{start, blocking} {
+			if change := d.firstUnprobed(after); change != nil {
+				return change
+			}
+		}
+		maps.DeleteFunc(d.probed, func(_ uint64, taken bool) bool { return !taken }) // a new round
+	}
+	return nil
+}
+
+// firstUnprobed returns the first change after seq that the receiver wants and that is not in probed, or nil.
+func (d *delivery) firstUnprobed(seq uint64) *inventory.FeedEntry {
+	change, _ := d.box.firstChange(d.group, &d.view, seq, func(f *inventory.FeedEntry) bool { // a halted replica has none
+		_, probed := d.probed[f.Seq]
+		return !probed && d.to.wants(f)
+	})
+	return change
+}

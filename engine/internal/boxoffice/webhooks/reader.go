@@ -1,0 +1,220 @@
+package webhooks
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// ErrReset says that a position is from before a restore from a backup.
+var ErrReset = errors.New("usher: the cluster was restored from a backup: read the feed from the beginning")
+
+// Reader reads the feeds of all groups, as far as they are about the events in a scope. Its position is always that of such a
+// change, and a reader of some events gets it encrypted. Use it from one goroutine.
+type Reader struct {
+	replicas *replicas.Set
+	pieces   []piece // at index i for group i+1
+}
+
+// piece is a reader's state in one group.
+type piece struct {
+	view
+	feed    Feed
+	at      Position              // encrypted only while this replica lacks the key
+	entries []inventory.FeedEntry // that were read; those from next on are not returned yet
+	next    int
+	stalled bool // by a halted group: the reader stays at its position
+}
+
+// NewReader returns a reader that starts after a position from Reader.Position, or at the beginning
+// if after is empty. It returns input.ErrCursor, ErrReset, or an error of the read.
+func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader, error) {
+	r := &Reader{replicas: set, pieces: make([]piece, set.Groups()-1)}
+	at, ok := ParsePositions(after)
+	if after != "" && (!ok || len(at) != len(r.pieces)) {
+		return nil, input.ErrCursor
+	}
+	for i := range r.pieces {
+		p := &r.pieces[i]
+		err := set.Reader(i + 1).View(func(s *shard.State) { p.feed = feedOf(i+1, s) })
+		if err := replicas.SkipHalted(err, &p.stalled); err != nil {
+			return nil, err
+		}
+		if p.scope, p.at = scope, unread; after != "" {
+			p.at = at[i]
+		}
+		if p.stalled {
+			continue
+		}
+		if p.at == unread {
+			p.at = Position{Era: p.feed.Era}
+		}
+		// Anybody can make a plain position, and by trying some would learn the Seq of changes. A real one beyond the key's
+		// beginning was given to a reader of all events, who gets some changes again.
+		if key := &p.feed.key; scope.Limited() && !p.at.Encrypted && key.Covers(p.at.Seq) {
+			p.at.Seq = key.After
+		}
+		if err := p.check(p.feed); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// check decrypts the position if it can, and returns ErrReset if that is not one in the feed. A snapshot may have replaced
+// the replica's state with one of another era.
+func (p *piece) check(feed Feed) error {
+	if p.feed = feed; p.at.Encrypted && !feed.key.IsZero() {
+		p.at = p.at.decrypt(&feed.key)
+	}
+	if !p.at.Encrypted && p.at.Era != feed.Era {
+		return fmt.Errorf("%w: group %d", ErrReset, feed.Group)
+	}
+	return nil
+}
+
+// Position returns the reader's position, for a later NewReader.
+func (r *Reader) Position() string {
+	at := make([]Position, len(r.pieces))
+	for i := range r.pieces {
+		p := &r.pieces[i]
+		if at[i] = p.at; p.scope.Limited() && !p.at.Encrypted {
+			at[i] = p.at.encrypt(&p.feed.key)
+		}
+	}
+	return FormatPositions(at)
+}
+
+// AwaitFreshness waits until every group is as new as the context asks for. If this replica has not
+// reached the reader's position in a group, it gets up to wait to catch up.
+func (r *Reader) AwaitFreshness(ctx context.Context, wait time.Duration) error {
+	for i := range r.pieces {
+		if p := &r.pieces[i]; !p.stalled {
+			if err := replicas.SkipHalted(r.awaitGroup(ctx, i+1, wait), &p.stalled); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) error {
+	if err := r.replicas.AwaitFreshness(ctx, group); err != nil {
+		return err
+	}
+	ahead, err := r.ahead(group)
+	if err == nil && ahead {
+		err = r.reach(ctx, group, wait)
+	}
+	return err
+}
+
+// Stall puts the reader back before an entry that Next has returned, but that cannot be described because a group has halted. It
+// reads no more of the entry's group. The caller must drop the later entries of that group too.
+func (r *Reader) Stall(e *Entry) {
+	p := &r.pieces[e.Group-1]
+	p.at.Seq, p.stalled = e.Seq-1, true
+}
+
+// Stalled reports whether the reader reads no more of a group, because it or another one has halted.
+func (r *Reader) Stalled(group int) bool { return r.pieces[group-1].stalled }
+
+// Incomplete reports whether the reader is stalled in any group.
+func (r *Reader) Incomplete() bool {
+	return slices.ContainsFunc(r.pieces, func(p piece) bool { return p.stalled })
+}
+
+// ahead reports whether the reader's position is beyond the end of this replica's feed.
+func (r *Reader) ahead(group int) (bool, error) {
+	var feed Feed
+	var end uint64
+	if err := r.replicas.Reader(group).View(func(s *shard.State) { feed, end = feedOf(group, s), s.FeedEnd() }); err != nil {
+		return false, err
+	}
+	p := &r.pieces[group-1]
+	err := p.check(feed)
+	return p.at.Encrypted || p.at.Seq > end, err
+}
+
+// reach lets a replica catch up with the reader's position. If it cannot now, the group simply has
+// no new changes. If it can, and the position is still beyond the end, the position is from before
+// a restore: ErrReset.
+func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error {
+	if replicas.LevelOf(ctx) == replicas.Local {
+		return nil
+	}
+	limited, cancel := context.WithTimeout(ctx, max(wait, replicas.StaleWait))
+	defer cancel()
+	if err := r.replicas.CatchUp(limited, group, replicas.Leader); err != nil {
+		if (errors.Is(err, outcome.ErrNoQuorum) || errors.Is(err, context.DeadlineExceeded)) && ctx.Err() == nil {
+			return nil
+		}
+		return err
+	}
+	ahead, err := r.ahead(group)
+	if err == nil && ahead {
+		err = fmt.Errorf("%w: group %d", ErrReset, group)
+	}
+	return err
+}
+
+// Next returns up to limit changes of all groups. Each group's changes are in order, and those of
+// different groups are sorted by time, as far as the groups' clocks agree. more reports that there
+// are more changes now.
+func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
+	for i := range r.pieces {
+		if err := r.read(i, limit+1); err != nil {
+			return nil, false, err
+		}
+	}
+	for range limit {
+		i := oldest(r.pieces)
+		if i < 0 {
+			break
+		}
+		p := &r.pieces[i]
+		entries = append(entries, Entry{p.feed, p.entries[p.next]})
+		p.at.Seq = p.entries[p.next].Seq
+		p.next++
+	}
+	return entries, oldest(r.pieces) >= 0, nil
+}
+
+// read reads the next changes of a group.
+func (r *Reader) read(i, limit int) (err error) {
+	p := &r.pieces[i]
+	if p.entries, p.next = p.entries[:0], 0; p.stalled {
+		return nil
+	}
+	halted := r.replicas.Reader(i + 1).View(func(s *shard.State) {
+		if err = p.check(feedOf(i+1, s)); err == nil && !p.at.Encrypted {
+			p.entries = p.view.next(s, p.at.Seq, limit, p.entries)
+		}
+	})
+	return cmp.Or(replicas.SkipHalted(halted, &p.stalled), err)
+}
+
+// oldest returns the index of the group whose next change is the oldest; -1: there are no changes.
+func oldest(pieces []piece) int {
+	best, at := -1, int64(0)
+	for i := range pieces {
+		p := &pieces[i]
+		if p.next == len(p.entries) {
+			continue
+		}
+		if t := p.entries[p.next].At; best < 0 || t < at {
+			best, at = i, t
+		}
+	}
+	return best
+}

@@ -1,0 +1,106 @@
+package webhooks
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+)
+
+// Waiters wakes the readers that wait for the feed. Readers of the same venues share one goroutine that watches it, so a sale
+// costs the same however many calls of another organizer are waiting. The zero value is ready to use.
+type Waiters struct {
+	mu       sync.Mutex
+	byVenues map[string]*watch
+}
+
+// watch follows the feeds for the readers of some venues.
+type watch struct {
+	changed replicas.Latch
+	readers int // guarded by Waiters.mu
+	stop    chan struct{}
+
+	// Only one goroutine at a time uses these. Index i is for group i+1.
+	views []view
+	feeds []Feed
+}
+
+// Join adds a reader, which must call leave. changed returns a channel that is closed when the feed may have more in the scope,
+// or cannot be read anymore. Take the channel first, then read, then wait.
+func (w *Waiters) Join(set *replicas.Set, scope *access.Identity) (changed func() <-chan struct{}, leave func()) {
+	if !scope.Limited() {
+		return set.Changes.AnyGroup, func() {}
+	}
+	venues := venuesOf(scope)
+	key := strings.Join(venues, ",")
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	x := w.byVenues[key]
+	if x == nil {
+		if x = startWatch(set, venues); w.byVenues == nil {
+			w.byVenues = map[string]*watch{}
+		}
+		w.byVenues[key] = x
+	}
+	x.readers++
+	return x.changed.Wait, func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if x.readers--; x.readers == 0 {
+			delete(w.byVenues, key)
+			close(x.stop)
+		}
+	}
+}
+
+// venuesOf returns the sorted venues that have all events of a limited scope.
+func venuesOf(scope *access.Identity) []string {
+	venues := slices.Clone(scope.Venues)
+	if len(venues) == 0 {
+		for _, id := range scope.Events {
+			venues = append(venues, access.VenueOf(id))
+		}
+	}
+	slices.Sort(venues)
+	return slices.Compact(venues)
+}
+
+// startWatch returns a watch that reports every change after the call.
+func startWatch(set *replicas.Set, venues []string) *watch {
+	x := &watch{stop: make(chan struct{}), views: make([]view, set.Groups()-1), feeds: make([]Feed, set.Groups()-1)}
+	scope, changed := &access.Identity{Venues: venues}, set.Changes.AnyGroup()
+	x.look(set, scope)
+	go func() {
+		for {
+			select {
+			case <-changed:
+			case <-x.stop:
+				return
+			}
+			if changed = set.Changes.AnyGroup(); x.look(set, scope) {
+				x.changed.Open()
+			}
+		}
+	}()
+	return x
+}
+
+// look reports whether anything has happened since the last call that the readers must see.
+func (x *watch) look(set *replicas.Set, scope *access.Identity) (found bool) {
+	for i := range x.views {
+		v := &x.views[i]
+		halted := set.Reader(i + 1).View(func(s *shard.State) {
+			if feed := feedOf(i+1, s); feed != x.feeds[i] { // at first, after a restore, or when the feed has got its key
+				x.feeds[i], *v, found = feed, view{scope: scope}, true
+			} else if !found && s.FeedEnd() > v.scanned {
+				found = len(v.after(s, v.scanned, 1, nil)) > 0
+			}
+			v.scanned = s.FeedEnd()
+		})
+		found = found || halted != nil
+	}
+	return found
+}

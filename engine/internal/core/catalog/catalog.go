@@ -1,0 +1,348 @@
+// Package catalog finds events, and caches what follows from their settings: chart, prices and the keys of their ids.
+// Every operation on an event begins here, with a [Target], and continues with numbers in place of names.
+//
+// A [ChartStore] keeps the charts in the log, and [FloorPlan] derives from a chart what the log needs to search for seats.
+package catalog
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Catalog finds and caches events. Set its exported fields before the first call.
+type Catalog struct {
+	Replicas *replicas.Set
+	Charts   *ChartStore
+	Heat     *heat.Heat
+	Logger   *slog.Logger
+	Ready    func() error                                      // returns nil once the engine is ready
+	Finish   func(context.Context, *directory.Placement) error // completes an event whose creation was interrupted
+	Identity func(context.Context) *access.Identity            // of the caller
+
+	CollectedByShop func(method string) bool // whether the shop itself collects and refunds the payments of a method
+
+	events sync.Map // event id → *Event
+	byNo   sync.Map // Key → *Event
+
+	listed   atomic.Pointer[index] // nil until the first list
+	indexing sync.Mutex            // held while it is built
+}
+
+// Key identifies an event by its group and its number there.
+type Key struct {
+	Group int
+	No    uint32
+}
+
+// Forget clears all caches.
+func (c *Catalog) Forget() {
+	c.events.Clear()
+	c.byNo.Clear()
+	c.listed.Store(nil)
+	c.Charts.Forget()
+}
+
+// SettingsChanged forgets events whose settings have changed in a group; nil: all events of the group. It is called while no
+// entry is applied, and does not block.
+func (c *Catalog) SettingsChanged(group int, events []uint32) {
+	for _, no := range events {
+		if ref, ok := c.byNo.LoadAndDelete(Key{group, no}); ok {
+			c.events.Delete(ref.(*Event).ID)
+		}
+	}
+	if events != nil {
+		return
+	}
+	c.listed.Store(nil) // the group's revisions begin again
+	c.byNo.Range(func(k, ref any) bool {
+		if k.(Key).Group == group {
+			c.byNo.Delete(k)
+			c.events.Delete(ref.(*Event).ID)
+		}
+		return true
+	})
+}
+
+// Reload returns the current version of an Event that the caller has found to be stale. The catalog itself is notified of
+// changes only at the end of a batch of entries. The error for a deleted event is shard.ErrUnknownEvent, even if its id is in use again.
+func (c *Catalog) Reload(ctx context.Context, old *Event) (*Event, error) {
+	c.events.CompareAndDelete(old.ID, old)
+	c.byNo.CompareAndDelete(Key{old.Group, old.No}, old)
+	return c.ByNumber(ctx, old.Group, old.No)
+}
+
+// Prune forgets the archived events, and the charts that nothing needs any more.
+func (c *Catalog) Prune() {
+	inUse := make(map[*chart.Index]bool)
+	for _, cached := range c.events.Range {
+		ref, archived := cached.(*Event), false
+		_ = c.Replicas.Reader(ref.Group).View(func(s *shard.State) { archived = s.Archived(ref.No) }) // a halted replica needs no memory
+		if archived {
+			c.SettingsChanged(ref.Group, []uint32{ref.No})
+			continue
+		}
+		inUse[ref.Chart] = true
+		for _, x := range ref.pastCharts {
+			inUse[x] = true
+		}
+	}
+	c.Charts.Prune(inUse)
+}
+
+// Current returns an event with the settings that its group's leader has, once this replica has caught up.
+func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
+	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
+		return nil, err
+	}
+	return c.Local(ctx, ref)
+}
+
+// Local returns an event with the settings that this replica has.
+func (c *Catalog) Local(ctx context.Context, ref *Event) (*Event, error) {
+	version := ref.Version
+	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil || version == ref.Version {
+		return ref, err
+	}
+	return c.Reload(ctx, ref)
+}
+
+// Cached returns an event if it is in the cache, and otherwise nil.
+func (c *Catalog) Cached(id string) *Event {
+	known, _ := c.events.Load(id)
+	ref, _ := known.(*Event)
+	return ref
+}
+
+// Event finds an event by its id. If the event's creation was interrupted, Event completes it.
+func (c *Catalog) Event(ctx context.Context, id string) (*Event, error) {
+	if ref := c.Cached(id); ref != nil {
+		return ref, nil
+	}
+	if id == "" {
+		return nil, input.Missing("event_id", shard.ErrUnknownEvent)
+	}
+	// Only a ready engine puts events into the cache.
+	if err := c.Ready(); err != nil {
+		return nil, err
+	}
+	var ref *Event
+	err := c.Replicas.RetryAfterCatchUp(ctx, 0, func() (err error) { // also if the event is deleted: there may be a new one with its id
+		ref, err = c.loadPlaced(ctx, id)
+		return err
+	})
+	return ref, err
+}
+
+// loadPlaced loads the event that this replica of the directory has under an id.
+func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
+	var p *directory.Placement
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { p = d.Placement(id) }); err != nil {
+		return nil, err
+	}
+	if p == nil {
+		return nil, unknown(id)
+	}
+	if !p.Active {
+		if err := c.Finish(replicas.WithoutCaller(ctx), p); errors.Is(err, shard.ErrEventDeleted) {
+			return nil, unknown(id)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return c.load(ctx, p)
+}
+
+func unknown(id string) error { return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id) }
+
+// All returns all events in the directory, also those not yet completely created.
+func (c *Catalog) All() (all []*directory.Listed, err error) {
+	viewErr := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { all = d.Events() })
+	return all, viewErr
+}
+
+// ByNumber finds an event by its group and number. The ids of holds and bookings contain both.
+func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, error) {
+	if ref, ok := c.byNo.Load(Key{group, no}); ok {
+		return ref.(*Event), nil
+	}
+	if err := c.Ready(); err != nil {
+		return nil, err
+	}
+	if group < 1 || group >= c.Replicas.Groups() {
+		return nil, shard.ErrUnknownEvent
+	}
+	id, deleted, err := c.IDOf(ctx, group, no)
+	if err != nil {
+		return nil, err
+	}
+	if deleted {
+		return nil, unknown(id)
+	}
+	ref, err := c.Event(ctx, id)
+	if err != nil || ref.Group == group && ref.No == no {
+		return ref, err
+	}
+	// One of the two events with this id is deleted, and a replica does not know it yet.
+	if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return nil, err
+	}
+	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
+		return nil, err
+	}
+	c.SettingsChanged(ref.Group, []uint32{ref.No})
+	if ref, err = c.Event(ctx, id); err == nil && (ref.Group != group || ref.No != no) {
+		return nil, unknown(id)
+	}
+	return ref, err
+}
+
+// IDOf returns the id of the event with a number in a group, without loading the event. It may be deleted.
+func (c *Catalog) IDOf(ctx context.Context, group int, no uint32) (id string, deleted bool, err error) {
+	if ref, ok := c.byNo.Load(Key{group, no}); ok {
+		return ref.(*Event).ID, false, nil
+	}
+	err = c.Replicas.RetryAfterCatchUp(ctx, group, func() error {
+		if err := c.Replicas.Reader(group).View(func(s *shard.State) {
+			if int(no) < s.Events() {
+				id, deleted = s.Facts(no).ID, s.Deleted(no)
+			}
+		}); err != nil || id != "" {
+			return err
+		}
+		return shard.ErrUnknownEvent
+	})
+	return id, deleted, err
+}
+
+// load reads an active event from its group, and again if its settings change meanwhile.
+func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, error) {
+	for {
+		ref := &Event{Replicas: c.Replicas, Catalog: c, ID: p.Create.ID, Group: int(p.Group), Nonce: p.Nonce(), SeriesNo: p.SeriesNo}
+		loaded, err := c.loadOnce(ctx, ref)
+		if err == nil {
+			ref = loaded
+		}
+		if ref.Version == 0 || !ref.Stale() { // otherwise an error may come from a chart that the change has freed
+			return loaded, err
+		}
+		c.SettingsChanged(ref.Group, []uint32{ref.No}) // the change came before ref was in the cache
+	}
+}
+
+func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
+	var secret [32]byte
+	var eras []inventory.Era
+	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, ref.fromGroup(c.Replicas, &secret, &eras)); err != nil {
+		return nil, err
+	}
+	if err := c.Replicas.Reader(ref.Group).ViewOffice(ref.findOverrides); err != nil {
+		return nil, err
+	}
+	ref.Gated = ref.Settings.Rules().Gated
+	var err error
+	if ref.Ciphers, err = publicid.NewCiphers(secret, eras); err != nil {
+		return nil, err
+	}
+	if ref.Chart, err = c.Charts.Numbered(ref.Group, ref.ChartSum, ref.PlanSum); err != nil {
+		return nil, err
+	}
+	if ref.Shape, err = c.Charts.Shape(ref.Chart.Shown()); err != nil {
+		return nil, err
+	}
+	ref.Scale = c.Charts.Scale(ref.Chart.Shown())
+	ref.Attempts = c.Heat.Counter(ref.HeatKey(), ref.Shape)
+	ref.Prices, ref.pastLists = newPriceList(&ref.Settings, ref.Chart), make(pastPrices, len(ref.past))
+	ref.pastCharts = make([]*chart.Index, len(ref.past))
+	for i := range ref.past {
+		if ref.pastCharts[i], err = c.Charts.Numbered(ref.Group, ref.past[i].Chart, ref.past[i].Plan); err != nil {
+			return nil, err
+		}
+	}
+	actual, _ := c.events.LoadOrStore(ref.ID, ref)
+	ref = actual.(*Event)
+	c.byNo.Store(Key{ref.Group, ref.No}, ref)
+	if err := c.Ready(); err != nil { // the engine may have called Forget in the meantime
+		c.Forget()
+		return nil, err
+	}
+	return ref, nil
+}
+
+// fromGroup returns a function that reads the event's constants from its group.
+func (ref *Event) fromGroup(set *replicas.Set, secret *[32]byte, eras *[]inventory.Era) func() error {
+	return func() error {
+		found, deleted := false, false
+		var meta []byte
+		if err := set.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
+			s := o.Seats()
+			if _, deleted = s.FindDeleted(ref.ID, ref.Nonce); deleted {
+				return
+			}
+			if ref.No, found = s.Find(ref.ID); found {
+				ev := s.Event(ref.No)
+				meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
+				ref.RawEpoch, ref.ChartSum, ref.PlanSum, ref.Created = ev.Epoch(), ev.Chart(), ev.PlanSum(), ev.CreatedAt()
+				ref.Offsale = ev.OffsaleAt()
+				*secret, *eras = ev.Secret(), ev.Eras()
+			}
+		}); err != nil {
+			return err
+		}
+		if deleted {
+			return unknown(ref.ID)
+		}
+		if !found {
+			return fmt.Errorf("%w: %s", replicas.ErrNotHere, ref.ID)
+		}
+		ref.Epoch, ref.ChartSHA = hex.EncodeToString(ref.RawEpoch[:]), hex.EncodeToString(ref.ChartSum[:])
+		var err error
+		ref.Settings, err = settings.Read(ref.ID, meta)
+		return err
+	}
+}
+
+// findOverrides sets OverridesVouchers.
+func (ref *Event) findOverrides(o *boxoffice.Office) {
+	for code := range ref.Settings.Vouchers {
+		if _, ref.OverridesVouchers = o.Voucher(ref.No, code); ref.OverridesVouchers {
+			return
+		}
+	}
+}
+
+// ChartSum returns the SHA-256 of a chart, found by its id and, if given, its hash in hex.
+func (c *Catalog) ChartSum(ctx context.Context, chartID, hexSum string) (sum [32]byte, err error) {
+	if err := c.Ready(); err != nil {
+		return sum, err
+	}
+	return c.Charts.Find(ctx, chartID, hexSum)
+}
+
+// ChangedAtLeader reports whether the leader has newer settings of an event. The catalog then has them too. If no leader
+// responds within replicas.StaleWait, the settings count as unchanged.
+func (c *Catalog) ChangedAtLeader(ctx context.Context, ref *Event) bool {
+	if c.Replicas.Alone() {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, replicas.StaleWait)
+	defer cancel()
+	now, err := c.Current(ctx, ref)
+	return err == nil && now != ref
+}

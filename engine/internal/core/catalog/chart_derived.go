@@ -1,0 +1,39 @@
+package catalog
+
+import (
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/heat"
+)
+
+// Data that is computed from every seat of a chart is cached, once for all events on the chart.
+
+// Scale returns the conversion from the chart's coordinates to its floor plan's.
+func (s *ChartStore) Scale(x *chart.Index) *Scale {
+	if v, ok := s.scales.Load(x); ok {
+		return v.(*Scale)
+	}
+	v, _ := s.scales.LoadOrStore(x, NewScale(x))
+	return v.(*Scale)
+}
+
+// Apart returns x.Apart(), cached.
+func (s *ChartStore) Apart(x *chart.Index) []bool {
+	if v, ok := s.aisles.Load(x); ok {
+		return v.([]bool)
+	}
+	v, _ := s.aisles.LoadOrStore(x, x.Apart())
+	return v.([]bool)
+}
+
+// Shape returns how the chart's seats are divided into sections.
+func (s *ChartStore) Shape(x *chart.Index) (*heat.Shape, error) {
+	if v, ok := s.shapes.Load(x); ok {
+		return v.(*heat.Shape), nil
+	}
+	made, err := heat.NewShape(x.Len(), x.SectionStarts())
+	if err != nil {
+		return nil, err
+	}
+	v, _ := s.shapes.LoadOrStore(x, made)
+	return v.(*heat.Shape), nil
+}

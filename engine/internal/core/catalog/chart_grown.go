@@ -1,0 +1,93 @@
+package catalog
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// grown is what is cached of the chart of an event whose chart has changed.
+type grown struct {
+	*chart.Grown
+	index *chart.Index // by number
+}
+
+// numberedBy identifies a chart with the numbers of its seats. Charts with other seat ids can share a plan.
+type numberedBy struct{ chart, plan ChartSum }
+
+// Numbered returns a chart whose seats have the numbers that a plan of the group says, ready for look-ups by number. For the
+// plan of an event whose chart has never changed, this is the result of Index.
+func (s *ChartStore) Numbered(group int, sum, plan ChartSum) (*chart.Index, error) {
+	g, err := s.grown(group, sum, plan)
+	if err != nil {
+		return nil, err
+	}
+	return g.index, nil
+}
+
+func (s *ChartStore) grown(group int, sum, plan ChartSum) (*grown, error) {
+	return cached(s, &s.numbered, numberedBy{sum, plan}, "numbers %x", func() (*grown, error) { return s.number(group, sum, plan) })
+}
+
+func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
+	x, err := s.Index(sum)
+	if err != nil {
+		return nil, err
+	}
+	numbers, err := s.numbersOf(group, plan)
+	if err != nil {
+		return nil, err
+	}
+	g := &grown{index: x}
+	if numbers == nil {
+		g.Grown = chart.NewGrown(x)
+	} else {
+		if g.Grown, err = chart.ReadGrown(x, numbers.Seats(), numbers.Memo); err != nil {
+			return nil, fmt.Errorf("%w: plan %x: %w", disk.ErrDamaged, plan[:4], err)
+		}
+		g.index = g.Index()
+	}
+	return g, nil
+}
+
+// numbersOf returns the numbers that a plan gives to its seats, or nil.
+func (s *ChartStore) numbersOf(group int, plan ChartSum) (*seating.Numbers, error) {
+	if plan == (ChartSum{}) {
+		return nil, nil
+	}
+	var doc []byte
+	if err := s.replicas.Reader(group).View(func(st *shard.State) {
+		if c := st.Charts.Get(plan); c != nil && c.Complete() {
+			doc = c.Data // never modified in place
+		}
+	}); err != nil {
+		return nil, err
+	}
+	p, err := seating.DecodePlan(doc)
+	if err != nil {
+		return nil, fmt.Errorf("%w: plan %x: %w", disk.ErrDamaged, plan[:4], err)
+	}
+	return p.Numbers(), nil
+}
+
+// Grow prepares the move of an event on the chart from, with the plan fromPlan, to the chart next. It returns the plan that the event's
+// group needs beside the chart, and the new chart by number. Both are nil if the chart is too large to have a plan. See
+// [chart.Grown.GrowRenaming] for renamed, categories and errors.
+func (s *ChartStore) Grow(group int, from, fromPlan ChartSum, next *chart.Index, renamed, categories map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
+	old, err := s.grown(group, from, fromPlan)
+	if err != nil {
+		return nil, nil, err
+	}
+	g, err := old.GrowRenaming(next, renamed, categories)
+	if err != nil {
+		return nil, nil, err
+	}
+	spec := GrownPlan(g)
+	if spec == nil {
+		return nil, nil, nil
+	}
+	return planDocument(next, spec.Encode()), g.Index(), nil
+}

@@ -1,0 +1,332 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/klauspost/compress/zstd"
+	"golang.org/x/sync/singleflight"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/quota"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file stores charts in the Raft log, and caches in memory what is computed from
+// them.
+//
+// A chart is compressed and sent in chunks, first to the directory and from there to each group
+// that has an event on it. Its floor plan is sent in the same way, under a sum of its own. Creating
+// an event takes several steps, and another node may finish them: the sum then leads to the same
+// plan. What a sum stands for never changes. The documents of drafts are stored in the same way, but
+// stay in the directory.
+
+// chunkBytes is how many bytes of a document one command carries.
+const chunkBytes = 64 << 10
+
+// ChartSum is the SHA-256 of a chart's canonical JSON, or of a floor plan's document.
+type ChartSum = [32]byte
+
+// ChartStore gives access to the charts in the log.
+type ChartStore struct {
+	replicas *replicas.Set
+	charts   sync.Map // Sum → *chart.Index
+	plans    sync.Map // *chart.Index → *shard.Chart: the plan as it is sent
+	scales   sync.Map // *chart.Index → *Scale
+	aisles   sync.Map // *chart.Index → []bool
+	shapes   sync.Map // *chart.Index → *heat.Shape
+	numbered sync.Map // numberedBy → *grown
+
+	names     sync.Map // Sum → string
+	summaries sync.Map // Sum → ChartSummary
+
+	building singleflight.Group // see cached
+	encoders sync.Pool          // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
+}
+
+// NewChartStore returns a store.
+func NewChartStore(set *replicas.Set) *ChartStore { return &ChartStore{replicas: set} }
+
+// Forget clears the cache.
+func (s *ChartStore) Forget() {
+	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.names, &s.summaries} {
+		m.Clear()
+	}
+}
+
+// Prune removes from the cache the charts that the directory no longer has, and the numberings that are not in use.
+func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
+	kept := make(map[any]bool)
+	for sum, x := range s.charts.Range {
+		if kept[x] = s.hasDocument(0, sum.(ChartSum)); !kept[x] {
+			s.charts.Delete(sum)
+		}
+	}
+	for _, m := range []*sync.Map{&s.plans, &s.scales, &s.aisles, &s.shapes} {
+		for x := range m.Range {
+			if !kept[x] && !inUse[x.(*chart.Index)] {
+				m.Delete(x)
+			}
+		}
+	}
+	for sum := range s.names.Range { // a list reads the name before the summary
+		if !s.hasDocument(0, sum.(ChartSum)) {
+			s.names.Delete(sum)
+			s.summaries.Delete(sum)
+		}
+	}
+	for key, g := range s.numbered.Range {
+		if !inUse[g.(*grown).index] {
+			s.numbered.Delete(key)
+		}
+	}
+}
+
+// Put stores a chart's canonical JSON as cmd says, and reports whether that is a change. It sends nothing that the directory would
+// refuse to name.
+func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats uint32, canonical []byte) (changed bool, err error) {
+	if err := s.precheck(ctx, func(d *directory.Directory) error {
+		_, err := d.RefuseChart(cmd, int64(len(canonical)))
+		return err
+	}); err != nil {
+		return false, err
+	}
+	res, err := s.commitWith(ctx, cmd, s.Pack(cmd.Sum, seats, canonical))
+	return res.Changed() > 0, err
+}
+
+// precheck returns why the directory would reject a command, so that its documents need not be sent.
+func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Directory) error) error {
+	if s.view(refuse) == nil {
+		return nil
+	}
+	if err := s.replicas.CatchUpToReject(ctx, 0); err != nil { // this replica may be behind
+		return err
+	}
+	return ExplainQuota(shard.Result{}, s.view(refuse))
+}
+
+func (s *ChartStore) view(read func(*directory.Directory) error) (err error) {
+	viewErr := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { err = read(d) })
+	return cmp.Or(viewErr, err)
+}
+
+// commitWith sends documents to the directory, and then the command that needs them.
+func (s *ChartStore) commitWith(ctx context.Context, cmd directory.Command, docs ...*shard.Chart) (res shard.Result, err error) {
+	err = s.RetryIfDropped(ctx, 0, func() (err error) {
+		for _, doc := range docs {
+			if err := s.Send(ctx, 0, doc); err != nil {
+				return err
+			}
+		}
+		res, err = s.replicas.Commit(ctx, 0, cmd)
+		return err
+	})
+	return res, ExplainQuota(res, err)
+}
+
+// ExplainQuota returns a *quota.Error for a command that the directory has rejected for a quota, and otherwise err.
+func ExplainQuota(res shard.Result, err error) error {
+	if !errors.Is(err, directory.ErrQuotaExceeded) {
+		return err
+	}
+	e, ok := errors.AsType[*directory.QuotaError](err)
+	if !ok {
+		e = directory.QuotaErrorOf(&res)
+	}
+	return &quota.Error{Quota: quota.Name(e.Resource.String()), Limit: e.Limit, Total: e.Total}
+}
+
+// RetryIfDropped runs send, which sends documents to a group and then the command that needs them. Until that command the documents are
+// unused, so a deletion may drop them. It then runs send again.
+func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() error) error {
+	const tries = 4
+	for try := 1; ; try++ {
+		err := send()
+		dropped := errors.Is(err, shard.ErrBadChunk) || errors.Is(err, shard.ErrUnknownChart) || errors.Is(err, directory.ErrUnknownChart)
+		if !dropped || try == tries || s.replicas.CatchUp(ctx, group, replicas.Leader) != nil {
+			return err
+		}
+	}
+}
+
+// Pack compresses a chart's canonical JSON, or a part of a draft, into the document that is sent through the log.
+func (s *ChartStore) Pack(sum ChartSum, seats uint32, canonical []byte) *shard.Chart {
+	z, ok := s.encoders.Get().(*zstd.Encoder)
+	if !ok {
+		z, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1)) // only invalid options are an error
+	}
+	defer s.encoders.Put(z)
+	data := z.EncodeAll(canonical, nil)
+	return &shard.Chart{Sum: sum, Blob: sha256.Sum256(data), Seats: seats, Size: uint32(len(data)), Data: data}
+}
+
+// unpack reverses Pack.
+func unpack(packed *shard.Chart) ([]byte, error) {
+	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(1<<30))
+	if err != nil {
+		return nil, err
+	}
+	defer z.Close()
+	return z.DecodeAll(packed.Data, nil)
+}
+
+// Send writes a chart or a plan to a group's log, in chunks. It stops as soon as the group has the
+// document.
+func (s *ChartStore) Send(ctx context.Context, group int, c *shard.Chart) error {
+	for off := uint32(0); off < c.Size; off += chunkBytes {
+		if s.hasDocument(group, c.Sum) {
+			return nil
+		}
+		_, err := s.replicas.Commit(ctx, group, &shard.ChartChunk{
+			Sum: c.Sum, Blob: c.Blob, Seats: c.Seats, Size: c.Size, Offset: off, Data: c.Data[off:min(off+chunkBytes, c.Size)],
+		})
+		if err != nil {
+			return fmt.Errorf("usher: chart %x could not be sent to group %d: %w", c.Sum[:4], group, err)
+		}
+	}
+	return nil
+}
+
+func (s *ChartStore) hasDocument(group int, sum ChartSum) (has bool) {
+	if group == 0 {
+		_ = s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { has = d.Chart(sum) != nil })
+		return has // if the replica has halted, the proposal that follows returns the reason
+	}
+	_ = s.replicas.Reader(group).View(func(st *shard.State) {
+		c := st.Charts.Get(sum)
+		has = c != nil && c.Complete()
+	})
+	return has
+}
+
+// Find returns the sum of the chart that chartID stands for now. With hexSum it accepts any chart
+// that chartID ever stood for. It returns directory.ErrUnknownChart, or an error of the read.
+func (s *ChartStore) Find(ctx context.Context, chartID, hexSum string) (sum ChartSum, err error) {
+	if err := s.replicas.AwaitFreshness(ctx, 0); err != nil {
+		return sum, err
+	}
+	err = s.replicas.RetryAfterCatchUp(ctx, 0, func() error {
+		sum, err = s.findHere(chartID, hexSum)
+		return err
+	})
+	return sum, err
+}
+
+func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) {
+	found := false
+	if err := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		if hexSum == "" {
+			sum, found = d.ChartNamed(chartID)
+		} else if b, _ := hex.DecodeString(hexSum); len(b) == len(sum) && hex.EncodeToString(b) == hexSum {
+			sum, found = ChartSum(b), d.HasChartVersion(chartID, ChartSum(b))
+		}
+	}); err != nil || found {
+		return sum, err
+	}
+	return ChartSum{}, UnknownChart(chartID, hexSum)
+}
+
+// UnknownChart returns the error for a chart that Find does not find.
+func UnknownChart(chartID, hexSum string) error {
+	if hexSum != "" {
+		return fmt.Errorf("%w: no version of %s has sha256 %s", directory.ErrUnknownChart, chartID, hexSum)
+	}
+	return fmt.Errorf("%w: %s", directory.ErrUnknownChart, chartID)
+}
+
+// Document returns a chart's canonical JSON from the directory. The caller may change the bytes.
+func (s *ChartStore) Document(sum ChartSum) ([]byte, error) {
+	packed, err := s.stored(sum)
+	if err != nil {
+		return nil, err
+	}
+	canonical, err := unpack(packed)
+	if err == nil && chart.Sum(canonical) != sum {
+		err = fmt.Errorf("%w: chart %x does not match its checksum", disk.ErrDamaged, sum[:4])
+	}
+	return canonical, err
+}
+
+// Index returns a chart, ready for look-ups.
+func (s *ChartStore) Index(sum ChartSum) (*chart.Index, error) {
+	return cached(s, &s.charts, sum, "chart %x", func() (*chart.Index, error) {
+		canonical, err := s.Document(sum)
+		if err != nil {
+			return nil, err
+		}
+		c, err := chart.Decode(canonical)
+		if err != nil {
+			return nil, fmt.Errorf("%w: chart %x: %w", disk.ErrDamaged, sum[:4], err)
+		}
+		return chart.NewIndex(c), nil
+	})
+}
+
+// cached returns what a cache has under a key, or else builds and stores it. Concurrent calls share one build, because that of a
+// large chart takes hundreds of megabytes. format prints the key, differently for each cache.
+func cached[K comparable, V any](s *ChartStore, cache *sync.Map, key K, format string, build func() (V, error)) (V, error) {
+	if v, ok := cache.Load(key); ok {
+		return v.(V), nil
+	}
+	v, err, _ := s.building.Do(fmt.Sprintf(format, key), func() (any, error) {
+		if v, ok := cache.Load(key); ok {
+			return v, nil
+		}
+		v, err := build()
+		if err == nil {
+			cache.Store(key, v)
+		}
+		return v, err
+	})
+	return v.(V), err
+}
+
+// PutPlan writes the chart's floor plan to the directory and returns the plan's sum. The sum is
+// zero if the chart is too large to have a plan.
+func (s *ChartStore) PutPlan(ctx context.Context, x *chart.Index) (sum ChartSum, err error) {
+	doc := s.plan(x)
+	if doc == nil {
+		return sum, nil
+	}
+	return doc.Sum, s.Send(ctx, 0, doc)
+}
+
+func (s *ChartStore) plan(x *chart.Index) *shard.Chart {
+	doc, _ := cached(s, &s.plans, x, "plan %p", func() (*shard.Chart, error) {
+		if spec := FloorPlan(x); spec != nil {
+			return planDocument(x, spec.Encode()), nil
+		}
+		return nil, nil
+	})
+	return doc
+}
+
+// planDocument returns the encoded plan of a chart as it is sent.
+func planDocument(x *chart.Index, data []byte) *shard.Chart {
+	sum := sha256.Sum256(data)
+	return &shard.Chart{Sum: sum, Blob: sum, Seats: uint32(x.Len()), Size: uint32(len(data)), Data: data}
+}
+
+// SetPlan sets the plan for new events on a chart. Tests use it for plans that other versions made.
+func (s *ChartStore) SetPlan(x *chart.Index, data []byte) { s.plans.Store(x, planDocument(x, data)) }
+
+// Copy copies a chart or a plan from the directory to a group. A zero sum means that there is no plan.
+func (s *ChartStore) Copy(ctx context.Context, group int, sum ChartSum) error {
+	if sum == (ChartSum{}) || s.hasDocument(group, sum) {
+		return nil
+	}
+	doc, err := s.stored(sum)
+	if err != nil {
+		return err
+	}
+	return s.Send(ctx, group, doc)
+}

@@ -1,0 +1,64 @@
+package catalog
+
+import (
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file turns a chart into the plan that the log needs to search for seats: where each seat is, what is
+// beside it, and its category. It also finds free neighbours for a buyer whose seats are gone. It has no state and no side
+// effects.
+
+// FloorPlan returns the plan of a chart. Categories and sections are numbered in chart order. The coordinates of seats
+// and focal point are scaled so that the whole chart fits 0…seating.MaxCoordinate. Only the node that proposes the
+// chart computes the plan, which then travels through the log, so rounding cannot make nodes differ. It returns
+// nil for a chart with more categories, sections or areas than a plan has numbers for.
+func FloorPlan(x *chart.Index) *seating.PlanSpec {
+	c := x.Chart()
+	if len(c.Categories) > seating.MaxPlanGroups || len(c.Sections) > seating.MaxPlanGroups || len(c.Areas) > seating.MaxPlanAreas {
+		return nil
+	}
+	m := planMaker{
+		index: x, scale: NewScale(x), apart: x.Apart(), category: make(map[string]uint16, len(c.Categories)),
+		spec: &seating.PlanSpec{Categories: uint16(len(c.Categories)), Sections: uint16(len(c.Sections)), Seats: make([]seating.PlanSeat, 0, x.Len())},
+	}
+	for i := range c.Categories {
+		m.category[c.Categories[i].Name] = uint16(i)
+	}
+	for i := range c.Sections {
+		for j := range c.Sections[i].Rows {
+			m.row(uint16(i), uint32(len(c.Sections[i].Rows[j].Seats)), c.Sections[i].Rows[j].Whole)
+		}
+	}
+	for i := range c.Areas {
+		m.spec.Areas = append(m.spec.Areas, seating.PlanArea{Capacity: uint32(c.Areas[i].Capacity), Category: m.category[c.Areas[i].Category]})
+	}
+	m.spec.FocalX, m.spec.FocalY = m.scale.convert(m.scale.focus())
+	return m.spec
+}
+
+type planMaker struct {
+	index    *chart.Index
+	spec     *seating.PlanSpec
+	category map[string]uint16
+	scale    *Scale
+	apart    []bool // by seat: apart from the seat before it
+}
+
+// row adds the next n seats. The seats of a row that is sold as a whole count as adjacent, wherever they are around the
+// table.
+func (m *planMaker) row(section uint16, n uint32, whole bool) {
+	from := uint32(len(m.spec.Seats))
+	for i := from; i < from+n; i++ {
+		s := m.index.Seat(i)
+		p := seating.PlanSeat{
+			Category: m.category[s.Category], Section: section,
+			Row: i == from, Aisle: m.apart[i] && !whole, Whole: whole && i == from,
+			Accessible: s.Accessible, Companion: s.Companion, Restricted: s.RestrictedView,
+		}
+		if s.X != nil && s.Y != nil {
+			p.X, p.Y = m.scale.convert(*s.X, *s.Y)
+		}
+		m.spec.Seats = append(m.spec.Seats, p)
+	}
+}

@@ -1,0 +1,122 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// neighbourSearch finds groups of adjacent free seats near the wanted ones. It keeps the max nearest groups
+// that share no seat, and skips candidates that are farther away than all of these.
+type neighbourSearch struct {
+	chart    *chart.Index
+	free     func(seat uint32) bool
+	apart    []bool // by seat: not adjacent to the previous seat
+	size     uint32
+	max      int
+	category string
+	floor    string
+	x, y     float64     // centre of the wanted seats
+	found    []seatGroup // nearest first, at most max
+}
+
+type seatGroup struct {
+	first      uint32
+	distance   float64 // squared distance between its centre and that of the wanted seats
+	otherFloor bool
+}
+
+// compare orders groups from near to far. Another floor is farther than any seat of the wanted one, although it may lie right above.
+func (g seatGroup) compare(h seatGroup) int {
+	switch {
+	case g.otherFloor == h.otherFloor:
+		return cmp.Compare(g.distance, h.distance)
+	case g.otherFloor:
+		return 1
+	}
+	return -1
+}
+
+// Neighbours returns the first seats of up to max groups of free seats. Each group has as many seats as were requested,
+// adjacent in one row and in the category of the first requested seat. The nearest groups come first, and those on
+// other floors last. apart reports for each seat whether it is separated from the previous one.
+func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
+	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
+	for _, i := range wanted {
+		x, y := place(s.chart, i)
+		s.x, s.y = s.x+x/float64(len(wanted)), s.y+y/float64(len(wanted))
+	}
+	for _, g := range s.run() {
+		first = append(first, g.first)
+	}
+	return first
+}
+
+// run searches every row.
+func (s *neighbourSearch) run() []seatGroup {
+	for i, n := uint32(0), uint32(s.chart.Len()); i < n; {
+		from, to := s.chart.RowRange(i)
+		if whole := s.chart.SoldWhole(from); !whole || to-from == s.size {
+			s.row(from, to, whole)
+		}
+		i = to
+	}
+	return s.found
+}
+
+// row searches seats from…to-1, which are one row in order. The seats of a whole table are adjacent regardless of
+// position.
+func (s *neighbourSearch) row(from, to uint32, whole bool) {
+	together := uint32(0)
+	otherFloor := s.floor != "" && s.chart.Floor(from) != s.floor // Floor has to search, so it is only called if there are floors
+	for i := from; i < to; i++ {
+		if !s.free(i) || s.chart.Category(i) != s.category {
+			together = 0
+			continue
+		}
+		if s.apart[i] && !whole {
+			together = 0
+		}
+		if together++; together < s.size {
+			continue
+		}
+		g := s.group(i+1-s.size, otherFloor)
+		if len(s.found) == s.max && g.compare(s.found[s.max-1]) >= 0 {
+			continue
+		}
+		s.keep(g)
+	}
+}
+
+func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
+	ax, ay := place(s.chart, first)
+	bx, by := place(s.chart, first+s.size-1)
+	dx, dy := (ax+bx)/2-s.x, (ay+by)/2-s.y
+	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // not fused, so that all CPUs break ties alike
+}
+
+// keep adds a group, unless it overlaps one that is at least as near, and drops the farther groups that it
+// overlaps.
+func (s *neighbourSearch) keep(g seatGroup) {
+	overlaps := func(f seatGroup) bool { return g.first < f.first+s.size && f.first < g.first+s.size }
+	for _, f := range s.found {
+		if overlaps(f) && f.distance <= g.distance {
+			return
+		}
+	}
+	s.found = append(slices.DeleteFunc(s.found, overlaps), g)
+	slices.SortFunc(s.found, func(a, b seatGroup) int {
+		return cmp.Or(a.compare(b), cmp.Compare(a.first, b.first))
+	})
+	s.found = s.found[:min(len(s.found), s.max)]
+}
+
+// place returns a seat's coordinates. Every stored chart has them.
+func place(x *chart.Index, i uint32) (float64, float64) {
+	seat := x.Seat(i)
+	if seat.X == nil || seat.Y == nil {
+		return 0, 0
+	}
+	return *seat.X, *seat.Y
+}

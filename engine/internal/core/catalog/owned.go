@@ -1,0 +1,163 @@
+package catalog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/spelling"
+)
+
+// ListedChart is a chart in a list.
+type ListedChart struct {
+	directory.ChartVersion
+	ChartSummary
+	Name   string
+	Events int // of the caller, on any of its versions
+}
+
+// OwnCharts returns up to limit charts of the caller's venues, by id. They come after an id, and have query in their id or name.
+func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int) (list []ListedChart, err error) {
+	venues, err := c.WholeVenues(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+		return nil, err
+	}
+	var owned []directory.ChartVersion
+	var events []*directory.Listed
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owned, events = d.OwnedCharts(venues), d.Events() }); err != nil {
+		return nil, err
+	}
+	owned = slices.DeleteFunc(owned, func(v directory.ChartVersion) bool { return v.ChartID <= after })
+	slices.SortFunc(owned, func(a, b directory.ChartVersion) int { return strings.Compare(a.ChartID, b.ChartID) })
+	uses := make(map[string]int)
+	for _, l := range events {
+		for i, u := range l.Charts {
+			again := slices.ContainsFunc(l.Charts[:i], func(earlier directory.ChartUse) bool { return earlier.ChartID == u.ChartID })
+			if !again && (len(venues) == 0 || slices.Contains(venues, l.Venue())) {
+				uses[u.ChartID]++
+			}
+		}
+	}
+	matches := ChartSearch(query)
+	for i := 0; i < len(owned) && len(list) < limit; i++ {
+		one := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
+		if one.Sum, err = c.listedSum(c.Identity(ctx), &owned[i]); err == nil {
+			one.Name, err = c.Charts.Name(one.Sum)
+		}
+		found := matches(one.ChartID, one.Name)
+		if err == nil && found {
+			one.ChartSummary, err = c.Charts.Summary(one.Sum)
+		}
+		switch {
+		case errors.Is(err, directory.ErrUnknownChart): // it is hidden, or was deleted meanwhile
+		case err != nil:
+			return nil, err
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case found:
+			list = append(list, one)
+		}
+	}
+	return list, nil
+}
+
+// listedSum returns the newest version that a caller may see of one of its own charts.
+func (c *Catalog) listedSum(i *access.Identity, current *directory.ChartVersion) ([32]byte, error) {
+	if i.May(access.Make) {
+		return current.Sum, nil
+	}
+	users, err := c.usersOf(current.ChartID)
+	if err != nil || users.show(i, current.Sum) {
+		return current.Sum, err
+	}
+	return c.newestShown(i, current.ChartID, users)
+}
+
+// ChartSearch returns a function that reports whether a chart or a draft has query in its id or name.
+func ChartSearch(query string) func(chartID, name string) bool {
+	lower, folded := strings.ToLower(query), spelling.Fold(query)
+	return func(chartID, name string) bool {
+		return strings.Contains(strings.ToLower(chartID+"\n"+name), lower) || folded != "" && strings.Contains(spelling.Fold(name), folded)
+	}
+}
+
+// WholeVenues returns the venues whose charts the caller owns; none: all. A caller that is limited to some events is rejected.
+func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
+	switch i := c.Identity(ctx); {
+	case i == nil:
+		return nil, nil
+	case len(i.Events) > 0:
+		return nil, fmt.Errorf("%w: a caller that is limited to some events owns no charts", access.ErrForbidden)
+	default:
+		return i.Venues, nil
+	}
+}
+
+// CheckChartOwner rejects a caller whose WholeVenues do not own a chart id.
+func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
+	venues, err := c.WholeVenues(ctx)
+	if len(venues) == 0 {
+		return err
+	}
+	return c.Replicas.RetryAfterCatchUp(ctx, 0, func() error {
+		owns := false
+		err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, venues) })
+		if err == nil && !owns {
+			err = ForeignChart(directory.ErrForeignChart)
+		}
+		return err
+	})
+}
+
+// CheckPage rejects a caller on a page whose origin leaves it without the venue of a chart id. The log cannot: it knows only the
+// venues that share the caller's quotas.
+func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
+	if i := c.Identity(ctx); i != nil && i.Page != "" && !c.ownsChart(i, chartID) {
+		return ForeignChart(directory.ErrForeignChart)
+	}
+	return nil
+}
+
+// ForeignChart makes the error for a chart of another venue an access.ErrForbidden.
+func ForeignChart(err error) error {
+	if errors.Is(err, directory.ErrForeignChart) {
+		return fmt.Errorf("%w: %s", access.ErrForbidden, strings.TrimPrefix(err.Error(), "usher: "))
+	}
+	return err
+}
+
+// ListedVenue is a venue in a list.
+type ListedVenue struct {
+	ID     string
+	Events int
+}
+
+// OwnVenues returns up to limit venues after an id, by id: the caller's or, if it has all, those with an event.
+func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list []ListedVenue, err error) {
+	venues, err := c.WholeVenues(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+		return nil, err
+	}
+	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		ids := slices.Values(venues)
+		if len(venues) == 0 {
+			ids = d.Venues()
+		}
+		for _, id := range slices.Compact(slices.Sorted(ids)) {
+			if id > after && len(list) < limit {
+				list = append(list, ListedVenue{id, len(d.EventsAt(id))})
+			}
+		}
+	})
+	return list, err
+}

@@ -1,0 +1,92 @@
+package catalog
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// PriceList has the prices of an event with one version of its settings.
+type PriceList struct {
+	*pricing.List
+	ForBuyers *pricing.Settings // settings.Settings.TypesFor a buyer in no channel
+	Chart     *chart.Index      // by number
+	Currency  string            // empty: nothing costs anything
+	// NeedsTerms means that all claims of the event carry terms, because the price of a place depends on more than the place.
+	NeedsTerms bool
+	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
+}
+
+func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
+	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c}
+	p.Currency, p.NeedsTerms = p.List.Currency(), !p.OnlyByPlace()
+	if p.Currency == "" || p.NeedsTerms {
+		return p
+	}
+	p.Seats = make([]int64, c.Len())
+	for i := range p.Seats {
+		p.Seats[i] = s.Prices[c.Category(uint32(i))].Amount
+	}
+	for id, price := range s.SeatPrices {
+		if n, ok := c.Find(id); ok {
+			p.Seats[n] = price.Amount
+		}
+	}
+	return p
+}
+
+// pastPrices has the price lists of earlier settings, as they are needed.
+type pastPrices []atomic.Pointer[PriceList]
+
+// PricesAt returns the price list that a hold was made with.
+func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
+	i, _ := slices.BinarySearchFunc(ref.past, hold, func(p boxoffice.PastSettings, hold uint32) int {
+		return int(int64(p.LastHold) - int64(hold))
+	})
+	if i == len(ref.past) {
+		return ref.Prices, nil
+	}
+	if p := ref.pastLists[i].Load(); p != nil {
+		return p, nil
+	}
+	past, err := settings.Read(ref.ID, ref.past[i].Meta)
+	if err != nil {
+		return nil, err
+	}
+	p := newPriceList(&past, ref.pastCharts[i])
+	ref.pastLists[i].Store(p)
+	return p, nil
+}
+
+// CurrencyInUse returns the currency of the event's bookings and live holds; empty: there are none, or they cost nothing.
+func (ref *Event) CurrencyInUse() (currency string, err error) {
+	held := false
+	err = ref.Replicas.Reader(ref.Group).View(func(s *shard.State) {
+		ev := s.Event(ref.No)
+		held = ev.Counts().Held > 0
+		for i := range ev.Areas() {
+			held = held || ev.Area(i).Held > 0
+		}
+		for n := ev.Bookings(); n > 0 && currency == ""; n-- {
+			if b := ev.Booking(n); b.State == inventory.BookingBooked && b.Amount > 0 {
+				currency = string(b.Currency[:])
+			}
+		}
+	})
+	if err != nil || currency != "" || !held {
+		return currency, err
+	}
+	list := ref.Prices
+	for i := len(ref.past) - 1; i >= 0 && list.Currency == ""; i-- { // the holds may be from before all prices were removed
+		if list, err = ref.PricesAt(ref.past[i].LastHold); err != nil {
+			return "", err
+		}
+	}
+	return list.Currency, nil
+}

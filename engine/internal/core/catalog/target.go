@@ -1,0 +1,97 @@
+package catalog
+
+import (
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Target resolves the id in a request to an event, and to the number of the hold, booking or other record in it.
+type Target func(context.Context, *Catalog) (ref *Event, number uint32, err error)
+
+// EventID is the Target for an event's id. Its number is 0. An event that the caller may not see is unknown.
+func EventID(id string) Target {
+	return func(ctx context.Context, c *Catalog) (*Event, uint32, error) {
+		ref, err := c.visibleAtLevel(ctx, id)
+		return ref, 0, err
+	}
+}
+
+// HoldID is the Target for a hold's id. The error for a forged or malformed id is ErrUnknownHold.
+func HoldID(id string) Target {
+	return func(ctx context.Context, c *Catalog) (*Event, uint32, error) {
+		return c.find(ctx, publicid.Hold, id, inventory.ErrUnknownHold)
+	}
+}
+
+// BookingID is the Target for a booking's id. The error for a forged or malformed id is ErrUnknownBooking.
+func BookingID(id string) Target {
+	return func(ctx context.Context, c *Catalog) (*Event, uint32, error) {
+		return c.find(ctx, publicid.Booking, id, inventory.ErrUnknownBooking)
+	}
+}
+
+func (c *Catalog) find(ctx context.Context, kind publicid.Kind, id string, unknown error) (*Event, uint32, error) {
+	if id == "" {
+		return nil, 0, input.Missing(kind.Field(), unknown)
+	}
+	raw, ok := publicid.Parse(kind, id)
+	ref, err := c.Owner(ctx, raw.Group, raw.Event, ok, unknown)
+	if err == nil && !raw.MadeWith(&ref.Ciphers) {
+		return nil, 0, unknown
+	}
+	return ref, raw.Number, err
+}
+
+// Owner returns the event whose group and number are in an id. The error is unknown if the id could not be parsed, or if
+// there is no such event. The caller must still verify the id with the event's ciphers.
+func (c *Catalog) Owner(ctx context.Context, group int, event uint32, parsed bool, unknown error) (*Event, error) {
+	if !parsed {
+		return nil, unknown
+	}
+	ref, err := c.ByNumber(ctx, group, event)
+	if errors.Is(err, shard.ErrUnknownEvent) {
+		return nil, unknown
+	}
+	return ref, err
+}
+
+// Checkout returns the checkout of a charge, or ErrUnknownHold. If the checkout's record is gone, the
+// result comes from the booking and has Number 0.
+func (c *Catalog) Checkout(ctx context.Context, charge string) (*Event, *shard.CheckoutInfo, error) {
+	hold, try, ok := saga.ParseChargeKey(charge)
+	if !ok {
+		return nil, nil, inventory.ErrUnknownHold
+	}
+	ref, n, err := HoldID(hold)(ctx, c)
+	if err != nil {
+		return nil, nil, err
+	}
+	var info shard.CheckoutInfo
+	read := func() error {
+		found := false
+		if err := c.Replicas.Reader(ref.Group).View(func(s *shard.State) {
+			if info, found = s.CheckoutTry(ref.No, n, try); found {
+				return
+			}
+			if h, _ := s.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
+				info, found = s.CheckoutOfBooking(ref.No, h.Booking), true // the checkout's record is gone
+			}
+		}); err != nil {
+			return err
+		}
+		if !found {
+			return inventory.ErrUnknownHold
+		}
+		return nil
+	}
+	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, read); err != nil {
+		return nil, nil, err
+	}
+	return ref, &info, nil
+}

@@ -1,0 +1,102 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// ListedVersion is a version of a chart in a list. Its Events are those on this version.
+type ListedVersion struct {
+	ListedChart
+	Current bool
+}
+
+// ChartVersions returns up to limit versions of one of the caller's charts, the newest first. They come after the one whose SHA-256
+// is after, in hex.
+func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limit int) (list []ListedVersion, err error) {
+	venues, err := c.WholeVenues(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.AwaitFreshness(ctx); err != nil {
+		return nil, err
+	}
+	versions, err := c.visibleVersions(ctx, chartID, venues)
+	if err != nil {
+		return nil, err
+	}
+	first := 1 + slices.IndexFunc(versions, func(v directory.ChartVersion) bool { return hex.EncodeToString(v.Sum[:]) == after })
+	if first == 0 && after != "" {
+		return nil, input.ErrCursor
+	}
+	events, err := c.eventsByVersion(chartID, venues)
+	if err != nil {
+		return nil, err
+	}
+	for i := first; i < len(versions) && len(list) < limit; i++ {
+		one := ListedVersion{ListedChart{ChartVersion: versions[i], Events: events[versions[i].Sum]}, i == 0}
+		if one.Name, err = c.Charts.Name(one.Sum); err == nil {
+			one.ChartSummary, err = c.Charts.Summary(one.Sum)
+		}
+		switch err = cmp.Or(err, ctx.Err()); {
+		case err == nil:
+			list = append(list, one)
+		case !errors.Is(err, directory.ErrUnknownChart): // else it was deleted meanwhile
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// visibleVersions returns the versions that the caller may see of a chart of its venues, the newest first.
+func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []string) ([]directory.ChartVersion, error) {
+	var versions []directory.ChartVersion
+	if err := c.Replicas.RetryAfterCatchUp(ctx, 0, func() (err error) {
+		viewErr := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, err = d.ChartVersions(chartID, venues) })
+		return cmp.Or(viewErr, err)
+	}); err != nil {
+		return nil, ForeignChart(err)
+	}
+	i := c.Identity(ctx)
+	if i.May(access.Make) {
+		return versions, nil
+	}
+	users, err := c.usersOf(chartID)
+	if err != nil {
+		return nil, err
+	}
+	if versions = users.shown(i, versions); len(versions) == 0 {
+		return nil, UnknownChart(chartID, "")
+	}
+	return versions, nil
+}
+
+// eventsByVersion counts the events of some venues, or of all, on each version of a chart. It does not ask the directory, which
+// also has the charts of moves that have failed in the last minute.
+func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte]int, error) {
+	x, err := c.index()
+	if err != nil {
+		return nil, err
+	}
+	events := make(map[[32]byte]int)
+	for _, l := range x.listings {
+		if len(venues) > 0 && !slices.Contains(venues, l.venue) {
+			continue
+		}
+		s, err := c.Summary(l)
+		if err != nil {
+			return nil, err
+		}
+		if id, sum := s.Chart(); id == chartID {
+			events[sum]++
+		}
+	}
+	return events, nil
+}

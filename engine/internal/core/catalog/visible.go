@@ -1,0 +1,54 @@
+package catalog
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+)
+
+// An unpublished event exists only for its organizer's staff. That is decided wherever a caller names an event by its id. The ids
+// of holds, bookings and tickets are unguessable and need no such check, so buyers keep what they already have.
+
+// Visible is Event for an id that a caller has given.
+func (c *Catalog) Visible(ctx context.Context, id string) (*Event, error) {
+	ref, err := c.Event(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return ref, c.CheckVisible(ctx, ref)
+}
+
+// CheckVisible returns the error for an unknown event if the caller may not see this one. As for an unknown event, it asks
+// the leader first: the event may just have been published through another node.
+func (c *Catalog) CheckVisible(ctx context.Context, ref *Event) error {
+	if !ref.Settings.Unpublished {
+		return nil
+	}
+	return c.checkAtLeader(ctx, ref)
+}
+
+func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
+	if c.Identity(ctx).IsStaffOf(ref.ID) {
+		return nil
+	}
+	if !c.Replicas.Alone() && replicas.LevelOf(ctx) != replicas.Local {
+		if ref, err = c.Current(ctx, ref); err != nil {
+			return err
+		}
+	}
+	if ref.Settings.Unpublished {
+		return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, ref.ID)
+	}
+	return nil
+}
+
+// visibleAtLevel is Visible with the consistency level of ctx.
+func (c *Catalog) visibleAtLevel(ctx context.Context, id string) (*Event, error) {
+	ref, err := c.Event(ctx, id)
+	if err == nil && (ref.Settings.Unpublished || !c.Replicas.Alone() && replicas.LevelOf(ctx) > replicas.Stale) {
+		err = c.checkAtLeader(ctx, ref)
+	}
+	return ref, err
+}

@@ -1,0 +1,157 @@
+package catalog
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// A caller sees a version of a chart if it may see an event on that version, or may replace the chart. A version without events is
+// often a hidden one before or after a correction, so it is only for those who see all versions that have events.
+
+// VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
+// private means that other callers may get another result. The error for a hidden version is that for an unknown one.
+func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum [32]byte, private bool, err error) {
+	if sum, err = c.ChartSum(ctx, chartID, hexSum); err != nil {
+		return sum, false, err
+	}
+	users, err := c.usersOf(chartID)
+	if err != nil || users.show(visitor, sum) {
+		return sum, false, err
+	}
+	switch i := c.Identity(ctx); {
+	case users.show(i, sum) || c.mayReplace(i, chartID):
+		return sum, true, nil
+	case users.halted: // that event may be published
+		return sum, true, outcome.ErrHalted
+	case hexSum == "":
+		sum, err = c.newestShown(i, chartID, users)
+		return sum, true, err
+	}
+	return sum, true, UnknownChart(chartID, hexSum)
+}
+
+var visitor = &access.Identity{Role: access.Nobody}
+
+func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUsers) (sum [32]byte, _ error) {
+	var versions []directory.ChartVersion // none if the chart has just been deleted
+	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
+		return sum, err
+	}
+	if versions = users.shown(i, versions); len(versions) == 0 {
+		return sum, UnknownChart(chartID, "")
+	}
+	return versions[0].Sum, nil
+}
+
+// ChartForEvent is VisibleChart for a chart that the caller wants to put an event on, since an event shows its chart. It asks the
+// leader: another node may just have stored a version.
+func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
+	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Leader), chartID, hexSum)
+	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) { // the others need no search of all events
+		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
+	}
+	return sum, err
+}
+
+// hasEventOn reports whether one of a caller's events is on a chart.
+func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (has bool) {
+	isChart := func(u directory.ChartUse) bool { return u.ChartID == chartID && u.Sum == sum }
+	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
+		for _, venue := range i.Venues {
+			for _, id := range slices.Backward(d.EventsAt(venue)) {
+				if has = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id); has {
+					return
+				}
+			}
+		}
+	})
+	return has
+}
+
+func (c *Catalog) mayReplace(i *access.Identity, chartID string) bool {
+	return i.May(access.Make) && c.ownsChart(i, chartID)
+}
+
+func (c *Catalog) ownsChart(i *access.Identity, chartID string) (owns bool) {
+	if i == nil {
+		return true
+	}
+	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, i.Venues) }) // a halted replica shows nothing
+	return owns
+}
+
+// chartUsers says which events are on the versions of one chart. It never changes.
+type chartUsers struct {
+	published map[[32]byte]bool     // the versions that have a published event
+	hidden    map[[32]byte][]string // the ids of the events on each other version
+	halted    bool                  // some events are of halted groups, and count as unpublished
+}
+
+// show reports whether the events let a caller see a version.
+func (u *chartUsers) show(i *access.Identity, sum [32]byte) bool {
+	return u.showUsed(i, sum) || u.showAll(i)
+}
+
+func (u *chartUsers) showUsed(i *access.Identity, sum [32]byte) bool {
+	return u.published[sum] || slices.ContainsFunc(u.hidden[sum], i.IsStaffOf)
+}
+
+func (u *chartUsers) showAll(i *access.Identity) bool {
+	for sum := range u.hidden {
+		if !u.showUsed(i, sum) {
+			return false
+		}
+	}
+	return true
+}
+
+// shown removes the versions that the events do not let a caller see.
+func (u *chartUsers) shown(i *access.Identity, versions []directory.ChartVersion) []directory.ChartVersion {
+	if u.showAll(i) {
+		return versions
+	}
+	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.showUsed(i, v.Sum) })
+}
+
+func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
+	x, err := c.index()
+	if err != nil {
+		return nil, err
+	}
+	if known, ok := x.charts.Load(chartID); ok {
+		return known.(*chartUsers), nil
+	}
+	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
+	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
+	for _, l := range slices.Backward(x.listings) { // archived events come last, and are seldom needed
+		if l.version <= 1 && !slices.ContainsFunc(l.Charts, undecided) { // after a change, the directory may be behind
+			continue
+		}
+		s, err := c.Summary(l)
+		if err != nil {
+			return nil, err
+		}
+		switch id, sum := s.Chart(); {
+		case id != chartID || u.published[sum]:
+		case s.Unpublished:
+			u.hidden[sum] = append(u.hidden[sum], l.ID)
+		default:
+			u.published[sum] = true
+			delete(u.hidden, sum)
+		}
+	}
+	for _, l := range x.halted {
+		for _, use := range l.Charts {
+			if undecided(use) {
+				u.hidden[use.Sum], u.halted = append(u.hidden[use.Sum], l.ID), true
+			}
+		}
+	}
+	x.charts.Store(chartID, u)
+	return u, nil
+}

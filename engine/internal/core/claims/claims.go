@@ -1,0 +1,43 @@
+// Package claims takes each claim to the group that decides it, and returns the result: from the leader's memory if the
+// claim has lost already, and otherwise from the log. The rules by which a claim wins are in shard/inventory/hold.go.
+//
+// [Decide] is for a caller who waits for one claim, a [Batch] for many claims of one call, and a [Coordinator] for a reservation
+// over several groups. A [Router] chooses the mode of claims that leave it open.
+package claims
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/shard"
+)
+
+// Decide returns the request that has the result of a claim, as replicas.Set.Decide does.
+func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
+	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
+		var verdict [1]propose.Verdict
+		check.Run(verdict[:], nil, func(int) (*command.Envelope, *shard.Result) { return &r.Envelope, &r.Result.Result })
+		if check.Count(); verdict[0] == propose.Decided {
+			return r, nil
+		}
+	}
+	return set.Decide(ctx, group, r, hasKey(r))
+}
+
+// earlyCheck returns false if another node leads the group, or if few claims lose now.
+func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.EarlyCheck, bool) {
+	g := set.Leader(group)
+	if g == nil {
+		return propose.EarlyCheck{}, false
+	}
+	check, ok := g.EarlyCheck()
+	return check, ok && ctx.Err() == nil
+}
+
+// hasKey reports whether a claim may be retried after its outcome was unknown.
+func hasKey(r *propose.Request) bool {
+	_, key := r.RequestKey()
+	return key != nil && !key.IsZero()
+}

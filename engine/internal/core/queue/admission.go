@@ -1,0 +1,126 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// ErrInvalid says that an admission token is malformed, forged, or signed with a key that was
+// replaced.
+var ErrInvalid = errors.New("usher: the admission token is not valid")
+
+var errForged = fmt.Errorf("%w: its signature is wrong", ErrInvalid)
+
+// Admission is the state of an admission at one moment, as far as this replica knows it.
+type Admission struct {
+	waitroom.Admission
+	Ticket uint32
+	Now    int64 // the group's log time, unix ms
+}
+
+// InSession reports whether the session continues. Another replica may know that it has ended.
+func (a *Admission) InSession() bool { return a.Admission.InSession(a.Now) }
+
+// Read verifies a token for an event of the room, and returns the present state of its admission. An empty holder accepts any
+// holder. event is the event's name, for errors. Read returns ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed or ErrSessionOver, or
+// an error of the read. If this replica is behind the one that signed the token, Read catches up first.
+func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission, error) {
+	a, err := r.ReadLocal(event, holder, token)
+	if !errors.Is(err, replicas.ErrNotHere) {
+		return a, err
+	}
+	if err := r.q.Replicas.CatchUp(ctx, r.Group, replicas.Linearizable); err != nil {
+		return a, err
+	}
+	if a, err = r.ReadLocal(event, holder, token); err == errBehind {
+		err = fmt.Errorf("%w: its ticket or its key is unknown", ErrInvalid)
+	}
+	return a, err
+}
+
+var errBehind = fmt.Errorf("%w: an admission is missing", replicas.ErrNotHere)
+
+// ReadLocal is Read without waiting. It returns replicas.ErrNotHere if this replica may be behind.
+func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
+	t, err := r.verify(event, token)
+	if err != nil {
+		return Admission{}, err
+	}
+	a, err := r.AdmissionOf(t.ticket.Number)
+	switch {
+	case err != nil:
+	case t.key > a.KeyNo || a.State < waitroom.Admitted:
+		err = errBehind
+	case t.key+1 < a.KeyNo:
+		err = fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, t.key)
+	case t.entrant != a.Entrant:
+		err = errForged
+	case holder != "" && r.EntrantID(holder) != a.Entrant:
+		err = fmt.Errorf("%w: it belongs to another holder", waitroom.ErrOtherEvent)
+	case a.State == waitroom.Lapsed:
+		err = waitroom.ErrLapsed
+	case a.State > waitroom.InShop:
+		err = waitroom.ErrSessionOver
+	}
+	return a, err
+}
+
+// verify returns what a token says, if the room has signed it.
+func (r *Room) verify(event, text string) (token, error) {
+	c := codecs.Get().(*codec)
+	defer codecs.Put(c)
+	t, ok := c.parse(text)
+	switch {
+	case !ok:
+		return t, fmt.Errorf("%w: it is malformed", ErrInvalid)
+	case t.ticket.Group != r.Group || t.ticket.Event != r.No:
+		// Check only rooms that are known here: a forged token must not cost a request to a leader.
+		if other := r.q.cachedRoom(t.ticket.Group, t.ticket.Event); other != nil && c.signedBy(other, &t) {
+			return t, fmt.Errorf("%w: it is for %s, not for %s", waitroom.ErrOtherEvent, other.ID, event)
+		}
+	case c.signedBy(r, &t):
+		return t, nil
+	}
+	return t, errForged
+}
+
+// AdmissionOf returns the admission of a queue ticket. That of an unknown ticket is empty.
+func (r *Room) AdmissionOf(ticket uint32) (Admission, error) {
+	a := Admission{Ticket: ticket}
+	err := r.View(func(room *waitroom.Room, now int64) {
+		a.Admission, _ = room.Admission(ticket)
+		a.Now = now
+	})
+	return a, err
+}
+
+// Pass returns the proof of admission that a claim carries into the log.
+func (r *Room) Pass(ticket uint32) waitroom.Pass { return waitroom.Pass{Room: r.No, Ticket: ticket} }
+
+// Enter starts a queue ticket's session, or checks that it continues. It returns the session's end
+// in unix ms. event must belong to the room.
+func (r *Room) Enter(ctx context.Context, ticket, event uint32) (until int64, err error) {
+	req := propose.NewRequest()
+	req.Cmd = &waitroom.Enter{Pass: r.Pass(ticket), Event: event}
+	res, err := r.q.Replicas.Propose(ctx, r.Group, req, true)
+	if err == nil {
+		err = AdmissionError(res.Err)
+	}
+	return res.Expires, err
+}
+
+// AdmissionError turns some refusals of a waiting room into an ErrInvalid. It returns all others
+// unchanged.
+func AdmissionError(err error) error {
+	for _, refusal := range []error{waitroom.ErrNotAdmitted, waitroom.ErrUnknownTicket, waitroom.ErrUnknownRoom} {
+		if errors.Is(err, refusal) {
+			return fmt.Errorf("%w: %w", ErrInvalid, err)
+		}
+	}
+	return err
+}

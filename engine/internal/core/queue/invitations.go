@@ -1,0 +1,157 @@
+package queue
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// MinCode is the smallest number of letters and digits in a code.
+const MinCode = 4
+
+// CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type
+// codes on all kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. problem says what is
+// wrong with a code that cannot be one; "" if nothing is.
+func CleanCode(text string) (code, problem string) {
+	if len(text) > 10*waitroom.MaxCode {
+		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
+	}
+	bad := rune(0)
+	code = strings.Map(func(r rune) rune {
+		switch {
+		case unicode.IsSpace(r):
+			return ' '
+		case unicode.Is(unicode.Pd, r) || r == '\u2212':
+			return '-'
+		case unicode.Is(unicode.Cf, r): // invisible, such as a byte order mark
+			return -1
+		}
+		if i := strings.IndexRune(cyrillic, unicode.ToUpper(r)); i >= 0 {
+			r = rune(latin[i/2]) // each of cyrillic has two bytes
+		}
+		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._/", r) {
+			return r
+		}
+		if bad == 0 {
+			bad = r
+		}
+		return -1
+	}, norm.NFKC.String(text))
+	code = strings.Trim(code, " -")
+	switch {
+	case bad != 0:
+		return "", fmt.Sprintf("contains %q, but only the letters A to Z, digits, spaces and - . _ / are allowed", bad)
+	case len(code) > waitroom.MaxCode:
+		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
+	case len(waitroom.CodeKey(code)) < MinCode:
+		return "", fmt.Sprintf("has fewer than %d letters and digits", MinCode)
+	}
+	return code, ""
+}
+
+const (
+	cyrillic = "АВЕІКМНОРСТУХЅЈ"
+	latin    = "ABEIKMHOPCTYXSJ"
+)
+
+// MakeCodes returns n different codes. The same seed gives the same codes.
+func (r *Room) MakeCodes(seed string, n int) []string {
+	return publicid.GenerateCodes(r.derive("invitations"), seed, n)
+}
+
+// Invite adds invitations, or changes the seats of those that the room has. It is idempotent. It returns how many are
+// new. Errors: waitroom.ErrTooManyInvitations, and consensus errors.
+func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added int, err error) {
+	if err := r.checkRoomFor(ctx, list); err != nil {
+		return 0, err
+	}
+	for done := 0; len(list) > 0; done++ {
+		n := min(len(list), waitroom.MaxInvite)
+		res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.Invite{Room: r.No, List: list[:n:n]})
+		if err != nil {
+			return added, replicas.AfterSteps(done, err)
+		}
+		added += res.Changed()
+		list = list[n:]
+	}
+	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
+}
+
+// checkRoomFor refuses a list that is too long before any part of it is added.
+func (r *Room) checkRoomFor(ctx context.Context, list []waitroom.Invitation) error {
+	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
+		return err
+	}
+	has, fresh := 0, 0
+	for part := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between parts
+		if err := r.View(func(room *waitroom.Room, now int64) {
+			has = int(room.Info(now).Invitations)
+			for i := range part {
+				if _, known := room.Invitation(part[i].Code); !known {
+					fresh++
+				}
+			}
+		}); err != nil {
+			return err
+		}
+	}
+	if has+fresh > waitroom.MaxInvitations {
+		return fmt.Errorf("%w: it has %d, and %d more would be above the limit of %d", waitroom.ErrTooManyInvitations, has, fresh, waitroom.MaxInvitations)
+	}
+	return nil
+}
+
+// Withdraw removes an invitation, and ends the place of its holder. Errors: waitroom.ErrUnknownInvitation, and those of
+// consensus.
+func (r *Room) Withdraw(ctx context.Context, code string) error {
+	req := propose.NewRequest()
+	req.Cmd = &waitroom.Withdraw{Room: r.No, Code: code}
+	res, err := r.q.Replicas.Propose(ctx, r.Group, req, false) // a retry would return ErrUnknownInvitation
+	if err == nil {
+		err = res.Err
+	}
+	return err
+}
+
+// CheckInvitation returns why a holder cannot use a code: waitroom.ErrUnknownInvitation or ErrInvitationUsed. It costs no log
+// entry, so that nobody can fill the log by guessing.
+func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
+	return r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() (err error) {
+		viewed := r.View(func(room *waitroom.Room, _ int64) { err = room.CheckInvitation(code, holder) })
+		if viewed != nil {
+			return viewed
+		}
+		return err
+	})
+}
+
+// JoinGuests sends guests in as many commands as are needed. The result is in their order.
+func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitroom.Joined, error) {
+	all := make([]waitroom.Joined, 0, len(guests))
+	for len(guests) > 0 {
+		n, size := 0, 0
+		for n < min(len(guests), waitroom.MaxGuests) {
+			if size += waitroom.JoinBytes(&guests[n]); size > waitroom.MaxJoinBytes {
+				break
+			}
+			n++
+		}
+		req := propose.NewRequest()
+		req.Cmd = &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n]}
+		joined, err := r.proposeJoin(ctx, req, n)
+		if err != nil {
+			return nil, err
+		}
+		all, guests = append(all, joined...), guests[n:]
+	}
+	return all, nil
+}

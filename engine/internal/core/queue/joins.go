@@ -1,0 +1,257 @@
+package queue
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/reuse"
+	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// maxSenders is how many of a room's join commands may be in progress at the same time. Joins that
+// arrive meanwhile wait for the next command. The more people arrive, the more of them share a log
+// entry.
+const maxSenders = 2
+
+var errJoinAnswer = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
+
+// joiner is one join that waits for its result.
+type joiner struct {
+	guest waitroom.Guest
+	key   apikey.ID // the caller's
+	got   waitroom.Joined
+	err   error
+	state joinState // guarded by joinQueue.mu
+	done  chan struct{}
+}
+
+type joinState uint8
+
+const (
+	joinWaits     joinState = iota
+	joinTaken               // it may be in the log
+	joinAbandoned           // its caller gave up before it was taken
+	joinDone                // it has its result
+)
+
+var joiners = reuse.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
+
+// joinQueue holds the joins of one room that are not in progress yet, in order of arrival.
+type joinQueue struct {
+	mu      sync.Mutex
+	waiting []*joiner
+	senders int // goroutines: 0…maxSenders
+}
+
+// add queues the first n joiners, as many as fit. start reports that the caller must start another sender.
+func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	n = min(len(all), max(0, limit-len(q.waiting)))
+	q.waiting = append(q.waiting, all[:n]...)
+	if n == 0 || q.senders == maxSenders {
+		return n, false
+	}
+	q.senders++
+	return n, true
+}
+
+// take returns the joiners for the next command, which has one API key: that of the first. nil means that the sender must end.
+func (q *joinQueue) take() []*joiner {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool { return j.state == joinAbandoned })
+	if len(q.waiting) == 0 {
+		q.senders--
+		return nil
+	}
+	batch, key := make([]*joiner, 0, min(len(q.waiting), waitroom.MaxJoin)), q.waiting[0].key
+	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool {
+		if j.key == key && len(batch) < waitroom.MaxJoin {
+			j.state, batch = joinTaken, append(batch, j)
+		}
+		return j.state == joinTaken
+	})
+	return batch
+}
+
+// giveUp handles a caller that stops waiting. The error tells whether the join may still happen.
+func (q *joinQueue) giveUp(j *joiner, why error) (waitroom.Joined, error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch j.state {
+	case joinWaits:
+		j.state = joinAbandoned
+		return waitroom.Joined{}, replicas.NotApplied(why)
+	case joinDone:
+		return j.got, j.err
+	default:
+		return waitroom.Joined{}, replicas.MaybeApplied(why)
+	}
+}
+
+// Join gives a guest a place, or returns the place that it already has. Only an invitation-only room reads more than its Entrant.
+// Joins of many callers share a command.
+func (r *Room) Join(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
+	j := joiners.Get().(*joiner)
+	j.guest, j.got, j.err, j.state = guest, waitroom.Joined{}, nil, joinWaits
+	j.key = r.q.Replicas.APIKey(ctx)
+	added, start := r.joins.add(r.q.MaxWaiting, j)
+	if added == 0 {
+		joiners.Put(j)
+		return waitroom.Joined{}, replicas.NotApplied(outcome.ErrOverload)
+	}
+	if start {
+		r.q.joins.start(r)
+	}
+	select {
+	case <-j.done:
+		got, err := j.got, j.err
+		joiners.Put(j)
+		return got, err
+	case <-ctx.Done():
+		return r.joins.giveUp(j, ctx.Err())
+	}
+}
+
+// Joins is a batch of joins, each with its own caller and result. They share commands with all other joins of the room.
+type Joins struct {
+	room *Room
+	all  []joiner
+}
+
+// NewJoins returns an empty batch with room for n joins.
+func (r *Room) NewJoins(n int) *Joins { return &Joins{r, make([]joiner, 0, n)} }
+
+// Add adds the join of the caller in ctx.
+func (b *Joins) Add(ctx context.Context, guest waitroom.Guest) {
+	b.all = append(b.all, joiner{guest: guest, key: b.room.q.Replicas.APIKey(ctx)})
+}
+
+// Guest returns what was added as join i.
+func (b *Joins) Guest(i int) *waitroom.Guest { return &b.all[i].guest }
+
+// Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
+func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
+	r, done, list := b.room, make(chan struct{}, len(b.all)), make([]*joiner, len(b.all))
+	for i := range list {
+		list[i], b.all[i].done = &b.all[i], done
+	}
+	added, start := r.joins.add(r.q.MaxWaiting, list...)
+	if start {
+		r.q.joins.start(r)
+	}
+	left := added
+	for left > 0 && ctx.Err() == nil {
+		select {
+		case <-done:
+			left--
+		case <-ctx.Done():
+		}
+	}
+	for i, j := range list {
+		switch {
+		case i >= added:
+			each(i, waitroom.Joined{}, replicas.NotApplied(outcome.ErrOverload))
+		case left > 0:
+			got, err := r.joins.giveUp(j, ctx.Err())
+			each(i, got, err)
+		default:
+			each(i, j.got, j.err)
+		}
+	}
+}
+
+// joinSenders owns the goroutines that send joins. They do not use a caller's context, because other
+// callers wait for the same command.
+type joinSenders struct {
+	mu     sync.Mutex
+	closed bool
+	wg     sync.WaitGroup
+}
+
+// start starts a goroutine that sends a room's joins until none wait. If the engine is being
+// closed, start returns an error to the callers instead.
+func (s *joinSenders) start(r *Room) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closed {
+		s.wg.Go(r.sendWaiting)
+		return
+	}
+	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
+		r.joins.answer(batch, nil, replicas.NotApplied(outcome.ErrClosed))
+	}
+}
+
+func (r *Room) sendWaiting() {
+	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
+		joined, err := r.sendBatch(batch)
+		r.joins.answer(batch, joined, replicas.AsClosed(err))
+	}
+}
+
+func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
+	ctx := replicas.WithAPIKey(r.q.ctx, batch[0].key)
+	if r.Invited {
+		guests := make([]waitroom.Guest, len(batch))
+		for i, j := range batch {
+			guests[i] = j.guest
+		}
+		return r.JoinGuests(ctx, guests)
+	}
+	entrants := make([]waitroom.Entrant, len(batch))
+	for i, j := range batch {
+		entrants[i] = j.guest.Entrant
+	}
+	return r.JoinAll(ctx, entrants)
+}
+
+func (q *joinQueue) answer(batch []*joiner, joined []waitroom.Joined, err error) {
+	q.mu.Lock()
+	for i, j := range batch {
+		if j.state, j.err = joinDone, err; err == nil {
+			j.got = joined[i]
+		}
+	}
+	q.mu.Unlock()
+	for _, j := range batch {
+		j.done <- struct{}{}
+	}
+}
+
+// close prevents new goroutines and waits for the running ones. The context of the Queues must have
+// ended.
+func (s *joinSenders) close() {
+	s.mu.Lock()
+	s.closed = true
+	s.mu.Unlock()
+	s.wg.Wait()
+}
+
+// JoinAll sends up to waitroom.MaxJoin entrants in one command. After an error the log may still use
+// the slice, so the caller must not change it.
+func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
+	req := propose.NewRequest()
+	req.Cmd = &waitroom.Join{Room: r.No, Entrants: entrants}
+	return r.proposeJoin(ctx, req, len(entrants))
+}
+
+// proposeJoin sends a command with n entrants.
+func (r *Room) proposeJoin(ctx context.Context, req *propose.Request, n int) ([]waitroom.Joined, error) {
+	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, true) // idempotent: an entrant with a place keeps it
+	if err == nil {
+		err = res.Err
+	}
+	if err == nil && len(res.Joined) != n {
+		err = replicas.Applied(errJoinAnswer)
+	}
+	return res.Joined, err
+}

@@ -1,0 +1,131 @@
+package queue
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/waitroom"
+)
+
+const (
+	// placesPerSecond is how fast a crowd should read its drawn places, if the first admissions leave enough time.
+	placesPerSecond = 5000
+	maxPollSeconds  = 30
+	minNear         = 100 // positions
+)
+
+// PhaseNames are the names of a room's phases in the API.
+var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Line: "line"}
+
+// Report is a progress document, which its readers share.
+type Report struct {
+	Document *progress.Document
+	Basis    string // see engine.LineUpdate
+
+	outline waitroom.Outline
+}
+
+// latestReport is the last report of a room. The first caller that needs a newer one makes it while the others wait.
+type latestReport struct {
+	mu   sync.Mutex
+	made time.Time
+	Report
+}
+
+// Progress returns a report that is less than maxAge old. publicID returns an event's id, or "" if the document must not list it.
+func (r *Room) Progress(maxAge time.Duration, publicID func(event uint32) (string, error)) (Report, error) {
+	latest := &r.report
+	latest.mu.Lock()
+	defer latest.mu.Unlock()
+	if time.Since(latest.made) < maxAge {
+		return latest.Report, nil
+	}
+	var events []uint32
+	err := r.View(func(room *waitroom.Room, now int64) { events = room.Info(now).Events })
+	if err != nil {
+		return Report{}, err
+	}
+	ids := make(map[uint32]string, len(events))
+	for _, event := range events {
+		if ids[event], err = publicID(event); err != nil {
+			return Report{}, err
+		}
+	}
+	err = r.View(func(room *waitroom.Room, now int64) {
+		latest.Report, latest.made = latest.next(room, now, ids), time.Now()
+	})
+	return latest.Report, err
+}
+
+// next returns the report that follows r, which may be zero. It lists the events that have an id in ids.
+func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Report {
+	info, outline := room.Info(now), room.Outline(now, r.outline)
+	d := newDocument(&info, now)
+	d.Clock, d.DrawID = int64(outline.Clock), DrawID(room, info.Epoch)
+	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
+	var listed []int
+	for i, event := range info.Events {
+		night := progress.Night{EventID: ids[event], NothingLeft: outline.Left>>i&1 == 0, SaleOver: outline.OnSale>>i&1 == 0}
+		if night.EventID == "" {
+			basis = fmt.Appendln(basis, night)
+			continue
+		}
+		basis = fmt.Appendln(basis, night.EventID)
+		listed, d.Nights = append(listed, i), append(d.Nights, night)
+	}
+	for i, from := range outline.Lanes {
+		l := newLane(from, listed)
+		if i > 0 {
+			t := info.Config.Tiers[i-1]
+			l.Tier, l.Every, l.Share, l.Base, l.Served = t.Name, int64(t.General), int64(t.Lane), int64(from.Base), int64(from.Served)
+		}
+		d.Lanes = append(d.Lanes, l)
+	}
+	if len(info.Events) > len(listed) {
+		room.EachUnused(func(lane uint8, place uint32, n waitroom.Nights) {
+			shows := func(i int) bool { return (n.Set() == 0 || n.Set()>>i&1 == 1) && place < outline.Lanes[lane].Fronts[i] }
+			if l := &d.Lanes[lane]; !slices.ContainsFunc(listed, shows) {
+				l.CheckUpTo = max(l.CheckUpTo, int(place))
+			}
+		})
+	}
+	sum := sha256.Sum256(basis)
+	return Report{d, hex.EncodeToString(sum[:8]), outline}
+}
+
+// newDocument returns a document without nights and lanes. Its intervals leave a holder who is admitted while away at least
+// half of the time for the first use.
+func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
+	f, firstUse, rate := inputOf(info), int(info.Config.FirstUse/1000), PerMinute(info)
+	d := &progress.Document{
+		Epoch: hex.EncodeToString(info.Epoch[:]), Version: info.Version, ServerTime: time.UnixMilli(now).UTC(),
+		Phase: PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
+		InLobby: int(info.InLobby), Waiting: int(info.Waiting), RatePerMinute: rate, Pace: f.pace(), Nights: []progress.Night{},
+		Message:         info.Message,
+		FirstUseSeconds: firstUse,
+		PollSeconds:     max(min(firstUse/4, maxPollSeconds), 1),
+		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/placesPerSecond, firstUse/2), 1),
+		Near:            max(min(int(info.Pace), f.Free+rate), minNear),
+	}
+	if info.State == waitroom.Paused || info.State == waitroom.Closed {
+		d.Paused, d.PausedReason = true, info.Reason
+	}
+	return d
+}
+
+func newLane(from waitroom.LaneOutline, listed []int) progress.Lane {
+	l := progress.Lane{Waiting: int(from.Waiting), Runs: make([]int, 0, 2*len(from.Runs)), Fronts: make([]int, len(listed))}
+	for _, run := range from.Runs {
+		l.Runs = append(l.Runs, int(run.Places), int(run.Waiting))
+	}
+	for i, night := range listed {
+		l.Fronts[i] = int(from.Fronts[night])
+	}
+	return l
+}

@@ -1,0 +1,158 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// defaultWaiting is the default of Config.MaxWaiting.
+const defaultWaiting = 65_536
+
+// Config holds what Queues needs.
+type Config struct {
+	Replicas   *replicas.Set
+	Ready      func() error // nil once the engine is ready
+	Logger     *slog.Logger
+	MaxWaiting int // how many joins of a room may wait to be sent; 0 means 65,536
+}
+
+// Queues holds the waiting rooms that this process knows.
+type Queues struct {
+	Config
+	ctx   context.Context // ends when the engine is closed
+	rooms sync.Map        // place → *Room
+	joins joinSenders
+}
+
+type place struct {
+	group int
+	no    uint32
+}
+
+// New returns a Queues. ctx must end when the engine is closed.
+func New(ctx context.Context, cfg Config) *Queues {
+	if cfg.MaxWaiting == 0 {
+		cfg.MaxWaiting = defaultWaiting
+	}
+	return &Queues{Config: cfg, ctx: ctx}
+}
+
+// AwaitEnd prevents new goroutines, and waits until those that send joins have ended.
+func (q *Queues) AwaitEnd() { q.joins.close() }
+
+// Forget clears the known rooms. They are read again when needed.
+func (q *Queues) Forget() { q.rooms.Clear() }
+
+// ForgetArchived clears the known rooms that were evicted.
+func (q *Queues) ForgetArchived() {
+	for key := range q.rooms.Range {
+		at := key.(place)
+		_ = q.Replicas.Reader(at.group).ViewRooms(func(rs *waitroom.Rooms) { // a replica that has halted needs no memory
+			if _, archived := rs.Archived(at.no); archived {
+				q.rooms.Delete(key)
+			}
+		})
+	}
+}
+
+// RoomOfEvent returns an event's room, and the event's index among the room's events. ErrNotHere: the
+// event has no room yet.
+func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
+	var info waitroom.RoomInfo
+	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {
+		g, found := q.Replicas.Reader(group), false
+		if err := g.ViewRooms(func(rs *waitroom.Rooms) {
+			var no uint32
+			if no, found = rs.ForEvent(event); found {
+				info = rs.Room(no).Info(g.Now())
+			}
+		}); err != nil {
+			return err
+		}
+		if !found {
+			return fmt.Errorf("%w: event %d of group %d has no waiting room yet", replicas.ErrNotHere, event, group)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, 0, err
+	}
+	room, err = q.cacheRoom(group, &info)
+	return room, slices.Index(info.Events, event), err
+}
+
+func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) (*Room, error) {
+	if known := q.cachedRoom(group, info.No); known != nil {
+		return known, nil
+	}
+	room, err := newRoom(q, group, info)
+	if err != nil {
+		return nil, err
+	}
+	actual, _ := q.rooms.LoadOrStore(place{group, info.No}, room)
+	return actual.(*Room), nil
+}
+
+// cachedRoom returns a room that was read before, or nil.
+func (q *Queues) cachedRoom(group int, no uint32) *Room {
+	room, _ := q.rooms.Load(place{group, no})
+	r, _ := room.(*Room)
+	return r
+}
+
+// RoomOfTicket returns the room and the number of a queue ticket. It returns ErrUnknownTicket if the id
+// is malformed or forged.
+func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32, error) {
+	id, ok := publicid.Parse(publicid.QueueTicket, ticket)
+	if !ok {
+		return nil, 0, waitroom.ErrUnknownTicket
+	}
+	room, err := q.roomByNumber(ctx, id.Group, id.Event)
+	if err == nil && !id.MadeWith(&room.tickets) {
+		err = waitroom.ErrUnknownTicket
+	}
+	return room, id.Number, err
+}
+
+// Cached is RoomOfTicket for a valid ticket of a room that was read before. It returns nil for any other.
+func (q *Queues) Cached(ticket string) (*Room, uint32) {
+	if id, ok := publicid.Parse(publicid.QueueTicket, ticket); ok {
+		if room := q.cachedRoom(id.Group, id.Event); room != nil && id.MadeWith(&room.tickets) {
+			return room, id.Number
+		}
+	}
+	return nil, 0
+}
+
+// roomByNumber returns the room with a number, for ids of tickets.
+func (q *Queues) roomByNumber(ctx context.Context, group int, no uint32) (*Room, error) {
+	if room := q.cachedRoom(group, no); room != nil {
+		return room, nil
+	}
+	if err := q.Ready(); err != nil {
+		return nil, err
+	}
+	if !q.Replicas.Has(group) {
+		return nil, waitroom.ErrUnknownTicket
+	}
+	var info waitroom.RoomInfo
+	err := q.Replicas.RetryAfterCatchUp(ctx, group, func() error {
+		g := q.Replicas.Reader(group)
+		return viewRoom(g, no, func(room *waitroom.Room) { info = room.Info(g.Now()) })
+	})
+	if errors.Is(err, replicas.ErrNotHere) {
+		return nil, waitroom.ErrUnknownTicket
+	}
+	if err != nil {
+		return nil, err
+	}
+	return q.cacheRoom(group, &info)
+}

@@ -1,0 +1,163 @@
+package queue
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Room holds the parts of a waiting room that never change while the process runs. Everything else
+// is read from the group's state.
+type Room struct {
+	ID      string // event/… or series/…
+	Group   int
+	No      uint32   // in its group
+	Tiers   []string // names by lane − 1
+	Invited bool     // as in waitroom.Config
+
+	q        *Queues
+	inTokens string // the part of a token's payload between the key and the ticket
+	secret   [32]byte
+	tickets  publicid.Ciphers
+	entrants [32]byte // key for the hashes of holders
+	joins    joinQueue
+	report   latestReport
+	samples  samples
+}
+
+func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
+	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
+	id, _ := json.Marshal(r.ID) // a string always can be
+	r.inTokens = fmt.Sprintf(`,"g":%d,"r":%d,"epoch":"%x","room":%s,"t":"`, group, r.No, info.Epoch, id)
+	for _, t := range info.Config.Tiers {
+		r.Tiers = append(r.Tiers, t.Name)
+	}
+	eras := make([]inventory.Era, len(info.Eras))
+	for i, era := range info.Eras {
+		eras[i] = inventory.Era{Hold: uint64(era.First), Salt: era.Salt}
+	}
+	var err error
+	if r.tickets, err = publicid.NewCiphers(r.derive("ticket ids"), eras); err != nil {
+		return nil, err
+	}
+	r.entrants = r.derive("entrants")
+	return r, nil
+}
+
+// derive returns a key for one purpose. One key reveals nothing about another.
+func (r *Room) derive(purpose string) [32]byte {
+	return sha256.Sum256(append(r.secret[:len(r.secret):len(r.secret)], "usher "+purpose...))
+}
+
+// View calls fn with the room as the Reader replica has it, and the group's log time.
+func (r *Room) View(fn func(room *waitroom.Room, now int64)) error {
+	return r.ViewIn(r.q.Replicas.Reader(r.Group), fn)
+}
+
+// ViewIn is View for a given replica, which may be behind.
+func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64)) error {
+	return viewRoom(g, r.No, func(room *waitroom.Room) { fn(room, g.Now()) })
+}
+
+// viewRoom returns ErrNotHere if the replica does not have the room.
+func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
+	var room *waitroom.Room
+	err := g.ViewRooms(func(rs *waitroom.Rooms) {
+		if room = rs.Room(no); room != nil {
+			fn(room)
+		}
+	})
+	if err == nil && room == nil {
+		err = fmt.Errorf("%w: waiting room %d is missing", replicas.ErrNotHere, no)
+	}
+	return err
+}
+
+// Info returns the present state of the room, as new as the context asks for.
+func (r *Room) Info(ctx context.Context) (info waitroom.RoomInfo, now int64, err error) {
+	if err := r.q.Replicas.AwaitFreshness(ctx, r.Group); err != nil {
+		return info, 0, err
+	}
+	err = r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error {
+		return r.View(func(room *waitroom.Room, at int64) { info, now = room.Info(at), at })
+	})
+	return info, now, err
+}
+
+// TicketView is the state of a queue ticket and its room at one moment.
+type TicketView struct {
+	Ticket waitroom.TicketInfo
+	Room   waitroom.RoomInfo
+	Now    int64 // the group's log time, unix ms
+}
+
+// ReadTicket returns the state of a queue ticket. A replica that does not have the ticket first catches
+// up with the leader.
+func (r *Room) ReadTicket(ctx context.Context, n uint32) (s TicketView, err error) {
+	err = r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error {
+		found := false
+		if err := r.View(func(room *waitroom.Room, now int64) {
+			s.Ticket, found = room.Ticket(n, now)
+			s.Room, s.Now = room.Info(now), now
+		}); err != nil {
+			return err
+		}
+		if !found {
+			return waitroom.ErrUnknownTicket
+		}
+		return nil
+	})
+	return s, err
+}
+
+// Shared reports whether the room belongs to a series.
+func (r *Room) Shared() bool { return strings.HasPrefix(r.ID, "series/") }
+
+// Tier returns the name of a lane, or "".
+func (r *Room) Tier(lane uint8) string {
+	if lane == 0 || int(lane) > len(r.Tiers) {
+		return ""
+	}
+	return r.Tiers[lane-1]
+}
+
+// TicketID returns the id of the queue ticket with number n.
+func (r *Room) TicketID(n uint32) string {
+	return r.tickets.ID(publicid.QueueTicket, r.Group, r.No, n)
+}
+
+// PutTicketID writes the id of the queue ticket with number n into text, for callers that write
+// many ids into one buffer.
+func (r *Room) PutTicketID(text *[publicid.Len]byte, n uint32) {
+	r.tickets.Put(text, publicid.QueueTicket, r.Group, r.No, n)
+}
+
+// TicketNumber reverses TicketID. ok is false for a forged queue ticket, or one of another room.
+func (r *Room) TicketNumber(ticket string) (n uint32, ok bool) {
+	id, ok := publicid.Parse(publicid.QueueTicket, ticket)
+	if !ok || id.Group != r.Group || id.Event != r.No {
+		return 0, false
+	}
+	return id.Number, id.MadeWith(&r.tickets)
+}
+
+// usualHolderLen is a length in bytes that few holders exceed.
+const usualHolderLen = 128
+
+// EntrantID returns the hash by which the room knows a holder: the first half of SHA-256 over a
+// 32-byte key and the holder. HMAC would protect against length extension. Here the missing half of
+// the digest does so, at a third of the cost, which matters when a crowd arrives.
+func (r *Room) EntrantID(holder string) (id [16]byte) {
+	var room [32 + usualHolderLen]byte // append allocates for longer holders
+	sum := sha256.Sum256(append(append(room[:0], r.entrants[:]...), holder...))
+	copy(id[:], sum[:])
+	return id
+}

@@ -1,0 +1,166 @@
+package records
+
+import (
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// BookingQuery is an engine.BookingQuery after validation.
+type BookingQuery struct {
+	EventID, HolderID string
+	State             inventory.BookingState // 0: any
+	Order             boxoffice.OrderQuery   // zero: any
+	Code              *publicid.Code         // nil: any
+	SeatID            string                 // empty: any; it requires EventID, and excludes Order and Code
+	After             string
+	Limit             int
+	Scope             *access.Identity
+	// List returns what a cursor is bound to, given the epoch of the event that it points into. A restore changes the
+	// epoch, and so invalidates cursors.
+	List func(epoch string) []string
+}
+
+// bookingWalk scans for bookings.
+type bookingWalk struct {
+	walk
+	BookingQuery
+	found  []position // by the last scan
+	want   int        // how many a scan should find
+	orders int        // how many the last scan could look at
+}
+
+// Bookings returns one page of bookings. read may get parts: see WholeBooking. In a search for orders or a code it also gets
+// bookings of other events than the query's, since their later parts may be in that event.
+func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
+	w := bookingWalk{BookingQuery: q}
+	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && (!q.Order.IsZero() || q.Code != nil) {
+		w.walk, err = newWalk(ctx, c, q.Scope, "")
+		w.Order.Reaches = q.Scope.Reaches
+	}
+	if err == nil && q.After != "" {
+		w.at, err = w.resume(ctx)
+	}
+	if err != nil {
+		return out, err
+	}
+	p := page[T]{read: read, limit: q.Limit, items: []T{}}
+	if err := w.run(ctx, func(g *raftfsm.Group) (bool, error) {
+		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
+			return false, err
+		}
+		for _, at := range w.found {
+			ref, err := c.ByNumber(ctx, at.group, at.event)
+			if err == nil {
+				err = p.offer(at, Ref{ref, at.number})
+			}
+			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
+				return false, err
+			}
+		}
+		return true, nil
+	}); err != nil || !p.more {
+		return Page[T]{p.items, "", w.partial}, err
+	}
+	ref, err := c.ByNumber(ctx, p.last.group, p.last.event)
+	if err != nil {
+		return out, err
+	}
+	return Page[T]{p.items, p.last.cursor(q.List(ref.Epoch)), w.partial}, nil
+}
+
+// scan sets found to the next bookings of a group, and advances past them.
+func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) error {
+	switch w.found, w.want = w.found[:0], want; {
+	case w.SeatID != "":
+		return w.scanSeat(ctx)
+	case w.Code != nil:
+		return w.scanCode(ctx, g)
+	case w.Order.IsZero():
+		return g.View(w.scanBookings)
+	}
+	return g.ViewOffice(w.scanOrders)
+}
+
+// scanBookings scans up to ScanAtOnce bookings. Each event counts as one more, since most may have no matching booking.
+func (w *bookingWalk) scanBookings(s *shard.State) {
+	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want && !w.leaveGroup(s); budget-- {
+		if w.skipEvent(s) {
+			continue
+		}
+		scan := shard.BookingScan{
+			Event: w.at.event, After: w.at.number, Holder: w.HolderID, State: w.State, Parts: w.only != nil,
+			Look: budget, Most: w.want - len(w.found),
+		}
+		w.buf = s.ScanBookings(&scan, w.buf[:0])
+		for _, n := range w.buf {
+			w.found = append(w.found, position{w.at.group, w.at.event, n})
+		}
+		budget, w.at.number = scan.Look, scan.After
+		if scan.After >= s.Event(w.at.event).Bookings() {
+			w.at.event, w.at.number = w.at.event+1, 0
+		}
+	}
+}
+
+// scanOrders scans up to ScanAtOnce orders. It begins with few, since what it finds beyond the page is found again for the next one.
+func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
+	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
+	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, w.orders, false
+	for _, at := range o.FindOrders(&w.Order, nil) {
+		if w.selects(o, at) {
+			w.found = append(w.found, position{w.at.group, at.Event, at.Booking})
+		}
+	}
+	if w.at.event, w.at.number = w.Order.After.Event, w.Order.After.Booking; w.Order.Done {
+		w.at = position{group: w.at.group + 1}
+	}
+}
+
+// selects reports whether a booking that a search has found has the query's state and holder, and can be of its event.
+func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
+	ev := o.Seats().Event(at.Event)
+	if w.State != 0 && ev.Booking(at.Booking).State != w.State || w.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.HolderID {
+		return false
+	}
+	return w.EventID == "" || ev.ID() == w.EventID || ev.Booking(at.Booking).Bundle != 0
+}
+
+// resume decodes the query's cursor. If this replica does not have its booking yet, resume waits until it has caught up.
+func (w *bookingWalk) resume(ctx context.Context) (position, error) {
+	// The checksum includes the event's epoch, so the event must be found before the cursor can be checked.
+	at, _ := parseCursor(w.After, nil)
+	ref, err := w.catalog.Owner(ctx, at.group, at.event, at.group != 0, input.ErrCursor)
+	if err != nil {
+		return at, err
+	}
+	if _, valid := parseCursor(w.After, w.List(ref.Epoch)); !valid || w.only != nil && ref.ID != w.only.ID {
+		return at, input.ErrCursor
+	}
+	if !w.Scope.Reaches(ref.ID) {
+		return at, nil // earlier releases gave out such cursors
+	}
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		if _, known := v.Inventory().BookingInfo(at.number); !known {
+			return inventory.ErrUnknownBooking
+		}
+		return nil
+	})
+	switch {
+	case !errors.Is(err, inventory.ErrUnknownBooking):
+		return at, err
+	case w.Scope != nil && w.Scope.Role == access.Buyer:
+		return at, nil // anybody can make a cursor, and an error would tell how many bookings others have
+	}
+	return at, input.ErrCursor
+}

@@ -1,0 +1,63 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// CancelledElsewhere reports whether a booking is part of a multi-event booking that is cancelled, or that is bound to be because
+// one of its events was cancelled with refunds. The part's own record learns that only later, in the background. The groups of
+// all parts are read at the consistency level of ctx. A booking of one event costs one local read.
+func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) {
+	ref, set := b.Event, b.Event.Replicas
+	var info inventory.BookingInfo
+	var bundle shard.BundleInfo
+	err = set.RetryAfterCatchUp(ctx, ref.Group, func() error {
+		found := false
+		if err := txn.Group(set, ref.Group, func(s *shard.State) {
+			info, found = s.Event(ref.No).BookingInfo(b.Number)
+			bundle, _ = s.Bundle(info.Bundle)
+		}); err != nil || found {
+			return err
+		}
+		return inventory.ErrUnknownBooking
+	})
+	if errors.Is(err, inventory.ErrUnknownBooking) {
+		return false, nil
+	} else if err != nil || bundle.Number == 0 {
+		return false, err
+	}
+	ctx = replicas.OneRead(ctx)
+	view := func(group int, fn func(*boxoffice.Office)) error {
+		if err := set.AwaitFreshness(ctx, group); err != nil {
+			return err
+		}
+		return set.Reader(group).ViewOffice(fn)
+	}
+	home, at := ref.Group, bundle.Number
+	if bundle.Home != 0 {
+		home, at = int(bundle.Home), bundle.At
+	}
+	err = view(home, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(at) })
+	isPart := func(p shard.Part) bool {
+		return cmp.Or(int(p.Group), home) == ref.Group && p.Event == ref.No && p.Hold == info.Hold
+	}
+	if err != nil || !slices.ContainsFunc(bundle.Parts, isPart) { // after a recovery, another booking may have this number
+		return false, err
+	}
+	cancelled = bundle.State == shard.BundleCancelled
+	for _, p := range bundle.Parts {
+		if err := view(cmp.Or(int(p.Group), home), func(o *boxoffice.Office) { cancelled = cancelled || o.Cancellation(p.Event).Refund }); err != nil {
+			return false, err
+		}
+	}
+	return cancelled, nil
+}

@@ -1,0 +1,79 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// scanCode tries the next event of a group that can have the query's code. Few can, so it reads hardly any archived event.
+func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
+	at := w.at
+	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 {
+		at.event, at.number = at.event+skipped, 0
+	}
+	exists, wanted := false, false
+	if err := g.View(func(s *shard.State) {
+		if exists = int(at.event) < s.Events(); exists {
+			wanted = !s.Deleted(at.event) && w.scope.Reaches(s.Facts(at.event).ID)
+		}
+	}); err != nil {
+		return err
+	}
+	if w.at = (position{group: at.group, event: at.event + 1}); !exists {
+		w.at = position{group: at.group + 1}
+	}
+	if !wanted {
+		return nil
+	}
+	ref, err := w.catalog.ByNumber(ctx, at.group, at.event)
+	if errors.Is(err, shard.ErrUnknownEvent) {
+		return nil // it was deleted meanwhile
+	} else if err != nil {
+		return err
+	}
+	numbers := ref.Ciphers.Bookings(*w.Code, nil)
+	slices.Sort(numbers)
+	return g.ViewOffice(func(o *boxoffice.Office) {
+		for _, n := range numbers {
+			found := boxoffice.OrderAt{Event: at.event, Booking: n}
+			if n > at.number && o.Seats().BookingIsShown(at.event, n) && w.selects(o, found) && o.OrderMatches(&w.Order, found) {
+				w.found = append(w.found, position{at.group, at.event, n})
+			}
+		}
+	})
+}
+
+// Code returns the code of the booking that contains one event's booking. It is empty if the group of the first event has lost
+// that booking, or does not know it yet.
+func Code(ctx context.Context, b Ref) (string, error) {
+	whole, err := WholeBooking(ctx, b)
+	if errors.Is(err, inventory.ErrUnknownBooking) {
+		return "", nil
+	} else if err != nil {
+		return "", err
+	}
+	return whole.Event.BookingCode(whole.Number), nil
+}
+
+// BuyerName returns the buyer's name of the booking that contains b, or "". It is a later step of a read.
+func BuyerName(ctx context.Context, b Ref) (name string, err error) {
+	whole, err := WholeBooking(ctx, b)
+	if errors.Is(err, inventory.ErrUnknownBooking) {
+		return "", nil
+	} else if err != nil {
+		return "", err
+	}
+	err = txn.Local(ctx, whole.Event, func(v txn.View) error {
+		name = v.Office.Order(v.No, whole.Number).BuyerName
+		return nil
+	})
+	return name, err
+}

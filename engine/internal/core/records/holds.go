@@ -1,0 +1,89 @@
+package records
+
+import (
+	"context"
+	"errors"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
+)
+
+// HoldQuery has the fields of engine.HoldQuery, after validation.
+type HoldQuery struct {
+	HolderID, EventID, After string
+	Limit                    int
+	Scope                    *access.Identity
+}
+
+// Holds returns one page of a holder's active holds. A multi-event hold is in each event's list, and once in the list of all
+// events.
+func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (out Page[T], err error) {
+	w, err := newWalk(ctx, c, q.Scope, q.EventID)
+	if err != nil {
+		return out, err
+	}
+	list := []string{"holds", q.EventID, q.HolderID}
+	if q.After != "" {
+		var valid bool
+		if w.at, valid = parseCursor(q.After, list); !valid || !c.Replicas.Has(w.at.group) {
+			return out, input.ErrCursor
+		}
+	}
+	p := page[T]{read: read, limit: q.Limit, items: []T{}}
+	err = w.run(ctx, func(g *raftfsm.Group) (bool, error) {
+		at := w.at
+		if err := g.View(func(s *shard.State) { at.event = w.scanHolds(s, q.HolderID, g.Now()) }); err != nil {
+			return false, err
+		}
+		for _, at.number = range w.buf {
+			whole, ok, err := w.listedHold(ctx, at)
+			if ok {
+				err = p.offer(at, whole)
+			}
+			if errors.Is(err, shard.ErrUnknownEvent) {
+				continue // the event has just been deleted, with its holds
+			}
+			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
+				return false, err
+			}
+		}
+		return true, nil
+	})
+	if out.Items, out.Incomplete = p.items, w.partial; p.more {
+		out.Next = p.last.cursor(list)
+	}
+	return out, err
+}
+
+// listedHold returns the hold that the list has for one event's hold, if any.
+func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err error) {
+	whole, ok, err := wholeHold(w.catalog.Replicas, at)
+	if err != nil || !ok || w.only == nil && whole != at {
+		return r, false, err
+	}
+	ref, err := w.catalog.ByNumber(ctx, whole.group, whole.event)
+	return Ref{ref, whole.number}, err == nil, err
+}
+
+// scanHolds scans up to ScanAtOnce holds, and stops at the first event in which the holder has any. It returns that event,
+// and leaves its holds in w.buf.
+func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32) {
+	w.buf = w.buf[:0]
+	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0 && !w.leaveGroup(s); budget-- {
+		if w.skipEvent(s) {
+			continue
+		}
+		if event = w.at.event; !s.Archived(event) { // an archived event has no holds
+			ev := s.Event(event)
+			if w.buf, w.at.number, budget = ev.HoldsOf(holder, now, w.at.number, budget, w.buf); w.at.number < ev.LastHold() {
+				continue
+			}
+		}
+		w.at.event, w.at.number = event+1, 0
+	}
+	return event
+}

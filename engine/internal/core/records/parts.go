@@ -1,0 +1,140 @@
+// Package records finds holds and bookings in the state: those of a page of a list, and the parts of those over several
+// events. In the log, such a hold or booking is a bundle. Package claims creates and ends bundles over several groups.
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Part is one event's part of a bundle.
+type Part struct {
+	Event          *catalog.Event
+	Hold           uint32
+	Booking        uint32   // 0: none
+	Seats          []uint32 // empty if the part's records are gone
+	Token, Version uint64   // the hold's fencing token, and the event's version
+}
+
+// Parts reads the parts of a bundle whose first event is home.
+func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
+	ctx = replicas.OneRead(ctx)
+	parts := make([]Part, len(b.Parts))
+	for i, p := range b.Parts {
+		ref, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
+		if errors.Is(err, shard.ErrUnknownEvent) {
+			err = inventory.ErrUnknownHold // an ended hold goes with the first of its events that is deleted
+		}
+		if err != nil {
+			return nil, err
+		}
+		err = txn.Read(ctx, ref, func(v txn.View) error {
+			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
+			if parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p); len(parts[i].Seats) == 0 {
+				return inventory.ErrUnknownHold // this replica may be behind
+			}
+			return nil
+		})
+		if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
+			return nil, err
+		}
+	}
+	return parts, nil
+}
+
+// partSeats returns the seats of a part's hold or, once the hold's record is gone, of its booking. booking
+// is the booking's number, 0 if there is none.
+func partSeats(s *shard.State, t shard.Txn, p shard.Part) (seats []uint32, booking uint32) {
+	ev := s.Event(p.Event)
+	if info, ok := ev.HoldInfo(p.Hold); ok {
+		return info.Seats, info.Booking
+	}
+	if p.Group != 0 {
+		joined, _ := s.JoinedBundle(t)
+		for _, q := range joined.Parts {
+			if q.Event == p.Event && q.Hold == p.Hold {
+				p = q
+			}
+		}
+	}
+	info, _ := ev.BookingInfo(p.Booking)
+	return info.Seats, info.Number
+}
+
+// Ref names a hold or a booking.
+type Ref struct {
+	Event  *catalog.Event
+	Number uint32
+}
+
+// WholeBooking returns the booking that contains one event's booking: the first part of its bundle, or else b itself. The
+// error is ErrUnknownBooking if the group of the first event does not know the bundle, or not yet.
+func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
+	ref, set := b.Event, b.Event.Replicas
+	var info inventory.BookingInfo
+	var bundle shard.BundleInfo
+	if err := txn.Group(set, ref.Group, func(s *shard.State) {
+		info, _ = s.Event(ref.No).BookingInfo(b.Number)
+		bundle, _ = s.Bundle(info.Bundle)
+	}); err != nil || bundle.Number == 0 {
+		return b, err
+	}
+	home, at := ref.Group, bundle.At
+	if bundle.Home != 0 {
+		home = int(bundle.Home)
+		if err := set.RetryAfterCatchUp(ctx, home, func() error {
+			if err := txn.Group(set, home, func(s *shard.State) { bundle, _ = s.Bundle(at) }); err != nil {
+				return err
+			}
+			// After a recovery, another booking may have this number.
+			isPart := func(p shard.Part) bool { return int(p.Group) == ref.Group && p.Event == ref.No && p.Hold == info.Hold }
+			if !slices.ContainsFunc(bundle.Parts, isPart) || bundle.Parts[0].Booking == 0 {
+				return inventory.ErrUnknownBooking
+			}
+			return nil
+		}); err != nil {
+			return Ref{}, err
+		}
+	}
+	first, err := ref.Catalog.ByNumber(ctx, home, bundle.Parts[0].Event)
+	return Ref{first, bundle.Parts[0].Booking}, err
+}
+
+// WholeHold is WholeBooking for a hold. Its error is then ErrUnknownHold.
+func WholeHold(ctx context.Context, h Ref) (Ref, error) {
+	whole, ok, err := wholeHold(h.Event.Replicas, position{h.Event.Group, h.Event.No, h.Number})
+	if !ok || err != nil {
+		return Ref{}, cmp.Or(err, inventory.ErrUnknownHold)
+	}
+	first, err := h.Event.Catalog.ByNumber(ctx, whole.group, whole.event)
+	return Ref{first, whole.number}, err
+}
+
+// wholeHold returns the position of the hold that contains one event's hold: the first part of its bundle, or else at
+// itself. ok is false if the group of the first event does not know the bundle.
+func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err error) {
+	var bundle shard.BundleInfo
+	if err := txn.Group(set, at.group, func(s *shard.State) {
+		info, _ := s.Event(at.event).HoldInfo(at.number)
+		bundle, _ = s.Bundle(info.Bundle)
+	}); err != nil || bundle.Number == 0 {
+		return at, true, err
+	}
+	home := at.group
+	if bundle.Home != 0 {
+		home = int(bundle.Home)
+		err = txn.Group(set, home, func(s *shard.State) { bundle, _ = s.Bundle(bundle.At) })
+	}
+	if err != nil || len(bundle.Parts) == 0 {
+		return at, false, err
+	}
+	return position{home, bundle.Parts[0].Event, bundle.Parts[0].Hold}, true, nil
+}

@@ -1,0 +1,139 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+)
+
+// ScanAtOnce is how many records are scanned under one lock of a group's state, which takes about 100 µs.
+const ScanAtOnce = 4096
+
+// position is the place of a hold or a booking in a list. Lists are in ascending order of positions.
+type position struct {
+	group         int
+	event, number uint32
+}
+
+// cursor encodes a position. It is valid only for a list with the same name.
+func (p position) cursor(list []string) string {
+	b := binary.BigEndian.AppendUint32([]byte{byte(p.group)}, p.event)
+	return publicid.SealPosition(binary.BigEndian.AppendUint32(b, p.number), list...)
+}
+
+// parseCursor decodes a position. valid says whether the cursor is for a list with this name.
+func parseCursor(text string, list []string) (p position, valid bool) {
+	b, valid := publicid.OpenPosition(text, list...)
+	if len(b) != 9 {
+		return p, false
+	}
+	return position{int(b[0]), binary.BigEndian.Uint32(b[1:]), binary.BigEndian.Uint32(b[5:])}, valid
+}
+
+// walk scans the records of all events, or of one.
+type walk struct {
+	catalog *catalog.Catalog
+	scope   *access.Identity // events out of its scope are skipped unread
+	only    *catalog.Event   // nil: all events
+	at      position         // the last position that was scanned
+	last    int              // the last group to scan
+	buf     []uint32
+	partial bool // a halted group was left out
+}
+
+// newWalk begins before the first record of an event, or of all events if eventID is empty.
+func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, eventID string) (w walk, err error) {
+	w = walk{catalog: c, scope: scope, at: position{group: 1}, last: c.Replicas.Groups() - 1}
+	if eventID != "" {
+		if !scope.Reaches(eventID) {
+			return w, fmt.Errorf("%w: %s", shard.ErrUnknownEvent, eventID)
+		}
+		if w.only, err = c.Visible(ctx, eventID); err == nil {
+			w.last, w.at = w.only.Group, position{group: w.only.Group, event: w.only.No}
+		}
+	}
+	return w, err
+}
+
+// run calls step until it returns false, or the walk has passed its last group. step must advance w.at. A walk over
+// all events leaves out the groups that have halted.
+func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
+	set := w.catalog.Replicas
+	for fresh := 0; w.at.group <= w.last; {
+		more, err := false, cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
+		if err == nil && fresh != w.at.group {
+			fresh = w.at.group
+			err = set.AwaitFreshness(ctx, fresh)
+		}
+		if err == nil {
+			more, err = step(set.Reader(fresh))
+		}
+		if w.only == nil && errors.Is(err, outcome.ErrHalted) {
+			w.at, w.partial = position{group: fresh + 1}, true
+		} else if err != nil || !more {
+			return err
+		}
+	}
+	return nil
+}
+
+// leaveGroup moves on to the next group and returns true, if the current one has no more events to scan.
+func (w *walk) leaveGroup(s *shard.State) bool {
+	done := int(w.at.event) >= s.Events() || w.only != nil && w.at.event != w.only.No
+	if done {
+		w.at = position{group: w.at.group + 1}
+	}
+	return done
+}
+
+// skipEvent moves on to the next event and returns true, if the current one is out of scope.
+func (w *walk) skipEvent(s *shard.State) bool {
+	skip := !w.scope.Reaches(s.Facts(w.at.event).ID)
+	if skip {
+		w.at.event, w.at.number = w.at.event+1, 0
+	}
+	return skip
+}
+
+// Read reads a record that a scan has found. ok is false if it does not belong in the list.
+type Read[T any] func(Ref) (item T, ok bool, err error)
+
+// Page is one page of a list.
+type Page[T any] struct {
+	Items      []T
+	Next       string // the cursor of the next page, or ""
+	Incomplete bool   // records in halted groups, or with a part in one, were left out
+}
+
+// page collects the items of one page. Only an item that belongs in the list can show that there is another page, and the
+// cursor is the position of the page's own last item. So neither depends on records that the caller may not see.
+type page[T any] struct {
+	read  Read[T]
+	limit int
+	items []T
+	last  position // of the last item
+	more  bool
+}
+
+// offer reads the record r that the scan has found at a position.
+func (p *page[T]) offer(at position, r Ref) error {
+	item, ok, err := p.read(r)
+	switch {
+	case err != nil || !ok:
+	case len(p.items) == p.limit:
+		p.more = true
+	default:
+		p.items, p.last = append(p.items, item), at
+	}
+	return err
+}

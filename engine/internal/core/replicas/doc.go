@@ -1,0 +1,13 @@
+// Package replicas finds the replica that serves a request. A process has one replica of each Raft
+// group, or several with Config.Replicas. Set chooses among them and the other nodes:
+//
+//   - Reader is the replica to read from, and Leader the one that leads a group.
+//   - Propose sends a command to the group's leader, on any node, and waits out elections.
+//   - AwaitFreshness waits until Reader is as new as the context's Level asks for.
+//   - RetryAfterCatchUp confirms a rejection that may be due to a replica that is behind.
+//
+// The package works with numbers of groups, commands and states. Start reading at set.go, then
+// propose.go, which every claim uses.
+//
+// [OpenNodes] fills a Set at startup, after it has checked the [Identity] of the data directory.
+package replicas

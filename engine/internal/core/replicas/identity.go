@@ -1,0 +1,221 @@
+package replicas
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/raftfsm/backup"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/store"
+)
+
+// This file reads and writes the identity of a data directory. The file engine.json holds the
+// names of the directory's nodes and the settings that were fixed when it was first used. Without
+// that file, no node could continue the directory's logs.
+//
+// LoadIdentity reads the identity and compares it with the configuration, or creates it; LoadMember does so
+// for a node of a cluster. The caller must have locked the directory.
+
+const (
+	defaultGroups = 8
+	fileName      = "engine.json"
+)
+
+// Identity holds what was fixed when the data directory was first used.
+type Identity struct {
+	NodeIDs  []string   `json:"node_ids"` // one for each replica
+	Groups   int        `json:"groups"`
+	LogStore store.Kind `json:"log_store"`
+	// RenameTo is the new name of the directory's only node while it is being renamed; see rename.
+	RenameTo string `json:"rename_to,omitempty"`
+	// Member is set for a node of a cluster, and nil for a single node.
+	Member *Membership `json:"member,omitempty"`
+}
+
+// DirSettings holds the engine's configuration. A zero field accepts what the directory has.
+type DirSettings struct {
+	Dir      string
+	Replicas int
+	Groups   int
+	LogStore store.Kind
+	Logger   *slog.Logger
+
+	// For a node of a cluster.
+	NodeID string
+	Voters int
+}
+
+// MismatchError reports a setting that is invalid, or that does not match the data directory.
+type MismatchError struct {
+	Field   string // of engine.Config
+	Problem string
+}
+
+func (e *MismatchError) Error() string { return fmt.Sprintf("usher: %s: %s", e.Field, e.Problem) }
+
+// LoadIdentity reads the directory's identity and compares it with the configuration, or creates one. It
+// returns a *MismatchError, disk.ErrDamaged or an error of the file system.
+func LoadIdentity(w *DirSettings) (*Identity, error) {
+	id, err := readIdentity(w.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if id == nil {
+		return makeIdentity(w)
+	}
+	replicas := max(w.Replicas, 1)
+	switch {
+	case w.Replicas != 0 && replicas != len(id.NodeIDs):
+		return nil, &MismatchError{"Replicas", fmt.Sprintf("must be %d, not %d: %s was created with that number", len(id.NodeIDs), replicas, w.Dir)}
+	case w.Groups != 0 && w.Groups != id.Groups:
+		return nil, &MismatchError{"Groups", fmt.Sprintf("must be %d, not %d: %s was created with that number", id.Groups, w.Groups, w.Dir)}
+	case w.LogStore != "" && w.LogStore != id.LogStore:
+		return nil, &MismatchError{"LogStore", fmt.Sprintf("must be %q, not %q: %s was created with that log store", id.LogStore, w.LogStore, w.Dir)}
+	}
+	return id, nil
+}
+
+// readIdentity returns the directory's identity, or nil if the directory is new.
+func readIdentity(dir string) (*Identity, error) {
+	path := filepath.Join(dir, fileName)
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, os.ErrNotExist) {
+		if hasData(dir) {
+			return nil, fmt.Errorf("%w: %s is missing, but the directory has logs. Restore the file: a node with a new identity cannot continue them", disk.ErrDamaged, path)
+		}
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("usher: %w", err)
+	}
+	var id Identity
+	if err = json.Unmarshal(raw, &id); err == nil && !id.isValid() {
+		err = errors.New("a node's name, the number of groups or the log store is not valid")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s cannot be used: %w", disk.ErrDamaged, path, err)
+	}
+	if id.RenameTo != "" { // an earlier rename was interrupted
+		return &id, id.rename(dir, id.RenameTo)
+	}
+	return &id, nil
+}
+
+// rename gives a single node another name. It saves the new name first, so that the next start
+// after a crash finishes the rename. A group whose only voter has another name never gets a leader.
+func (id *Identity) rename(dir, to string) error {
+	id.RenameTo = to
+	if err := id.Save(dir); err != nil {
+		return err
+	}
+	if err := backup.RenameVoter(dir, id.Groups, id.LogStore, to); err != nil {
+		return fmt.Errorf("usher: the node of %s could not be renamed to %q: %w", dir, to, err)
+	}
+	id.NodeIDs, id.RenameTo = []string{to}, ""
+	return id.Save(dir)
+}
+
+// hasData reports whether a node has worked in the directory. The identity is written before
+// anything else.
+func hasData(dir string) bool {
+	for _, name := range []string{"groups", replicaID(0)} {
+		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			return true
+		}
+	}
+	return false
+}
+
+func replicaID(i int) string { return fmt.Sprintf("replica-%d", i) }
+
+func (id *Identity) isValid() bool {
+	for _, n := range id.NodeIDs {
+		if !IsNodeID(n) {
+			return false
+		}
+	}
+	return len(id.NodeIDs) > 0 && 1 <= id.Groups && id.Groups <= MaxGroups && (id.LogStore == store.WAL || id.LogStore == store.Bolt)
+}
+
+// IsNodeID reports whether n is allowed as a node's name.
+func IsNodeID(n string) bool { return chart.IsID(n) && strings.Trim(n, ".") != "" }
+
+// FreshNodeID returns a new random name for a node.
+func FreshNodeID() (string, error) {
+	var b [6]byte
+	if _, err := rand.Read(b[:]); err != nil {
+		return "", err
+	}
+	return "node-" + hex.EncodeToString(b[:]), nil
+}
+
+func makeIdentity(w *DirSettings) (*Identity, error) {
+	if err := w.Check(); err != nil {
+		return nil, err
+	}
+	id := &Identity{Groups: w.Groups, LogStore: w.LogStore}
+	if id.Groups == 0 {
+		id.Groups = defaultGroups
+	}
+	if id.LogStore == "" {
+		id.LogStore = store.WAL
+	}
+	if w.Replicas > 1 {
+		for i := range w.Replicas {
+			id.NodeIDs = append(id.NodeIDs, replicaID(i))
+		}
+	} else {
+		name, err := FreshNodeID()
+		if err != nil {
+			return nil, err
+		}
+		id.NodeIDs = []string{name}
+	}
+	return id, id.Save(w.Dir)
+}
+
+// Check returns a [MismatchError] for a value that no data directory can have.
+func (w *DirSettings) Check() error {
+	switch {
+	case w.Groups < 0 || w.Groups > MaxGroups:
+		return &MismatchError{"Groups", fmt.Sprintf("must be 1 to 64, not %d", w.Groups)}
+	case w.LogStore != "" && w.LogStore != store.WAL && w.LogStore != store.Bolt:
+		return &MismatchError{"LogStore", fmt.Sprintf("must be %q or %q, not %q", store.WAL, store.Bolt, w.LogStore)}
+	case w.Replicas != 0 && w.Replicas != 1 && w.Replicas != 3 && w.Replicas != 5:
+		return &MismatchError{"Replicas", fmt.Sprintf("must be 1, 3 or 5, not %d", w.Replicas)}
+	}
+	return nil
+}
+
+// MakeGroups creates the directories of all groups.
+func (id *Identity) MakeGroups(dir string) error {
+	for g := range id.Groups + 1 {
+		if err := disk.MakeDir(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g))); err != nil {
+			return fmt.Errorf("usher: data directory: %w", err)
+		}
+	}
+	return nil
+}
+
+// Save writes the identity atomically.
+func (id *Identity) Save(dir string) error {
+	raw, err := json.MarshalIndent(id, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := disk.MakeDir(dir); err != nil {
+		return fmt.Errorf("usher: data directory: %w", err)
+	}
+	if err := disk.ReplaceFile(filepath.Join(dir, fileName), append(raw, '\n'), true); err != nil {
+		return fmt.Errorf("usher: data directory: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,116 @@
+package replicas
+
+import (
+	"crypto/rand"
+	"fmt"
+
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/peertls"
+)
+
+// Membership is the part of the identity that concerns the cluster.
+type Membership struct {
+	Cluster     directory.ID128    `json:"cluster"`
+	Incarnation directory.ID128    `json:"incarnation"`
+	Voters      int                `json:"voters"`
+	Founders    []directory.Member `json:"founders,omitempty"`
+	// Used: the groups have been opened. A group that is missing later was lost.
+	Used bool `json:"used"`
+}
+
+// Joined returns what the identity says about the cluster.
+func (id *Identity) Joined() bootstrap.Joined {
+	m := id.Member
+	return bootstrap.Joined{Cluster: m.Cluster, Founders: m.Founders, Groups: id.Groups, Voters: m.Voters}
+}
+
+// LoadMember is LoadIdentity for a node of a cluster. The directory of a single node becomes that of a new
+// cluster's first node, under the name in w. If the directory has data, settings that apply only to
+// new directories are ignored, so that every node can always be started with the same
+// configuration.
+func LoadMember(w *DirSettings) (*Identity, error) {
+	id, err := readIdentity(w.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if id != nil && (hasData(w.Dir) || id.Member != nil && !id.Member.Cluster.IsZero()) {
+		w.logIgnored(id)
+	} else {
+		alone := *w
+		alone.Replicas = 0
+		if id, err = LoadIdentity(&alone); err != nil {
+			return nil, err
+		}
+	}
+	if len(id.NodeIDs) > 1 {
+		return nil, &MismatchError{"Cluster", fmt.Sprintf("%s cannot join a cluster: it has %d replicas for one process", w.Dir, len(id.NodeIDs))}
+	}
+	voters := w.Voters
+	if voters == 0 {
+		voters = 3
+	}
+	switch {
+	case id.Member != nil && id.Member.Cluster.IsZero() && (w.NodeID != "" && w.NodeID != id.NodeIDs[0] || id.Member.Voters != voters):
+		// The node has never been admitted to a cluster, so no other node knows its old name.
+		return id, id.becomeNewMember(w, voters)
+	case id.Member != nil:
+		if w.NodeID != "" && w.NodeID != id.NodeIDs[0] && peertls.ReplacementNumber(id.NodeIDs[0], w.NodeID) == 0 {
+			return nil, &MismatchError{"Cluster.NodeID", fmt.Sprintf("%s belongs to node %q, not %q", w.Dir, id.NodeIDs[0], w.NodeID)}
+		}
+		return id, nil
+	case hasData(w.Dir):
+		return id, id.bootstrapCluster(w, voters)
+	}
+	return id, id.becomeNewMember(w, voters)
+}
+
+// logIgnored logs the settings that are ignored because the directory has other values.
+func (w *DirSettings) logIgnored(id *Identity) {
+	var differ []any
+	if w.Groups != 0 && w.Groups != id.Groups {
+		differ = append(differ, "groups", id.Groups, "groups_asked", w.Groups)
+	}
+	if w.LogStore != "" && w.LogStore != id.LogStore {
+		differ = append(differ, "log_store", id.LogStore, "log_store_asked", w.LogStore)
+	}
+	if m := id.Member; m != nil && w.Voters != 0 && w.Voters != m.Voters {
+		differ = append(differ, "voters", m.Voters, "voters_asked", w.Voters)
+	}
+	if len(differ) > 0 {
+		w.Logger.Warn("usher: some settings are ignored: they apply only to new data directories", differ...)
+	}
+}
+
+// becomeNewMember makes this the identity of a node that does not belong to a cluster yet.
+func (id *Identity) becomeNewMember(w *DirSettings, voters int) error {
+	if w.NodeID != "" {
+		id.NodeIDs = []string{w.NodeID}
+	}
+	id.Member = &Membership{Voters: voters}
+	if _, err := rand.Read(id.Member.Incarnation[:]); err != nil {
+		return err
+	}
+	return id.Save(w.Dir)
+}
+
+// bootstrapCluster makes a single node the first node of a new cluster.
+func (id *Identity) bootstrapCluster(w *DirSettings, voters int) error {
+	if w.NodeID != "" && w.NodeID != id.NodeIDs[0] {
+		w.Logger.Info("usher: a single node starts a cluster and gets a new name", "was", id.NodeIDs[0], "node", w.NodeID)
+		if err := id.rename(w.Dir, w.NodeID); err != nil {
+			return err
+		}
+	}
+	m := &Membership{Voters: voters, Used: true}
+	if _, err := rand.Read(m.Incarnation[:]); err != nil {
+		return err
+	}
+	if _, err := rand.Read(m.Cluster[:]); err != nil {
+		return err
+	}
+	m.Founders = []directory.Member{{NodeID: id.NodeIDs[0], Incarnation: m.Incarnation, Version: raftfsm.ClusterVersion, State: directory.MemberActive}}
+	id.Member = m
+	return id.Save(w.Dir)
+}

@@ -1,0 +1,152 @@
+package replicas
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"sync"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/disk"
+)
+
+// This file opens the replicas of a process: one in memory, one or several in a data directory, or one that is a member
+// of a cluster.
+
+// NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
+type NodeConfig struct {
+	// Node has the settings that all replicas share. Groups and LogStore are zero if the caller has not chosen them.
+	Node       raftfsm.Config
+	Replicas   int
+	Cluster    *Cluster
+	Assembling func(string)
+}
+
+// opener is one call of OpenNodes.
+type opener struct {
+	NodeConfig
+	set  *Set
+	lock *disk.DirLock // on the data directory; nil once a node has taken it over
+}
+
+// OpenNodes opens the replicas and adds them to set. A new member of a cluster first waits until it has joined, or ctx ends.
+// Also after an error, the caller must close the nodes in set, and then the lock unless that is nil.
+func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, error) {
+	cfg.Node.Causes = new(command.VectorClock)
+	o := opener{NodeConfig: cfg, set: set}
+	err := o.open(ctx)
+	if m, ok := err.(*MismatchError); ok {
+		err = (*invalid.FieldError)(m)
+	}
+	return o.lock, disk.ExplainDeniedFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))
+}
+
+func (o *opener) open(ctx context.Context) (err error) {
+	if cfg := o.Node; cfg.InMemory {
+		cfg.NodeID, cfg.Voters, cfg.Groups, cfg.LogStore = "memory", []string{"memory"}, cmp.Or(cfg.Groups, 1), ""
+		return o.add(cfg)
+	}
+	// The lock comes first: without it, two engines could create an identity at the same moment, and one
+	// would then use a log that belongs to the other.
+	if o.lock, err = disk.LockDir(o.Node.Dir); err != nil {
+		return err
+	}
+	if why := disk.Misplaced(o.Node.Dir); why != "" {
+		o.Node.Logger.Warn("usher: " + why)
+	}
+	if o.Cluster != nil {
+		return o.openMember(ctx)
+	}
+	id, err := LoadIdentity(o.wanted())
+	switch {
+	case err != nil:
+		return err
+	case id.Member != nil:
+		return input.Invalid("Cluster", "%s belongs to node %q of a cluster: it cannot be opened alone", o.Node.Dir, id.NodeIDs[0])
+	case len(id.NodeIDs) > 1:
+		return o.openSeveral(id)
+	}
+	cfg := o.nodeConfig(id, 0)
+	cfg.Voters, cfg.Resolve, cfg.Lock, o.lock = id.NodeIDs, func(string) (string, error) { return "", nil }, o.lock, nil
+	return o.add(cfg)
+}
+
+// wanted returns the settings that the data directory must agree with.
+func (o *opener) wanted() *DirSettings {
+	w := &DirSettings{Dir: o.Node.Dir, Replicas: o.Replicas, Groups: o.Node.Groups, LogStore: o.Node.LogStore, Logger: o.Node.Logger}
+	if o.Cluster != nil {
+		w.NodeID, w.Voters = o.Cluster.NodeID, o.Cluster.Voters
+	}
+	return w
+}
+
+// nodeConfig returns the settings of replica i of a data directory.
+func (o *opener) nodeConfig(id *Identity, i int) raftfsm.Config {
+	cfg := o.Node
+	cfg.NodeID, cfg.Groups, cfg.LogStore = id.NodeIDs[i], id.Groups, id.LogStore
+	return cfg
+}
+
+// add opens the only replica.
+func (o *opener) add(cfg raftfsm.Config) error {
+	n, err := raftfsm.OpenNode(cfg)
+	if n != nil {
+		o.set.Add(n)
+	}
+	return err
+}
+
+// openSeveral opens replicas that talk over loopback, each in a directory of its own.
+func (o *opener) openSeveral(id *Identity) error {
+	listeners, addrs, err := listen(id.NodeIDs)
+	if err != nil {
+		return err
+	}
+	nodes := make([]*raftfsm.Node, len(id.NodeIDs))
+	errs := make([]error, len(nodes))
+	var wg sync.WaitGroup
+	for i := range nodes {
+		cfg := o.nodeConfig(id, i)
+		cfg.Dir, cfg.Voters, cfg.Listener, cfg.SameProcess = filepath.Join(cfg.Dir, cfg.NodeID), id.NodeIDs, listeners[i], true
+		cfg.Resolve = func(n string) (string, error) { return addrs[n], nil }
+		wg.Go(func() {
+			if nodes[i], errs[i] = raftfsm.OpenNode(cfg); errs[i] != nil {
+				errs[i] = fmt.Errorf("%s: %w", cfg.NodeID, errs[i])
+			}
+		})
+	}
+	wg.Wait()
+	for _, n := range nodes {
+		if n != nil {
+			o.set.Add(n)
+		}
+	}
+	if err = errors.Join(errs...); err == nil {
+		raftfsm.ElectLeaders(nodes)
+	}
+	return err
+}
+
+// listen opens a loopback port for each replica.
+func listen(ids []string) ([]net.Listener, map[string]string, error) {
+	addrs := make(map[string]string)
+	var all []net.Listener
+	for _, id := range ids {
+		ln, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			for _, l := range all {
+				err = errors.Join(err, l.Close())
+			}
+			return nil, nil, err
+		}
+		all = append(all, ln)
+		addrs[id] = ln.Addr().String()
+	}
+	return all, addrs, nil
+}

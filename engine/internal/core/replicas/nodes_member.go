@@ -1,0 +1,142 @@
+package replicas
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/bootstrap"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/peertls"
+)
+
+// Cluster has the fields of engine.Cluster, and the engine's callbacks.
+type Cluster struct {
+	NodeID, Listen, Advertise, API, Zone string
+	Listener                             net.Listener
+	Join                                 []string
+	BootstrapExpect, Voters              int
+	ReadReplica, Insecure, ReplaceLost   bool
+	TLS                                  peertls.Files
+	ReplaceAfter                         time.Duration
+
+	Selling    func(group int) bool // as in raftfsm.ClusterConfig
+	BeforeLogs func()               // called once the port is open, before the logs are; may be nil
+	Version    uint32               // the cluster version that the node reports; 0 means this release's
+}
+
+// openMember opens the one replica of a node of a cluster. A new node first waits until it has joined a
+// cluster, or ctx ends.
+func (o *opener) openMember(ctx context.Context) error {
+	c := o.Cluster
+	id, err := LoadMember(o.wanted())
+	if err != nil {
+		if c.Listener != nil {
+			_ = c.Listener.Close() // err says more
+		}
+		return err
+	}
+	port, err := o.openPort(c, id)
+	if err != nil {
+		return err
+	}
+	if err := o.assemble(ctx, port, id); err != nil {
+		return errors.Join(err, port.Close())
+	}
+	if !id.Member.Used {
+		// Create the groups' directories before the groups. A group whose directory is missing later was
+		// lost, and must not be created again. A group that a crash kept from being created still has its
+		// directory.
+		if err := id.MakeGroups(o.Node.Dir); err != nil {
+			return errors.Join(err, port.Close())
+		}
+		id.Member.Used = true
+		if err := id.Save(o.Node.Dir); err != nil {
+			return errors.Join(err, port.Close())
+		}
+	}
+	cfg := o.nodeConfig(id, 0)
+	cfg.Lock, cfg.MustExist, o.lock = o.lock, true, nil
+	cfg.Cluster = &raftfsm.ClusterConfig{
+		Port: port, Join: c.Join, ReplaceAfter: c.ReplaceAfter, Selling: c.Selling, Joined: id.Joined(),
+	}
+	if c.BeforeLogs != nil {
+		c.BeforeLogs()
+	}
+	return o.add(cfg)
+}
+
+func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
+	ln := c.Listener
+	var err error
+	if ln == nil {
+		if ln, err = bootstrap.Listen(c.Listen, c.Insecure); err != nil {
+			return nil, fmt.Errorf("usher: cannot open the port for other nodes: %w", err)
+		}
+	}
+	var security *peertls.Security
+	if !c.Insecure {
+		security, err = peertls.Load(c.TLS, o.Node.Logger)
+		if err == nil {
+			err = security.BindTo(id.NodeIDs[0])
+		}
+		if err != nil {
+			return nil, errors.Join(err, ln.Close())
+		}
+	} else if a, ok := ln.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {
+		return nil, errors.Join(input.Invalid("Cluster.Insecure", "%s is not a loopback address, and plaintext is allowed only on loopback", a), ln.Close())
+	}
+	advertise := c.Advertise
+	if advertise == "" {
+		advertise = ln.Addr().String()
+		if a, ok := ln.Addr().(*net.TCPAddr); ok && a.IP.IsUnspecified() {
+			return nil, errors.Join(input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", a), ln.Close())
+		}
+	}
+	return bootstrap.Open(bootstrap.PortConfig{
+		Listener: ln, Security: security, Logger: o.Node.Logger, Joined: id.Joined(),
+		Self: directory.Member{
+			NodeID: id.NodeIDs[0], Incarnation: id.Member.Incarnation, Addr: advertise, API: c.API,
+			Zone: c.Zone, ReadReplica: c.ReadReplica, Version: cmp.Or(c.Version, raftfsm.ClusterVersion),
+		},
+	}), nil
+}
+
+// assemble waits until the node belongs to a cluster, and writes that cluster's id to the data directory.
+func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identity) error {
+	if !id.Member.Cluster.IsZero() {
+		return nil
+	}
+	c := o.Cluster
+	report := func(why string) { o.Node.Logger.Info("usher: no cluster yet", "why", why) }
+	if o.Assembling != nil {
+		report = o.Assembling
+	}
+	expect := c.BootstrapExpect
+	if expect == 0 && len(c.Join) == 0 && !c.ReadReplica {
+		expect = 1 // no other nodes to wait for: bootstrap a cluster of one node
+	}
+	j, err := port.Assemble(ctx, bootstrap.Config{Join: c.Join, Expect: expect, ReplaceLost: c.ReplaceLost, Report: report})
+	if err != nil {
+		return err
+	}
+	if o.Node.Groups != 0 && o.Node.Groups != j.Groups {
+		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number applies", "groups", j.Groups, "groups_asked", o.Node.Groups)
+	}
+	if j.NodeID != "" {
+		o.Node.Logger.Info("usher: this node has lost its data, so it joins the cluster under a new name", "was", id.NodeIDs[0], "node", j.NodeID)
+		id.NodeIDs = []string{j.NodeID}
+	}
+	id.Groups, id.Member.Cluster, id.Member.Founders, id.Member.Voters = j.Groups, j.Cluster, j.Founders, j.Voters
+	o.Node.Logger.Info("usher: this node belongs to a cluster", "cluster", j.Cluster, "founded_it", len(j.Founders) > 0, "groups", j.Groups)
+	if err := id.Save(o.Node.Dir); err != nil {
+		return err
+	}
+	port.SetCluster(j)
+	return nil
+}

@@ -1,0 +1,146 @@
+package replicas
+
+import (
+	"context"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/raftfsm/telemetry"
+)
+
+// MaxGroups is the highest number of groups, without the directory.
+const MaxGroups = 64
+
+const (
+	// ElectionWait bounds how long a call waits for a leader. An election can take three
+	// seconds, and many clients give up after ten without learning why.
+	ElectionWait = 8 * time.Second
+	backoff      = 20 * time.Millisecond
+)
+
+// Owner is the engine that owns the replicas. Set uses it only after an error, or while waiting.
+type Owner interface {
+	Done() <-chan struct{} // closed when the engine has ended
+	Err() error            // why it ended; nil while it runs
+}
+
+// Set holds the replicas of this process. Its methods may be called from any goroutine once all
+// nodes are added.
+type Set struct {
+	// Changes wakes callers that wait for a group to change. It can be used before nodes are added.
+	Changes Signal
+	// Tracer is nil if tracing is off. Set it before nodes are added.
+	Tracer *telemetry.Tracer
+
+	owner Owner
+	alone bool
+	nodes []*raftfsm.Node
+
+	// gaveUpAt holds, by group, the index of the entry for which Stale reads no longer wait.
+	gaveUpAt [MaxGroups + 1]atomic.Uint64
+
+	version atomic.Uint32 // a version that all nodes support; it never falls
+}
+
+// New returns a set without nodes. alone says that all replicas will be in this process, so none of
+// them can be behind another node.
+func New(owner Owner, alone bool) *Set { return &Set{owner: owner, alone: alone} }
+
+// Add adds an open node. Add all nodes before you call any other method.
+func (s *Set) Add(n *raftfsm.Node) { s.nodes = append(s.nodes, n) }
+
+// Nodes returns all nodes of this process, ordered by number.
+func (s *Set) Nodes() []*raftfsm.Node { return s.nodes }
+
+// Node returns the node that talks to other nodes for this process.
+func (s *Set) Node() *raftfsm.Node { return s.nodes[0] }
+
+// Groups returns the number of groups, including the directory (group 0).
+func (s *Set) Groups() int { return s.nodes[0].Groups() }
+
+// Has reports whether group is a group of events, and so not the directory.
+func (s *Set) Has(group int) bool { return group >= 1 && group < s.Groups() }
+
+// Alone reports whether all replicas are in this process.
+func (s *Set) Alone() bool { return s.alone }
+
+// Reader returns this process's replica of a group that has applied most. Its state never goes back
+// in time. It has every write that any replica of this process has acknowledged. Writes that another
+// node acknowledged may arrive a moment later, see AwaitFreshness.
+func (s *Set) Reader(group int) *raftfsm.Group {
+	best := s.nodes[0].Group(group)
+	for _, n := range s.nodes[1:] {
+		if g := n.Group(group); g.Applied() > best.Applied() {
+			best = g
+		}
+	}
+	return best
+}
+
+// Leader returns this process's replica that leads a group, or nil. A replica that has lost
+// leadership may not know it yet, so the highest term decides.
+func (s *Set) Leader(group int) *raftfsm.Group {
+	var best *raftfsm.Group
+	for _, n := range s.nodes {
+		if g := n.Group(group); g.IsLeader() && (best == nil || g.Term() > best.Term()) {
+			best = g
+		}
+	}
+	return best
+}
+
+// leaderNode returns this process's node that leads a group, or else the node that asks other
+// nodes.
+func (s *Set) leaderNode(group int) *raftfsm.Node {
+	if g := s.Leader(group); g != nil {
+		for _, n := range s.nodes {
+			if n.Group(group) == g {
+				return n
+			}
+		}
+	}
+	return s.nodes[0]
+}
+
+// StaleFor returns for how long this process has known no leader of a group; 0 if there is one. The
+// replica that last had a leader counts, because Reader shows at least its state.
+func (s *Set) StaleFor(group int) time.Duration {
+	var last time.Time
+	for _, n := range s.nodes {
+		since, stale := n.Group(group).Stale()
+		if !stale {
+			return 0
+		}
+		if since.After(last) {
+			last = since
+		}
+	}
+	return time.Since(last)
+}
+
+// WhileLeading calls start whenever a replica of this process begins to lead a shard group: see jobs.Runner.WhileLeading.
+func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raftfsm.Group)) {
+	for _, n := range s.nodes {
+		for group := 1; group < n.Groups(); group++ {
+			g := n.Group(group)
+			r.WhileLeading(g.Leadership(), func(term *jobs.Runner) { start(term, g) })
+		}
+	}
+}
+
+// backOff waits a moment before the next try, with jitter so that callers do not all return at once.
+// It returns false if ctx or the engine has ended.
+func (s *Set) backOff(ctx context.Context) bool {
+	t := time.NewTimer(backoff/2 + rand.N(backoff))
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return true
+	case <-ctx.Done():
+	case <-s.owner.Done():
+	}
+	return false
+}

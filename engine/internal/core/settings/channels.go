@@ -1,0 +1,154 @@
+package settings
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Channels are not part of an event's stored settings: the log keeps them with the seats, where Block changes them too.
+// A change of settings therefore carries only the difference.
+
+// channelEditor converts the channels that an event is to have to changes for the log.
+type channelEditor struct {
+	eventID string
+	chart   *chart.Index // by number
+	has     []string     // the names of the event's channels, in order
+
+	// The channel that has listed each key, section and seat so far.
+	keys, sections map[string]string
+	seats          map[uint32]string
+}
+
+// ChannelChanges returns the changes that give an event the wanted channels and no others. has are the names of its
+// current channels, in order.
+func ChannelChanges(eventID string, x *chart.Index, has []string, want map[string]eventspec.Channel) (inventory.ChannelChanges, error) {
+	d := channelEditor{eventID: eventID, chart: x, has: has, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
+	return d.changes(want)
+}
+
+func (d *channelEditor) changes(want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
+	if len(want) > inventory.MaxChannels {
+		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
+	}
+	for _, name := range d.has {
+		if _, stays := want[name]; !stays {
+			changes = append(changes, inventory.ChannelChange{Name: name, End: true})
+		}
+	}
+	for _, name := range input.SortedKeys(want) {
+		if !chart.IsID(name) {
+			return nil, input.Invalid("channels", "the name %q is not 1–64 of A-Z a-z 0-9 . _ -", name)
+		}
+		c, err := d.change(name, want[name])
+		if err != nil {
+			return nil, input.WithPath("channels."+name+".", err)
+		}
+		if c.SetSeats || c.Hash != [16]byte{} {
+			changes = append(changes, c)
+		}
+	}
+	return changes, nil
+}
+
+func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
+	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
+	if !slices.Contains(d.has, name) {
+		switch {
+		case want.Key == "":
+			return c, input.Invalid("key", "is required for a new channel")
+		case !c.SetSeats:
+			return c, input.Invalid("seat_ids", "or sections is required for a new channel")
+		}
+	}
+	if want.Key != "" {
+		if err := CheckChannelKey("key", want.Key); err != nil {
+			return c, err
+		}
+		if other, twice := d.keys[want.Key]; twice {
+			return c, input.Invalid("key", "%s", "is that of the channel "+other+" as well")
+		}
+		d.keys[want.Key], c.Hash = name, ChannelHash(d.eventID, want.Key)
+	}
+	if c.Seats, err = d.namedSeats(name, want.SeatIDs); err != nil {
+		return c, err
+	}
+	c.IfFree, err = d.seatsOfSections(name, want.Sections)
+	return c, err
+}
+
+func (d *channelEditor) namedSeats(name string, ids []string) (inventory.SeatRuns, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	seats, err := input.Seats(d.chart, ids, inventory.MaxBlockSeats, nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, seat := range seats {
+		if other, twice := d.seats[seat]; twice {
+			return nil, input.Invalid("seat_ids", "seat %s is also listed for channel %s", d.chart.ID(seat), other)
+		}
+		d.seats[seat] = name
+	}
+	return inventory.RunsOf(seats), nil
+}
+
+func (d *channelEditor) seatsOfSections(name string, sections []string) (inventory.SeatRuns, error) {
+	var seats []uint32
+	for i, section := range sections {
+		field := fmt.Sprintf("sections[%d]", i)
+		from, to, ok := d.chart.Shown().SectionRange(section)
+		if !ok {
+			return nil, input.Invalid(field, "the chart has no section %q", section)
+		}
+		if other, twice := d.sections[section]; twice {
+			return nil, input.Invalid(field, "section %q is also listed for channel %s", section, other)
+		}
+		d.sections[section] = name
+		for place := from; place < to; place++ {
+			seats = append(seats, d.chart.Number(place))
+		}
+	}
+	slices.Sort(seats)
+	return inventory.RunsOf(seats), nil
+}
+
+const minChannelKey = 8
+
+// CheckChannelKey rejects a key that is too short or not printable.
+func CheckChannelKey(field, key string) error {
+	if len(key) < minChannelKey {
+		return input.Invalid(field, "has %d characters, at least %d are needed", len(key), minChannelKey)
+	}
+	return input.CheckText(field, key)
+}
+
+// ErrChannelsTooLarge rejects channels that do not fit into one command.
+var ErrChannelsTooLarge = input.Invalid("channels", "list too many scattered seats for one request: add some of them later, with the action allot")
+
+// SetInitialChannels stores in the settings of a new event the channels that it is to be created with.
+func (s *Settings) SetInitialChannels(want map[string]eventspec.Channel, x *chart.Index) error {
+	changes, err := ChannelChanges(s.EventID(), x, nil, want)
+	if len(changes) == 0 {
+		return err
+	}
+	if s.FirstChannels = fields.Append(nil, &changes); len(s.FirstChannels) > inventory.MaxMetaLen/2 {
+		return ErrChannelsTooLarge
+	}
+	return nil
+}
+
+// InitialChannels returns what SetInitialChannels has stored.
+func (s *Settings) InitialChannels() (changes inventory.ChannelChanges, err error) {
+	err = fields.Read(s.FirstChannels, &changes)
+	return changes, err
+}
+
+// ChannelHash returns the form of a channel's key in the log. The key cannot be recovered from it.
+func ChannelHash(eventID, key string) [16]byte { return input.HalfFingerprint("channel", eventID, key) }

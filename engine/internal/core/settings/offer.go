@@ -1,0 +1,100 @@
+package settings
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// hides returns a function that reports whether a ticket type is reserved for others than the buyers of these channels.
+func (s *Settings) hides(channels []string) func(ticketType string) bool {
+	return func(ticketType string) bool {
+		r, reserved := s.ReservedTypes[ticketType]
+		return reserved && !slices.ContainsFunc(r.Channels, func(name string) bool { return slices.Contains(channels, name) })
+	}
+}
+
+// TypesFor returns only the ticket types that a buyer who belongs to these channels may have, and their rules. The rules name
+// no other types, so they are for showing and not for checking.
+func (s *Settings) TypesFor(channels []string) *pricing.Settings {
+	hidden := s.hides(channels)
+	p := &pricing.Settings{TicketTypes: without(s.TicketTypes, hidden), TicketRules: without(s.TicketRules, hidden)}
+	for name, rule := range p.TicketRules {
+		rule.Needs = slices.DeleteFunc(slices.Clone(rule.Needs), hidden)
+		p.TicketRules[name] = rule
+	}
+	return p
+}
+
+// HasPrivatePrices reports whether buyers see less of the price settings than staff.
+func (s *Settings) HasPrivatePrices() bool { return len(s.ReservedTypes)+len(s.ChannelPrices) > 0 }
+
+// StaffPrices returns a copy of the price settings without the vouchers. The caller may change its maps, but not what is in them.
+func (s *Settings) StaffPrices() eventspec.PriceSettings {
+	p := s.PriceSettings
+	p.Vouchers = nil
+	return ClonePrices(&p)
+}
+
+// BuyerPrices is StaffPrices for a buyer who belongs to these channels. It names no other channel, and no ticket type that is
+// reserved for others.
+func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
+	p := s.StaffPrices()
+	maps.DeleteFunc(p.ChannelPrices, func(name string, _ pricing.ChannelPrices) bool { return !slices.Contains(channels, name) })
+	if p.ReservedTypes = nil; len(s.ReservedTypes) == 0 {
+		return p
+	}
+	hidden, types := s.hides(channels), s.TypesFor(channels)
+	p.TicketTypes, p.TicketRules, p.TicketTypeInfo = types.TicketTypes, types.TicketRules, without(p.TicketTypeInfo, hidden)
+	for name, c := range p.ChannelPrices {
+		c.TicketTypes = without(c.TicketTypes, hidden)
+		p.ChannelPrices[name] = c
+	}
+	for id, seat := range p.SeatPrices {
+		seat.TicketTypes = without(seat.TicketTypes, hidden)
+		p.SeatPrices[id] = seat
+	}
+	return p
+}
+
+// without returns a copy of a map without the hidden names.
+func without[V any](m map[string]V, hidden func(name string) bool) map[string]V {
+	m = maps.Clone(m)
+	maps.DeleteFunc(m, func(name string, _ V) bool { return hidden(name) })
+	return m
+}
+
+// checkReserved rejects reservations of types that the event lacks. A channel may be created later.
+func (s *Settings) checkReserved() error {
+	for _, name := range input.SortedKeys(s.ReservedTypes) {
+		field, channels := "reserved_types."+name, s.ReservedTypes[name].Channels
+		if err := s.Pricing().CheckType(field, name); err != nil {
+			return err
+		}
+		if len(channels) > inventory.MaxChannels {
+			return input.Invalid(field+".channels", "%d channels, at most %d are allowed", len(channels), inventory.MaxChannels)
+		}
+		if i := slices.IndexFunc(channels, func(c string) bool { return !chart.IsID(c) }); i >= 0 {
+			return input.Invalid(field+".channels", "the name %q is not 1–64 of A-Z a-z 0-9 . _ -", channels[i])
+		}
+	}
+	return nil
+}
+
+// NeedsIsolation names a setting that nodes before raftfsm.IsolationVersion would ignore; empty: there is none.
+func (s *Settings) NeedsIsolation() string {
+	switch {
+	case s.HoldLimits().Life != 0:
+		return "events with max_hold_seconds"
+	case s.Unpublished:
+		return "unpublished events"
+	case len(s.ReservedTypes) > 0:
+		return "reserved ticket types"
+	}
+	return ""
+}

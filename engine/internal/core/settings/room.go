@@ -1,0 +1,128 @@
+package settings
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// MaxRoomLimit is the highest value of a waiting room's limits.
+const MaxRoomLimit = 10_000_000
+
+const (
+	defaultSessionSeconds  = 600
+	defaultFirstUseSeconds = 120
+)
+
+// room is a waiting room that is being checked.
+type room eventspec.WaitingRoom
+
+// fillRoom replaces the waiting room with a copy that has the defaults filled in, and checks it.
+func (s *Settings) fillRoom() error {
+	if s.WaitingRoom == nil {
+		return nil
+	}
+	s.WaitingRoom = new(*s.WaitingRoom)
+	w := (*room)(s.WaitingRoom)
+	w.SessionSeconds, w.FirstUseSeconds = cmp.Or(w.SessionSeconds, defaultSessionSeconds), cmp.Or(w.FirstUseSeconds, defaultFirstUseSeconds)
+	w.Pace, w.Lobby = cmp.Or(w.Pace, "fixed"), cmp.Or(w.Lobby, new(true))
+	if w.Scope == "" && s.Series != "" {
+		w.Scope = eventspec.ScopeSeries
+	}
+	w.Scope = cmp.Or(w.Scope, eventspec.ScopeEvent)
+	return input.WithPath("waiting_room.", cmp.Or(
+		input.InRange("max_active", w.MaxActive, 1, MaxRoomLimit),
+		input.InRange("new_per_minute", w.NewPerMinute, 1, MaxRoomLimit),
+		input.InRange("session_seconds", w.SessionSeconds, 1, 86_400),
+		input.InRange("first_use_seconds", w.FirstUseSeconds, 1, 300),
+		input.OneOf("pace", w.Pace, "fixed", "auto"),
+		w.checkScope(s.Series),
+		w.checkTiers(),
+		w.checkReturnURLs(),
+	))
+}
+
+func (w *room) checkScope(series string) error {
+	if w.Scope == eventspec.ScopeSeries && series == "" {
+		return input.Invalid("scope", "is series, but the event has no series")
+	}
+	return input.OneOf("scope", w.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries)
+}
+
+// SameRoom reports whether two waiting rooms have equal settings. Either may be nil.
+func SameRoom(a, b *eventspec.WaitingRoom) bool { return sameJSON(a, b) }
+
+// sameJSON compares values as they are stored, where an empty map equals a nil one.
+func sameJSON(a, b any) bool {
+	x, errA := json.Marshal(a)
+	y, errB := json.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(x, y)
+}
+
+func (w *room) checkTiers() error {
+	if len(w.Tiers) > waitroom.MaxTiers {
+		return input.Invalid("tiers", "%d tiers, at most %d are allowed", len(w.Tiers), waitroom.MaxTiers)
+	}
+	for _, name := range input.SortedKeys(w.Tiers) {
+		if _, _, ok := parseRatio(w.Tiers[name]); !ok || input.CheckText("tier", name) != nil {
+			return input.Invalid("tiers."+name, "%q is not a ratio such as \"3:1\"", w.Tiers[name])
+		}
+	}
+	return nil
+}
+
+// parseRatio parses "3:1": three general admissions for each one of the tier.
+func parseRatio(s string) (general, lane uint16, ok bool) {
+	a, b, ok := strings.Cut(s, ":")
+	var n [2]uint16
+	for i, part := range []string{a, b} {
+		v, err := strconv.Atoi(part)
+		if !ok || err != nil || v < 1 || v > waitroom.MaxRatio || part != strconv.Itoa(v) {
+			return 0, 0, false
+		}
+		n[i] = uint16(v)
+	}
+	return n[0], n[1], true
+}
+
+// RoomConfig converts the waiting room to its form in the log. Tiers are ordered by name.
+func (s *Settings) RoomConfig() waitroom.Config {
+	w := s.WaitingRoom
+	c := waitroom.Config{
+		MaxActive: uint32(w.MaxActive), NewPerMinute: uint32(w.NewPerMinute),
+		FirstUse: int64(w.FirstUseSeconds) * 1000, Session: int64(w.SessionSeconds) * 1000,
+		Lobby: w.Lobby == nil || *w.Lobby, Auto: w.Pace == "auto", Invited: w.InvitedOnly, OpensAt: s.Onsale(),
+	}
+	for _, name := range input.SortedKeys(w.Tiers) {
+		general, lane, _ := parseRatio(w.Tiers[name]) // checked when the event was created
+		c.Tiers = append(c.Tiers, waitroom.Tier{Name: name, General: general, Lane: lane})
+	}
+	return c
+}
+
+const maxReturnURLs = 16
+
+// checkReturnURLs checks the addresses to which admitted holders may be sent.
+func (w *room) checkReturnURLs() error {
+	if len(w.ReturnURLs) > maxReturnURLs {
+		return input.Invalid("return_urls", "%d URLs, at most %d are allowed", len(w.ReturnURLs), maxReturnURLs)
+	}
+	for i, raw := range w.ReturnURLs {
+		u, err := input.ParseReturnURL(raw)
+		if err == nil && (u.RawQuery != "" || u.ForceQuery) {
+			err = errors.New("has a query; only scheme, host, port and the beginning of the path are allowed")
+		}
+		if err != nil {
+			return input.Invalid(fmt.Sprintf("return_urls[%d]", i), "%s", err.Error())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package settings
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+var modes = [...]eventspec.Mode{eventspec.ModeDirect, eventspec.ModeSkipLocked, eventspec.ModeOptimistic, eventspec.ModeLease, eventspec.ModeQueue, eventspec.ModeAuto}
+
+// ModeNumber returns the mode's index in modes, or -1 if it is unknown.
+func ModeNumber(m eventspec.Mode) int { return slices.Index(modes[:], m) }
+
+// ModeNames returns the names of the modes, by number.
+func ModeNames() []string {
+	names := make([]string, len(modes))
+	for i, m := range modes {
+		names[i] = string(m)
+	}
+	return names
+}
+
+// OrphanPolicies has the form of each policy in the log.
+var OrphanPolicies = map[eventspec.Orphans]seating.Orphans{
+	"": seating.OrphansAllow, eventspec.OrphansAllow: seating.OrphansAllow, eventspec.OrphansAvoid: seating.OrphansAvoid, eventspec.OrphansForbid: seating.OrphansForbid,
+}
+
+// CheckOrphans rejects an unknown policy.
+func CheckOrphans(o eventspec.Orphans) error {
+	return input.OneOf("orphans", o, eventspec.OrphansAllow, eventspec.OrphansAvoid, eventspec.OrphansForbid)
+}
+
+// maxPerHolder is the highest Limits.PerHolder.
+const maxPerHolder = 1000
+
+// Rules returns the event's rules in the log's form.
+func (s *Settings) Rules() inventory.Rules {
+	r := inventory.Rules{Orphans: OrphanPolicies[s.Orphans], Gated: s.WaitingRoom != nil || s.Strategy == eventspec.ModeQueue}
+	if s.Limits != nil && s.Limits.PerHolder > 0 {
+		r.PerHolder = uint32(s.Limits.PerHolder)
+	} else if s.WaitingRoom != nil && s.WaitingRoom.InvitedOnly {
+		r.PerHolder = inventory.CountHolders // invitations may limit the seats of their holders
+	}
+	return r
+}
+
+// HoldLimits returns the event's limits on holds in the log's form. A buyer can hold the largest claim that the event names.
+func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
+	if s.Limits == nil {
+		return l
+	}
+	l.Life = uint32(s.Limits.MaxHoldSeconds)
+	if n := max(s.Limits.MinPerClaim, s.Limits.MaxPerClaim); n > inventory.DefaultBuyerSeats {
+		l.BuyerSeats = uint32(n)
+	}
+	return l
+}
+
+// AllowsClaim reports whether a claim may be for so many seats and places. l may be nil.
+func AllowsClaim(l *eventspec.Limits, people int) bool {
+	return l == nil || people >= l.MinPerClaim && (l.MaxPerClaim == 0 || people <= l.MaxPerClaim)
+}
+
+// limitsClaims reports whether there is a smallest or largest claim. l may be nil.
+func limitsClaims(l *eventspec.Limits) bool { return l != nil && l.MinPerClaim+l.MaxPerClaim > 0 }
+
+// checkLimits rejects limits that are out of range, or that no claim could keep. l may be nil.
+func checkLimits(l *eventspec.Limits) error {
+	if l == nil {
+		return nil
+	}
+	if *l == (eventspec.Limits{}) {
+		return input.Invalid("limits.per_holder", "is required, unless min_per_claim, max_per_claim or max_hold_seconds is set")
+	}
+	if l.MaxHoldSeconds != 0 {
+		if err := input.InRange("limits.max_hold_seconds", l.MaxHoldSeconds, 1, inventory.MaxLongTTL/1000); err != nil {
+			return err
+		}
+	}
+	for _, f := range []struct {
+		name    string
+		v, most int
+	}{{"per_holder", l.PerHolder, maxPerHolder}, {"min_per_claim", l.MinPerClaim, seating.MaxSeatsPerHold}, {"max_per_claim", l.MaxPerClaim, seating.MaxSeatsPerHold}} {
+		if f.v < 0 || f.v > f.most {
+			return input.Invalid("limits."+f.name, "%d is not between 1 and %d", f.v, f.most)
+		}
+		if f.v > 0 && f.v < l.MinPerClaim {
+			return input.Invalid("limits.min_per_claim", "%d is more than %s, %d: nothing could be sold", l.MinPerClaim, f.name, f.v)
+		}
+	}
+	return nil
+}
+
+// CheckMode rejects an unknown mode.
+func CheckMode(field string, m eventspec.Mode) error { return input.OneOf(field, m, modes[:]...) }

@@ -1,0 +1,143 @@
+package settings
+
+import (
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Local returns a time in the venue's time zone.
+func (s *Settings) Local(t time.Time) time.Time { return t.In(localtime.Zone(s.Timezone)) }
+
+// Format writes a time for people at the venue.
+func (s *Settings) Format(t time.Time) string { return localtime.Format(s.Local(t)) }
+
+// When returns the event's date, with its show time if it has one.
+func (s *Settings) When() string { return strings.TrimSpace(s.EventDate + " " + s.ShowTime) }
+
+// MovedFrom reports whether the event has another date or show time than with the settings was, or another start in a new time zone.
+func (s *Settings) MovedFrom(was *Settings) bool {
+	return s.When() != was.When() || !s.StartsAt.Equal(was.StartsAt)
+}
+
+// Title returns the event's name and its present date, which its id does not tell.
+func (s *Settings) Title() string { return strings.TrimPrefix(s.Name+", "+s.When(), ", ") }
+
+// starts returns the times at which the event may start, in the venue's zone: two if clocks go back over its show time. It rejects
+// a show time that clocks skip. Without one the event starts with its day, which need not be at midnight.
+func (s *Settings) starts() ([]time.Time, error) {
+	day, err := input.ParseDate("event_date", s.EventDate)
+	if err != nil {
+		return nil, err
+	}
+	zone := localtime.Zone(s.Timezone)
+	found := []time.Time{localtime.NextDay(day.AddDate(0, 0, -1), zone)}
+	if s.ShowTime != "" {
+		clock, err := time.Parse(time.DateOnly+" 15:04", s.EventDate+" "+s.ShowTime)
+		if err != nil || len(s.ShowTime) != 5 || strings.Contains(s.ShowTime, " ") {
+			return nil, input.Invalid("show_time", "%q is not a real time as HH:MM", s.ShowTime)
+		}
+		if found = localtime.Occurrences(clock, zone); len(found) == 0 {
+			return nil, input.Invalid("show_time", "%s does not exist on %s in %s: clocks go forward", s.ShowTime, s.EventDate, s.Timezone)
+		}
+	}
+	if !localtime.InRange(found[0]) {
+		return nil, input.Invalid("event_date", "%s %v", s.EventDate, localtime.ErrRange)
+	}
+	return found, nil
+}
+
+// setStart sets StartsAt. was has the event's settings before a change; nil: the event is new. What stays as it was is not checked
+// again, because earlier releases accepted more time zones, and took either of two equal show times.
+func (s *Settings) setStart(was *Settings) error {
+	if was == nil || was.Timezone != s.Timezone {
+		if err := localtime.CheckZone(s.Timezone); err != nil {
+			return input.Invalid("timezone", "%v", err)
+		}
+	} else if was.EventDate == s.EventDate && was.ShowTime == s.ShowTime {
+		s.StartsAt = was.StartsAt
+		return nil
+	}
+	found, err := s.starts()
+	if err == nil {
+		s.StartsAt = found[0].UTC()
+	}
+	return err
+}
+
+// correctStart moves the start of an event without a show time to its own day. Earlier releases stored an hour of the day before
+// where clocks skip midnight.
+func (s *Settings) correctStart() {
+	if s.ShowTime != "" || s.Local(s.StartsAt).Hour() != 23 {
+		return
+	}
+	if found, err := s.starts(); err == nil {
+		s.StartsAt = found[0].UTC()
+	}
+}
+
+// checkSale checks onsale_at and offsale_at, and rounds them to milliseconds.
+func (s *Settings) checkSale() error {
+	for _, f := range []struct {
+		name string
+		at   **time.Time
+	}{{"onsale_at", &s.OnsaleAt}, {"offsale_at", &s.OffsaleAt}} {
+		if *f.at == nil {
+			continue
+		}
+		t := (*f.at).UTC().Truncate(time.Millisecond)
+		if *f.at = &t; t.Year() < 1970 || t.Year() > 9999 {
+			return input.Invalid(f.name, "is not between the years 1970 and 9999")
+		}
+	}
+	if s.OnsaleAt != nil && s.OffsaleAt != nil && !s.OffsaleAt.After(*s.OnsaleAt) {
+		return input.Invalid("offsale_at", "%s is not after onsale_at, %s", s.Format(*s.OffsaleAt), s.Format(*s.OnsaleAt))
+	}
+	return nil
+}
+
+// EndOfDay returns the end of the event's day in its time zone.
+func (s *Settings) EndOfDay() time.Time {
+	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
+	return localtime.NextDay(day, localtime.Zone(s.Timezone))
+}
+
+// DefaultOffsale returns when the sale of an event that is created at a time ends without OffsaleAt, in unix ms: with the event's
+// day. It returns 0 for never, if that day has passed by then or the sale begins after it.
+func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
+	end := s.EndOfDay()
+	if !localtime.InRange(end) {
+		return 0, input.Invalid("event_date", "the sale would end with %s, which is after the year 9999 in UTC: use an earlier date, or set offsale_at", s.EventDate)
+	}
+	if !created.Before(end) || s.OnsaleAt != nil && !s.OnsaleAt.Before(end) {
+		return 0, nil
+	}
+	return end.UnixMilli(), nil
+}
+
+// missedAt returns from when a seat is of no use any more: the show time, or else the end of the event's day.
+func (s *Settings) missedAt() time.Time {
+	if s.ShowTime == "" {
+		return s.EndOfDay()
+	}
+	return s.StartsAt
+}
+
+// Outlasts returns a function that reports whether a hold keeps its seats from others until it is too late to sell them. Times are
+// in unix ms. Usual holds do not count: buyers are still paying when a show begins.
+func (s *Settings) Outlasts(now int64) func(expires int64) bool {
+	missed := s.missedAt().UnixMilli()
+	return func(expires int64) bool { return expires > missed && inventory.IsLong(expires-now) }
+}
+
+// EndsAfter is how long after its start an event has ended.
+const EndsAfter = 24 * time.Hour
+
+// HasEnded reports whether an event has ended that begins at start and whose sale ends at offsale, in unix ms. An event whose
+// sale has no end does not end.
+func HasEnded(start time.Time, offsale int64, now time.Time) bool {
+	return offsale != 0 && offsale <= now.UnixMilli() && !now.Before(start.Add(EndsAfter))
+}

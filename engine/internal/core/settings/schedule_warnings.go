@@ -1,0 +1,137 @@
+package settings
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+)
+
+// An end of sale is probably mistyped outside of these bounds.
+const (
+	earliestOffsale = 7 * 24 * time.Hour // before the event starts
+	latestOffsale   = 6 * time.Hour      // after its day, for parties and hotels
+)
+
+// Schedule is an event's settings with the end of sale that follows from them.
+type Schedule struct {
+	*Settings
+	Offsale int64 // unix ms; 0: the sale has no end
+}
+
+func (s Schedule) saleOver(now time.Time) bool { return s.Offsale != 0 && s.Offsale <= now.UnixMilli() }
+
+// Warnings lists the likely errors in an event's dates. was is the schedule before a change, or the zero value for a new event. Only
+// what the change affects is listed.
+func (s Schedule) Warnings(was Schedule, now time.Time) (all []chart.Problem) {
+	warn := func(field, problem string) {
+		if problem != "" {
+			all = append(all, chart.Problem{Where: field, Problem: problem})
+		}
+	}
+	moved := was.Settings == nil || s.MovedFrom(was.Settings)
+	if moved {
+		warn("event_date", s.doubtDate(now))
+		warn("show_time", s.doubtShowTime())
+	}
+	if moved || s.Onsale() != was.Onsale() {
+		warn("onsale_at", s.doubtOnsale(was, now))
+	}
+	if moved || s.Offsale != was.Offsale {
+		warn("offsale_at", s.doubtOffsale(was, now))
+	}
+	return all
+}
+
+func (s Schedule) doubtDate(now time.Time) string {
+	switch {
+	case now.Before(s.missedAt()):
+		return ""
+	case s.Offsale == 0:
+		return s.When() + " has passed, and the sale has no end: seats can still be sold"
+	case s.saleOver(now):
+		return s.When() + " has passed, and the sale is over"
+	}
+	return s.When() + " has passed, and seats can still be sold until " + s.Format(time.UnixMilli(s.Offsale))
+}
+
+func (s Schedule) doubtShowTime() string {
+	found, _ := s.starts()
+	if len(found) < 2 {
+		return ""
+	}
+	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
+}
+
+func (s Schedule) doubtOnsale(was Schedule, now time.Time) string {
+	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
+		if was.Settings != nil && s.Onsale() == was.Onsale() && s.Onsale() > now.UnixMilli() {
+			return "the sale still begins " + s.Relative(*s.OnsaleAt)
+		}
+		return ""
+	}
+	problem := fmt.Sprintf("the sale begins %s, which is too late for the event on %s", s.Format(*s.OnsaleAt), s.When())
+	if s.Offsale == 0 {
+		problem += ", and it has no end"
+	}
+	return problem
+}
+
+func (s Schedule) doubtOffsale(was Schedule, now time.Time) string {
+	changed := was.Settings != nil
+	if s.OffsaleAt == nil {
+		if changed && was.saleOver(now) && !s.saleOver(now) && s.MovedFrom(was.Settings) {
+			return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
+		}
+		return ""
+	}
+	end, verb := *s.OffsaleAt, "ends"
+	if s.saleOver(now) {
+		verb = "ended"
+	}
+	ends := "the sale " + verb + " " + s.Relative(end)
+	switch {
+	case changed && s.Offsale == was.Offsale:
+		return ends + ": an end that was set does not move with the event"
+	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):
+		return ends
+	}
+	return ""
+}
+
+// Relative writes a time, and how long before or after the event's start it is.
+func (s *Settings) Relative(t time.Time) string {
+	return fmt.Sprintf("%s, %s the event on %s", s.Format(t), distance(t, s.StartsAt), s.When())
+}
+
+// distance says how long before or after start a time is, e.g. "31 days before the start of".
+func distance(t, start time.Time) string {
+	minutes, side := (t.Unix()-start.Unix())/60, "after" // a Duration ends at 292 years
+	if minutes < 0 {
+		minutes, side = -minutes, "before"
+	}
+	var span string
+	switch {
+	case minutes == 0:
+		return "at the start of"
+	case minutes == 1:
+		span = "a minute"
+	case minutes < 2*60:
+		span = fmt.Sprint(minutes, " minutes")
+	case minutes < 48*60:
+		span = fmt.Sprint((minutes+30)/60, " hours")
+	default:
+		span = fmt.Sprint((minutes+12*60)/(24*60), " days")
+	}
+	return span + " " + side + " the start of"
+}
+
+// HoldWarnings has a warning if a hold outlasts the event, which has this id. Times are in unix ms.
+func (s *Settings) HoldWarnings(eventID string, now, expires int64) []chart.Problem {
+	if !s.Outlasts(now)(expires) {
+		return nil
+	}
+	return []chart.Problem{{Where: "ttl_seconds", Problem: fmt.Sprintf(
+		"the hold lasts until %s, but %s takes place on %s: if it is not paid, its seats stay empty", s.Format(time.UnixMilli(expires)), eventID, s.When())}}
+}

@@ -1,0 +1,175 @@
+// Package settings validates an event's settings, and converts them to their forms in the log. The log stores them as
+// JSON that it cannot read, beside the few rules that it enforces. The package does no I/O.
+package settings
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Settings are an event's settings as the log stores them, with the defaults filled in.
+type Settings struct {
+	eventspec.Spec
+	StartsAt time.Time `json:"starts_at"`
+	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil
+	// here, because it has the keys.
+	FirstChannels []byte `json:"first_channels,omitempty"`
+	// Rounded is the opposite of pricing.Settings.AnyAmount. It is set only in the currencies where that matters.
+	Rounded bool `json:"rounded,omitempty"`
+}
+
+const (
+	// MaxName is the maximum length of an event's name, in bytes.
+	MaxName = 200
+
+	defaultHoldSeconds = 480
+)
+
+// New fills in the defaults of a spec, and rejects invalid values. It leaves out the channels, and checks nothing that
+// depends on the chart.
+func New(spec *eventspec.Spec) (*Settings, error) { return from(spec, nil) }
+
+// Changed is New for an event that has the settings s.
+func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return from(spec, s) }
+
+func from(spec *eventspec.Spec, was *Settings) (*Settings, error) {
+	s := &Settings{Spec: *spec}
+	s.Channels = nil
+	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
+	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), input.CheckID("chart_id", s.ChartID), input.CheckOptionalID("series", s.Series)); err != nil {
+		return nil, err
+	}
+	if err := s.setStart(was); err != nil {
+		return nil, err
+	}
+	return s, cmp.Or(
+		input.InRange("hold_seconds", s.HoldSeconds, 1, 3600),
+		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99),
+		CheckMode("strategy", s.Strategy),
+		input.CheckPrintable("name", s.Name, MaxName),
+		input.CheckOptionalText("Idempotency-Key", s.IdempotencyKey),
+		s.checkSale(),
+		CheckOrphans(s.Orphans),
+		input.OneOf("cancel_on_dispute", s.CancelOnDispute, payment.DisputeOpen, payment.DisputeLost),
+		checkLimits(s.Limits),
+		s.fillRoom(),
+		s.fillCheckout(),
+	)
+}
+
+// Encode returns the settings as the log stores them.
+func (s *Settings) Encode() ([]byte, error) {
+	meta, err := json.Marshal(s)
+	if len(meta) > inventory.MaxMetaLen {
+		return nil, tooLarge(meta)
+	}
+	return meta, err
+}
+
+// tooLarge returns the error for encoded settings that exceed the limit. It names the largest setting.
+func tooLarge(meta []byte) error {
+	var all map[string]json.RawMessage
+	_ = json.Unmarshal(meta, &all) // it was just encoded
+	field := slices.MaxFunc(input.SortedKeys(all), func(a, b string) int { return len(all[a]) - len(all[b]) })
+	size, advice := len(all[field]), ""
+	switch field {
+	case "first_channels":
+		field = "channels"
+	case "vouchers":
+		advice = ": add vouchers in bulk instead, which does not count"
+	}
+	return input.Invalid(field, "takes %d bytes, and all settings of an event together may take %d, not %d%s", size, inventory.MaxMetaLen, len(meta), advice)
+}
+
+// Onsale returns when the sale begins, in unix ms; 0 means at once.
+func (s *Settings) Onsale() int64 {
+	if s.OnsaleAt == nil {
+		return 0
+	}
+	return max(s.OnsaleAt.UnixMilli(), 0)
+}
+
+// Read decodes the result of Encode.
+func Read(eventID string, meta []byte) (s Settings, err error) {
+	if err := json.Unmarshal(meta, &s); err != nil {
+		return s, fmt.Errorf("%w: settings of event %s: %w", disk.ErrDamaged, eventID, err)
+	}
+	s.correctStart()
+	return s, nil
+}
+
+// Initial returns the settings that an event was created with.
+func Initial(l *directory.Listed) (Settings, error) {
+	p, err := l.Placement()
+	if err != nil {
+		return Settings{}, fmt.Errorf("%w: %w", disk.ErrDamaged, err)
+	}
+	return Read(l.ID, p.Create.Meta)
+}
+
+// EventID returns the id of an event that is created with these settings.
+func (s *Settings) EventID() string {
+	if s.IDSuffix == 0 {
+		return s.Slot()
+	}
+	return fmt.Sprint(s.Slot(), "_", s.IDSuffix)
+}
+
+// Slot returns venue_id:event_date[:show_time]. Only one event can take place in it.
+func (s *Settings) Slot() string {
+	id := s.VenueID + ":" + s.EventDate
+	if s.ShowTime != "" {
+		id += ":" + s.ShowTime
+	}
+	return id
+}
+
+// DeepCopy returns a copy that shares no memory with the settings, which claims read meanwhile.
+func (s *Settings) DeepCopy() (spec eventspec.Spec, err error) {
+	text, err := json.Marshal(&s.Spec)
+	if err == nil {
+		err = json.Unmarshal(text, &spec)
+	}
+	return spec, err
+}
+
+// CheckImmutable returns an error if next differs in a setting that cannot be changed.
+func (s *Settings) CheckImmutable(next *Settings) error {
+	for _, f := range []struct {
+		name string
+		same bool
+	}{
+		{"venue_id", s.VenueID == next.VenueID}, {"chart_id", s.ChartID == next.ChartID}, {"id_suffix", s.IDSuffix == next.IDSuffix},
+		{"series", s.Series == next.Series}, {"strategy", s.Strategy == next.Strategy}, {"waiting_room", SameRoom(s.WaitingRoom, next.WaitingRoom)},
+	} {
+		if !f.same {
+			return input.Invalid(f.name, "cannot be changed")
+		}
+	}
+	return nil
+}
+
+// NeedsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore; empty: there is none.
+func (s *Settings) NeedsBoxOffice() string {
+	switch {
+	case !s.onlyByCategory():
+		return "ticket types, fees and vouchers"
+	case s.FirstChannels != nil:
+		return "events with channels in their settings"
+	case limitsClaims(s.Limits):
+		return "events with min_per_claim or max_per_claim"
+	case s.KeepAfterDecline:
+		return "events with keep_after_decline"
+	}
+	return ""
+}

@@ -1,0 +1,83 @@
+package settings
+
+import (
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// NormalizeVoucherEnd replaces a voucher's end, as it was typed, by its stored form. path comes before the field's name in an error.
+func (s *Settings) NormalizeVoucherEnd(v *pricing.Voucher, path string) error {
+	if v.ValidUntil == "" {
+		return nil
+	}
+	end, err := time.Parse(time.DateOnly, strings.TrimSpace(v.ValidUntil))
+	if err == nil {
+		end = localtime.NextDay(end, localtime.Zone(s.Timezone))
+	} else if end, err = localtime.Parse(v.ValidUntil, s.Timezone); err != nil {
+		return input.Invalid(path+"valid_until", "%q %v. A date such as 2026-12-01 includes that day", v.ValidUntil, err)
+	}
+	if year := s.Local(end).Year(); year < 2000 || year > 9999 {
+		return input.Invalid(path+"valid_until", "%q does not end between the years 2000 and 9999. For no end, leave it out", v.ValidUntil)
+	}
+	v.ValidUntil = s.VoucherEnd(end.UnixMilli())
+	return nil
+}
+
+// VoucherEnd returns the stored form of an end in unix ms: RFC 3339, with the offset of the event's time zone. 0 means no end.
+func (s *Settings) VoucherEnd(end int64) string {
+	if end == 0 {
+		return ""
+	}
+	return s.Local(time.UnixMilli(end)).Format(time.RFC3339Nano)
+}
+
+// VoucherLimits returns the limits of a stored voucher in the form of the log.
+func VoucherLimits(v *pricing.Voucher) boxoffice.VoucherLimits {
+	l := boxoffice.VoucherLimits{Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
+	if v.ValidUntil != "" {
+		end, _ := time.Parse(time.RFC3339, v.ValidUntil) // NormalizeVoucherEnd has written it
+		l.Until = end.UnixMilli()
+	}
+	return l
+}
+
+// normalizeVouchers gives the vouchers their stored form, in a new map.
+func (s *Settings) normalizeVouchers() error {
+	if len(s.Vouchers) == 0 {
+		return nil
+	}
+	vouchers := make(map[string]pricing.Voucher, len(s.Vouchers))
+	for _, code := range input.SortedKeys(s.Vouchers) {
+		if _, twice := vouchers[pricing.Code(code)]; twice {
+			return input.Invalid("vouchers."+code, "is listed twice: codes are case-insensitive")
+		}
+		v := s.Vouchers[code]
+		if err := s.NormalizeVoucherEnd(&v, "vouchers."+code+"."); err != nil {
+			return err
+		}
+		vouchers[pricing.Code(code)] = v
+	}
+	s.Vouchers = vouchers
+	return nil
+}
+
+// LimitedVouchers names the vouchers that need raftfsm.TicketsVersion, for errors.
+const LimitedVouchers = "vouchers with an end or a limit of tickets"
+
+// NeedsTickets names a setting that nodes before raftfsm.TicketsVersion would ignore; empty: there is none.
+func (s *Settings) NeedsTickets() string {
+	if s.CancelOnDispute != "" {
+		return "events with cancel_on_dispute"
+	}
+	for _, v := range s.Vouchers {
+		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
+			return LimitedVouchers
+		}
+	}
+	return ""
+}

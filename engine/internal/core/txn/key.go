@@ -1,0 +1,114 @@
+package txn
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Key is a request's idempotency key, with its scope.
+type Key struct {
+	Caller    string // callers with different names may use the same key
+	Operation string // likewise. It is hashed into the log, so an operation's name never changes
+	Value     string // empty: the request has no key
+	// MayRetryAnonymous means that the request may be the retry of one that was sent without a caller's name.
+	MayRetryAnonymous bool
+	// Buyer is the holder whose share of the idempotency table the key uses; empty: the caller is not a buyer.
+	Buyer string
+}
+
+// Hash returns the key's hash in the log. former is the hash for a caller without a name if the request may have been
+// sent under that, and otherwise nil. The key must not be empty.
+func (k *Key) Hash(ctx context.Context, ref *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
+	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
+		return hash, nil, err
+	}
+	if k.MayRetryAnonymous && k.Caller != "" {
+		known, err := ref.Replicas.KnowFormerKeys(ctx)
+		if err != nil {
+			return hash, nil, err
+		}
+		if known {
+			former = new(input.HalfFingerprint("", k.Operation, ref.ID, k.Value))
+		}
+	}
+	return input.HalfFingerprint(k.Caller, k.Operation, ref.ID, k.Value), former, nil
+}
+
+// OfSubject returns the key's hash for a command of the directory, which is about subject; zero for an empty key.
+func (k Key) OfSubject(subject string) (hash [16]byte) {
+	if k.Value == "" {
+		return hash
+	}
+	return input.HalfFingerprint(k.Caller, k.Operation, subject, k.Value)
+}
+
+// OrRandom is OfSubject, but random for an empty key, so that the command can be proposed again if its result is lost.
+func (k Key) OrRandom(subject string) (hash [16]byte) {
+	if hash = k.OfSubject(subject); k.Value == "" {
+		rand.Read(hash[:])
+	}
+	return hash
+}
+
+// For returns the key as commands carry it, with the fingerprint of the request's fields. An empty key gives the zero Key.
+func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
+	if k.Value == "" {
+		return key, nil, nil
+	}
+	key.Print = input.Fingerprint(fields...)
+	k.NameBuyer(ref, &key)
+	key.Hash, former, err = k.Hash(ctx, ref)
+	return key, former, err
+}
+
+// Request returns a request whose key has no fingerprint yet: SetFields or SetNumberedFields follows. An empty key gives the zero
+// inventory.Key, and a request that is not prepaid.
+func (k *Key) Request(ctx context.Context, ref *catalog.Event, prepaid bool) (r Request, err error) {
+	if r.Event = ref; k.Value != "" {
+		r.Prepaid = prepaid
+		r.Key.Hash, r.Former, err = k.Hash(ctx, ref)
+	}
+	return r, err
+}
+
+// SetFields sets the fingerprint of a request, unless the key is empty.
+func (k *Key) SetFields(r *Request, fields ...string) {
+	if k.Value != "" {
+		r.Key.Print = input.Fingerprint(fields...)
+		k.NameBuyer(r.Event, &r.Key)
+	}
+}
+
+// SetNumberedFields is SetFields for a request with two fingerprints: see Op.NumberedFields. resolved is false if the request names
+// something that has no number now.
+func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved bool) {
+	if r.unresolved = !resolved; r.unresolved {
+		numbered = asSent
+	}
+	if k.SetFields(r, numbered...); k.Value != "" && r.Event.Replicas.Supports(shard.TicketsVersion) {
+		r.Key.AddPrint(input.Fingerprint(asSent...))
+	}
+}
+
+// NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster
+// has nodes that know no shares.
+func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
+	if k.Buyer != "" && ref.Replicas.Supports(raftfsm.IsolationVersion) {
+		id := input.HalfFingerprint(k.Buyer)
+		key.SetBuyer(binary.LittleEndian.Uint64(id[:]) | 1)
+	}
+}
+
+// Random returns a key for a request that has none, so that its command can be proposed again if the result is lost.
+func (k *Key) Random(ref *catalog.Event) (key inventory.Key) {
+	_, _ = rand.Read(key.Hash[:]) // it never fails
+	k.NameBuyer(ref, &key)
+	return key
+}

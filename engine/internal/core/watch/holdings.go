@@ -1,0 +1,138 @@
+package watch
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+)
+
+// This file finds out when the holds, the bookings or the waiting list entry of some holders of an event have changed.
+//
+// The state has no index by holder, because claims would have to maintain it. So a [Tracker] reads the state from outside, and
+// each poll reads only:
+//
+//   - for all new holders together, one scan of the event's active holds and its bookings;
+//   - the holds, bookings and parties that are new since the last poll, and the bookings that the feed has had since;
+//   - the active holds of followed holders, and their entries if the waiting list has changed.
+//
+// A holder who has nothing costs nothing. No step holds the group's lock for more than records.ScanAtOnce records.
+
+// MaxHoldings is how many holds and how many bookings of a holder are tracked: the newest ones.
+const MaxHoldings = 100
+
+// Holding is a hold, a booking or an entry.
+type Holding struct{ ID, Revision string }
+
+// Holdings is what one holder has.
+type Holdings struct {
+	Holder                   string
+	Holds, Bookings, Entries []Holding
+	Truncated                bool // there were more than MaxHoldings of a kind
+}
+
+func (h *Holdings) equal(o *Holdings) bool {
+	return slices.Equal(h.Holds, o.Holds) && slices.Equal(h.Bookings, o.Bookings) && slices.Equal(h.Entries, o.Entries) && h.Truncated == o.Truncated
+}
+
+// follower is a followed holder.
+type follower struct {
+	holder          string
+	holds, bookings []uint32 // ascending
+	truncated       bool
+	holdStamp       uint64    // of holds, when they were last read
+	partyStamp      uint64    // likewise of the entry
+	reported        *Holdings // nil: the next poll reports it in any case
+}
+
+type set map[*follower]struct{}
+
+// Tracker follows holders of one event. The zero value is ready. It must not be used concurrently.
+type Tracker struct {
+	followers map[string]*follower
+	newcomers map[string]*follower // whose older records have not been scanned for
+	owners    map[uint32]*follower // by booking, because an erasure changes a booking's holder
+	dirty     set                  // to be described by the next poll
+	holding   set                  // with an active hold
+	waiting   set                  // with an entry
+	bundled   set                  // with a record over several events, whose changes this event does not show
+
+	epoch string   // of what follows; empty before the first poll
+	at    position // up to which new records have been scanned
+	seq   uint64   // up to which the feed has been read
+	list  uint64   // the waiting list's stamp when the entries were last compared
+}
+
+// Follow makes the next poll report a holder, and later ones report changes. holder must be canonical.
+func (t *Tracker) Follow(holder string) {
+	if t.followers == nil {
+		t.reset("")
+	}
+	f := t.followers[holder]
+	if f == nil {
+		f = &follower{holder: holder}
+		t.followers[holder], t.newcomers[holder] = f, f
+	}
+	f.reported, t.dirty[f] = nil, struct{}{}
+}
+
+// Unfollow ends all Follows of a holder.
+func (t *Tracker) Unfollow(holder string) {
+	f := t.followers[holder]
+	if f == nil {
+		return
+	}
+	delete(t.followers, holder)
+	delete(t.newcomers, holder)
+	for _, s := range []set{t.dirty, t.holding, t.waiting, t.bundled} {
+		delete(s, f)
+	}
+	for _, n := range f.bookings {
+		t.disown(f, n)
+	}
+}
+
+func (t *Tracker) disown(f *follower, booking uint32) {
+	if t.owners[booking] == f {
+		delete(t.owners, booking)
+	}
+}
+
+// reset forgets all that was read, since numbers may mean other records in another epoch.
+func (t *Tracker) reset(epoch string) {
+	holders := maps.Keys(t.followers)
+	*t = Tracker{
+		followers: map[string]*follower{}, newcomers: map[string]*follower{}, owners: map[uint32]*follower{},
+		dirty: set{}, holding: set{}, waiting: set{}, bundled: set{}, epoch: epoch,
+	}
+	for holder := range holders {
+		t.Follow(holder)
+	}
+}
+
+// Poll returns the holdings that have changed on this replica. They are valid even with an error, after which the next poll
+// reports the others.
+func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdings, err error) {
+	if len(t.followers) == 0 {
+		*t = Tracker{} // or the next poll would read all that has happened meanwhile
+		return nil, nil
+	}
+	for _, step := range []func(context.Context, *catalog.Event) error{t.begin, t.scanForNewcomers, t.scanNewRecords, t.readFeed, t.compareHolds, t.compareEntries} {
+		if err := step(ctx, ref); err != nil {
+			return nil, err
+		}
+	}
+	maps.Copy(t.dirty, t.bundled)
+	for f := range t.dirty {
+		now, err := t.describe(ctx, ref, f)
+		if err != nil {
+			return changed, err
+		}
+		if delete(t.dirty, f); f.reported == nil || !now.equal(f.reported) {
+			f.reported, changed = now, append(changed, *now)
+		}
+	}
+	t.dirty = set{} // iterating over a map takes as long as when it was largest
+	return changed, nil
+}

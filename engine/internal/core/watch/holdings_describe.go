@@ -1,0 +1,151 @@
+package watch
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"math/bits"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// exactAhead is up to where every change of a party's place in line is reported. Further back, only a change of its first three bits
+// is: otherwise each party that leaves would concern all behind it.
+const exactAhead = 8
+
+// part is a record over several events. Its item has the id of the first event's record.
+type part struct {
+	number uint32
+	stamp  uint64
+}
+
+// describe reads what a follower has now, and forgets the records that are no longer theirs.
+func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower) (*Holdings, error) {
+	h := &Holdings{Holder: f.holder, Truncated: f.truncated}
+	var holds, bookings []part
+	var secret [32]byte
+	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		ev := v.Inventory()
+		secret = ev.Secret()
+		f.holds = slices.DeleteFunc(f.holds, func(n uint32) bool {
+			hold, ok := ev.Hold(n)
+			return !ok || hold.State() != inventory.HoldHeld || string(hold.Holder()) != f.holder
+		})
+		for _, n := range f.holds {
+			if hold, _ := ev.Hold(n); hold.Bundle() != 0 {
+				holds = append(holds, part{n, holdsStamp(v, []uint32{n})})
+			} else {
+				h.Holds = append(h.Holds, Holding{v.HoldID(n), revision(&secret, holdsStamp(v, []uint32{n}))})
+			}
+		}
+		f.bookings = slices.DeleteFunc(f.bookings, func(n uint32) bool {
+			gone := string(ev.BookingHolder(n)) != f.holder
+			if gone {
+				t.disown(f, n)
+			}
+			return gone
+		})
+		for _, n := range f.bookings {
+			if b := ev.Booking(n); b.Bundle != 0 {
+				bookings = append(bookings, part{n, bookingStamp(b)})
+			} else {
+				h.Bookings = append(h.Bookings, Holding{v.BookingID(n), revision(&secret, bookingStamp(b))})
+			}
+		}
+		f.holdStamp, f.partyStamp = holdsStamp(v, f.holds), partyStamp(v, f.holder)
+		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
+			ciphers := v.Ciphers.At(p.FirstHold, p.Salt)
+			h.Entries = []Holding{{ciphers.ID(publicid.Party, v.Group, v.No, p.Number), revision(&secret, frame.Mix(f.partyStamp, uint64(p.Expires)))}}
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	t.holding.put(f, len(f.holds) > 0)
+	t.waiting.put(f, len(h.Entries) > 0)
+	t.bundled.put(f, len(holds)+len(bookings) > 0)
+	for _, p := range holds {
+		whole, err := records.WholeHold(ctx, records.Ref{Event: ref, Number: p.number})
+		if err == nil {
+			err = txn.Local(ctx, whole.Event, func(v txn.View) error {
+				h.Holds = append(h.Holds, Holding{v.HoldID(whole.Number), revision(&secret, frame.Mix(p.stamp, holdsStamp(v, []uint32{whole.Number})))})
+				return nil
+			})
+		}
+		if !isMissing(err) {
+			return nil, err
+		}
+	}
+	for _, p := range bookings {
+		whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: p.number})
+		if err == nil {
+			err = txn.Local(ctx, whole.Event, func(v txn.View) error {
+				if whole.Number > 0 && whole.Number <= v.Inventory().Bookings() {
+					stamp := frame.Mix(p.stamp, bookingStamp(v.Inventory().Booking(whole.Number)))
+					h.Bookings = append(h.Bookings, Holding{v.BookingID(whole.Number), revision(&secret, stamp)})
+				}
+				return nil
+			})
+		}
+		if !isMissing(err) {
+			return nil, err
+		}
+	}
+	return h, nil
+}
+
+// isMissing reports whether err is nil, or means that a part's first event cannot be read now. A later poll tries again.
+func isMissing(err error) bool {
+	return err == nil || errors.Is(err, inventory.ErrUnknownHold) || errors.Is(err, inventory.ErrUnknownBooking) ||
+		errors.Is(err, shard.ErrUnknownEvent) || errors.Is(err, outcome.ErrHalted)
+}
+
+func (s set) put(f *follower, member bool) {
+	if member {
+		s[f] = struct{}{}
+	} else {
+		delete(s, f)
+	}
+}
+
+// holdsStamp changes when one of the holds ends, is extended, begins or ceases to be paid, or is erased.
+func holdsStamp(v txn.View, holds []uint32) (stamp uint64) {
+	for _, n := range holds {
+		if h, ok := v.Inventory().Hold(n); ok {
+			state := uint64(h.State()) << 1
+			if h.Paying() {
+				state++
+			}
+			stamp = frame.MixBytes(frame.Mix(frame.Mix(stamp, state), uint64(h.Expires())), h.Holder())
+		}
+	}
+	return stamp
+}
+
+// bookingStamp changes with the booking's place in the feed. A group that has only bookings from before the feed has none.
+func bookingStamp(b *inventory.Booking) uint64 { return frame.Mix(b.Seq, uint64(b.State)) }
+
+func partyStamp(v txn.View, holder string) uint64 {
+	stamp, ahead := v.Office.PartyStamp(v.No, v.Office.PartyOf(v.No, holder), v.Now)
+	if ahead > exactAhead {
+		shift := bits.Len(uint(ahead)) - 3
+		ahead = ahead >> shift << shift
+	}
+	return frame.Mix(stamp, uint64(ahead))
+}
+
+// revision hides a stamp, which could tell how many changes other organizers have had. All replicas make the same one.
+func revision(secret *[32]byte, stamp uint64) string {
+	sum := sha256.Sum256(binary.BigEndian.AppendUint64(append([]byte("revision"), secret[:]...), stamp))
+	return base64.RawURLEncoding.EncodeToString(sum[:9])
+}

@@ -1,0 +1,175 @@
+package watch
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// comparedAtOnce is how many followers are compared under one lock. Each takes several cache misses.
+const comparedAtOnce = records.ScanAtOnce / 8
+
+// position has the numbers of the last records of each kind that a scan has passed.
+type position struct{ hold, booking, party uint32 }
+
+// inSteps calls step, with the lock released in between, until it returns false.
+func inSteps(ctx context.Context, ref *catalog.Event, step func(txn.View) (more bool)) error {
+	for more := true; more; {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := txn.Local(ctx, ref, func(v txn.View) error { more = step(v); return nil }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// begin starts at the present, on the first poll and after a restore.
+func (t *Tracker) begin(ctx context.Context, ref *catalog.Event) error {
+	if t.epoch == ref.Epoch {
+		return nil
+	}
+	var at position
+	var seq uint64
+	if err := inSteps(ctx, ref, func(v txn.View) bool {
+		at, seq = position{v.Inventory().LastHold(), v.Inventory().Bookings(), v.Office.LastParty(v.No)}, v.Seats().FeedEnd()
+		return false
+	}); err != nil {
+		return err
+	}
+	t.reset(ref.Epoch)
+	t.at, t.seq = at, seq
+	return nil
+}
+
+func (t *Tracker) scanForNewcomers(ctx context.Context, ref *catalog.Event) error {
+	if len(t.newcomers) == 0 {
+		return nil
+	}
+	at := position{party: t.at.party} // describe finds an entry by its holder
+	if err := inSteps(ctx, ref, func(v txn.View) bool { return t.scan(v, t.newcomers, &at) }); err != nil {
+		return err
+	}
+	t.newcomers = map[string]*follower{}
+	return nil
+}
+
+func (t *Tracker) scanNewRecords(ctx context.Context, ref *catalog.Event) error {
+	return inSteps(ctx, ref, func(v txn.View) bool { return t.scan(v, t.followers, &t.at) })
+}
+
+// scan gives some followers their records after a position, which it advances. It returns true if there may be more.
+func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) bool {
+	ev, budget := v.Inventory(), records.ScanAtOnce
+	for ; at.hold < ev.LastHold() && budget > 0; budget-- {
+		if at.hold = ev.NextHeld(at.hold); at.hold == 0 {
+			at.hold = ev.LastHold()
+			break
+		}
+		h, _ := ev.Hold(at.hold)
+		if f := among[string(h.Holder())]; f != nil {
+			f.holds, _ = f.add(f.holds, at.hold)
+			t.dirty[f] = struct{}{}
+		}
+	}
+	for ; at.booking < ev.Bookings() && budget > 0; budget-- {
+		at.booking++
+		t.noteBooking(v, among, at.booking)
+	}
+	for ; at.party < v.Office.LastParty(v.No) && budget > 0; budget -= 8 {
+		at.party++
+		if p, _ := v.Office.Party(v.No, at.party); among[p.Holder] != nil {
+			t.dirty[among[p.Holder]] = struct{}{}
+		}
+	}
+	return budget <= 0
+}
+
+// noteBooking gives a booking to its holder, if that is among the followers. The record of an extra payment is no booking.
+func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) {
+	f := among[string(v.Inventory().BookingHolder(n))]
+	if f == nil || v.Seats().PaidFor(v.No, n) != 0 {
+		return
+	}
+	var dropped uint32
+	t.owners[n], t.dirty[f] = f, struct{}{}
+	f.bookings, dropped = f.add(f.bookings, n)
+	t.disown(f, dropped)
+}
+
+// add returns an ascending list with n in it, and the number that has made room for it; 0: none.
+func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
+	if i, found := slices.BinarySearch(list, n); !found {
+		list = slices.Insert(list, i, n)
+	}
+	if len(list) <= MaxHoldings {
+		return list, 0
+	}
+	f.truncated, dropped = true, list[0]
+	return slices.Delete(list, 0, 1), dropped
+}
+
+func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
+	var only shard.EventSet
+	var changes []inventory.FeedEntry
+	return inSteps(ctx, ref, func(v txn.View) bool {
+		if v.Seats().FeedEnd() == t.seq {
+			return false
+		}
+		if only == nil {
+			only = append(make(shard.EventSet, v.No), true)
+		}
+		changes = v.Seats().FeedOf(only, t.seq, comparedAtOnce, changes[:0])
+		for _, c := range changes {
+			if t.seq = c.Seq; c.Booking == 0 {
+				continue
+			}
+			if f := t.owners[c.Booking]; f != nil {
+				t.dirty[f] = struct{}{}
+			}
+			t.noteBooking(v, t.followers, c.Booking)
+		}
+		if len(changes) < comparedAtOnce {
+			t.seq = v.Seats().FeedEnd()
+		}
+		return len(changes) == comparedAtOnce
+	})
+}
+
+func (t *Tracker) compareHolds(ctx context.Context, ref *catalog.Event) error {
+	return t.compare(ctx, ref, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
+}
+
+// compareEntries can rely on the list's stamp, because an offer that ends is also a hold that ends.
+func (t *Tracker) compareEntries(ctx context.Context, ref *catalog.Event) error {
+	list, err := txn.Get(ctx, ref, func(v txn.View) (uint64, error) { return v.Office.WaitlistStamp(v.No, v.Now), nil })
+	if err != nil || list == t.list {
+		return err
+	}
+	if err = t.compare(ctx, ref, t.waiting, func(v txn.View, f *follower) bool { return partyStamp(v, f.holder) != f.partyStamp }); err == nil {
+		t.list = list
+	}
+	return err
+}
+
+// compare marks the followers of a set as dirty for whom differs is true.
+func (t *Tracker) compare(ctx context.Context, ref *catalog.Event, s set, differs func(txn.View, *follower) bool) error {
+	left := slices.AppendSeq(make([]*follower, 0, len(s)), maps.Keys(s))
+	return inSteps(ctx, ref, func(v txn.View) bool {
+		n := min(len(left), comparedAtOnce)
+		for _, f := range left[:n] {
+			if differs(v, f) {
+				t.dirty[f] = struct{}{}
+			}
+		}
+		left = left[n:]
+		return len(left) > 0
+	})
+}

@@ -1,0 +1,181 @@
+// Package watch is the source of live changes: it notifies subscribers when an event's seats change.
+//
+//	Table    receives the changes from the state machines
+//	One      follows one event
+//	All      follows every event, and collects which ones have changed
+//	Tracker  follows the holds and bookings of single holders
+package watch
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// Event is an event's group, and its number there.
+type Event struct {
+	Group int
+	No    uint32
+}
+
+// Table holds all subscriptions. The state machines call Changed for every batch, so it must cost almost nothing when
+// there are none.
+type Table struct {
+	count atomic.Int64
+	mu    sync.RWMutex
+	ones  map[Event][]*One // slices are replaced, never modified
+	alls  []*All
+}
+
+// NewTable returns an empty table.
+func NewTable() *Table { return &Table{ones: make(map[Event][]*One)} }
+
+// One follows one event.
+type One struct {
+	Signal chan struct{} // gets one value for one or more changes
+	event  Event
+}
+
+// Follow follows an event until Drop.
+func (t *Table) Follow(ev Event) *One {
+	o := &One{Signal: make(chan struct{}, 1), event: ev}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.ones[ev] = append(slices.Clip(t.ones[ev]), o)
+	t.count.Add(1)
+	return o
+}
+
+// Drop ends a Follow.
+func (t *Table) Drop(o *One) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	rest := slices.DeleteFunc(slices.Clone(t.ones[o.event]), func(x *One) bool { return x == o })
+	if len(rest) == 0 {
+		delete(t.ones, o.event)
+	} else {
+		t.ones[o.event] = rest
+	}
+	t.count.Add(-1)
+}
+
+// FollowAll follows the events of all groups, 1 to groups, until DropAll. At first, all count as changed. count returns
+// how many events a group has: they are numbered from 0. It must not block.
+func (t *Table) FollowAll(groups int, count func(group int) uint32) *All {
+	a := &All{Signal: make(chan struct{}, 1), count: count, has: make(map[Event]struct{})}
+	t.mu.Lock()
+	t.alls = append(t.alls, a)
+	t.count.Add(1)
+	t.mu.Unlock()
+	for g := 1; g <= groups; g++ {
+		a.note(g, nil)
+	}
+	return a
+}
+
+// DropAll ends a FollowAll.
+func (t *Table) DropAll(a *All) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.alls = slices.DeleteFunc(t.alls, func(x *All) bool { return x == a })
+	t.count.Add(-1)
+}
+
+// Changed wakes the subscribers of these events of a group; nil means all its events.
+func (t *Table) Changed(group int, events []uint32) {
+	if t.count.Load() == 0 {
+		return
+	}
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for _, a := range t.alls {
+		a.note(group, events)
+	}
+	for _, no := range events {
+		wakeOnes(t.ones[Event{group, no}])
+	}
+	if events != nil {
+		return
+	}
+	for ev, ones := range t.ones {
+		if ev.Group == group {
+			wakeOnes(ones)
+		}
+	}
+}
+
+// WakeAll wakes all subscribers, so that they see that the engine has closed.
+func (t *Table) WakeAll() {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	for _, ones := range t.ones {
+		wakeOnes(ones)
+	}
+	for _, a := range t.alls {
+		wake(a.Signal)
+	}
+}
+
+func wakeOnes(ones []*One) {
+	for _, o := range ones {
+		wake(o.Signal)
+	}
+}
+
+func wake(signal chan struct{}) {
+	select {
+	case signal <- struct{}{}:
+	default:
+	}
+}
+
+// All is the set of events that have changed and not been taken yet. Its size is bounded by the number of events,
+// however slow the reader is.
+type All struct {
+	Signal chan struct{} // gets a value when there is something to take
+	count  func(group int) uint32
+
+	mu      sync.Mutex
+	changed []Event // the one that has waited longest comes first
+	has     map[Event]struct{}
+}
+
+// note adds these events of a group; nil means all of its events.
+func (a *All) note(group int, events []uint32) {
+	var all uint32
+	if events == nil {
+		all = a.count(group)
+	}
+	a.mu.Lock()
+	for _, no := range events {
+		a.add(Event{group, no})
+	}
+	for no := range all {
+		a.add(Event{group, no})
+	}
+	a.mu.Unlock()
+	wake(a.Signal)
+}
+
+func (a *All) add(ev Event) {
+	if _, ok := a.has[ev]; !ok {
+		a.has[ev] = struct{}{}
+		a.changed = append(a.changed, ev)
+	}
+}
+
+// Take returns the event with the oldest pending change, or false if there is none. Read the event after taking it, so
+// that a later change queues it again.
+func (a *All) Take() (ev Event, ok bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if len(a.changed) == 0 {
+		return ev, false
+	}
+	ev, a.changed = a.changed[0], a.changed[1:]
+	delete(a.has, ev)
+	return ev, true
+}
+
+// Return requeues an event that was taken but could not be read.
+func (a *All) Return(ev Event) { a.note(ev.Group, []uint32{ev.No}) }

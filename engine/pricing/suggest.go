@@ -1,0 +1,78 @@
+package pricing
+
+import (
+	"fmt"
+	"strings"
+)
+
+// This file finds what a user probably meant by a name that does not exist.
+
+// maxNamed is how many names a message lists.
+const maxNamed = 20
+
+// suggestCategory returns the error message for a name that is not one of a chart's categories. It suggests the likely
+// intended name, and lists the others.
+func suggestCategory(name string, categories []string) string {
+	return suggest(name, categories, "the chart has no category", "the chart has no categories")
+}
+
+// suggestTicketType does what suggestCategory does for an event's ticket types.
+func suggestTicketType(name string, types []string) string {
+	return suggest(name, types, "the event has no ticket type", "the event has no ticket types")
+}
+
+// suggest builds the message. It starts with the text in no if there are names, and is the text in none otherwise.
+func suggest(name string, known []string, no, none string) string {
+	if len(known) == 0 {
+		return none
+	}
+	var names []string
+	nearest, least := "", -1
+	for _, other := range known {
+		if plain(other) == plain(name) {
+			return fmt.Sprintf("%s %q: did you mean %q?", no, name, other)
+		}
+		if d := editDistance(plain(other), plain(name)); least < 0 || d < least {
+			nearest, least = other, d
+		}
+		names = append(names, fmt.Sprintf("%q", other))
+	}
+	problem := fmt.Sprintf("%s %q; ", no, name)
+	if len(names) > 1 && least <= len([]rune(name))/2 {
+		problem += fmt.Sprintf("the nearest is %q; ", nearest)
+	}
+	more := ""
+	if len(names) > maxNamed {
+		more = fmt.Sprintf(" and %d more", len(names)-maxNamed)
+		names = names[:maxNamed]
+	}
+	return problem + "it has " + strings.Join(names, ", ") + more
+}
+
+// plain removes letter case and white space from a name, for comparisons.
+func plain(name string) string {
+	return strings.ToLower(strings.Join(strings.Fields(name), ""))
+}
+
+// editDistance returns the Levenshtein distance: how many letters must be inserted, deleted or replaced to
+// turn a into b.
+func editDistance(a, b string) int {
+	from, to := []rune(a), []rune(b)
+	row := make([]int, len(to)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i, r := range from {
+		diagonal := row[0]
+		row[0] = i + 1
+		for j, s := range to {
+			changed := diagonal
+			if r != s {
+				changed++
+			}
+			diagonal = row[j+1]
+			row[j+1] = min(changed, row[j]+1, diagonal+1)
+		}
+	}
+	return row[len(to)]
+}

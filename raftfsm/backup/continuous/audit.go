@@ -1,0 +1,256 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+)
+
+// Stores charge for each call, so an audit has bounds.
+const (
+	// olderPerRound is how many checkpoints a round examines besides the latest; only one once it has listed manyNames.
+	olderPerRound = 3
+	manyNames     = 10_000
+	// delayPerName is added to the interval between rounds: a second for each page of S3.
+	delayPerName = time.Millisecond
+	// auditAttempts is how often a round tries a call.
+	auditAttempts = 4
+	// forkSegments is how far a list goes beyond a checkpoint, to see which of two writers was continued.
+	forkSegments = 100
+)
+
+var errLogEnds = errors.New("the log ends early")
+
+// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums.
+type auditor struct {
+	*session
+	store    place // gives up, and does not count as a failure of shipping
+	spans    map[checkpointID]*span
+	recorded scrubber
+	round    int
+	listed   int // names in this round
+}
+
+// span is what an auditor remembers of a checkpoint and the segments up to the next.
+type span struct {
+	base, log scrubber
+	round     int  // in which it was last examined
+	warned    bool // of a fault in the checkpoint
+}
+
+// keepAudited audits the store at once, and then in rounds.
+func (s *session) keepAudited(ctx context.Context) error {
+	a := &auditor{session: s, store: s.quietPlace(auditAttempts), spans: make(map[checkpointID]*span)}
+	s.state.Lock()
+	for i, c := range s.checkpoints { // earlier sessions have read these
+		a.span(c).base.readUpTo = c.at
+		if i > 0 {
+			a.span(s.checkpoints[i-1]).log.readUpTo = c.at
+		}
+	}
+	s.state.Unlock()
+	for audited := uint64(0); ; {
+		var all []checkpointName
+		var seq uint64
+		if err := s.await(ctx, s.cfg.Interval, func() bool {
+			all, seq = s.checkpoints, s.uploaded.name.seq
+			return s.latest != nil && !s.needsRepair && seq != audited // an idle cluster audits as rarely as it writes
+		}); err != nil {
+			return err
+		}
+		err := a.audit(ctx, all, seq)
+		if ctx.Err() != nil || err == errSuperseded {
+			return cmp.Or(ctx.Err(), err)
+		}
+		pause := s.checkEvery() / 2
+		if s.setProblem("audit", err); err == nil {
+			audited, pause = seq, 2*s.checkEvery()
+		}
+		clock.Sleep(ctx, pause+time.Duration(a.listed)*delayPerName)
+	}
+}
+
+func (a *auditor) span(c checkpointName) *span {
+	if a.spans[c.id] == nil {
+		a.spans[c.id] = new(span)
+	}
+	return a.spans[c.id]
+}
+
+// audit is one round. The session has uploaded the segments up to seq.
+func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) error {
+	a.round, a.listed = a.round+1, 0
+	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < all[0].id.number() })
+	// Without an owner this may be the mount point of a share that is gone. A repair there would hide that, so let claim decide.
+	if owners, err := a.store.names(ctx, ownerDir); len(owners) == 0 {
+		return cmp.Or(err, errSuperseded)
+	}
+	if err := a.auditLatest(ctx, all, seq); err != nil {
+		return err
+	}
+	if err := a.auditRecords(ctx); err != nil {
+		return err
+	}
+	older := slices.Clone(all[:len(all)-1])
+	slices.Reverse(older)
+	slices.SortStableFunc(older, func(x, y checkpointName) int { return a.span(x).round - a.span(y).round })
+	for _, c := range older[:min(len(older), olderPerRound)] {
+		a.span(c).round = a.round
+		next := slices.Index(all, c) + 1
+		if err := a.auditOlder(ctx, all[:next], all[next]); err != nil || a.listed > manyNames {
+			return err
+		}
+	}
+	return nil
+}
+
+// auditLatest asks for a checkpoint unless the latest one leads to the segment seq.
+func (a *auditor) auditLatest(ctx context.Context, all []checkpointName, seq uint64) error {
+	r, err := a.examine(ctx, all, nil)
+	a.state.Lock()
+	defer a.state.Unlock()
+	switch {
+	case err != nil || a.checkpoints[len(a.checkpoints)-1] != all[len(all)-1]:
+		return err
+	case r.end.run != a.run || r.end.seq < seq:
+		a.openGap(r.until, cmp.Or(r.fault, errLogEnds))
+	case !r.bypassed:
+		return nil
+	}
+	a.needsRepair = true
+	a.metrics.repairs.Inc()
+	return nil
+}
+
+// auditOlder reports a gap unless the last of some checkpoints leads to the one after it.
+func (a *auditor) auditOlder(ctx context.Context, some []checkpointName, next checkpointName) error {
+	if !next.at.After(a.retainedFrom()) { // it is being pruned
+		return nil
+	}
+	m, err := a.store.manifest(ctx, next)
+	if err != nil && !isBad(err) {
+		return err
+	}
+	r, err := a.examine(ctx, some, m)
+	if err != nil || !r.until.Before(next.at) {
+		return err
+	}
+	return a.reportGap(ctx, Gap{r.until, next.at}, cmp.Or(r.fault, errLogEnds))
+}
+
+// reach says how far a restore gets from a checkpoint.
+type reach struct {
+	end      segmentName // the last one that it can apply; zero if there is none
+	until    time.Time   // the last moment; the checkpoint's time if there is no later one
+	bypassed bool        // the checkpoint has a fault, so the restore has to begin with an earlier one
+	fault    error       // the last corrupt or missing object in its way, or nil
+}
+
+// examine follows restorer.loadCut for the moments after the last of some checkpoints. next is the checkpoint after them, or nil.
+func (a *auditor) examine(ctx context.Context, some []checkpointName, next *manifest) (reach, error) {
+	r := reach{until: some[len(some)-1].at}
+	for _, c := range slices.Backward(some) {
+		switch p, err := a.verifiedPlan(ctx, c, next); {
+		case errors.Is(err, errAbandoned):
+		case isBad(err):
+			if r.bypassed, r.fault = true, err; !a.span(c).warned {
+				a.span(c).warned = true
+				_ = a.unlessBad(err)
+			}
+		case err != nil:
+			return r, err
+		default:
+			for _, s := range p.segments {
+				r.end, r.until = s.segmentName, later(r.until, s.at)
+			}
+			if p.broken != nil {
+				r.fault = p.broken
+			}
+			return r, nil
+		}
+	}
+	return r, nil
+}
+
+// verifiedPlan returns a checkpoint's plan, up to the first segment that is corrupt. If the checkpoint itself cannot be restored, the
+// error is a *badObject or errAbandoned.
+func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *manifest) (*plan, error) {
+	upTo := uint64(maxSeq)
+	if next != nil && next.Run.number() <= c.id.number() { // else it is of a later run
+		upTo = next.Through + forkSegments
+	}
+	p, err := newPlan(ctx, &a.store, c, upTo)
+	if err == nil {
+		err = a.verifyParts(ctx, p)
+	}
+	if err != nil {
+		return nil, err
+	}
+	a.listed += len(p.segments)
+	var log []listed
+	for _, s := range p.segments {
+		if next == nil || next.Run != p.Run || s.seq <= next.Through {
+			log = append(log, listed{s.String(), cmp.Or(s.modified, s.at)})
+		}
+	}
+	intact, err := a.span(c).log.verify(ctx, &a.store, log)
+	if fault, ok := errors.AsType[*badObject](err); ok && p.segments[intact].seq > p.Through {
+		p.segments, p.broken, err = p.segments[:intact], fault, nil
+	}
+	return p, err
+}
+
+func (a *auditor) verifyParts(ctx context.Context, p *plan) error {
+	var parts []listed
+	found := make(map[string]time.Time)
+	if err := a.store.scan(ctx, baseDir+string(p.name.id)+"/", "", func(o listed) bool {
+		found[o.name] = cmp.Or(o.modified, p.name.at)
+		return true
+	}); err != nil {
+		return err
+	}
+	for group, b := range p.Groups {
+		for part := range b.Entries + b.Snapshot {
+			name := partName(p.name.id, group, part)
+			if found[name].IsZero() {
+				return &badObject{name, "it is missing"}
+			}
+			parts = append(parts, listed{name, found[name]})
+		}
+	}
+	_, err := a.span(p.name).base.verify(ctx, &a.store, parts)
+	return err
+}
+
+// auditRecords makes the session upload again the records that are missing or corrupt.
+func (a *auditor) auditRecords(ctx context.Context) error {
+	lost := a.records.all()
+	found, err := a.store.records(ctx)
+	if err != nil {
+		return err
+	}
+	a.listed += len(found)
+	found = slices.DeleteFunc(found, func(o listed) bool { return !lost[o.name] })
+	if _, err := a.recorded.verify(ctx, &a.store, found); err != nil && !isBad(err) {
+		return err
+	}
+	for _, o := range found {
+		lost[o.name] = a.recorded.bad[o.name] != nil
+	}
+	clear(a.recorded.bad)
+	if maps.DeleteFunc(lost, func(_ string, is bool) bool { return !is }); len(lost) == 0 {
+		return nil
+	}
+	a.cfg.Logger.Warn("usher: the continuous backup has lost erasures or revocations, which are uploaded again", "objects", len(lost))
+	a.metrics.repairs.Inc()
+	for name := range lost {
+		a.records.setStored(name, false)
+	}
+	a.wantsSegment.Store(true)
+	return nil
+}

@@ -1,0 +1,128 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Gap is engine.BackupGap, which documents the fields.
+type Gap struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to,omitzero"`
+}
+
+func (g Gap) name() string {
+	return gapDir + g.From.UTC().Format(timeLayout) + "-" + g.To.UTC().Format(timeLayout)
+}
+
+func parseGapName(name string) (g Gap, ok bool) {
+	from, to, _ := strings.Cut(strings.TrimPrefix(name, gapDir), "-")
+	g.From, _ = time.Parse(timeLayout, from)
+	g.To, _ = time.Parse(timeLayout, to)
+	return g, g.name() == name
+}
+
+// gaps are closed gaps in order, none of which touches another. The slice is replaced, never changed.
+type gaps []Gap
+
+func (all gaps) covers(g Gap) bool {
+	return slices.ContainsFunc(all, func(k Gap) bool { return !k.From.After(g.From) && !k.To.Before(g.To) })
+}
+
+func (all gaps) with(more ...Gap) (merged gaps) {
+	all = slices.Concat(all, more)
+	slices.SortFunc(all, func(a, b Gap) int { return a.From.Compare(b.From) })
+	for _, g := range all {
+		if last := len(merged) - 1; last >= 0 && !merged[last].To.Before(g.From) {
+			merged[last].To = later(merged[last].To, g.To)
+		} else {
+			merged = append(merged, g)
+		}
+	}
+	return merged
+}
+
+// after returns the gaps that end after t.
+func (all gaps) after(t time.Time) gaps {
+	for len(all) > 0 && !all[0].To.After(t) {
+		all = all[1:]
+	}
+	return all
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+func (p *place) gaps(ctx context.Context) (gaps, error) {
+	var all gaps
+	err := p.list(ctx, gapDir, func(name string) bool {
+		if g, ok := parseGapName(name); ok {
+			all = append(all, g)
+		}
+		return true
+	})
+	return all.with(), err
+}
+
+// retainedFrom returns the oldest moment that the backup should have.
+func (s *Shipper) retainedFrom() time.Time { return s.cfg.Wall().Add(-s.cfg.Retention) }
+
+// openGap reports that nothing after a moment can be restored. The next checkpoint that begins closes the gap. It needs s.state once
+// the session runs.
+func (s *session) openGap(from time.Time, why error) {
+	s.needsRepair = true
+	if was := s.ownProgress().Broken; was.IsZero() {
+		s.metrics.gaps.Inc()
+		s.cfg.Logger.Warn("usher: the continuous backup has a gap, and starts again from new snapshots; the moments in between cannot be restored",
+			"from", stamp(from), "why", why)
+	} else if was.Before(from) {
+		return
+	}
+	s.update(func(p *progress) { p.Broken = from })
+}
+
+// reportGap reports a gap before the latest checkpoint, unless it is known or no longer retained.
+func (s *session) reportGap(ctx context.Context, g Gap, why error) error {
+	if !g.To.After(s.retainedFrom()) || s.ownProgress().Gaps.covers(g) {
+		return nil
+	}
+	s.metrics.gaps.Inc()
+	s.cfg.Logger.Warn("usher: the continuous backup has a gap: these moments cannot be restored", "from", stamp(g.From), "to", stamp(g.To), "why", why)
+	return s.storeGap(ctx, g)
+}
+
+// storeGap records a closed gap, for the nodes that ship later.
+func (s *session) storeGap(ctx context.Context, g Gap) error {
+	s.update(func(p *progress) { p.Gaps = p.Gaps.with(g) })
+	return (&uploader{Shipper: s.Shipper}).put(ctx, g.name(), nil, nil, false)
+}
+
+// findLosses compares the ends of the store with what this node knew of it before the session. What is gone there leaves no trace
+// for an audit.
+func (s *session) findLosses(ctx context.Context, knew progress, end storeEnd) error {
+	if knew.Stored == nil || !knew.Newest.After(s.retainedFrom()) {
+		return nil
+	}
+	if len(end.checkpoints) == 0 {
+		s.openGap(knew.Oldest, errors.New("the location has lost all its snapshots"))
+		return nil
+	}
+	if knew.Segment != "" && knew.Segment != end.segment.String() && end.time().Before(knew.Newest) {
+		if _, err := s.place.get(ctx, knew.Segment); isBad(err) {
+			s.openGap(end.time(), err)
+		} else if err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(end.checkpoints, func(c checkpointName) bool { return !c.at.After(knew.Oldest) }) {
+		return nil
+	}
+	return s.reportGap(ctx, Gap{knew.Oldest, end.checkpoints[0].at}, errors.New("the location has lost its oldest snapshots"))
+}

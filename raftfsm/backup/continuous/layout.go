@@ -1,0 +1,113 @@
+package continuous
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The objects of a place:
+//
+//	owner/CLUSTER                             the cluster that writes here
+//	checkpoints/ID-TIME                       a manifest
+//	base/ID/GROUP-PART                        the checkpoint's states
+//	log/RUN/HIGH/LOW-TIME-WRITER-PREVIOUS     a segment; RUN is the ID of the run's first checkpoint
+//	gaps/FROM-TO                              moments that cannot be restored
+//	erasures/NAME                             an erasure; never deleted
+//	records/NAME                              what an erasure has found, or the revocation of a key; never deleted
+//
+// No name is ever written with two different contents, so two nodes that both take themselves for the shipper do no harm.
+const (
+	ownerDir      = "owner/"
+	checkpointDir = "checkpoints/"
+	baseDir       = "base/"
+	logDir        = "log/"
+	gapDir        = "gaps/"
+	ErasureDir    = "erasures/"
+	RecordDir     = "records/" // apart, because a restore of cluster version 16 rejects anything else in ErasureDir
+
+	timeLayout = "20060102T150405.000Z"
+	// maxSeq bounds the segments of a run. Names count down from it, so that a list begins with the newest.
+	maxSeq = 1<<40 - 1
+)
+
+// randomName returns 8 hexadecimal digits.
+func randomName() string {
+	var b [4]byte
+	rand.Read(b[:])
+	return hex.EncodeToString(b[:])
+}
+
+// checkpointID names one attempt at a checkpoint. IDs sort by their number, which is one more than that of the place's latest.
+type checkpointID string
+
+func newCheckpointID(number uint64) checkpointID {
+	return checkpointID(fmt.Sprintf("%010d-%s", number, randomName()))
+}
+
+// number returns 0 for an ID that is malformed or empty.
+func (id checkpointID) number() uint64 {
+	digits, _, _ := strings.Cut(string(id), "-")
+	n, _ := strconv.ParseUint(digits, 10, 63)
+	return n
+}
+
+// checkpointName is the name of a manifest.
+type checkpointName struct {
+	id checkpointID
+	at time.Time // the first moment that the checkpoint can restore
+}
+
+func (c checkpointName) String() string {
+	return checkpointDir + string(c.id) + "-" + c.at.UTC().Format(timeLayout)
+}
+
+func parseCheckpointName(name string) (c checkpointName, ok bool) {
+	rest := strings.TrimPrefix(name, checkpointDir)
+	dash := strings.LastIndexByte(rest, '-')
+	at, err := time.Parse(timeLayout, rest[dash+1:])
+	c = checkpointName{checkpointID(rest[:max(dash, 0)]), at}
+	return c, err == nil && c.id.number() > 0 && c.String() == name
+}
+
+func partName(id checkpointID, group, part int) string {
+	return fmt.Sprintf("%s%s/%02d-%06d", baseDir, id, group, part)
+}
+
+// segmentName is the name of a segment. Each links to the segment before it, so a list shows which belong together after
+// two writers have continued the same one.
+type segmentName struct {
+	run              checkpointID
+	seq              uint64    // from 1
+	at               time.Time // of its last cut
+	writer, previous string    // the sessions that wrote this segment and the one before
+}
+
+func runDir(run checkpointID) string { return logDir + string(run) + "/" }
+
+func segmentPrefix(run checkpointID, seq uint64) string {
+	down := maxSeq - seq
+	return fmt.Sprintf("%s%07x/%03x-", runDir(run), down>>12, down&0xfff)
+}
+
+func (s segmentName) String() string {
+	return fmt.Sprintf("%s%s-%s-%s", segmentPrefix(s.run, s.seq), s.at.UTC().Format(timeLayout), s.writer, s.previous)
+}
+
+func parseSegmentName(name string) (s segmentName, ok bool) {
+	path := strings.Split(name, "/")
+	if len(path) != 4 {
+		return s, false
+	}
+	f := strings.Split(path[3], "-")
+	if len(f) != 4 {
+		return s, false
+	}
+	down, err1 := strconv.ParseUint(path[2]+f[0], 16, 40)
+	at, err2 := time.Parse(timeLayout, f[1])
+	s = segmentName{checkpointID(path[1]), maxSeq - down, at, f[2], f[3]}
+	return s, err1 == nil && err2 == nil && s.String() == name
+}

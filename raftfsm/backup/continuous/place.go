@@ -1,0 +1,223 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+)
+
+// Store is objectstore.Store of package engine, which has the contract.
+type Store interface {
+	Put(ctx context.Context, name string, data []byte) error
+	Get(ctx context.Context, name string) ([]byte, error)
+	List(ctx context.Context, dir string) iter.Seq2[string, error]
+	Delete(ctx context.Context, name string) error
+}
+
+// scanner is objectstore.Scanner.
+type scanner interface {
+	Scan(ctx context.Context, dir, after string, visit func(name string, modified time.Time) bool) error
+}
+
+// listed is an object in a list.
+type listed struct {
+	name     string
+	modified time.Time // by the store's clock; zero if it is no scanner
+}
+
+const (
+	// A call may take callTimeout, and a second for each bytesPerSecond. A retry may take twice as long as the attempt before it,
+	// up to maxDoublings times, so that a hung connection is given up early and a slow store still works.
+	callTimeout    = 5 * time.Second
+	bytesPerSecond = 512 << 10
+	maxDoublings   = 5
+
+	firstBackoff = 100 * time.Millisecond
+)
+
+// place is a store with timeouts, retries and checksums.
+type place struct {
+	store      Store
+	attempts   int // of each call; 0: until the context ends
+	maxBackoff time.Duration
+	// attempt runs one attempt of a call. It may be nil.
+	attempt func(ctx context.Context, method string, call func() error) error
+}
+
+// do calls f until it succeeds. size is the number of bytes that f may transfer.
+func (p *place) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
+	return p.retry(ctx, method, name, size, func(timeout time.Duration) error {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		return f(ctx)
+	})
+}
+
+// retry is do for a function that applies the timeout itself.
+func (p *place) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
+	timeout, backoff := callTimeout+time.Duration(size)*time.Second/bytesPerSecond, firstBackoff
+	for try := 0; ; try++ {
+		call := func() error {
+			if err := f(timeout << min(try, maxDoublings)); err != nil {
+				return fmt.Errorf("%s %s: %w", method, name, err)
+			}
+			return nil
+		}
+		var err error
+		if p.attempt == nil {
+			err = call()
+		} else {
+			err = p.attempt(ctx, method, call)
+		}
+		switch {
+		case err == nil:
+			return nil
+		case try+1 == p.attempts:
+			return fmt.Errorf("usher: backup store: %w", err)
+		case !clock.Sleep(ctx, backoff):
+			return fmt.Errorf("usher: backup store: %w (%v)", ctx.Err(), err)
+		}
+		backoff = min(2*backoff, p.maxBackoff)
+	}
+}
+
+func (p *place) put(ctx context.Context, name string, data []byte) error {
+	return p.do(ctx, "Put", name, len(data), func(ctx context.Context) error { return p.store.Put(ctx, name, data) })
+}
+
+func (p *place) delete(ctx context.Context, name string) error {
+	return p.do(ctx, "Delete", name, 0, func(ctx context.Context) error { return p.store.Delete(ctx, name) })
+}
+
+// get returns an object. If that is missing or corrupt, the error is a *badObject.
+func (p *place) get(ctx context.Context, name string) (o *object, err error) {
+	for range 2 { // the bytes may have been corrupted on the way
+		var data []byte
+		missing := false
+		err = p.do(ctx, "Get", name, payloadBytes/4, func(ctx context.Context) (err error) {
+			data, err = p.store.Get(ctx, name)
+			if missing = errors.Is(err, fs.ErrNotExist); missing {
+				return nil
+			}
+			return err
+		})
+		switch {
+		case err != nil:
+			return nil, err
+		case missing:
+			return nil, &badObject{name, "it is missing"}
+		}
+		if o, err = decodeObject(name, data); !isBad(err) {
+			break
+		}
+	}
+	return o, err
+}
+
+// list calls visit with the names below dir, in order and once each, until it returns false. visit must not block.
+func (p *place) list(ctx context.Context, dir string, visit func(name string) bool) error {
+	return p.scan(ctx, dir, "", func(o listed) bool { return visit(o.name) })
+}
+
+// scan is list for the objects whose names sort after a text. A list can have thousands of pages, so the timeout is for each
+// name, and a retry continues where the list broke off if the store can do that.
+func (p *place) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
+	return p.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		silence := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
+		defer silence.Stop()
+		next := func(name string, modified time.Time) bool {
+			if silence.Reset(timeout); name <= after {
+				return true
+			}
+			after = name
+			return visit(listed{name, modified})
+		}
+		if s, ok := p.store.(scanner); ok {
+			err = s.Scan(ctx, dir, after, next)
+		} else {
+			for name, failed := range p.store.List(ctx, dir) {
+				if err = failed; err != nil || !next(name, time.Time{}) {
+					break
+				}
+			}
+		}
+		if err != nil && ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		return err
+	})
+}
+
+// names returns the names below dir.
+func (p *place) names(ctx context.Context, dir string) (all []string, err error) {
+	err = p.list(ctx, dir, func(name string) bool {
+		all = append(all, name)
+		return true
+	})
+	return all, err
+}
+
+// checkpoints returns the place's checkpoints, the oldest first.
+func (p *place) checkpoints(ctx context.Context) (all []checkpointName, err error) {
+	err = p.list(ctx, checkpointDir, func(name string) bool {
+		if c, ok := parseCheckpointName(name); ok {
+			all = append(all, c)
+		}
+		return true
+	})
+	return all, err
+}
+
+func (p *place) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
+	o, err := p.get(ctx, c.String())
+	if err != nil {
+		return nil, err
+	}
+	m := new(manifest)
+	if err := o.readHeader(m); err != nil {
+		return nil, err
+	}
+	if len(m.Groups) < 2 {
+		return nil, &badObject{o.name, "it has no groups"}
+	}
+	return m, nil
+}
+
+// listedSegment is a segment in a list.
+type listedSegment struct {
+	segmentName
+	modified time.Time // as in listed
+}
+
+// chain returns a run's segments from the number upTo back to the number from, or only the newest if both are maxSeq. Of two segments
+// with one number it takes the one that the next continues. Numbers of missing segments are left out.
+func (p *place) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
+	after := ""
+	if upTo < maxSeq {
+		after = segmentPrefix(run, upTo)
+	}
+	err = p.scan(ctx, runDir(run), after, func(o listed) bool {
+		name, ok := parseSegmentName(o.name)
+		s, n := listedSegment{name, o.modified}, len(chain)
+		switch {
+		case !ok:
+		case n > 0 && s.seq == chain[n-1].seq: // later than the one that is there, by the order of names
+			if n == 1 || chain[n-1].writer != chain[n-2].previous {
+				chain[n-1] = s
+			}
+		case n > 0 && s.seq < from:
+			return false
+		default:
+			chain = append(chain, s)
+		}
+		return true
+	})
+	return chain, err
+}

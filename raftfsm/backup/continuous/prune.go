@@ -1,0 +1,99 @@
+package continuous
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// deletesAtOnce is the number of concurrent deletions. A busy hour has thousands of segments.
+const deletesAtOnce = 8
+
+// keepPruned deletes what no moment of the retention time needs. It does so at the beginning too, because the last
+// session may have ended half-way.
+func (s *session) keepPruned(ctx context.Context) error {
+	var pruned checkpointID
+	for {
+		var keep, drop []checkpointName
+		if err := s.await(ctx, s.checkEvery(), func() bool {
+			if s.latest == nil {
+				return false
+			}
+			first, edge := 0, s.retainedFrom()
+			for first+1 < len(s.checkpoints) && !s.checkpoints[first+1].at.After(edge) {
+				first++
+			}
+			drop, s.checkpoints = s.checkpoints[:first], s.checkpoints[first:]
+			keep = slices.Clone(s.checkpoints)
+			s.report()
+			return keep[0].id != pruned
+		}); err != nil {
+			return err
+		}
+		if err := s.prune(ctx, keep, drop); err != nil {
+			return err
+		}
+		pruned = keep[0].id
+	}
+}
+
+// prune deletes the checkpoints drop, and all states and segments that are older than the first of keep. That includes those of
+// unfinished checkpoints. The manifests go first, so that no restore begins with a checkpoint that is half gone.
+func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error {
+	neededFrom, kept := make(map[checkpointID]uint64), make(map[checkpointID]bool) // the first by run
+	for _, c := range slices.Backward(keep) {
+		m, err := s.place.manifest(ctx, c)
+		if err == nil {
+			neededFrom[m.Run], kept[c.id] = m.From, true
+		} else if err := s.unlessBad(err); err != nil {
+			return err
+		}
+	}
+	for _, c := range drop {
+		if err := s.place.delete(ctx, c.String()); err != nil {
+			return err
+		}
+	}
+	edge := s.retainedFrom()
+	if err := s.deleteIf(ctx, gapDir, func(name string) bool {
+		g, ok := parseGapName(name)
+		return ok && !g.To.After(edge)
+	}); err != nil {
+		return err
+	}
+	isOld := func(id checkpointID) bool { return id.number() > 0 && id.number() <= keep[0].id.number() }
+	if err := s.deleteIf(ctx, baseDir, func(name string) bool {
+		id, _, _ := strings.Cut(strings.TrimPrefix(name, baseDir), "/")
+		return isOld(checkpointID(id)) && !kept[checkpointID(id)]
+	}); err != nil {
+		return err
+	}
+	return s.deleteIf(ctx, logDir, func(name string) bool {
+		segment, ok := parseSegmentName(name)
+		from, needed := neededFrom[segment.run]
+		return ok && (segment.seq < from || !needed && isOld(segment.run) && segment.run != s.run)
+	})
+}
+
+func (s *session) deleteIf(ctx context.Context, dir string, old func(name string) bool) error {
+	var names []string
+	if err := s.place.list(ctx, dir, func(name string) bool {
+		if old(name) {
+			names = append(names, name)
+		}
+		return true
+	}); err != nil {
+		return err
+	}
+	deletes, ctx := errgroup.WithContext(ctx)
+	deletes.SetLimit(deletesAtOnce)
+	for _, name := range names {
+		if ctx.Err() != nil {
+			break
+		}
+		deletes.Go(func() error { return s.place.delete(ctx, name) })
+	}
+	return deletes.Wait()
+}

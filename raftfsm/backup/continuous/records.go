@@ -1,0 +1,120 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+)
+
+// Record is an erasure or a revocation. It stays in the store beyond the retention time, and every restore gets all of them.
+type Record struct {
+	Name string // of its object, in ErasureDir or RecordDir
+	Data []byte
+}
+
+func (p *place) records(ctx context.Context) (all []listed, err error) {
+	for _, dir := range []string{ErasureDir, RecordDir} {
+		if err := p.scan(ctx, dir, "", func(o listed) bool {
+			all = append(all, o)
+			return true
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// recordList copies the cluster's records to the store.
+type recordList struct {
+	mu      sync.Mutex      // never held during a call of the store
+	stored  map[string]bool // by name
+	applied uint64          // of the directory at the last update
+}
+
+// missing returns the records that the store is not known to have, or none if the directory has not changed since the last call.
+func (l *recordList) missing(s *Shipper) ([]Record, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if applied := s.logs[0].Applied(); applied != l.applied {
+		l.applied = applied
+		return s.cfg.Records(func(name string) bool { return l.stored[name] })
+	}
+	return nil, nil
+}
+
+// setStored records whether the store has a record. If not, the next update uploads it.
+func (l *recordList) setStored(name string, stored bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.stored[name] = stored; !stored {
+		l.applied = 0
+	}
+}
+
+// all returns a copy of stored.
+func (l *recordList) all() map[string]bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.stored)
+}
+
+// load lists the store. It is called before the session runs.
+func (l *recordList) load(ctx context.Context, p *place) error {
+	all, err := p.records(ctx)
+	l.stored = make(map[string]bool, len(all))
+	for _, o := range all {
+		l.stored[o.name] = true
+	}
+	return err
+}
+
+// update is called before each segment, so the store has a record no later than the entry that made it.
+func (l *recordList) update(ctx context.Context, u *uploader) error {
+	todo, err := l.missing(u.Shipper)
+	for _, r := range todo {
+		if err := u.put(ctx, r.Name, nil, r.Data, false); err != nil {
+			return err
+		}
+		l.setStored(r.Name, true)
+	}
+	return err
+}
+
+// LoadRecords adds all records of a store to s.Records, whenever they were made. Errors: as Load.
+func (s *State) LoadRecords(ctx context.Context, src Source) error {
+	r, err := newRestorer(ctx, src)
+	if err != nil {
+		return err
+	}
+	all, err := r.place.records(ctx)
+	if err != nil {
+		return err
+	}
+	if n := len(r.checkpoints); n+len(all) == 0 {
+		return fmt.Errorf("%w at a location that should have erasures", ErrNoBackup)
+	} else if n > 0 {
+		if m, err := r.place.manifest(ctx, r.checkpoints[n-1]); err == nil && !m.Revocations {
+			s.Warnings = append(s.Warnings, "an older release wrote this backup, so API keys that were revoked after the cut may work again")
+		}
+	}
+	names := make([]string, len(all))
+	for i, o := range all {
+		names[i] = o.name
+	}
+	for f := range r.fetch(ctx, names) {
+		fault, isFault := errors.AsType[*badObject](f.err)
+		switch {
+		case f.err == nil:
+			s.Records = append(s.Records, f.payload)
+		case !isFault:
+			return f.err
+		case !r.AllowPartial:
+			return fmt.Errorf("%w; %w leaves this erasure or revocation out", fault, ErrPartial)
+		default:
+			s.Partial, s.Warnings = true, append(s.Warnings, fault.what()+"; if this erasure or revocation was made after the cut, it is undone")
+		}
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,326 @@
+package continuous
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/machine"
+)
+
+// fetchesAtOnce is how many objects a restore reads ahead. Most segments are small, so their time is the store's latency.
+const fetchesAtOnce = 16
+
+// errAbandoned is returned for a checkpoint whose segments nobody continued, because its writer was no longer the shipper.
+var errAbandoned = errors.New("the checkpoint was abandoned")
+
+// badEntry is the error for an entry that is intact, but cannot be applied.
+type badEntry struct {
+	badObject
+	at time.Time // of its cut; zero for an entry of a checkpoint
+}
+
+// plan lists what a replay from one checkpoint reads.
+type plan struct {
+	*manifest
+	name     checkpointName
+	segments []listedSegment // from manifest.From, without a break
+	broken   *badObject      // why segments ends before the run does, or nil
+	until    time.Time       // zero: the end of the run
+	skips    []machine.Skips
+}
+
+// newPlan leaves out the segments after the number upTo.
+func newPlan(ctx context.Context, in *place, c checkpointName, upTo uint64) (*plan, error) {
+	m, err := in.manifest(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	chain, err := in.chain(ctx, m.Run, m.From, max(upTo, m.Through))
+	if err != nil {
+		return nil, err
+	}
+	p := &plan{manifest: m, name: c}
+	for range m.Groups {
+		p.skips = append(p.skips, machine.Skips{})
+	}
+	missing := func(seq uint64) *badObject {
+		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
+	}
+	next := m.From
+	for _, s := range slices.Backward(chain) {
+		if s.seq < next {
+			continue
+		}
+		if n := len(p.segments); s.seq > next || n > 0 && s.previous != p.segments[n-1].writer {
+			p.broken = missing(min(next, s.seq-1))
+			break
+		}
+		if s.seq == m.Through && s.writer != m.Writer {
+			return nil, errAbandoned
+		}
+		p.segments, next = append(p.segments, s), next+1
+	}
+	if next <= m.Through {
+		return nil, missing(next)
+	}
+	return p, nil
+}
+
+func (p *plan) isLate(t time.Time) bool { return !p.until.IsZero() && t.After(p.until) }
+
+// needed returns the names of the segments that may have entries up to p.until.
+func (p *plan) needed() (names []string) {
+	for _, s := range p.segments {
+		if names = append(names, s.String()); s.seq >= p.Through && p.isLate(s.at) {
+			break
+		}
+	}
+	return names
+}
+
+// replayer has the state during one replay.
+type replayer struct {
+	*plan
+	State
+	fsms []*machine.FSM
+}
+
+// replay loads a checkpoint and applies the segments. With a *badObject it returns the last cut before that object, or nil if there is none.
+func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
+	names := p.needed()
+	planned := r.done + len(names)
+	for _, b := range p.Groups {
+		planned += b.Entries + b.Snapshot
+	}
+	r.total += planned - r.done
+	defer func() { r.total -= planned - r.done }() // what it has not read
+	rp := &replayer{plan: p}
+	for group := range p.Groups {
+		if err := r.loadBase(ctx, rp, group); err != nil {
+			return nil, err
+		}
+	}
+	seq, reached := p.From, false
+	for f := range r.fetch(ctx, names) {
+		records, err := f.records(len(p.Groups))
+		var head segmentHeader
+		if err == nil {
+			err = f.readHeader(&head)
+		}
+		if isBad(err) && seq > p.Through {
+			return &rp.State, err
+		}
+		if err == nil {
+			reached, err = rp.apply(f.name, records, seq > p.Through)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if !reached && seq >= p.Through && !slices.Equal(rp.Indexes, indexes(head.To)) {
+			return nil, &badObject{f.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", indexes(head.To), rp.Indexes)}
+		}
+		rp.noteComplete(time.UnixMilli(head.Complete))
+		seq++
+	}
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case reached:
+	case p.broken != nil:
+		return &rp.State, p.broken
+	default:
+		r.noteGap(rp)
+	}
+	return &rp.State, nil
+}
+
+// noteComplete replaces the warning about groups that are behind the cut's time.
+func (rp *replayer) noteComplete(complete time.Time) {
+	if rp.Warnings = nil; complete.UnixMilli() > 0 && rp.Cut.Sub(complete) > incompleteAfter {
+		rp.Warnings = []string{"the cut has everything only up to " + stamp(complete) + ": some later changes depend on entries that the node that shipped did not have"}
+	}
+}
+
+// noteGap warns if the replay has reached the end of a run, and the moment is before the next run.
+func (r *restorer) noteGap(rp *replayer) {
+	if i := slices.Index(r.checkpoints, rp.name); i+1 < len(r.checkpoints) && r.isLate(r.checkpoints[i+1].at) {
+		rp.Warnings = append(rp.Warnings, fmt.Sprintf("the backup has a gap: it has no moment between %s and %s", stamp(rp.Cut), stamp(r.checkpoints[i+1].at)))
+	}
+}
+
+// apply applies records. If mayStop, it stops at the first time after the moment, and reports that.
+func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
+	if rp.noteSkips(records, rp.Indexes) { // a fixed binary has not stopped at the command
+		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
+	}
+	var at time.Time
+	for i := range records {
+		rec := &records[i]
+		switch l := &rec.entry; {
+		case !rec.at.IsZero():
+			if mayStop && rp.isLate(rec.at) {
+				return true, nil
+			}
+			if at = rec.at; at.After(rp.Cut) {
+				rp.Cut = at
+			}
+		case rec.group >= len(rp.Indexes) || l.Index > rp.Indexes[rec.group]+1:
+			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, l.Index)}
+		case l.Index > rp.Indexes[rec.group]: // else the snapshot has it
+			if l.Type == raft.LogCommand {
+				if err := machine.CatchPanic(func() error { return rp.fsms[rec.group].ApplyEntry(l) }); err != nil {
+					return false, &badEntry{badObject{object, "it is intact, but this release cannot apply it: " + err.Error()}, at}
+				}
+			}
+			rp.Indexes[rec.group] = l.Index
+		}
+	}
+	return false, nil
+}
+
+// noteSkips notes the skips among records. It reports whether a new one comes too late for a replay that has applied
+// the entries up to these indexes, by group.
+func (p *plan) noteSkips(records []record, applied []uint64) (late bool) {
+	for i := range records {
+		group := records[i].group
+		if index := p.skips[group].Note(&records[i].entry); index != 0 && group < len(applied) && index <= applied[group] {
+			late = true
+		}
+	}
+	return late
+}
+
+// findSkips notes the skipped commands of the whole run, also those beyond the moment.
+func (r *restorer) findSkips(ctx context.Context, p *plan) error {
+	var names []string
+	for _, s := range p.segments {
+		names = append(names, s.String())
+	}
+	r.total += len(names)
+	for f := range r.fetch(ctx, names) {
+		records, err := f.records(len(p.Groups))
+		if err != nil && !isBad(err) { // a corrupt segment is reported if the replay needs it
+			return err
+		}
+		p.noteSkips(records, nil)
+	}
+	return ctx.Err()
+}
+
+// loadBase adds the next group's state to rp.
+func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error {
+	b := rp.Groups[group]
+	var names []string
+	for part := range b.Entries + b.Snapshot {
+		names = append(names, partName(rp.name.id, group, part))
+	}
+	m := machine.New(group, len(rp.Groups)-1)
+	fsm := machine.NewFSM(machine.FSMConfig{
+		Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: machine.NewResultTable(0), Skips: rp.skips[group],
+		OnHalt: func(error) {}, // ApplyEntry returns the error too
+	})
+	rp.Machines, rp.fsms, rp.Indexes = append(rp.Machines, m), append(rp.fsms, fsm), append(rp.Indexes, b.Index)
+	if b.Snapshot > 0 {
+		next, stop := iter.Pull(r.fetch(ctx, names[b.Entries:]))
+		defer stop()
+		in := &partReader{next: next}
+		err := machine.CatchPanic(func() error { return fsm.Restore(io.NopCloser(in)) })
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case in.err != nil:
+			return in.err
+		case err != nil:
+			return &badObject{names[b.Entries], "it is intact, but this release cannot read the snapshot: " + err.Error()}
+		}
+	}
+	var entries []record
+	for f := range r.fetch(ctx, names[:b.Entries]) {
+		records, err := f.records(len(rp.Groups))
+		if err != nil {
+			return err
+		}
+		entries = append(entries, records...)
+	}
+	if len(entries) == 0 {
+		return ctx.Err()
+	}
+	_, err := rp.apply(names[0], entries, false)
+	return err
+}
+
+// partReader reads the parts of a snapshot as one stream.
+type partReader struct {
+	next func() (fetched, bool)
+	data []byte
+	err  error
+}
+
+func (p *partReader) Read(b []byte) (int, error) {
+	for len(p.data) == 0 && p.err == nil {
+		f, ok := p.next()
+		if !ok {
+			return 0, io.EOF
+		}
+		p.data, p.err = f.payload, f.err
+	}
+	n := copy(b, p.data)
+	p.data = p.data[n:]
+	return n, p.err
+}
+
+// fetched is an object with its plain payload, or an error.
+type fetched struct {
+	object
+	err error
+}
+
+func (f *fetched) records(groups int) ([]record, error) {
+	if f.err != nil {
+		return nil, f.err
+	}
+	return decodeRecords(f.name, f.payload, groups)
+}
+
+// fetch yields objects in order, and reports the progress. It reads ahead. It ends early if ctx ends.
+func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] {
+	return func(yield func(fetched) bool) {
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		var ahead []chan fetched
+		for len(names)+len(ahead) > 0 && ctx.Err() == nil {
+			for ; len(names) > 0 && len(ahead) < fetchesAtOnce; names = names[1:] {
+				name, result := names[0], make(chan fetched, 1)
+				ahead = append(ahead, result)
+				wg.Go(func() {
+					if o, err := r.place.get(ctx, name); err != nil {
+						result <- fetched{err: err}
+					} else {
+						result <- fetched{object: *o}
+					}
+				})
+			}
+			f := <-ahead[0]
+			if ahead = ahead[1:]; f.err == nil {
+				f.payload, f.err = f.open(r.Decrypt)
+			}
+			if r.done++; r.Progress != nil {
+				r.Progress(r.done, r.total)
+			}
+			if !yield(f) {
+				return
+			}
+		}
+	}
+}

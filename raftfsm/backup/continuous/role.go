@@ -1,0 +1,214 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+)
+
+// The leader of the lowest group that has one coordinates, so the backup needs no election of its own. It ships itself until it cannot
+// reach the store, and then assigns the job to a node that can. All other nodes ask the coordinator who ships, and how far that one is.
+// Nodes may disagree for a moment, which costs only duplicate uploads.
+
+const (
+	// askTimeout limits a question to another node.
+	askTimeout = 2 * time.Second
+	// handOverAfter is how long the shipper may fail before another node is tried. It doubles with each handover that does not help,
+	// up to maxHandOverAfter.
+	handOverAfter    = 5 * time.Second
+	maxHandOverAfter = time.Minute
+)
+
+// Run does the node's part until ctx ends.
+func (s *Shipper) Run(ctx context.Context) {
+	var coordinator, shipper string
+	self, none := s.cfg.Node.ID(), func() {}
+	stopAsking, stopShipping := none, none
+	defer func() { stopAsking(); stopShipping() }()
+	for clock.Sleep(ctx, s.tick) {
+		s.sample()
+		s.warn()
+		if next := s.chooseCoordinator(); next != coordinator {
+			stopAsking()
+			s.setProblem("shipper", nil)
+			coordinator, stopAsking = next, none
+			switch s.assign(next); {
+			case next == "" || s.cfg.Alone:
+			case next == self:
+				stopAsking = start(ctx, s.coordinate)
+			default:
+				stopAsking = start(ctx, func(ctx context.Context) { s.follow(ctx, next) })
+			}
+		}
+		if next := s.assignee(); next != shipper {
+			stopShipping()
+			shipper, stopShipping = next, none
+			if s.setShipper(next); next == self {
+				stopShipping = start(ctx, s.ship)
+			}
+		}
+	}
+}
+
+// chooseCoordinator returns the leader of the lowest group that has one, or "".
+func (s *Shipper) chooseCoordinator() (id string) {
+	n := s.cfg.Node
+	if s.cfg.Alone {
+		id = n.ID()
+	}
+	for no := 0; no < n.Groups() && id == ""; no++ {
+		id = n.Group(no).Leader()
+	}
+	return id
+}
+
+func (s *Shipper) assign(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.assigned = id
+}
+
+// assignee returns the node that should ship, or "". A node that has not caught up may belong to a cluster that another takes
+// precedence over, so it does not ship.
+func (s *Shipper) assignee() string {
+	s.mu.Lock()
+	id := s.assigned
+	s.mu.Unlock()
+	if id == s.cfg.Node.ID() && s.cfg.Node.CaughtUp() != nil {
+		return ""
+	}
+	return id
+}
+
+// keepAsking calls ask twice in each interval, and more often while a caller waits for the store.
+func (s *Shipper) keepAsking(ctx context.Context, ask func()) {
+	for asked := (time.Time{}); clock.Sleep(ctx, s.tick); {
+		if s.hurry.Load() > 0 || time.Since(asked) >= s.cfg.Interval/2 {
+			asked = time.Now()
+			ask()
+		}
+	}
+}
+
+// follow takes the assignment and the progress from the coordinator.
+func (s *Shipper) follow(ctx context.Context, coordinator string) {
+	s.keepAsking(ctx, func() {
+		if theirs, ok := s.copyProgress(ctx, coordinator); ok {
+			s.assign(cmp.Or(theirs.Shipper, coordinator))
+		}
+	})
+}
+
+// coordinate watches the node that ships, and replaces it if it keeps failing.
+func (s *Shipper) coordinate(ctx context.Context) {
+	shipper, segment, worked, limit := s.cfg.Node.ID(), "", time.Now(), handOverAfter
+	s.keepAsking(ctx, func() {
+		if shipper != s.cfg.Node.ID() {
+			s.copyProgress(ctx, shipper)
+		}
+		switch p := s.ownProgress(); {
+		case p.Segment != segment:
+			segment, worked, limit = p.Segment, time.Now(), handOverAfter
+		case !p.Failing:
+			worked = time.Now()
+		case time.Since(worked) > limit:
+			next := s.findSuccessor(ctx, shipper, hasBackup)
+			if next == "" && p.Stored == nil {
+				next = s.findSuccessor(ctx, shipper, isEmpty)
+			}
+			if next != "" {
+				s.cfg.Logger.Warn("usher: a node cannot ship the continuous backup, so another takes over", "node", shipper, "successor", next, "err", p.Error)
+				shipper, limit = next, min(2*limit, maxHandOverAfter)
+				s.assign(next)
+			}
+			worked = time.Now()
+		}
+	})
+}
+
+// access is what a node finds when it probes the store.
+type access int
+
+const (
+	noAccess  access = iota
+	isEmpty          // and the node knows of no backup that should be there
+	hasBackup        // of this cluster, and the node can write to it
+)
+
+// findSuccessor returns another node that has at least some access to the store, or "". If the store is down for all, the shipper must
+// stay: it has segments in memory that the logs may no longer have.
+func (s *Shipper) findSuccessor(ctx context.Context, shipper string, atLeast access) string {
+	for _, id := range s.cfg.Node.MemberIDs() {
+		var theirs progress
+		switch id {
+		case shipper:
+		case s.cfg.Node.ID():
+			theirs.Access = s.probe(ctx)
+		default:
+			theirs, _ = s.ask(ctx, id, true)
+		}
+		if theirs.Access >= atLeast {
+			return id
+		}
+	}
+	return ""
+}
+
+func (s *Shipper) probe(ctx context.Context) access {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	id, err := s.cfg.Node.BackupID(ctx)
+	if err != nil {
+		return noAccess
+	}
+	p, mine := s.quietPlace(1), object{name: ownerDir + id.String()}
+	switch owners, err := p.names(ctx, ownerDir); {
+	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
+		return isEmpty
+	case slices.Contains(owners, mine.name) && p.put(ctx, mine.name, mine.encode(nil)) == nil:
+		return hasBackup
+	}
+	return noAccess
+}
+
+// answer is the other side of ask.
+func (s *Shipper) answer(ctx context.Context, probe bool) any {
+	p := s.ownProgress()
+	if probe {
+		p.Access = s.probe(ctx)
+	}
+	return p
+}
+
+func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progress, err error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	err = s.cfg.Node.AskBackupProgress(ctx, id, probe, &theirs)
+	return theirs, err
+}
+
+// copyProgress returns another node's progress, and takes it over unless this node ships.
+func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress, ok bool) {
+	theirs, err := s.ask(ctx, id, false)
+	if err != nil {
+		if ctx.Err() == nil {
+			s.setProblem("shipper", fmt.Errorf("node %s should ship the backup, but is down or has no backup location: %w", id, err))
+		}
+		return theirs, false
+	}
+	s.setProblem("shipper", nil)
+	s.update(func(p *progress) {
+		if s.shipper == s.cfg.Node.ID() {
+			return
+		}
+		if theirs.Stored != nil || !theirs.Broken.IsZero() { // else it has yet to look at the store
+			*p = theirs
+		}
+		p.Conflict, p.Error, p.Failing = theirs.Conflict, theirs.Error, theirs.Failing || theirs.Shipper == ""
+	})
+	return theirs, true
+}

@@ -1,0 +1,66 @@
+package continuous
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/command"
+)
+
+// maxSamples bounds the samples during an outage of the store. Older moments then get further apart.
+const maxSamples = 2048
+
+// sample is what a node knew to be committed at a moment.
+type sample struct {
+	known command.Vector
+	wall  time.Time // by the engine's clock; the time of a cut
+	taken time.Time // monotonic
+}
+
+// samples are the moments that the store does not have yet, the oldest first. They give cuts their times even if they are
+// shipped much later, and tell how far the store is behind.
+type samples []sample
+
+// add adds a sample, unless nothing has been committed since the last.
+func (s *samples) add(next sample) {
+	all := *s
+	if len(all) > 0 && slices.Equal(all[len(all)-1].known, next.known) {
+		return
+	}
+	if len(all) == maxSamples {
+		for i := range maxSamples / 2 {
+			all[i] = all[2*i]
+		}
+		all = all[:maxSamples/2]
+	}
+	*s = append(all, next)
+}
+
+// drop removes the samples of which the store has everything.
+func (s *samples) drop(stored []uint64) {
+	all := *s
+	*s = slices.Delete(all, 0, sort.Search(len(all), func(i int) bool { return !covers(stored, all[i].known) }))
+}
+
+// after returns a copy of the samples that were taken after t.
+func (s samples) after(t time.Time) samples {
+	return slices.Clone(s[sort.Search(len(s), func(i int) bool { return s[i].taken.After(t) }):])
+}
+
+// lag returns the age of the oldest sample.
+func (s samples) lag() time.Duration {
+	if len(s) == 0 {
+		return 0
+	}
+	return time.Since(s[0].taken)
+}
+
+func covers(stored []uint64, v command.Vector) bool {
+	for group, p := range v {
+		if group >= len(stored) || stored[group] < p.Index {
+			return false
+		}
+	}
+	return len(stored) > 0
+}

@@ -1,0 +1,66 @@
+package continuous
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// The bounds of one call of scrubber.verify.
+const (
+	maxModified  = 512       // objects that are new or were overwritten; the latest come first
+	scrubObjects = 32        // other objects
+	scrubBytes   = 512 << 10 // of these, on average
+)
+
+// scrubber verifies the checksums of a list of objects that grows. It reads those that were written since its last call, and a few others
+// in turn, for damage that leaves the time of an object as it is.
+type scrubber struct {
+	readUpTo time.Time // of listed.modified
+	left     int       // objects that this pass has yet to read. It goes backwards, so it ends although the list grows
+	credit   int       // bytes
+	bad      map[string]error
+}
+
+// verify returns the index and the *badObject of the first object that is known to be corrupt, or an error of the store, or nil.
+func (s *scrubber) verify(ctx context.Context, p *place, all []listed) (first int, _ error) {
+	modified := slices.DeleteFunc(slices.Clone(all), func(o listed) bool { return !o.modified.After(s.readUpTo) })
+	slices.SortStableFunc(modified, func(a, b listed) int { return a.modified.Compare(b.modified) })
+	for _, o := range modified[max(0, len(modified)-maxModified):] {
+		if _, err := s.read(ctx, p, o.name); err != nil {
+			return 0, err
+		}
+		s.readUpTo = o.modified
+	}
+	s.credit = min(s.credit, 0) + scrubBytes
+	for n := min(len(all)-len(modified), scrubObjects); n > 0 && s.credit > 0; n-- {
+		if s.left <= 0 || s.left > len(all) {
+			s.left = len(all)
+		}
+		size, err := s.read(ctx, p, all[s.left-1].name)
+		if err != nil {
+			return 0, err
+		}
+		s.left, s.credit = s.left-1, s.credit-size
+	}
+	if i := slices.IndexFunc(all, func(o listed) bool { return s.bad[o.name] != nil }); i >= 0 {
+		return i, s.bad[all[i].name]
+	}
+	return 0, nil
+}
+
+// read notes whether an object is intact, and returns its size as far as that is known.
+func (s *scrubber) read(ctx context.Context, p *place, name string) (size int, _ error) {
+	switch o, err := p.get(ctx, name); {
+	case err == nil:
+		delete(s.bad, name)
+		return len(o.payload), nil
+	case !isBad(err):
+		return 0, err
+	case s.bad == nil:
+		s.bad = map[string]error{name: err}
+	default:
+		s.bad[name] = err
+	}
+	return 0, nil
+}

@@ -1,0 +1,104 @@
+package continuous
+
+import (
+	"encoding/binary"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// The payload of a segment is a sequence of records:
+//
+//   - An entry: group (1 byte), type (1), and as varints index, term and the length of the data, then the data. Only
+//     commands have data.
+//   - A time: timeRecord (1), and unix milliseconds as a varint. All entries up to the next time were committed by then.
+const timeRecord = 0xff
+
+// segmentHeader is the header of a segment.
+type segmentHeader struct {
+	To []position `json:"to"` // by group, after the segment
+	// Bytes is the size of the run's payloads up to and including this one.
+	Bytes int64 `json:"bytes"`
+	// Complete is the latest time, in unix milliseconds, up to which the run has every entry that the shipper knew of.
+	Complete int64 `json:"complete_ms"`
+}
+
+// position says how far the stream has a group.
+type position struct {
+	Index uint64 `json:"index"`
+	// Command is the index of the last command up to Index, 0 if the run has none. CRC is its checksum, by which a node
+	// recognizes its own history.
+	Command uint64 `json:"command,omitempty"`
+	CRC     uint32 `json:"crc,omitempty"`
+}
+
+func (p *position) advance(l *raft.Log) {
+	if p.Index = l.Index; l.Type == raft.LogCommand {
+		p.Command, p.CRC = l.Index, entryCRC(l)
+	}
+}
+
+// entryCRC returns the checksum with which a command entry ends, and 0 for other entries.
+func entryCRC(l *raft.Log) uint32 {
+	if l.Type != raft.LogCommand {
+		return 0
+	}
+	return binary.LittleEndian.Uint32(l.Data[len(l.Data)-4:])
+}
+
+func indexes(all []position) []uint64 {
+	list := make([]uint64, len(all))
+	for g, p := range all {
+		list[g] = p.Index
+	}
+	return list
+}
+
+func appendTime(buf []byte, at time.Time) []byte {
+	return binary.AppendUvarint(append(buf, timeRecord), uint64(at.UnixMilli()))
+}
+
+func appendEntry(buf []byte, group int, l *raft.Log) []byte {
+	var data []byte
+	if l.Type == raft.LogCommand {
+		data = l.Data
+	}
+	buf = binary.AppendUvarint(binary.AppendUvarint(append(buf, byte(group), byte(l.Type)), l.Index), l.Term)
+	return append(binary.AppendUvarint(buf, uint64(len(data))), data...)
+}
+
+// record is a time if at is not zero, else an entry.
+type record struct {
+	at    time.Time
+	group int
+	entry raft.Log
+}
+
+// decodeRecords decodes a payload. The entries point into it.
+func decodeRecords(name string, data []byte, groups int) (all []record, err error) {
+	bad := false
+	number := func() uint64 {
+		v, n := binary.Uvarint(data)
+		bad, data = bad || n <= 0, data[max(n, 0):]
+		return v
+	}
+	for len(data) > 1 && !bad {
+		if data[0] == timeRecord {
+			data = data[1:]
+			all = append(all, record{at: time.UnixMilli(int64(number())).UTC()})
+			continue
+		}
+		r := record{group: int(data[0]), entry: raft.Log{Type: raft.LogType(data[1])}}
+		data = data[2:]
+		r.entry.Index, r.entry.Term = number(), number()
+		n := number()
+		if bad = bad || n > uint64(len(data)) || r.group >= groups; !bad {
+			r.entry.Data, data = data[:n:n], data[n:]
+			all = append(all, r)
+		}
+	}
+	if bad || len(data) > 0 {
+		return nil, &badObject{name, "a record is malformed"}
+	}
+	return all, nil
+}

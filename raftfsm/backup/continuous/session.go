@@ -1,0 +1,268 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/klauspost/compress/s2"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// errSuperseded ends a session if the store does not end with what the session wrote. The next one continues whatever is there.
+var errSuperseded = errors.New("the backup was continued by another node, or changed")
+
+// session ships one run, from where the store ends until the node stops shipping or finds a gap.
+type session struct {
+	*Shipper
+	cluster string // the name under which the cluster owns the place
+	writer  string // random
+	run     checkpointID
+
+	records recordList
+
+	wantsSegment atomic.Bool // a checkpoint waits for the open segment, even if that is empty
+
+	state       sync.Mutex // guards the fields below; taken before Shipper.mu
+	open        cursor     // where the segment that is being filled begins
+	uploaded    cursor     // where the store ends
+	checkpoints []checkpointName
+	latest      *manifest // nil until the run has a checkpoint
+	needsRepair bool      // a checkpoint is due, because the latest one does not lead to the end of the store
+}
+
+// cursor is the end of a segment, or the beginning of a run.
+type cursor struct {
+	name segmentName // seq is 0 at the beginning
+	segmentHeader
+}
+
+// runSession returns why the session has ended. If the last one has ended with the errGap gap, it begins a new run.
+func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
+	var hadBackup bool
+	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { hadBackup = !d.BackupID().IsZero() && !d.Empty() }) // BackupID has the error
+	id, err := s.cfg.Node.BackupID(ctx)
+	if err != nil {
+		return err
+	}
+	ss := &session{Shipper: s, cluster: id.String(), writer: randomName()}
+	end, err := s.findEnd(ctx)
+	if err == nil {
+		err = ss.claim(ctx, end, hadBackup)
+	}
+	if err == nil {
+		err = ss.records.load(ctx, &s.place)
+	}
+	if err != nil {
+		return err
+	}
+	if err := ss.begin(ctx, end, gap); err != nil {
+		return err
+	}
+	s.setProblem("session", nil)
+	s.setProblem("checkpoint", nil) // of the last session; this one may not need to retry it
+	s.setProblem("Delete", nil)
+	s.setProblem("audit", nil)
+	jobs, ctx := errgroup.WithContext(ctx)
+	jobs.Go(func() error { return ss.stream(ctx) })
+	jobs.Go(func() error { return ss.keepCheckpoints(ctx) })
+	jobs.Go(func() error { return ss.keepPruned(ctx) })
+	jobs.Go(func() error { return ss.watchStore(ctx) })
+	jobs.Go(func() error { return ss.keepAudited(ctx) })
+	return jobs.Wait()
+}
+
+// storeEnd is the newest content of a place.
+type storeEnd struct {
+	checkpoints []checkpointName
+	latest      *manifest   // the last one that is intact, or nil
+	segment     segmentName // the last of that one's run; seq is 0 if there is none
+}
+
+// time returns the last moment that the place may have. It must have a checkpoint.
+func (e storeEnd) time() time.Time { return cmp.Or(e.segment.at, e.checkpoints[0].at) }
+
+func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
+	if end.checkpoints, err = s.place.checkpoints(ctx); err != nil || len(end.checkpoints) == 0 {
+		return end, err
+	}
+	for _, c := range slices.Backward(end.checkpoints) {
+		if end.latest, err = s.place.manifest(ctx, c); !isBad(err) { // else the audit reports it
+			break
+		}
+	}
+	if err != nil {
+		return end, s.unlessBad(err)
+	}
+	chain, err := s.place.chain(ctx, end.latest.Run, maxSeq, maxSeq)
+	if len(chain) > 0 {
+		end.segment = chain[0].segmentName
+	}
+	return end, err
+}
+
+// unlessBad logs and drops the error for a corrupt object.
+func (s *Shipper) unlessBad(err error) error {
+	if !isBad(err) {
+		return err
+	}
+	s.cfg.Logger.Warn("usher: the continuous backup has a corrupt or missing object", "err", err)
+	return nil
+}
+
+// begin continues the store's last run, or prepares a new one.
+func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
+	s.checkpoints = end.checkpoints
+	last, err := s.readEnd(ctx, end)
+	if err != nil {
+		return err
+	}
+	stored, err := s.place.gaps(ctx)
+	if err != nil {
+		return err
+	}
+	knew := s.ownProgress()
+	s.update(func(p *progress) {
+		if p.Gaps = stored; stored.covers(Gap{p.Broken, p.Broken.Add(time.Millisecond)}) { // another node has closed it
+			p.Broken = time.Time{}
+		}
+		s.needsRepair = !p.Broken.IsZero()
+	})
+	if err := s.findLosses(ctx, knew, end); err != nil {
+		return err
+	}
+	if len(end.checkpoints) > 0 && (last == nil || gap != nil) {
+		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
+	}
+	s.update(func(p *progress) { *p = progress{Gaps: p.Gaps, Broken: p.Broken} })
+	if last != nil {
+		s.run, s.latest, s.open, s.uploaded = end.latest.Run, end.latest, *last, *last
+		if s.report(); gap == nil {
+			return nil
+		}
+	}
+	s.run, s.latest = s.nextCheckpointID(), nil
+	s.open = cursor{name: segmentName{run: s.run, writer: s.writer}}
+	for _, l := range s.logs {
+		s.open.To = append(s.open.To, position{Index: l.Applied()})
+	}
+	s.uploaded = s.open
+	return nil
+}
+
+// readEnd returns where the store's last run ends, or nil if it cannot be continued.
+func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
+	if end.latest == nil || end.segment.seq < end.latest.Through {
+		return nil, nil
+	}
+	last := &cursor{name: end.segment}
+	o, err := s.place.get(ctx, end.segment.String())
+	if err == nil {
+		err = o.readHeader(&last.segmentHeader)
+	}
+	if err != nil {
+		return nil, s.unlessBad(err)
+	}
+	return last, s.checkHistory(ctx, last.To)
+}
+
+// nextCheckpointID needs s.state once the session runs.
+func (s *session) nextCheckpointID() checkpointID {
+	if n := len(s.checkpoints); n > 0 {
+		return newCheckpointID(s.checkpoints[n-1].id.number() + 1)
+	}
+	return newCheckpointID(1)
+}
+
+// report publishes what can be restored. It needs s.state once the session runs.
+func (s *session) report() {
+	if s.latest == nil {
+		return
+	}
+	s.update(func(p *progress) {
+		p.Stored, p.Newest, p.Segment = indexes(s.uploaded.To), s.uploaded.name.at, s.uploaded.name.String()
+		p.Gaps = p.Gaps.after(s.retainedFrom())
+		p.Oldest, p.LastSnapshot = s.checkpoints[0].at, s.checkpoints[len(s.checkpoints)-1].at
+	})
+}
+
+// watchStore ends the session if the store does not end with what the session wrote: another node has shipped too, or objects were deleted.
+func (s *session) watchStore(ctx context.Context) error {
+	var checked uint64
+	for clock.Sleep(ctx, s.checkEvery()) {
+		s.state.Lock()
+		mine, anchored := s.uploaded.name, s.latest != nil
+		s.state.Unlock()
+		if !anchored || mine.seq == checked { // an idle cluster looks as rarely as it writes
+			continue
+		}
+		end, err := s.findEnd(ctx)
+		if err != nil {
+			return err
+		}
+		if last := end.segment; last.run != s.run || last.seq < mine.seq || last.writer != s.writer && last.String() != mine.String() {
+			return errSuperseded
+		}
+		checked = mine.seq
+	}
+	return ctx.Err()
+}
+
+// uploader writes objects. It reuses its memory, so each goroutine needs its own.
+type uploader struct {
+	*Shipper
+	compressed, encoded []byte
+}
+
+// put uploads an object. header and payload may be nil. It returns an error only if ctx ends.
+func (u *uploader) put(ctx context.Context, name string, header any, payload []byte, compress bool) (err error) {
+	o := object{name: name, payload: payload}
+	if header != nil {
+		if o.header, err = json.Marshal(header); err != nil {
+			return fmt.Errorf("usher: object %s: %w", name, err)
+		}
+	}
+	if compress {
+		u.compressed = s2.Encode(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
+		o.flags, o.payload = flagCompressed, u.compressed
+	}
+	if plain := o.payload; u.cfg.Encrypt != nil && len(payload) > 0 {
+		o.flags |= flagEncrypted
+		if err := u.place.do(ctx, "Encrypt", name, 0, func(context.Context) (err error) {
+			o.payload, err = u.cfg.Encrypt(plain)
+			return err
+		}); err != nil {
+			return err
+		}
+	}
+	u.encoded = o.encode(u.encoded)
+	if err := u.place.put(ctx, name, u.encoded); err != nil {
+		return err
+	}
+	u.metrics.bytes.Add(float64(len(u.encoded)))
+	return nil
+}
+
+// await calls done with s.state locked, until it returns true or ctx ends.
+func (s *session) await(ctx context.Context, every time.Duration, done func() bool) error {
+	for {
+		s.state.Lock()
+		ok := done()
+		s.state.Unlock()
+		if ok {
+			return nil
+		}
+		if !clock.Sleep(ctx, every) {
+			return ctx.Err()
+		}
+	}
+}

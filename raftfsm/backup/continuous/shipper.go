@@ -1,0 +1,172 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// ErrConflict is wrapped if the place has the backup of another cluster.
+var ErrConflict = errors.New("usher: the backup location belongs to another cluster")
+
+// Config configures a Shipper. Its first fields are those of engine.ContinuousBackup, with the defaults filled in.
+type Config struct {
+	Store                              Store
+	Encrypt                            func([]byte) ([]byte, error)
+	Retention, SnapshotEvery, Interval time.Duration
+
+	Node *raftfsm.Node
+	// Alone says that all replicas are in this process, so Node ships whichever leads.
+	Alone  bool
+	Wall   func() time.Time
+	Logger *slog.Logger
+	// Guard runs a call of Store or Encrypt, and turns a panic into an error.
+	Guard func(method string, call func() error) error
+	// Records returns the cluster's records, except those whose name is stored.
+	Records func(stored func(name string) bool) ([]Record, error)
+}
+
+const (
+	// samplesPerInterval is how many cuts a segment has at most while the store keeps up.
+	samplesPerInterval = 5
+	// finishTimeout limits how long the backup delays the end of a node.
+	finishTimeout = 3 * time.Second
+	// retryAfter is the backoff after a session or a checkpoint has failed.
+	retryAfter = time.Second
+)
+
+// Shipper is a node's part in a continuous backup. Every node has one. It either ships, or follows the progress of the
+// node that does. Its methods are safe for concurrent use.
+type Shipper struct {
+	cfg     Config
+	place   place
+	logs    []groupLog
+	metrics metrics
+	tick    time.Duration
+	hurry   atomic.Int32 // callers that wait for the next segment
+
+	mu       sync.Mutex
+	samples  samples
+	progress progress
+	shipper  string            // the node that ships, as far as this one knows
+	assigned string            // the node that should ship; Run makes it the shipper
+	problems map[string]string // of this node, by what failed
+}
+
+// New returns a Shipper, which does nothing before Run.
+func New(cfg Config) *Shipper {
+	s := &Shipper{cfg: cfg, tick: min(cfg.Interval/samplesPerInterval, 100*time.Millisecond), problems: make(map[string]string)}
+	s.place = place{store: cfg.Store, maxBackoff: time.Second, attempt: s.attempt}
+	for no := range cfg.Node.Groups() {
+		s.logs = append(s.logs, cfg.Node.Group(no))
+	}
+	s.metrics.init()
+	cfg.Node.AnswerBackupProgress(s.answer)
+	cfg.Node.BeforePurge(s.Flush)
+	return s
+}
+
+// start runs f on a goroutine. stop cancels it and waits for its end.
+func start(ctx context.Context, f func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	wg.Go(func() { f(ctx) })
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}
+
+// sample notes what is committed now.
+func (s *Shipper) sample() sample {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := sample{known: s.cfg.Node.Causes().Now()}
+	// The time is read last and rounded up, so that no entry is in a cut from before its commit.
+	now.wall, now.taken = s.cfg.Wall().Add(time.Millisecond-1).Truncate(time.Millisecond).UTC(), time.Now()
+	if !covers(s.progress.Stored, now.known) {
+		s.samples.add(now)
+	}
+	return now
+}
+
+// ship runs one session after the other.
+func (s *Shipper) ship(ctx context.Context) {
+	for gap := error(nil); ; {
+		err := s.runSession(ctx, gap)
+		backoff := retryAfter
+		switch gap = nil; {
+		case ctx.Err() != nil:
+			return
+		case errors.Is(err, errGap):
+			gap, backoff = err, s.tick
+		case errors.Is(err, errSuperseded):
+			backoff = s.cfg.Interval
+		case errors.Is(err, raftfsm.ErrOldCluster):
+			s.setProblem("session", err)
+			backoff = s.cfg.Interval
+		default:
+			s.update(func(p *progress) { p.Conflict = errors.Is(err, ErrConflict) })
+			s.setProblem("session", err)
+			if errors.Is(err, ErrConflict) {
+				backoff = s.checkEvery()
+			}
+		}
+		if !clock.Sleep(ctx, backoff) {
+			return
+		}
+	}
+}
+
+// Flush waits until the store has everything that this process knows to be committed. Errors: ErrConflict, outcome.ErrClosed, and ctx's.
+func (s *Shipper) Flush(ctx context.Context) error {
+	s.hurry.Add(1)
+	defer s.hurry.Add(-1)
+	want := s.sample().known
+	for {
+		p := s.ownProgress()
+		switch {
+		case p.Conflict:
+			return ErrConflict
+		case p.has(want):
+			return nil
+		case s.cfg.Node.Err() != nil:
+			return outcome.ErrClosed
+		case !clock.Sleep(ctx, s.tick/4):
+			return fmt.Errorf("usher: the backup is behind (%s): %w", cmp.Or(p.Error, "no error so far"), ctx.Err())
+		}
+	}
+}
+
+// Finish is Flush for a node that is about to stop. It does not wait for another node, or for a store that is failing. s may be nil.
+func (s *Shipper) Finish() {
+	if s == nil {
+		return
+	}
+	s.mu.Lock()
+	ships := s.shipper == s.cfg.Node.ID()
+	for what := range s.problems {
+		ships = ships && (what == "Delete" || what == "audit") // these do not hold up uploads
+	}
+	s.mu.Unlock()
+	if !ships || s.cfg.Node.Err() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), finishTimeout)
+	defer cancel()
+	if err := s.Flush(ctx); err != nil {
+		s.cfg.Logger.Warn("usher: the continuous backup lacks the last changes until a node ships them", "err", err)
+	}
+}
+
+// checkEvery is how often a session looks for other writers and for objects to prune.
+func (s *Shipper) checkEvery() time.Duration { return min(20*s.cfg.Interval, s.cfg.SnapshotEvery/2) }

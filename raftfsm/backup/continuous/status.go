@@ -1,0 +1,190 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/usherhq/usher/raftfsm/command"
+)
+
+// warnAfter is the lag from which the node has a warning.
+const warnAfter = time.Minute
+
+// Status is engine.BackupStatus, which documents the fields.
+type Status struct {
+	Shipper                      string
+	Restorable                   bool
+	Lag                          time.Duration
+	Oldest, Newest, LastSnapshot time.Time
+	Conflict                     bool
+	Error                        string
+	Gaps                         []Gap
+}
+
+// progress is what the node that ships tells the others.
+type progress struct {
+	Stored       []uint64  `json:"stored"` // the latest cut that can be restored; nil if there is none
+	Oldest       time.Time `json:"oldest"`
+	Newest       time.Time `json:"newest"`
+	LastSnapshot time.Time `json:"last_snapshot"`
+	Conflict     bool      `json:"conflict"`
+	Error        string    `json:"error"`
+
+	// Older releases send none of these.
+	Segment string    `json:"segment,omitempty"` // the name of the newest
+	Gaps    gaps      `json:"gaps,omitempty"`
+	Broken  time.Time `json:"broken,omitzero"` // if set, nothing later can be restored before the next checkpoint
+	Shipper string    `json:"shipper,omitempty"`
+	Failing bool      `json:"failing,omitempty"` // the shipper does not reach its backup, or is not reachable itself
+	Access  access    `json:"access,omitempty"`  // only in the response to a probe
+}
+
+// has reports whether a restore would have the entries of v.
+func (p *progress) has(v command.Vector) bool { return p.Broken.IsZero() && covers(p.Stored, v) }
+
+// Status returns the state of the backup, as this node knows it.
+func (s *Shipper) Status() Status {
+	p := s.ownProgress()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	st := Status{s.shipper, p.Stored != nil, s.lag(), p.Oldest, p.Newest, p.LastSnapshot, p.Conflict, p.Error, p.Gaps}
+	if !p.Broken.IsZero() {
+		st.Restorable, st.Newest, st.Gaps = false, p.Broken, append(slices.Clip(p.Gaps), Gap{From: p.Broken})
+		st.Lag = max(st.Lag, s.cfg.Wall().Sub(p.Broken), time.Millisecond)
+	}
+	return st
+}
+
+// lag returns 0 only if the store has everything that this process knows to be committed. A change since the last sample has no
+// age yet, and counts as a millisecond, the resolution of the lag in JSON. It needs s.mu.
+func (s *Shipper) lag() time.Duration {
+	if s.progress.has(s.cfg.Node.Causes().Now()) {
+		return 0
+	}
+	return max(s.samples.lag(), time.Millisecond)
+}
+
+// ownProgress returns the progress, with this node's first problem if it has one.
+func (s *Shipper) ownProgress() progress {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p := s.progress
+	p.Shipper = s.shipper
+	p.Failing = p.Failing || cmp.Or(s.problems["Put"], s.problems["Get"], s.problems["List"], s.problems["session"], s.problems["shipper"]) != ""
+	if len(s.problems) > 0 {
+		p.Error = s.problems[slices.Min(slices.Collect(maps.Keys(s.problems)))]
+	}
+	return p
+}
+
+// update changes the progress. change must replace Stored, not write to it.
+func (s *Shipper) update(change func(*progress)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change(&s.progress)
+	s.samples.drop(s.progress.Stored)
+}
+
+// setShipper forgets the problems of the node's former role.
+func (s *Shipper) setShipper(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.shipper, s.progress.Error, s.progress.Failing = id, "", false
+	clear(s.problems)
+}
+
+// setProblem records the result of something that the node does again and again. It logs when that begins to fail, and when it works again.
+func (s *Shipper) setProblem(what string, err error) {
+	s.mu.Lock()
+	_, had := s.problems[what]
+	if delete(s.problems, what); err != nil {
+		s.problems[what] = err.Error()
+	}
+	s.mu.Unlock()
+	switch {
+	case what == "shipper": // the node's health checks report other nodes
+	case err != nil && !had:
+		s.cfg.Logger.Warn("usher: the continuous backup is held up, and keeps retrying; sales are not affected", "err", err)
+	case err == nil && had:
+		s.cfg.Logger.Info("usher: the continuous backup works again")
+	}
+}
+
+// attempt runs one call of the embedder's code, and records its result.
+func (s *Shipper) attempt(ctx context.Context, method string, call func() error) error {
+	err := s.cfg.Guard(method, call)
+	if ctx.Err() != nil {
+		return err
+	}
+	if s.setProblem(method, err); err != nil {
+		s.metrics.errors.Inc()
+	}
+	return err
+}
+
+// quietPlace returns the store for calls that shipping does not depend on.
+func (s *Shipper) quietPlace(attempts int) place {
+	p := s.place
+	p.attempts, p.attempt = attempts, func(_ context.Context, method string, call func() error) error { return s.cfg.Guard(method, call) }
+	return p
+}
+
+// warn keeps the node's warning about the backup up to date.
+func (s *Shipper) warn() {
+	st, text := s.Status(), ""
+	switch {
+	case st.Conflict:
+		text = "There is no continuous backup, because its location belongs to another cluster. Give this cluster an empty location."
+	case st.Lag > warnAfter && !st.Restorable && len(st.Gaps) > 0:
+		text = fmt.Sprintf("The continuous backup has a gap. Until new snapshots are uploaded, sales since %s are lost if the disks are.", stamp(st.Newest))
+	case st.Lag > warnAfter:
+		text = fmt.Sprintf("The continuous backup is more than a minute behind: %s. Sales since then are lost if the disks are.", cmp.Or(st.Error, "the store is slow"))
+	}
+	s.cfg.Node.SetWarning("continuous backup", text)
+}
+
+type metrics struct{ bytes, errors, gaps, repairs prometheus.Counter }
+
+func (m *metrics) init() {
+	counter := func(name, help string) prometheus.Counter {
+		return prometheus.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
+	}
+	m.bytes = counter("usher_backup_uploaded_bytes_total", "Bytes that this node has uploaded to the continuous backup.")
+	m.errors = counter("usher_backup_errors_total", "Failed calls of this node to the backup store.")
+	m.gaps = counter("usher_backup_gaps_total", "Gaps that this node has found in the continuous backup: after a long outage of the store, or because objects were corrupt or missing.")
+	m.repairs = counter("usher_backup_repairs_total", "Times that this node has replaced corrupt or missing objects of the continuous backup.")
+}
+
+// Collectors returns the metrics.
+func (s *Shipper) Collectors() []prometheus.Collector {
+	gauge := func(name, help string, value func(Status) float64) prometheus.Collector {
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 { return value(s.Status()) })
+	}
+	oneIf := func(b bool) float64 {
+		if b {
+			return 1
+		}
+		return 0
+	}
+	return []prometheus.Collector{
+		s.metrics.bytes, s.metrics.errors, s.metrics.gaps, s.metrics.repairs,
+		gauge("usher_backup_gap_seconds", "Total length of the gaps in the continuous backup.", func(st Status) (sum float64) {
+			for _, g := range st.Gaps {
+				sum += max(cmp.Or(g.To, s.cfg.Wall()).Sub(g.From), time.Millisecond).Seconds()
+			}
+			return sum
+		}),
+		gauge("usher_backup_lag_seconds", "Age of the oldest change that the continuous backup lacks.", func(st Status) float64 { return st.Lag.Seconds() }),
+		gauge("usher_backup_shipping", "1 on the node that ships the continuous backup.", func(st Status) float64 { return oneIf(st.Shipper == s.cfg.Node.ID()) }),
+		gauge("usher_backup_conflict", "1 if the backup location belongs to another cluster.", func(st Status) float64 { return oneIf(st.Conflict) }),
+		gauge("usher_backup_snapshot_timestamp_seconds", "Unix time of the latest snapshots in the continuous backup; 0 if there are none.", func(st Status) float64 {
+			return float64(max(st.LastSnapshot.Unix(), 0))
+		}),
+	}
+}

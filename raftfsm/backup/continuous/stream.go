@@ -1,0 +1,182 @@
+package continuous
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+)
+
+const (
+	// queuedSegments bounds the memory while the store is slow or away. Further entries wait in the log.
+	queuedSegments = 4
+	// heartbeatEvery is how often an idle cluster writes a segment without entries. It shows that the backup was current then,
+	// and finds a store that has stopped working before there is something to lose.
+	heartbeatEvery = time.Minute
+)
+
+// segment is a part of the stream that is ready for upload.
+type segment struct {
+	cursor
+	payload []byte
+}
+
+// collector turns samples into segments.
+type collector struct {
+	*session
+	merger *merger
+	queue  chan<- segment
+	spare  <-chan []byte // payloads that have been uploaded
+
+	// earliest is the time of the stream before this session. A sample from before gets it, because a cut has all that precedes it.
+	earliest time.Time
+
+	payload  []byte
+	lastTime time.Time // the last one in payload
+	complete time.Time // see segmentHeader.Complete
+	sealed   time.Time // when the last segment ended; monotonic
+}
+
+// stream ships the log. After a gap, it uploads what it has read before it returns.
+func (s *session) stream(ctx context.Context) error {
+	queue, spare := make(chan segment, queuedSegments), make(chan []byte, 1)
+	c := &collector{session: s, merger: newMerger(s.logs, slices.Clone(s.open.To)), queue: queue, spare: spare, complete: time.UnixMilli(s.open.Complete)}
+	if c.earliest = s.sample().wall; s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
+		c.earliest = s.open.name.at
+	}
+	var ended error
+	stop := start(ctx, func(ctx context.Context) {
+		defer close(queue)
+		ended = c.collect(ctx)
+	})
+	err := s.upload(ctx, queue, spare)
+	stop()
+	return cmp.Or(err, ended)
+}
+
+// collect reads the logs at every tick, not only when it can upload, because they are compacted after a few thousand entries.
+func (c *collector) collect(ctx context.Context) error {
+	var done time.Time // when the last sample that was merged was taken
+	for {
+		wanted := c.wantsSegment.Load() // before the sample, so that a checkpoint's time is not before its beginning
+		now := c.sample()
+		c.mu.Lock()
+		todo := c.samples.after(done)
+		c.mu.Unlock()
+		if n := len(todo); n == 0 || todo[n-1].taken.Before(now.taken) {
+			todo = append(todo, now) // nothing new is committed, but this node may have more of it
+		}
+		for _, s := range todo {
+			if err := c.merge(ctx, s); err != nil {
+				if len(c.payload) > 0 {
+					_ = c.seal(ctx) // fails only if ctx has ended, which the uploader reports
+				}
+				return err
+			}
+			done = s.taken
+		}
+		if c.isDue(wanted) {
+			if len(c.payload) == 0 {
+				c.setTime(todo[len(todo)-1].wall)
+			}
+			if err := c.seal(ctx); err != nil {
+				return err
+			}
+		}
+		if !clock.Sleep(ctx, c.tick) {
+			return ctx.Err()
+		}
+	}
+}
+
+// merge adds the entries up to a sample.
+func (c *collector) merge(ctx context.Context, s sample) error {
+	err := c.merger.advance(s.known, func(group int, l *raft.Log) error {
+		c.setTime(s.wall)
+		if c.payload = appendEntry(c.payload, group, l); len(c.payload) < payloadBytes {
+			return nil
+		}
+		return c.seal(ctx)
+	})
+	if c.merger.unmet(s.known) < 0 {
+		c.complete = s.wall
+	}
+	return err
+}
+
+// setTime gives the following entries a time. Each segment begins with one.
+func (c *collector) setTime(at time.Time) {
+	if at.Before(c.earliest) {
+		at = c.earliest
+	}
+	if len(c.payload) == 0 || !at.Equal(c.lastTime) {
+		c.payload, c.lastTime = appendTime(c.payload, at), at
+	}
+}
+
+// isDue reports whether the segment should end although it is not full. It grows while the one before it is being uploaded.
+func (c *collector) isDue(wanted bool) bool {
+	c.state.Lock()
+	idle := c.uploaded.name.seq == c.open.name.seq
+	c.state.Unlock()
+	since := time.Since(c.sealed)
+	switch {
+	case !idle:
+		return false
+	case wanted:
+		c.wantsSegment.Store(false)
+		return true
+	case len(c.payload) == 0:
+		return since >= heartbeatEvery
+	}
+	return c.hurry.Load() > 0 || since >= c.cfg.Interval-c.tick/2
+}
+
+// seal ends the segment and queues it.
+func (c *collector) seal(ctx context.Context) error {
+	c.state.Lock()
+	last := c.open
+	c.open = cursor{
+		segmentName{run: c.run, seq: last.name.seq + 1, at: c.lastTime, writer: c.writer, previous: last.name.writer},
+		segmentHeader{To: slices.Clone(c.merger.at), Bytes: last.Bytes + int64(len(c.payload)), Complete: c.complete.UnixMilli()},
+	}
+	next := segment{c.open, c.payload}
+	c.state.Unlock()
+	select {
+	case c.queue <- next:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	c.payload, c.sealed = nil, time.Now()
+	select {
+	case c.payload = <-c.spare:
+	default:
+	}
+	return nil
+}
+
+// upload uploads the segments one after the other, so that the store never has one without those before it.
+func (s *session) upload(ctx context.Context, queue <-chan segment, spare chan<- []byte) error {
+	u := &uploader{Shipper: s.Shipper}
+	for next := range queue {
+		if err := s.records.update(ctx, u); err != nil {
+			return err
+		}
+		if err := u.put(ctx, next.name.String(), next.segmentHeader, next.payload, true); err != nil {
+			return err
+		}
+		s.state.Lock()
+		s.uploaded = next.cursor
+		s.report()
+		s.state.Unlock()
+		select {
+		case spare <- next.payload[:0]:
+		default:
+		}
+	}
+	return nil
+}

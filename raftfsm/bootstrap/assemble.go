@@ -1,0 +1,266 @@
+package bootstrap
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// Config says how a node that is not in a cluster finds one.
+type Config struct {
+	// Join lists the addresses of nodes, this one's included. The list must be the same on every node.
+	Join []string
+	// Expect is the number of nodes that bootstrap a new cluster. With 0, this node can only join an existing one.
+	Expect int
+	// ReplaceLost means that if the node's id is registered to another data directory, that directory is assumed lost. The
+	// node then joins as a new member.
+	ReplaceLost bool
+	// Report is called with a description of what the node waits for, whenever that changes. It must not block.
+	Report func(string)
+}
+
+// askEvery is the interval between rounds of querying all addresses.
+const askEvery = 500 * time.Millisecond
+
+// Assemble waits until this node is in a cluster, and returns that cluster. The node joins a cluster found at one of
+// the listed addresses, or bootstraps one with the first Expect addresses in alphabetical order, which is the same on
+// all nodes. The caller stores the result in the node's directory, and then calls SetCluster to announce it. These
+// rules prevent a split into two clusters, regardless of the order in which nodes start, stop or fail:
+//
+//   - All bootstrap nodes must respond, and each must report that it is looking for a cluster (Hello.Assembling). A
+//     node with data never does: it names its cluster from its first response, and the others join that. Neither does a
+//     node of an older release. It may have data and still be starting, so new nodes wait until it names its cluster.
+//     If older nodes bootstrap a cluster, they list the new nodes among its initial members, and those accept that.
+//   - Each bootstrap node computes the same cluster independently: the cluster id is a hash of the initial members and
+//     of everything that determines the first log entries.
+//   - A bootstrap node that stops before it has stored the cluster is still the same node after a restart. The others
+//     either list it as an initial member or are still waiting for it. If its directory was recreated, it is a
+//     different node.
+//   - If the addresses still lead to several clusters, the rule in rivals.go decides.
+func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
+	if err := cfg.check(); err != nil {
+		return Joined{}, err
+	}
+	last := ""
+	for {
+		j, why, err := p.assembleOnce(ctx, &cfg)
+		if err != nil {
+			return Joined{}, err
+		}
+		if j != nil {
+			return *j, nil
+		}
+		if why != last && cfg.Report != nil {
+			cfg.Report(why)
+		}
+		last = why
+		if !clock.Sleep(ctx, askEvery) {
+			return Joined{}, fmt.Errorf("%w: no cluster yet: %s: %w", outcome.ErrStarting, why, ctx.Err())
+		}
+	}
+}
+
+func (c *Config) check() error {
+	switch {
+	case c.Expect == 0 && len(c.Join) == 0:
+		return errors.New("usher: a node that does not bootstrap a cluster needs the addresses of one to join")
+	case c.Expect < 0 || c.Expect > directory.MaxVoters:
+		return fmt.Errorf("usher: cannot bootstrap a cluster with %d nodes: use 1 to %d", c.Expect, directory.MaxVoters)
+	case c.Expect > 1 && len(c.Join) < c.Expect:
+		return fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of addresses in the list is %d", c.Expect, len(c.Join))
+	}
+	return nil
+}
+
+// assembleOnce asks all addresses once. If it returns neither a cluster nor an error, why says what is missing.
+func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why string, err error) {
+	addrs := slices.Clone(cfg.Join)
+	slices.Sort(addrs)
+	addrs = slices.Compact(addrs)
+	if len(addrs) == 0 {
+		return newCluster([]Hello{*p.hello.Load()}), "", nil // check allows an empty list only if Expect is 1
+	}
+	answers, errs := p.askAll(ctx, addrs)
+	var seen []Answer
+	for i, h := range answers {
+		if errs[i] == nil {
+			seen = append(seen, Answer{addrs[i], h})
+		}
+	}
+	switch r, why := chooseCluster(seen); {
+	case why != "":
+		return nil, why, nil
+	case r != nil:
+		return p.joinCluster(ctx, r, seen, cfg.ReplaceLost)
+	case cfg.Expect == 0:
+		return nil, "no cluster responds at " + strings.Join(addrs, ", "), nil
+	case cfg.Expect > len(addrs):
+		return nil, "", fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of distinct addresses in the list is %d", cfg.Expect, len(addrs))
+	}
+	for _, s := range seen {
+		if !s.Assembling {
+			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", s), nil
+		}
+	}
+	return p.bootstrap(addrs[:cfg.Expect], answers, errs)
+}
+
+func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
+	answers, errs := make([]Hello, len(addrs)), make([]error, len(addrs))
+	var wg sync.WaitGroup
+	for i, addr := range addrs {
+		wg.Go(func() { answers[i], errs[i] = p.Ask(ctx, addr) })
+	}
+	wg.Wait()
+	return answers, errs
+}
+
+// chooseCluster returns the cluster to which the addresses lead, or nil if there is none. why is set if it is not
+// clear which cluster is meant.
+func chooseCluster(seen []Answer) (r *Rival, why string) {
+	all := Rivals(seen)
+	wrong := ""
+	for _, o := range all {
+		switch {
+		case o.Suspended:
+			wrong = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", o.Nodes[0], o.Cluster)
+		case r == nil || o.outweighs(r) > 0:
+			r, why = o, ""
+		case o.outweighs(r) == 0:
+			why = fmt.Sprintf("%s is in cluster %s, but %s is in cluster %s: stop the wrong one", r.Nodes[0], r.Cluster, o.Nodes[0], o.Cluster)
+		}
+	}
+	if r == nil {
+		why = wrong
+	}
+	return r, why
+}
+
+// joinCluster makes this node part of an existing cluster: as an initial member if the cluster's nodes list it as one,
+// otherwise by asking to join.
+func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
+	self := p.Self()
+	for _, s := range r.Nodes {
+		if !isAmong(s.Founders, &self) {
+			continue
+		}
+		for _, o := range seen {
+			if isAmong(s.Founders, &o.Self) && o.Cluster != r.Cluster && !o.Assembling {
+				return nil, fmt.Sprintf("%s reports that it bootstrapped cluster %s together with %s, which does not confirm this", s, r.Cluster, o), nil
+			}
+		}
+		return &s.Joined, "", nil
+	}
+	var all []string
+	var refused error
+	for _, s := range r.Nodes {
+		j, why, err := p.joinAt(ctx, s.Addr, joinRequest{self, replaceLost})
+		switch {
+		case j != nil || err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers)):
+			return j, "", err
+		case err != nil: // perhaps an older release, which cannot replace a node; another node may be able to
+			refused = err
+		default:
+			all = append(all, why)
+		}
+	}
+	if len(all) == 0 {
+		return nil, "", refused
+	}
+	return nil, strings.Join(all, "; "), nil
+}
+
+func isAmong(founders []directory.Member, m *directory.Member) bool {
+	return slices.ContainsFunc(founders, func(f directory.Member) bool { return sameNode(&f, m) })
+}
+
+// bootstrap forms a new cluster if all bootstrap nodes have responded and agree on its size. If it returns neither a
+// cluster nor an error, the text says what is missing.
+func (p *Port) bootstrap(addrs []string, answers []Hello, errs []error) (*Joined, string, error) {
+	mine := p.hello.Load()
+	var missing []string
+	among := false
+	for i, addr := range addrs {
+		if errs[i] != nil {
+			missing = append(missing, fmt.Sprintf("%s (%v)", addr, errs[i]))
+			continue
+		}
+		h := &answers[i]
+		among = among || sameNode(&h.Self, &mine.Self)
+		for k := range i {
+			if errs[k] == nil && answers[k].Self.NodeID == h.Self.NodeID {
+				return nil, "", fmt.Errorf("usher: %s and %s are both node %q: each needs an id and an address of its own", addrs[k], addr, h.Self.NodeID)
+			}
+		}
+		if h.Groups != mine.Groups || h.Voters != mine.Voters {
+			return nil, "", fmt.Errorf("usher: the nodes have different settings: %s wants %d groups with %d voters each, this node wants %d with %d", addr, h.Groups, h.Voters, mine.Groups, mine.Voters)
+		}
+		if h.Self.ReadReplica {
+			return nil, "", fmt.Errorf("usher: node %q at %s is a read replica and cannot bootstrap a cluster", h.Self.NodeID, addr)
+		}
+	}
+	switch {
+	case len(missing) > 0:
+		return nil, fmt.Sprintf("waiting for %d of the %d nodes that should bootstrap the cluster: %s", len(missing), len(addrs), strings.Join(missing, "; ")), nil
+	case !among:
+		return nil, "waiting for the cluster: this node is not a bootstrap node, and those have not formed the cluster yet", nil
+	}
+	return newCluster(answers[:len(addrs)]), "", nil
+}
+
+// newCluster returns the cluster with these initial members, from which its id is derived. See clusterID.
+func newCluster(hellos []Hello) *Joined {
+	j := &Joined{Groups: hellos[0].Groups, Voters: hellos[0].Voters}
+	for i := range hellos {
+		m := hellos[i].Self
+		m.State = directory.MemberActive
+		j.Founders = append(j.Founders, m)
+	}
+	slices.SortFunc(j.Founders, func(a, b directory.Member) int { return strings.Compare(a.NodeID, b.NodeID) })
+	j.Cluster = clusterID(j)
+	return j
+}
+
+func sameNode(a, b *directory.Member) bool {
+	return a.NodeID == b.NodeID && a.Incarnation == b.Incarnation
+}
+
+// joinAt asks the node at addr to let this node join. An error is final; a text says why the cluster has not admitted
+// the node yet.
+func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined, string, error) {
+	body, err := json.Marshal(q)
+	if err != nil {
+		return nil, "", err
+	}
+	patience := joinWait
+	if q.ReplaceLost {
+		patience = replaceWait
+	}
+	wait, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	_, raw, err := p.calls.CallAddr(wait, addr, CallJoin, body)
+	if errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrNodeRemoved) {
+		return nil, "", fmt.Errorf("node %q: %w", q.NodeID, err)
+	}
+	if err != nil {
+		return nil, fmt.Sprintf("the cluster at %s has not admitted this node yet: %v", addr, err), nil
+	}
+	j := &Joined{}
+	if err := json.Unmarshal(raw, j); err != nil || j.Cluster.IsZero() || j.Groups < 1 {
+		return nil, "", fmt.Errorf("usher: %s sent an invalid response to the join request: %v", addr, err)
+	}
+	j.Founders = nil // initial members start a group's log; a node that joins later must not
+	return j, "", nil
+}
+
+// joinWait is the timeout of a join request. The directory has to commit an entry, possibly after an election.
+const joinWait = 10 * time.Second

@@ -1,0 +1,41 @@
+package bootstrap
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// StillAnswers is part of the text of a final rejection, after which the joining node asks no other node. It must not
+// change: between nodes, only the text distinguishes this ErrNodeWiped from others.
+const StillAnswers = "still answers"
+
+// replaceWait replaces joinWait when the cluster first has to remove a lost member.
+const replaceWait = 30 * time.Second
+
+// joinRequest is the body of CallJoin. Older releases read only the Member.
+type joinRequest struct {
+	directory.Member
+	// ReplaceLost is Config.ReplaceLost of the node that asks.
+	ReplaceLost bool `json:",omitempty"`
+}
+
+// admit lets a node join. If its id belongs to a removed member or to another data directory, and the node asks for
+// ReplaceLost, it joins under a new id.
+func (n *Node) admit(ctx context.Context, q *joinRequest) (Joined, error) {
+	j, err := n.Join(ctx, q.Member)
+	if !q.ReplaceLost || n.Replace == nil || !errors.Is(err, directory.ErrNodeWiped) && !errors.Is(err, directory.ErrNodeRemoved) {
+		return j, err
+	}
+	m := q.Member
+	if m.NodeID, err = n.Replace(ctx, m); err != nil {
+		return j, err
+	}
+	if j, err = n.Join(ctx, m); errors.Is(err, directory.ErrNodeWiped) {
+		return j, directory.ErrConflict // another node was just given this id: the caller should ask again
+	}
+	j.NodeID = m.NodeID
+	return j, err
+}

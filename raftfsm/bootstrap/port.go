@@ -1,0 +1,268 @@
+package bootstrap
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/peertls"
+	"github.com/usherhq/usher/raftfsm/telemetry"
+)
+
+// Port is the one port on which a node talks to other nodes. It opens before the node does, because nodes that
+// bootstrap or join a cluster must first ask each other who they are.
+type Port struct {
+	cfg   PortConfig
+	mux   *peer.Mux
+	calls *peer.Calls
+	book  *addrBook
+	hello atomic.Pointer[Hello] // changed only by changeHello
+	mu    sync.Mutex            // held by changeHello
+	node  atomic.Pointer[Node]  // nil until the node's groups are open
+}
+
+// Node has the functions of the node that a port calls. While a field is nil, the port responds as if the node were
+// still starting.
+type Node struct {
+	// Join adds a node to the cluster.
+	Join func(context.Context, directory.Member) (Joined, error)
+	// Replace removes the node's lost former membership, and returns the id under which it can join.
+	Replace func(context.Context, directory.Member) (id string, err error)
+	// Find returns the address of a node.
+	Find func(id string) (addr string, err error)
+	// Standing returns what the node knows of its cluster.
+	Standing func() Standing
+	// Meet is called with the Hello of each node that asks this one, or responds to it.
+	Meet func(Answer)
+}
+
+// Serve sets the functions that handle calls from now on.
+func (p *Port) Serve(n Node) { p.node.Store(&n) }
+
+// portSecurity adapts peertls.Security to peer.Mux.
+type portSecurity struct{ *peertls.Security }
+
+func (portSecurity) Vouches(c *tls.Conn, nodeID string) error { return peertls.Vouches(c, nodeID) }
+
+// PortConfig configures a Port.
+type PortConfig struct {
+	// Listener accepts the other nodes' connections. The port closes it.
+	Listener net.Listener
+	// Security is the port's TLS. nil means plaintext, which is for loopback only.
+	Security *peertls.Security
+	Logger   *slog.Logger
+	// Self describes the node: its id, incarnation and address.
+	Self directory.Member
+	// Joined is the cluster stored in the node's directory. If Cluster is zero, the node is in no cluster and will call
+	// Assemble; Groups and Voters are then those of a cluster that it would bootstrap.
+	Joined
+}
+
+// Hello is what a node reports about itself. Older releases send only Self and Joined.
+type Hello struct {
+	Self directory.Member
+	// Joined is the node's cluster. It is known from the first response on, even while the node still opens its logs.
+	// Cluster is zero if the node is in no cluster, or runs an older release that is still starting.
+	Joined
+	// Assembling is true while the node is looking for a cluster and can take part in bootstrapping one.
+	Assembling bool `json:",omitempty"`
+	// Standing is what the rule of Rival needs.
+	Standing Standing
+}
+
+// Joined is what a node has to know of its cluster.
+type Joined struct {
+	Cluster  directory.ID128
+	Founders []directory.Member // sorted by id, the same on all initial members
+	Groups   int
+	Voters   int // per group
+	// NodeID is set if the node joined under another id than its own: see Config.ReplaceLost.
+	NodeID string `json:",omitempty"`
+}
+
+// Listen listens for other nodes. plain means without TLS, which is for loopback only.
+func Listen(addr string, plain bool) (net.Listener, error) { return peer.Listen(addr, plain) }
+
+// Open opens a port, which starts reporting this node's identity.
+func Open(cfg PortConfig) *Port {
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	cfg.Logger = telemetry.Throttle(cfg.Logger)
+	p := &Port{cfg: cfg, book: newAddrBook()}
+	p.Serve(Node{})
+	p.hello.Store(&Hello{Self: cfg.Self, Joined: cfg.Joined, Assembling: cfg.Cluster.IsZero()})
+	self := peer.Identity{Node: cfg.Self.NodeID, Incarnation: cfg.Self.Incarnation}
+	opts := []peer.Option{peer.WithLogger(cfg.Logger), peer.WithDial(p.dial), peer.WithIdentity(self)}
+	if cfg.Security != nil {
+		opts = append(opts, peer.WithSecurity(portSecurity{cfg.Security}))
+	}
+	p.mux = peer.NewMux(cfg.Listener, opts...)
+	p.calls = peer.NewCalls(p.mux, outcome.WireErrors{}, cfg.Logger)
+	p.calls.Handle(CallWho, true, p.answerHello)
+	p.calls.Handle(CallJoin, true, p.answerJoin)
+	p.calls.Serve()
+	return p
+}
+
+// dial connects to a node at its current address.
+func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
+	find := p.node.Load().Find
+	if find == nil {
+		return nil, fmt.Errorf("%w: node %q", outcome.ErrStarting, id)
+	}
+	addr, err := find(id)
+	if err != nil {
+		return nil, err
+	}
+	return peer.DialTCP(ctx, addr)
+}
+
+// Close closes the port and its connections.
+func (p *Port) Close() error { return errors.Join(p.calls.Close(), p.mux.Close()) }
+
+// CertificateEnd returns when the port's certificate or its CA expires, whichever is first; false without TLS.
+func (p *Port) CertificateEnd() (time.Time, bool) {
+	if p.cfg.Security == nil {
+		return time.Time{}, false
+	}
+	return p.cfg.Security.NotAfter(), true
+}
+
+// changeHello changes what the node says about itself.
+func (p *Port) changeHello(change func(*Hello)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	h := *p.hello.Load()
+	change(&h)
+	p.hello.Store(&h)
+}
+
+// Hello returns what the node says about itself, without its Standing.
+func (p *Port) Hello() Hello { return *p.hello.Load() }
+
+// Mux returns the multiplexer of the connections between nodes.
+func (p *Port) Mux() *peer.Mux { return p.mux }
+
+// Calls returns the calls between nodes.
+func (p *Port) Calls() *peer.Calls { return p.calls }
+
+// Security returns the port's TLS; nil means plaintext.
+func (p *Port) Security() *peertls.Security { return p.cfg.Security }
+
+// LastAddr returns the address at which a node last responded; false if it has not responded, or no longer responds
+// there.
+func (p *Port) LastAddr(id string) (addr string, ok bool) { return p.book.find(id) }
+
+// LastAddrs returns the addresses at which nodes last responded, by id.
+func (p *Port) LastAddrs() map[string]string { return p.book.all() }
+
+// ForgetAddr records that a node no longer responds at an address.
+func (p *Port) ForgetAddr(id, addr string) { p.book.forget(id, addr) }
+
+// Self returns the node as it introduces itself to others.
+func (p *Port) Self() directory.Member { return p.hello.Load().Self }
+
+// SetCluster makes the port part of a cluster and lets that cluster's nodes connect. The caller must already have
+// stored the cluster in the node's directory, because other nodes may join as soon as they hear of it.
+func (p *Port) SetCluster(j Joined) {
+	p.changeHello(func(h *Hello) {
+		if j.NodeID != "" {
+			h.Self.NodeID, j.NodeID = j.NodeID, "" // the other fields are the same for all nodes
+		}
+		h.Joined, h.Assembling = j, false
+	})
+	self := p.Self()
+	p.mux.SetIdentity(peer.Identity{Cluster: j.Cluster, Node: self.NodeID, Incarnation: self.Incarnation})
+}
+
+// encodeHello returns the node's Hello with its Standing.
+func (p *Port) encodeHello() ([]byte, error) {
+	h := *p.hello.Load()
+	if f := p.node.Load().Standing; f != nil {
+		h.Standing = f()
+	}
+	return json.Marshal(&h)
+}
+
+func (p *Port) meet(a Answer) {
+	if f := p.node.Load().Meet; f != nil {
+		f(a)
+	}
+}
+
+// answerHello gets the caller's Hello too, since this node may not have the caller's address. Older releases send none.
+func (p *Port) answerHello(_ context.Context, _ string, body []byte) ([]byte, error) {
+	if h := (Hello{}); json.Unmarshal(body, &h) == nil {
+		p.meet(Answer{h.Self.Addr, h})
+	}
+	return p.encodeHello()
+}
+
+// answerJoin handles a join request. The connection has already checked the node's certificate against its id.
+func (p *Port) answerJoin(ctx context.Context, from string, body []byte) ([]byte, error) {
+	n := p.node.Load()
+	if n.Join == nil {
+		return nil, outcome.ErrStarting
+	}
+	var q joinRequest
+	if err := json.Unmarshal(body, &q); err != nil {
+		return nil, fmt.Errorf("usher: node %q sent a malformed join request: %w", from, err)
+	}
+	if q.NodeID != from {
+		return nil, fmt.Errorf("usher: node %q asks to join as %q", from, q.NodeID)
+	}
+	j, err := n.admit(ctx, &q)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(j)
+}
+
+// The kinds of calls that a port handles; package raftfsm has the others. Any node with a valid certificate may make
+// them.
+const (
+	CallWho  = 16 // asks for the Hello
+	CallJoin = 17 // asks to join the cluster
+)
+
+// helloWait is the timeout for querying one address.
+const helloWait = 2 * time.Second
+
+// Ask returns the Hello of the node at an address, and updates the address book.
+func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
+	ctx, cancel := context.WithTimeout(ctx, helloWait)
+	defer cancel()
+	own, err := p.encodeHello()
+	if err != nil {
+		return Hello{}, err
+	}
+	from, raw, err := p.calls.CallAddr(ctx, addr, CallWho, own)
+	if err != nil {
+		return Hello{}, err
+	}
+	var h Hello
+	if err := json.Unmarshal(raw, &h); err != nil {
+		return Hello{}, fmt.Errorf("usher: %s sent a malformed response: %w", addr, err)
+	}
+	if from != h.Self.NodeID {
+		return Hello{}, fmt.Errorf("usher: %s is node %q but says that it is node %q", addr, from, h.Self.NodeID)
+	}
+	if mine := p.hello.Load().Cluster; mine.IsZero() || h.Cluster.IsZero() || h.Cluster == mine {
+		p.book.note(from, addr)
+	} else {
+		p.book.forget(from, addr) // a node of another cluster that has the same id as one of ours
+	}
+	p.meet(Answer{addr, h})
+	return h, nil
+}

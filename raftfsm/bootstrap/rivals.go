@@ -1,0 +1,140 @@
+package bootstrap
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+)
+
+// All addresses of a list should lead to one cluster. Sometimes they lead to several: new nodes bootstrapped a cluster
+// while the one with the data was down, a machine came back with another one's volume, or a backup was restored twice.
+// Then only one cluster may serve requests, because the nodes of the others would deny holds and bookings that exist.
+// Every node decides by the same rule which cluster takes precedence:
+//
+//  1. A cluster that was restored to replace the other. Or one that has a majority, if the other is a copy of it: a staging
+//     copy therefore cannot take its original out of service.
+//  2. A cluster that has charts or events, then one for which this is unknown, then an empty one. Nodes without data
+//     therefore never serve in place of those that have it.
+//  3. The cluster with more reachable nodes. A single stray node, whatever its data, therefore cannot take a cluster
+//     out of service.
+//  4. The cluster that already serves requests.
+//  5. The older cluster.
+
+// Standing is what a node knows of its cluster, as far as the rule needs it. Older releases send none of it.
+type Standing struct {
+	Data    Data    `json:",omitempty"`
+	Serving Serving `json:",omitempty"`
+	// Since is when the cluster was bootstrapped, in unix milliseconds by its log's time; 0 if unknown.
+	Since int64 `json:",omitempty"`
+	// Suspended is true if the node has discovered a cluster that takes precedence, and serves no requests.
+	Suspended bool              `json:"StandsBack,omitempty"`
+	Lineage   directory.Lineage `json:",omitzero"`
+	// ReplacedBy is the restored cluster that has replaced the node's, if the node knows of one.
+	ReplacedBy directory.Lineage `json:",omitzero"`
+}
+
+// Data says whether a cluster has charts or events.
+type Data uint8
+
+// The values of Data.
+const (
+	DataUnknown Data = 0
+	DataNone    Data = 1
+	DataThere   Data = 2
+)
+
+// Serving says how far a node's startup has progressed.
+type Serving uint8
+
+// The values of Serving.
+const (
+	ServingNot  Serving = 0 // still starting, or without a majority
+	ServingSoon Serving = 1 // it has all that was committed, and is still checking for rivals
+	ServingYes  Serving = 2
+)
+
+// Answer is the Hello of the node at an address.
+type Answer struct {
+	Addr string
+	Hello
+}
+
+func (s Answer) String() string { return fmt.Sprintf("node %q at %s", s.Self.NodeID, s.Addr) }
+
+// Rival is one of the clusters found at the addresses, combined from its nodes' responses.
+type Rival struct {
+	Cluster   directory.ID128
+	Nodes     []Answer // one for each node id
+	Data      Data     // the highest value that any of its nodes reports
+	serving   Serving
+	since     int64
+	lineage   directory.Lineage
+	Suspended bool
+}
+
+// Rivals groups the responses by cluster, in the order of each cluster's first response. It leaves out nodes that are
+// in no cluster.
+func Rivals(seen []Answer) (all []*Rival) {
+	for _, s := range seen {
+		if s.Cluster.IsZero() {
+			continue
+		}
+		at := slices.IndexFunc(all, func(r *Rival) bool { return r.Cluster == s.Cluster })
+		if at < 0 {
+			at = len(all)
+			all = append(all, &Rival{Cluster: s.Cluster, lineage: directory.Lineage{Names: []string{s.Cluster.String()}}})
+		}
+		all[at].add(s)
+	}
+	return all
+}
+
+func (r *Rival) add(s Answer) {
+	if slices.ContainsFunc(r.Nodes, func(o Answer) bool { return o.Self.NodeID == s.Self.NodeID }) {
+		return // the same node at a second address
+	}
+	r.Nodes = append(r.Nodes, s)
+	r.Data = max(r.Data, min(s.Standing.Data, DataThere))
+	r.serving = max(r.serving, s.Standing.Serving)
+	r.Suspended = r.Suspended || s.Standing.Suspended
+	if l := s.Standing.Lineage; len(l.Names) > len(r.lineage.Names) { // a node that has yet to get the directory knows less
+		r.lineage = l
+	}
+	if since := s.Standing.Since; since != 0 && (r.since == 0 || since < r.since) {
+		r.since = since
+	}
+}
+
+// outranks reports whether r takes precedence by rule 1.
+func (r *Rival) outranks(o *Rival) bool {
+	return r.lineage.Replaces(o.lineage) || r.serving != ServingNot && o.lineage.IsCopyOf(r.lineage)
+}
+
+// outweighs compares by rules 1 to 3: positive if r takes precedence, 0 if they do not decide.
+func (r *Rival) outweighs(o *Rival) int {
+	switch {
+	case r.outranks(o):
+		return 1
+	case o.outranks(r):
+		return -1
+	}
+	rank := [...]int{DataNone: 0, DataUnknown: 1, DataThere: 2}
+	return cmp.Or(cmp.Compare(rank[r.Data], rank[o.Data]), cmp.Compare(len(r.Nodes), len(o.Nodes)))
+}
+
+// Precedes reports whether r takes precedence over o by the whole rule. If all points are equal, the
+// clusters' ids decide.
+func (r *Rival) Precedes(o *Rival) bool {
+	older := cmp.Compare(o.since, r.since)
+	if r.since == 0 || o.since == 0 {
+		older = -older // a known age takes precedence over an unknown one
+	}
+	return cmp.Or(r.outweighs(o), cmp.Compare(r.serving, o.serving), older, bytes.Compare(o.Cluster[:], r.Cluster[:])) > 0
+}
+
+// Known reports whether the response says to which cluster the node belongs, or that it is in none. A node that is
+// starting with an older release says neither, and may belong to the cluster that takes precedence.
+func (s *Answer) Known() bool { return !s.Cluster.IsZero() || s.Assembling }

@@ -1,0 +1,100 @@
+package command
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// VectorClock has the last entry of each group that a process knows of. Replicas in one process share a clock, because a caller
+// may read from one and write to another. It is safe for concurrent use. The zero value is disabled: it learns, but
+// encodes nothing.
+type VectorClock struct {
+	enabled atomic.Bool
+	blind   atomic.Int32 // calls of Blind that have not ended
+
+	mu       sync.Mutex
+	known    Vector
+	replicas []replica
+}
+
+type replica struct {
+	group   int
+	applied func() Position
+}
+
+// Enable makes the clock encode vectors. Call it once all nodes can read them.
+func (c *VectorClock) Enable() { c.enabled.Store(true) }
+
+// Enabled reports whether the clock encodes vectors. It is false for a nil clock.
+func (c *VectorClock) Enabled() bool { return c != nil && c.enabled.Load() }
+
+// Follow adds a replica of a group. applied returns the last entry that its state shows, and must not block. The clock
+// asks when it is read, so applying an entry costs nothing.
+func (c *VectorClock) Follow(group int, applied func() Position) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.replicas = append(c.replicas, replica{group, applied})
+}
+
+// Learn records a committed entry. Call it before anything in the process can act on that entry.
+func (c *VectorClock) Learn(group int, p Position) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.raise(group, p)
+}
+
+// Merge learns the vector of another process. That one has found vectors enabled in the cluster, so Merge enables them too.
+func (c *VectorClock) Merge(v Vector) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for group, p := range v {
+		c.raise(group, p)
+	}
+	if !c.Enabled() {
+		c.Enable()
+	}
+}
+
+// raise keeps the first term that it gets for an index, which is the most likely to be the entry's own.
+func (c *VectorClock) raise(group int, p Position) {
+	for len(c.known) <= group {
+		c.known = append(c.known, Position{})
+	}
+	if p.Index > c.known[group].Index {
+		c.known[group] = p
+	}
+}
+
+func (c *VectorClock) refresh() {
+	for _, r := range c.replicas {
+		c.raise(r.group, r.applied())
+	}
+}
+
+// Now returns the present vector.
+func (c *VectorClock) Now() Vector {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.refresh()
+	return slices.Clone(c.known)
+}
+
+// AppendTo appends the present vector to a message.
+func (c *VectorClock) AppendTo(message []byte) []byte {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.refresh()
+	return c.known.appendTo(message)
+}
+
+// Blind makes Complete return false until end is called. Call it while proposing commands that came without a vector, from a node
+// that has yet to learn of the cluster's upgrade.
+func (c *VectorClock) Blind() (end func()) {
+	c.blind.Add(1)
+	return func() { c.blind.Add(-1) }
+}
+
+// Complete reports whether the present vector covers the causes of all commands that the process is proposing. If not, their
+// entry must have no vector, which says that its causes are unknown.
+func (c *VectorClock) Complete() bool { return c.Enabled() && c.blind.Load() == 0 }

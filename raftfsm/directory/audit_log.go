@@ -1,0 +1,198 @@
+package directory
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+)
+
+// This file stores the entries of the audit log in bounded memory, so that nobody can push out the entries of others. It is a
+// part of the directory's state. Package access defines what an entry says.
+//
+// An entry is written before its action runs, and is pending until the result follows. Only then does it go to a pool, so
+// rejected calls never compete with changes. When a pool is full, the share that takes the most of it loses its oldest entry.
+
+// AuditPool says with which other entries an entry competes for memory.
+type AuditPool uint8
+
+// The pools. Their numbers are stored.
+const (
+	AuditChanges  AuditPool = iota
+	AuditRoutine            // actions that come with every sale or guest
+	AuditRejected           // calls that changed nothing
+	pools
+)
+
+// capacity has the size of each pool, in bytes.
+var capacity = [pools]int{AuditChanges: 32 << 20, AuditRoutine: 16 << 20, AuditRejected: 4 << 20}
+
+// pendingFor is how long an entry waits for its result, in ms. After that its node has probably stopped, and the action may have
+// been taken.
+const pendingFor = 10 * 60 * 1000
+
+// AuditEntry is one action. It is replaced, never changed.
+type AuditEntry struct {
+	Number  uint32
+	At      int64  // unix ms of log time
+	Share   uint64 // whose entry it is
+	Pool    AuditPool
+	Pending bool // it is not in its pool yet
+	Action  string
+	Result  string // empty if there is none
+}
+
+// AuditRecord is the JSON of an entry's Action or Result. Below cluster version 10, a result is an entry of its own, with Of. The log
+// reads it only for its indexes.
+type AuditRecord struct {
+	KeyID     string `json:"k,omitempty"`
+	Session   string `json:"e,omitempty"`
+	Venues    string `json:"v,omitempty"` // of the session, joined by commas: an erasure needs them after the session is forgotten
+	Name      string `json:"n,omitempty"`
+	Address   string `json:"a,omitempty"`
+	Action    string `json:"d,omitempty"`
+	Reason    string `json:"r,omitempty"`
+	Holder    string `json:"h,omitempty"`
+	Privilege string `json:"p,omitempty"`
+	Of        uint32 `json:"of,omitempty"`
+	Status    int    `json:"s,omitempty"`
+	Made      string `json:"m,omitempty"`
+	Note      string `json:"note,omitempty"` // from cluster version 14 on
+}
+
+// overhead is the memory of an entry besides its texts, in bytes.
+const overhead = 80
+
+func (e *AuditEntry) size() int { return overhead + len(e.Action) + len(e.Result) }
+
+// AuditStore has the entries. The zero value is empty.
+type AuditStore struct {
+	pending []*AuditEntry // by number; the calls in flight, and those of nodes that stopped
+	pools   [pools]pool
+	notes   notes
+}
+
+type pool struct {
+	shares map[uint64]*share
+	bytes  int
+}
+
+type share struct {
+	entries []*AuditEntry // in the order in which they ended
+	bytes   int
+}
+
+// Begin adds a pending entry. Its number must be higher than all before.
+func (l *AuditStore) Begin(e AuditEntry) {
+	for len(l.pending) > 0 && l.pending[0].At+pendingFor <= e.At {
+		l.End(l.pending[0].Number, false, "")
+	}
+	e.Pending = true
+	l.pending = append(l.pending, &e)
+	l.notes.add(&e)
+}
+
+// End gives a pending entry its result. It does nothing for any other number.
+func (l *AuditStore) End(number uint32, rejected bool, result string) {
+	at, found := slices.BinarySearchFunc(l.pending, number, func(e *AuditEntry, n uint32) int { return cmp.Compare(e.Number, n) })
+	if !found {
+		return
+	}
+	e := *l.pending[at]
+	l.notes.remove(&e)
+	copy(l.pending[1:], l.pending[:at]) // most entries end in order, so this moves few
+	l.pending[0], l.pending = nil, l.pending[1:]
+	if e.Pending, e.Result = false, result; rejected {
+		e.Pool = AuditRejected
+	}
+	l.notes.add(&e)
+	p := &l.pools[e.Pool]
+	for p.add(&e); p.bytes > capacity[e.Pool]; {
+		l.notes.remove(p.evict())
+	}
+}
+
+func (p *pool) add(e *AuditEntry) {
+	if p.shares == nil {
+		p.shares = map[uint64]*share{}
+	}
+	s := p.shares[e.Share]
+	if s == nil {
+		s = new(share)
+		p.shares[e.Share] = s
+	}
+	s.entries = append(s.entries, e)
+	s.bytes += e.size()
+	p.bytes += e.size()
+}
+
+// evict removes and returns the oldest entry of the largest share.
+func (p *pool) evict() *AuditEntry {
+	var id uint64
+	var largest *share
+	for i, s := range p.shares {
+		if largest == nil || s.bytes > largest.bytes || s.bytes == largest.bytes && i < id {
+			id, largest = i, s
+		}
+	}
+	oldest := largest.entries[0]
+	size := oldest.size()
+	largest.entries[0], largest.entries = nil, largest.entries[1:]
+	largest.bytes -= size
+	if p.bytes -= size; len(largest.entries) == 0 {
+		delete(p.shares, id)
+	}
+	return oldest
+}
+
+// Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.
+func (l *AuditStore) Redact(number uint32, action string) {
+	replace := func(entries []*AuditEntry) (saved int) {
+		at := slices.IndexFunc(entries, func(e *AuditEntry) bool { return e.Number == number })
+		if at < 0 || len(action) > len(entries[at].Action) {
+			return 0
+		}
+		e := *entries[at]
+		l.notes.remove(&e)
+		saved, e.Action, entries[at] = len(e.Action)-len(action), action, &e
+		l.notes.add(&e)
+		return saved
+	}
+	replace(l.pending)
+	for i := range l.pools {
+		for _, s := range l.pools[i].shares {
+			saved := replace(s.entries)
+			s.bytes -= saved
+			l.pools[i].bytes -= saved
+		}
+	}
+}
+
+// Entries returns all entries, in the order in which Restore needs them. Equal logs return the same.
+func (l *AuditStore) Entries() []*AuditEntry {
+	all := slices.Clone(l.pending)
+	for _, p := range l.pools {
+		for _, id := range slices.Sorted(maps.Keys(p.shares)) {
+			all = append(all, p.shares[id].entries...)
+		}
+	}
+	return all
+}
+
+// Restore adds an entry from a snapshot.
+func (l *AuditStore) Restore(e AuditEntry) error {
+	switch {
+	case e.Pool >= pools || e.Number == 0 || e.Action == "":
+		return errors.New("an entry of the audit log is invalid")
+	case !e.Pending:
+		if l.pools[e.Pool].add(&e); l.pools[e.Pool].bytes > capacity[e.Pool] {
+			return errors.New("a pool of the audit log is too large")
+		}
+	case len(l.pending) > 0 && l.pending[len(l.pending)-1].Number >= e.Number:
+		return errors.New("the pending entries of the audit log are out of order")
+	default:
+		l.pending = append(l.pending, &e)
+	}
+	l.notes.add(&e)
+	return nil
+}

@@ -1,0 +1,75 @@
+package directory
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/shard/spelling"
+)
+
+// notes indexes the changes that have a AuditRecord.Note, pending or not, by the note's seller, each of its venues, and their number. The
+// venue "" stands for all. The index follows from the entries, so it is not stored.
+type notes map[string]map[string]map[uint32]*AuditEntry
+
+// subjectOf returns where an entry is in the index; no venues if it is not there.
+func subjectOf(e *AuditEntry) (seller string, venues []string) {
+	if e.Pool != AuditChanges || !strings.Contains(e.Action, `"note":`) {
+		return "", nil
+	}
+	var r AuditRecord
+	var note struct {
+		Seller string
+		Venues []string
+	}
+	if json.Unmarshal([]byte(e.Action), &r) != nil || json.Unmarshal([]byte(r.Note), &note) != nil || len(note.Venues) == 0 {
+		note.Venues = []string{""}
+	}
+	return spelling.Caseless(note.Seller), note.Venues
+}
+
+func (n *notes) add(e *AuditEntry) {
+	seller, venues := subjectOf(e)
+	for _, venue := range venues {
+		if *n == nil {
+			*n = notes{}
+		}
+		if (*n)[seller] == nil {
+			(*n)[seller] = map[string]map[uint32]*AuditEntry{}
+		}
+		if (*n)[seller][venue] == nil {
+			(*n)[seller][venue] = map[uint32]*AuditEntry{}
+		}
+		(*n)[seller][venue][e.Number] = e
+	}
+}
+
+func (n notes) remove(e *AuditEntry) {
+	seller, venues := subjectOf(e)
+	for _, venue := range venues {
+		if delete(n[seller][venue], e.Number); len(n[seller][venue]) == 0 {
+			delete(n[seller], venue)
+		}
+		if len(n[seller]) == 0 {
+			delete(n, seller)
+		}
+	}
+}
+
+// Notes returns the changes whose note is of this seller in any letter case, and of one of these venues or of all. An empty argument selects any. The
+// entries have no order, and one of several venues may repeat.
+func (l *AuditStore) Notes(seller string, venues []string) (found []*AuditEntry) {
+	selected := l.notes
+	if seller != "" {
+		selected = notes{seller: l.notes[spelling.Caseless(seller)]}
+	}
+	for _, byVenue := range selected {
+		for venue, entries := range byVenue {
+			if venue == "" || len(venues) == 0 || slices.Contains(venues, venue) {
+				found = slices.AppendSeq(found, maps.Values(entries))
+			}
+		}
+	}
+	return found
+}

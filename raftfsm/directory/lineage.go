@@ -1,0 +1,121 @@
+package directory
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strconv"
+)
+
+// This file decides whether a restored cluster replaces another cluster.
+//
+// No single ID names a cluster in all of its backups: a single node has no cluster ID, and older backups have no backup ID. So a
+// cluster has several [ClusterNames], and any one of them identifies it. A restore records these names in the new cluster's [Ancestry].
+// Nodes and gateways exchange the public part of both, the [Lineage].
+
+// MaxAncestors bounds each list of an Ancestry. A restore adds a few names to a list.
+const MaxAncestors = 64
+
+// ClusterNames identify one cluster, or several.
+type ClusterNames struct {
+	Clusters [][16]byte // cluster IDs, which are public
+	Secrets  [][16]byte // only operators can know these: no buyer, shop or gateway
+}
+
+// Ancestry says where a cluster comes from. It is zero for one that was never restored. Its slices are never changed.
+type Ancestry struct {
+	// Replaced has the clusters that this one replaces: the one whose backup was restored, and those that it had replaced.
+	Replaced ClusterNames
+	// At is when it replaced them, in unix ms; 0 if it replaces none. Of two that replace the same cluster, the later replaces the earlier.
+	At int64
+	// CopyOf has the public names of the clusters whose data it has without replacing them.
+	CopyOf [][16]byte
+}
+
+// IsZero reports whether there is nothing to store.
+func (a Ancestry) IsZero() bool { return a.At == 0 && len(a.CopyOf) == 0 }
+
+// Replacement returns the ancestry of a cluster that replaces the one with a and own. at is in unix ms.
+func (a Ancestry) Replacement(own ClusterNames, at int64) Ancestry {
+	return Ancestry{ClusterNames{join(a.Replaced.Clusters, own.Clusters), join(a.Replaced.Secrets, own.Secrets)}, max(at, a.At+1), a.CopyOf}
+}
+
+// Copy returns the ancestry of a copy of the cluster with a and own. It has no secret of theirs, so neither the copy nor anything
+// that is restored from it can replace them.
+func (a Ancestry) Copy(own ClusterNames) Ancestry {
+	return Ancestry{CopyOf: join(a.CopyOf, a.Replaced.public(), own.public())}
+}
+
+// join concatenates lists. Beyond MaxAncestors it keeps the oldest, which all descendants share, and the newest.
+func join(lists ...[][16]byte) [][16]byte {
+	all := slices.Concat(lists...)
+	if len(all) > MaxAncestors {
+		all = slices.Delete(all, MaxAncestors/2, len(all)-MaxAncestors/2)
+	}
+	return all
+}
+
+// Lineage is what a cluster tells others about itself. It has cluster IDs and hashes of secrets, in hexadecimal.
+type Lineage struct {
+	Names    []string `json:"names,omitempty"`
+	Replaced []string `json:"replaced,omitempty"` // this and the next two are as in Ancestry
+	At       int64    `json:"at,omitempty"`
+	CopyOf   []string `json:"copy_of,omitempty"`
+	// Proofs has a MAC of At under each secret of the clusters that it replaces.
+	Proofs []string `json:"proofs,omitempty"`
+}
+
+// Lineage returns that of the cluster with a and own.
+func (a Ancestry) Lineage(own ClusterNames) Lineage {
+	return Lineage{inHex(own.public()), inHex(a.Replaced.public()), a.At, inHex(a.CopyOf), a.Replaced.proofs(a.At)}
+}
+
+// Verifies reports whether l comes from a restore that had a backup of the cluster with a and own, or of one that it replaces.
+func (a Ancestry) Verifies(own ClusterNames, l Lineage) bool {
+	return overlap(l.Proofs, own.proofs(l.At), a.Replaced.proofs(l.At))
+}
+
+// Replaces reports whether the cluster of o must stop selling because of that of l.
+func (l Lineage) Replaces(o Lineage) bool {
+	return l.At > o.At && overlap(l.Replaced, o.Names, o.Replaced)
+}
+
+// IsCopyOf reports whether l was restored from o, or from a cluster that o replaces, without replacing it.
+func (l Lineage) IsCopyOf(o Lineage) bool { return overlap(l.CopyOf, o.Names, o.Replaced) }
+
+// Differs reports whether both clusters have names, and none in common.
+func (l Lineage) Differs(o Lineage) bool {
+	return len(l.Names) > 0 && len(o.Names) > 0 && !overlap(l.Names, o.Names)
+}
+
+func overlap(names []string, others ...[]string) bool {
+	for _, other := range slices.Concat(others...) {
+		if slices.ContainsFunc(names, func(name string) bool { return hmac.Equal([]byte(name), []byte(other)) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func (n ClusterNames) public() [][16]byte { return append(n.macs("name"), n.Clusters...) }
+
+func (n ClusterNames) proofs(at int64) []string {
+	return inHex(n.macs("replaced at " + strconv.FormatInt(at, 10)))
+}
+
+func (n ClusterNames) macs(text string) (all [][16]byte) {
+	for _, secret := range n.Secrets {
+		h := hmac.New(sha256.New, secret[:])
+		h.Write([]byte(text))
+		all = append(all, [16]byte(h.Sum(nil)))
+	}
+	return all
+}
+
+func inHex(names [][16]byte) (all []string) {
+	for _, name := range names {
+		all = append(all, hex.EncodeToString(name[:]))
+	}
+	return all
+}

@@ -1,0 +1,243 @@
+package directory
+
+import (
+	"cmp"
+	"slices"
+)
+
+// This file decides which nodes vote in which groups (NextPlacement), and which of them lead (NextLead). It is pure: it
+// takes the current state and returns the next single move. The caller carries the move out, waits until it is
+// complete, and asks again.
+//
+// The rules for voters, in this order:
+//
+//  1. A voter that should no longer vote (drained, removed, dead for long) is replaced by another node.
+//  2. A group that has fewer voters than it should gets one more.
+//  3. The voters of one group are in different zones, if there are enough zones.
+//  4. No node votes in two groups more than another.
+//
+// A group that is selling is left alone, with three exceptions: rule 2, which moves nothing; rule 1 for a dead node;
+// and a node that an operator wants moved at once. Rules 3 and 4 also leave a group alone while one of its voters is
+// unreachable: during the move it could not lose another.
+
+// PlacedNode is a member of the cluster.
+type PlacedNode struct {
+	ID   string
+	Zone string // each node with "" is in a zone of its own
+	// Eligible: the node may vote. It is active and not a read replica.
+	Eligible bool
+	// Dead: the node has been unreachable for so long that it is replaced.
+	Dead bool
+	// Answers: the node is reachable. An unreachable node gets no votes.
+	Answers bool
+	// Urgent: an operator wants the node's votes moved, to it or away from it, even in groups that are
+	// selling.
+	Urgent bool
+}
+
+// GroupVoters has the voters of a group.
+type GroupVoters struct {
+	// Voters are node ids. Their order no longer matters, but older releases have the first one lead.
+	Voters []string
+	// Selling: an event of the group is on sale.
+	Selling bool
+}
+
+// InitialPlacement returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node comes first
+// in many. The result does not depend on the order of nodes, nor on the release.
+func InitialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
+	p := newPlan(nodes, make([]GroupVoters, groups))
+	firsts := map[string]int{}
+	for g := range p.groups {
+		for len(p.groups[g].Voters) < voters {
+			id := p.candidate(g, "")
+			if id == "" {
+				break
+			}
+			p.groups[g].Voters = append(p.groups[g].Voters, id)
+			p.votes[id]++
+		}
+		if v := p.groups[g].Voters; len(v) > 0 {
+			first := slices.MinFunc(v, func(a, b string) int { return cmp.Compare(firsts[a], firsts[b]) })
+			at := slices.Index(v, first)
+			p.groups[g].Voters = slices.Insert(slices.Delete(v, at, at+1), 0, first)
+			firsts[first]++
+		}
+	}
+	out := make([][]string, groups)
+	for g := range out {
+		out[g] = p.groups[g].Voters
+	}
+	return out
+}
+
+// NextPlacement returns the next move: a group and its new voters, which differ from the current ones by one node. ok is false
+// if nothing is to be moved.
+func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group int, next []string, ok bool) {
+	p := newPlan(nodes, groups)
+	for _, rule := range []func(voters int) (int, []string){p.replace, p.fill, p.zones, p.balance} {
+		if g, v := rule(voters); v != nil {
+			return g, v, true
+		}
+	}
+	return 0, nil, false
+}
+
+// plan is the state that one call of InitialPlacement or NextPlacement works on.
+type plan struct {
+	nodes  []PlacedNode // by id
+	byID   map[string]*PlacedNode
+	groups []GroupVoters
+	votes  map[string]int // by node: how many groups it votes in
+}
+
+func newPlan(nodes []PlacedNode, groups []GroupVoters) *plan {
+	p := &plan{nodes: slices.Clone(nodes), byID: map[string]*PlacedNode{}, groups: slices.Clone(groups), votes: map[string]int{}}
+	slices.SortFunc(p.nodes, func(a, b PlacedNode) int { return cmp.Compare(a.ID, b.ID) })
+	for i := range p.nodes {
+		p.byID[p.nodes[i].ID] = &p.nodes[i]
+	}
+	for _, g := range groups {
+		for _, id := range g.Voters {
+			p.votes[id]++
+		}
+	}
+	return p
+}
+
+// replace is rule 1. If no node can take over, the group keeps the voter: with fewer voters it would be no
+// safer.
+func (p *plan) replace(int) (int, []string) {
+	for g := range p.groups {
+		for at, id := range p.groups[g].Voters {
+			n := p.byID[id]
+			gone := n == nil || n.Dead
+			if !gone && n.Eligible || p.groups[g].Selling && !gone && !n.Urgent {
+				continue
+			}
+			if to := p.candidate(g, id); to != "" {
+				return g, p.swapped(g, at, to)
+			}
+		}
+	}
+	return 0, nil
+}
+
+// fill is rule 2. It also acts on groups that are selling: too few voters are a danger, and one more moves
+// nothing, since it gets its vote only when it has caught up.
+func (p *plan) fill(voters int) (int, []string) {
+	for g := range p.groups {
+		if len(p.groups[g].Voters) >= voters {
+			continue
+		}
+		if to := p.candidate(g, ""); to != "" {
+			return g, append(slices.Clone(p.groups[g].Voters), to)
+		}
+	}
+	return 0, nil
+}
+
+// zones is rule 3.
+func (p *plan) zones(int) (int, []string) {
+	for g := range p.groups {
+		at := p.crowded(g)
+		if at < 0 || !p.whole(g) {
+			continue
+		}
+		from := p.groups[g].Voters[at]
+		to := p.candidate(g, from)
+		if to != "" && !p.shares(g, to, from) && p.movable(g, to) {
+			return g, p.swapped(g, at, to)
+		}
+	}
+	return 0, nil
+}
+
+// balance is rule 4.
+func (p *plan) balance(int) (int, []string) {
+	for g := range p.groups {
+		if !p.whole(g) {
+			continue
+		}
+		for at, from := range p.groups[g].Voters {
+			to := p.candidate(g, from)
+			if to == "" || p.votes[from]-p.votes[to] < 2 || !p.movable(g, to) {
+				continue
+			}
+			if p.shares(g, to, from) && !p.shares(g, from, from) {
+				continue // it would undo rule 3
+			}
+			return g, p.swapped(g, at, to)
+		}
+	}
+	return 0, nil
+}
+
+// candidate returns the best node to vote in a group in place of the voter from, or in addition if from is
+// "": one in a zone of its own if possible, then the one with the fewest votes.
+func (p *plan) candidate(g int, from string) string {
+	best, bestShares := "", false
+	for i := range p.nodes {
+		n := &p.nodes[i]
+		if !n.Eligible || n.Dead || !n.Answers || slices.Contains(p.groups[g].Voters, n.ID) {
+			continue
+		}
+		shares := p.shares(g, n.ID, from)
+		if best == "" || bestShares && !shares || shares == bestShares && p.votes[n.ID] < p.votes[best] {
+			best, bestShares = n.ID, shares
+		}
+	}
+	return best
+}
+
+// shares reports whether a node is in the same zone as a voter of the group, other than itself and from.
+func (p *plan) shares(g int, id, from string) bool {
+	n := p.byID[id]
+	if n == nil || n.Zone == "" {
+		return false
+	}
+	for _, v := range p.groups[g].Voters {
+		if other := p.byID[v]; v != id && v != from && other != nil && other.Zone == n.Zone {
+			return true
+		}
+	}
+	return false
+}
+
+// crowded returns the position of a voter that is in the same zone as an earlier one, or −1.
+func (p *plan) crowded(g int) int {
+	for at, id := range p.groups[g].Voters {
+		n := p.byID[id]
+		for _, before := range p.groups[g].Voters[:at] {
+			if b := p.byID[before]; n != nil && b != nil && n.Zone != "" && n.Zone == b.Zone {
+				return at
+			}
+		}
+	}
+	return -1
+}
+
+// whole reports whether all voters of a group are reachable.
+func (p *plan) whole(g int) bool {
+	for _, id := range p.groups[g].Voters {
+		if n := p.byID[id]; n == nil || !n.Answers {
+			return false
+		}
+	}
+	return true
+}
+
+// movable reports whether rules 3 and 4 may change the group to give a vote to the node to.
+func (p *plan) movable(g int, to string) bool {
+	return !p.groups[g].Selling || p.byID[to].Urgent
+}
+
+// swapped returns the group's voters with the one at position at replaced by to. A new node never comes first, because
+// older releases would have it lead at once.
+func (p *plan) swapped(g, at int, to string) []string {
+	v := slices.Delete(slices.Clone(p.groups[g].Voters), at, at+1)
+	if at == 0 {
+		return append(v, to)
+	}
+	return slices.Insert(v, at, to)
+}

@@ -1,0 +1,134 @@
+package directory
+
+import (
+	"cmp"
+	"slices"
+)
+
+// GroupLead has the leader of a group, and the nodes that could lead it.
+type GroupLead struct {
+	Leader string // "" while there is none: then the group is left alone
+	// Able has the voters that could lead the group now. If the leader is not among them, leadership must move, even if
+	// the groups are evenly spread.
+	Able []string
+	// Selling: an event of the group is on sale.
+	Selling bool
+}
+
+// NextLead returns the next leadership transfer. Eventually, no node leads two more groups than another node that could
+// lead one of them. ok is false if there is nothing to move. Groups with an active sale are counted, but moved only
+// with duringSales, and then last.
+//
+// Repeated calls converge in as few moves as possible. Between nodes that lead equally many groups, the one whose zone
+// leads fewer is chosen; a node without a zone is a zone of its own.
+func NextLead(zones map[string]string, groups []GroupLead, duringSales bool) (group int, to string, ok bool) {
+	s := newSpread(zones, groups, duringSales)
+	if group, to, ok = s.relieve(); ok {
+		return group, to, true
+	}
+	return s.even()
+}
+
+// spread is the state that one call of NextLead works on.
+type spread struct {
+	groups      []GroupLead
+	duringSales bool
+	nodes       []string          // the nodes that lead a group or could, sorted by id
+	zones       map[string]string // by node
+	leads       map[string]int    // by node
+	zoneLeads   map[string]int    // by zone
+}
+
+func newSpread(zones map[string]string, groups []GroupLead, duringSales bool) *spread {
+	s := &spread{groups: groups, duringSales: duringSales, zones: zones, leads: map[string]int{}, zoneLeads: map[string]int{}}
+	for i := range groups {
+		s.nodes = append(s.nodes, groups[i].Able...)
+		if l := groups[i].Leader; l != "" {
+			s.nodes = append(s.nodes, l)
+			s.leads[l]++
+			s.zoneLeads[s.zone(l)]++
+		}
+	}
+	slices.Sort(s.nodes)
+	s.nodes = slices.Compact(s.nodes)
+	return s
+}
+
+// relieve finds a group whose leader should no longer lead. The directory, group 0, comes last, because its
+// leader directs these moves.
+func (s *spread) relieve() (int, string, bool) {
+	for g := len(s.groups) - 1; g >= 0; g-- {
+		l := &s.groups[g]
+		if l.Leader != "" && len(l.Able) > 0 && s.movable(g) && !slices.Contains(l.Able, l.Leader) {
+			return g, slices.MinFunc(l.Able, s.lighter), true
+		}
+	}
+	return 0, "", false
+}
+
+// even finds a node that leads at least two more groups than another, and the next move to balance them. A group may
+// move directly, or each node along a path passes one group to the next. The last step of a path comes first, so that
+// no node on it ever leads more groups than the first.
+func (s *spread) even() (int, string, bool) {
+	heavy := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return -s.lighter(a, b) })
+	for _, from := range heavy {
+		if s.leads[from] < 2 {
+			break
+		}
+		if group, to, ok := s.wayDown(from); ok {
+			return group, to, true
+		}
+	}
+	return 0, "", false
+}
+
+// wayDown searches for the nearest node that leads two fewer groups than from, and returns the last step to it.
+func (s *spread) wayDown(from string) (group int, to string, ok bool) {
+	before := map[string]string{from: ""} // for each node reached: the node that would hand it a group
+	for reached := []string{from}; len(reached) > 0; {
+		var next []string
+		for _, a := range reached {
+			for _, b := range s.nodes {
+				if _, seen := before[b]; !seen && s.between(a, b) >= 0 {
+					before[b] = a
+					next = append(next, b)
+				}
+			}
+		}
+		if len(next) > 0 {
+			if to = slices.MinFunc(next, s.lighter); s.leads[from]-s.leads[to] >= 2 {
+				return s.between(before[to], to), to, true
+			}
+		}
+		reached = next
+	}
+	return 0, "", false
+}
+
+// between returns a group that from leads and to could lead, or −1. It prefers groups that are not selling,
+// and takes the directory last.
+func (s *spread) between(from, to string) int {
+	best := -1
+	for g := len(s.groups) - 1; g >= 0; g-- {
+		l := &s.groups[g]
+		if l.Leader != from || !slices.Contains(l.Able, to) || !slices.Contains(l.Able, from) || !s.movable(g) {
+			continue
+		}
+		if !l.Selling {
+			return g
+		}
+		if best < 0 {
+			best = g
+		}
+	}
+	return best
+}
+
+func (s *spread) movable(g int) bool { return s.duringSales || !s.groups[g].Selling }
+
+// lighter orders nodes by the number of groups that they lead, then by the number that their zones lead.
+func (s *spread) lighter(a, b string) int {
+	return cmp.Or(cmp.Compare(s.leads[a], s.leads[b]), cmp.Compare(s.zoneLeads[s.zone(a)], s.zoneLeads[s.zone(b)]), cmp.Compare(a, b))
+}
+
+func (s *spread) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) }

@@ -1,0 +1,66 @@
+package disk
+
+import (
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"strings"
+)
+
+// This file explains permission errors: which user the files belong to, and how to fix that.
+
+// DeniedError is a permission error whose text names the files' owner and says what to do.
+type DeniedError struct {
+	text string
+	err  error // the error that it explains
+}
+
+func (e *DeniedError) Error() string { return e.text }
+func (e *DeniedError) Unwrap() error { return e.err }
+
+// ExplainDeniedFolder explains a permission error in a data directory: who owns the offending files, and what to do. It
+// returns every other error unchanged.
+func ExplainDeniedFolder(dir string, err error) error {
+	var denied *fs.PathError
+	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*DeniedError)) {
+		return err
+	}
+	if !within(dir, denied.Path) && !within(denied.Path, dir) {
+		return ExplainDeniedFile(err)
+	}
+	return explainDenied(dir, denied)
+}
+
+// CheckReadable finds files in a directory that this process may not read. Its caller would mistake them for corrupt.
+func CheckReadable(dir string) error {
+	return ExplainDeniedFolder(dir, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return nil // a file may just have been deleted; a missing directory is reported by its reader
+		case err != nil && filepath.Base(path) == "lost+found":
+			return fs.SkipDir
+		case err != nil || entry.IsDir():
+			return err
+		}
+		if err := mayRead(path); errors.Is(err, fs.ErrPermission) {
+			return &fs.PathError{Op: "open", Path: path, Err: err}
+		}
+		return nil
+	}))
+}
+
+// within reports whether path is dir or something in it.
+func within(dir, path string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
+}
+
+// ExplainDeniedFile adds the file's owner to a permission error on a single file. It returns every other error
+// unchanged.
+func ExplainDeniedFile(err error) error {
+	var denied *fs.PathError
+	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*DeniedError)) {
+		return err
+	}
+	return explainDeniedFile(err, denied.Path)
+}

@@ -1,0 +1,143 @@
+//go:build unix
+
+package disk
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"os/user"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+func mayRead(path string) error {
+	return unix.Faccessat(unix.AT_FDCWD, path, unix.R_OK, unix.AT_EACCESS)
+}
+
+// explainDenied explains an error on the data directory, or on something in it or above it.
+func explainDenied(dir string, denied *fs.PathError) error {
+	if _, statErr := os.Stat(dir); statErr != nil {
+		return explainMissing(dir, denied)
+	}
+	if uid := uidOf(dir); uid > 0 && uid != os.Geteuid() {
+		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, but this process runs as %s: start it as %s", dir, denied, nameOf(uid), self(), nameOf(uid)), denied}
+	}
+	count, first := foreign(dir)
+	if count == 0 {
+		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, as does this process, but its permissions deny access. To fix this: chmod -R u+rwX %s", dir, denied, self(), quoted(dir)), denied}
+	}
+	what := "a file in it belongs"
+	if first == dir {
+		what = "it belongs"
+	} else if count > 1 {
+		what = fmt.Sprintf("%d files in it belong", count)
+	}
+	return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s to user %s, but this process runs as %s. Was usher once started as another user? To fix this: chown -R %s %s",
+		dir, denied, what, nameOf(uidOf(first)), self(), withGroup(os.Geteuid(), os.Getegid()), quoted(dir)), denied}
+}
+
+// explainMissing explains why a directory cannot be created or reached.
+func explainMissing(dir string, denied *fs.PathError) error {
+	above := filepath.Dir(filepath.Clean(dir))
+	for uidOf(above) < 0 && above != filepath.Dir(above) {
+		above = filepath.Dir(above)
+	}
+	if unix.Faccessat(unix.AT_FDCWD, above, unix.X_OK, unix.AT_EACCESS) != nil {
+		return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, and this process runs as %s, who cannot enter it. Choose another directory", dir, denied, above, nameOf(uidOf(above)), self()), denied}
+	}
+	return &DeniedError{fmt.Sprintf("usher: data directory %s: %v: %s belongs to user %s, but this process runs as %s. To create the directory: install -d -m 0700 -o %s %s",
+		dir, denied, above, nameOf(uidOf(above)), self(), self(), quoted(dir)), denied}
+}
+
+func explainDeniedFile(err error, path string) error {
+	uid := uidOf(path)
+	if uid < 0 {
+		return err
+	}
+	return &DeniedError{fmt.Sprintf("%v: the file belongs to user %s, but this process runs as %s", err, nameOf(uid), self()), err}
+}
+
+// Misplaced returns a warning if this process is root and the directory belongs to another user, who cannot use what
+// root writes there. Otherwise it returns "".
+func Misplaced(dir string) string {
+	uid := uidOf(dir)
+	if os.Geteuid() != 0 || uid <= 0 {
+		return ""
+	}
+	return fmt.Sprintf("this process runs as root, but the data directory belongs to user %s, who cannot use the files written now. Before the next start as %s, run: chown -R %s %s",
+		nameOf(uid), nameOf(uid), withGroup(uid, gidOf(dir)), quoted(dir))
+}
+
+// foreign counts the files in a directory, itself included, that belong to another user than this process's.
+func foreign(dir string) (count int, first string) {
+	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if uid := uidOf(path); uid >= 0 && uid != os.Geteuid() && filepath.Base(path) != "lost+found" {
+			if count++; first == "" {
+				first = path
+			}
+		}
+		if err != nil {
+			return fs.SkipDir // the directory cannot be read
+		}
+		return nil
+	})
+	return count, first
+}
+
+// uidOf returns the id of a file's owner, −1 if it is unknown.
+func uidOf(path string) int {
+	if s := statOf(path); s != nil {
+		return int(s.Uid)
+	}
+	return -1
+}
+
+func gidOf(path string) int {
+	if s := statOf(path); s != nil {
+		return int(s.Gid)
+	}
+	return -1
+}
+
+func statOf(path string) *syscall.Stat_t {
+	info, err := os.Lstat(path)
+	if err != nil {
+		return nil
+	}
+	s, _ := info.Sys().(*syscall.Stat_t)
+	return s
+}
+
+func self() string { return nameOf(os.Geteuid()) }
+
+func withGroup(uid, gid int) string {
+	group := strconv.Itoa(gid)
+	if g, err := user.LookupGroupId(group); err == nil {
+		group = g.Name
+	}
+	return nameOf(uid) + ":" + group
+}
+
+// nameOf returns a user's name, or the user id if it has no name here, as in most containers.
+func nameOf(uid int) string {
+	id := strconv.Itoa(uid)
+	if u, err := user.LookupId(id); err == nil {
+		return u.Username
+	}
+	return id
+}
+
+// quoted returns a path as a shell needs it.
+func quoted(path string) string {
+	if strings.IndexFunc(path, func(r rune) bool {
+		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._-+,:@", r))
+	}) < 0 {
+		return path
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}

@@ -1,0 +1,169 @@
+package raftfsm
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// This file tracks the other nodes of a cluster: whether they are reachable, and when their certificates expire. A
+// healthWatcher logs each change once.
+
+const (
+	// sureAfter is how many rounds in a row must agree before something is logged. A machine that slept, or has
+	// just started, reaches no other node at first.
+	sureAfter = 3
+	// remindAfter is how long the watcher waits before it logs the same certificates again.
+	remindAfter = 24 * time.Hour
+)
+
+// NodeHealth is the health of a node of the cluster, as this node sees it.
+type NodeHealth struct {
+	NodeID  string    `json:"node_id"`
+	Answers bool      `json:"answers"`
+	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
+	Problem string    `json:"problem,omitempty"` // why it is unreachable
+	// Certificate is what the node last reported about its own certificate; nil if it has none or runs an older release.
+	Certificate *Certificate `json:"certificate,omitempty"`
+}
+
+// HealthReport is a node's response to a health check.
+type HealthReport struct {
+	Certificate *Certificate `json:"certificate,omitempty"`
+}
+
+// healthResponse is the result of a health check.
+type healthResponse struct {
+	Report HealthReport
+	Err    error // non-nil if the node is unreachable
+}
+
+// healthWatcher logs changes in the health of the cluster: each one once, and not once for each group and connection.
+// Only one goroutine may use it.
+type healthWatcher struct {
+	log        *slog.Logger
+	rounds     int
+	nodes      map[string]*watched
+	leaderless int  // rounds in a row with leaderless groups
+	lossLogged bool // the loss was logged
+	ends       map[string]CertificateState
+	reminded   time.Time
+}
+
+type watched struct {
+	NodeHealth
+	missed int // rounds in a row without a response
+}
+
+// newHealthWatcher returns a watcher that writes to log.
+func newHealthWatcher(log *slog.Logger) *healthWatcher {
+	return &healthWatcher{log: log, nodes: map[string]*watched{}}
+}
+
+// Update takes the results of one round, in which all nodes were asked, and the groups without a leader. It
+// returns the health of all nodes, sorted by id.
+func (w *healthWatcher) Update(now time.Time, answers map[string]healthResponse, leaderless []int) []NodeHealth {
+	var all []NodeHealth
+	maps.DeleteFunc(w.nodes, func(id string, _ *watched) bool { _, there := answers[id]; return !there }) // no longer in the cluster
+	// The first rounds after a start may reach only some of the nodes.
+	w.rounds++
+	sure := w.rounds >= sureAfter
+	for _, id := range slices.Sorted(maps.Keys(answers)) {
+		n := w.nodes[id]
+		if n == nil {
+			n = &watched{NodeHealth: NodeHealth{NodeID: id, Answers: true, Since: now}}
+			w.nodes[id] = n
+		}
+		w.updateNode(now, n, answers[id])
+		sure = sure && (n.missed == 0 || n.missed >= sureAfter)
+		all = append(all, n.NodeHealth)
+	}
+	w.logLeaderless(now, leaderless)
+	if sure {
+		w.logCertificates(now, all)
+	}
+	return all
+}
+
+func (w *healthWatcher) updateNode(now time.Time, n *watched, a healthResponse) {
+	if a.Err != nil {
+		n.missed++
+		if n.missed == sureAfter {
+			n.Answers, n.Since, n.Problem = false, now, a.Err.Error()
+			w.log.Warn("usher: a node is unreachable", "peer", n.NodeID, "since", stamp(now), "err", a.Err)
+		}
+		return
+	}
+	if !n.Answers {
+		w.log.Info("usher: a node is reachable again", "peer", n.NodeID, "after", now.Sub(n.Since).Round(time.Second))
+		n.Answers, n.Since, n.Problem = true, now, ""
+	}
+	n.missed, n.Certificate = 0, a.Report.Certificate
+}
+
+// stamp formats a time for a log attribute. With it, calmlog counts each occurrence as a new fault and does not
+// suppress it.
+func stamp(now time.Time) string { return now.UTC().Format(time.RFC3339) }
+
+// logLeaderless logs when groups have lost their leader, and when all have one again.
+func (w *healthWatcher) logLeaderless(now time.Time, leaderless []int) {
+	w.leaderless++
+	if len(leaderless) == 0 {
+		w.leaderless = 0
+	}
+	switch {
+	case w.leaderless >= sureAfter && !w.lossLogged:
+		w.lossLogged = true
+		w.log.Error("usher: groups have no leader: nothing can be sold for their events", "groups", fmt.Sprint(leaderless), "since", stamp(now))
+	case w.leaderless == 0 && w.lossLogged:
+		w.lossLogged = false
+		w.log.Info("usher: all groups have a leader again")
+	}
+}
+
+// severity orders the states of a certificate.
+var severity = map[CertificateState]int{CertificateGood: 0, CertificateSoon: 1, CertificateNow: 2, CertificateExpired: 3}
+
+// logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
+// remindAfter.
+func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
+	ends, worst, news := map[string]CertificateState{}, CertificateGood, false
+	var list []string
+	for _, n := range all {
+		if n.Certificate == nil {
+			continue
+		}
+		for _, c := range []struct {
+			whose string
+			end   time.Time
+		}{{n.NodeID, n.Certificate.NotAfter}, {"the CA of " + n.NodeID, n.Certificate.CANotAfter}} {
+			state := stateOf(c.end, now)
+			if state == CertificateGood {
+				continue
+			}
+			ends[c.whose] = state
+			list = append(list, c.whose+": "+stamp(c.end))
+			news = news || severity[state] > severity[w.ends[c.whose]]
+			if severity[state] > severity[worst] {
+				worst = state
+			}
+		}
+	}
+	w.ends = ends
+	if len(list) == 0 || !news && now.Sub(w.reminded) < remindAfter {
+		return
+	}
+	w.reminded = now
+	log := w.log.With("ends", strings.Join(list, ", "))
+	switch worst {
+	case CertificateSoon:
+		log.Warn("usher: peer certificates expire soon: renew them")
+	case CertificateNow:
+		log.Error("usher: peer certificates expire within two days: renew them")
+	default:
+		log.Error("usher: peer certificates have expired: a restarted node cannot connect until they are renewed")
+	}
+}

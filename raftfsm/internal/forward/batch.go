@@ -1,0 +1,192 @@
+package forward
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Layout of a batch of commands for the leader of their group: group (2 bytes), number of commands
+// (4), for each command the time that its caller still waits, in milliseconds (4), the commands.
+// Integers are little-endian.
+//
+// Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
+// commands (4), and for each command, in order, 0 and its result, or 1 and its error.
+//
+// From cluster version 12 on, the group has the bit withCauses. The batch then ends with the sender's vector clock, and
+// the response with the leader's term (8).
+const (
+	withCauses     = 1 << 15
+	termSize       = 8
+	batchHeader    = 2 + 4
+	batchCommands  = 4096
+	responseHeader = 8 + 4
+	responseResult = 0
+	responseError  = 1
+	maxForwardTime = 30 * time.Second // the longest time that a forwarded command may take
+)
+
+var (
+	errBadResponse = errors.New("usher: the response to forwarded commands is corrupt")
+)
+
+// Batch is a batch of commands that a leader has received.
+type Batch struct {
+	Group    int
+	causes   command.Vector // what the sender knew of all groups; nil if it did not say
+	requests []*propose.Request
+	budgets  []time.Duration // how long the caller of each request still waits
+	traces   []traced
+	spans    []trace.Span // one for each of traces, or none
+}
+
+// The kinds of calls of this package, see peer.Calls. Package raftfsm defines the others.
+const (
+	CallBatch       = 1
+	CallReadIndex   = 2
+	CallTracedBatch = 3 // since shard.RecoveryVersion
+)
+
+// appendBatch appends the head of a batch. The caller appends the commands.
+func appendBatch(buf []byte, group int, budgets []time.Duration) []byte {
+	buf = wire.PutU32(wire.PutU16(buf, uint16(group)), uint32(len(budgets)))
+	for _, d := range budgets {
+		buf = wire.PutU32(buf, uint32(min(max(d, time.Millisecond), maxForwardTime)/time.Millisecond))
+	}
+	return buf
+}
+
+// ReadBatch decodes a batch into new requests, whose byte slices point into body. Errors wrap outcome.ErrBadBatch.
+func ReadBatch(body []byte) (*Batch, error) {
+	if len(body) < batchHeader {
+		return nil, fmt.Errorf("%w: %d bytes", outcome.ErrBadBatch, len(body))
+	}
+	b := &Batch{Group: int(binary.LittleEndian.Uint16(body))}
+	n := binary.LittleEndian.Uint32(body[2:])
+	if b.Group&withCauses != 0 {
+		commands, vector, err := command.SplitVector(body[batchHeader:])
+		if err == nil {
+			b.causes, err = command.DecodeVector(vector, command.Vector{})
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, err)
+		}
+		b.Group, body = b.Group&^withCauses, body[:batchHeader+len(commands)]
+	}
+	rd := command.NewReader(body[batchHeader:], n)
+	if n == 0 || n > batchCommands || uint64(len(rd.Buf)) < uint64(n)*5 {
+		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, n, len(body))
+	}
+	for range n {
+		d := time.Duration(rd.U32()) * time.Millisecond
+		if d == 0 || d > maxForwardTime {
+			return nil, fmt.Errorf("%w: a command has the invalid timeout %v", outcome.ErrBadBatch, d)
+		}
+		b.budgets = append(b.budgets, d)
+	}
+	b.requests = make([]*propose.Request, 0, n)
+	for {
+		r := propose.NewRequest()
+		if !r.Read(&rd) {
+			r.Free()
+			break
+		}
+		b.requests = append(b.requests, r)
+		if !command.Forwardable(r.Cmd, b.Group) || !r.Prepare() {
+			rd.Fail("command %d cannot be forwarded to group %d", r.Cmd.Op().Number, b.Group)
+			break
+		}
+	}
+	if rd.Err != nil {
+		b.Free()
+		return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, rd.Err)
+	}
+	return b, nil
+}
+
+// Free frees the requests of a batch that will not be proposed.
+func (b *Batch) Free() {
+	for _, r := range b.requests {
+		r.Free()
+	}
+}
+
+// appendResponse appends the result or the error of one command.
+func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error) []byte {
+	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
+		// This refusal has no number, so it cannot be encoded. Unknown is the only outcome that is not wrong.
+		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
+	}
+	if err != nil {
+		return outcome.Append(append(buf, responseError), err)
+	}
+	buf, _ = f.Encode(append(buf, responseResult), (*result)(res), 0) // no command has a result beyond the limits
+	return buf
+}
+
+// responseReader decodes the responses to a batch one by one.
+type responseReader struct {
+	index  uint64 // the leader's applied index
+	rd     wire.Reader
+	fields fields.Fields
+}
+
+func (a *responseReader) open(reply []byte, commands int) error {
+	if len(reply) < responseHeader {
+		return fmt.Errorf("%w: %d bytes", errBadResponse, len(reply))
+	}
+	a.index = binary.LittleEndian.Uint64(reply)
+	n := binary.LittleEndian.Uint32(reply[8:])
+	if int64(n) != int64(commands) {
+		return fmt.Errorf("%w: %d responses to %d commands", errBadResponse, n, commands)
+	}
+	a.rd = wire.Reader{Buf: reply[responseHeader:]}
+	return nil
+}
+
+// next decodes the response to the next command: its result into out, or the error callErr. If bad is not nil, neither
+// this response nor a later one can be decoded.
+func (a *responseReader) next(out *command.Result) (callErr, bad error) {
+	rd := &a.rd
+	rd.At++
+	switch kind := rd.U8(); {
+	case rd.Err != nil:
+	case kind == responseResult:
+		*out = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: out.Conflicts[:0]}}}
+		if rd.Buf, bad = a.fields.Decode(rd.Buf, (*result)(out), 0); bad != nil {
+			rd.Fail("%v", bad)
+		}
+	case kind == responseError:
+		var rest []byte
+		callErr, rest, bad = outcome.Read(rd.Buf)
+		if bad != nil {
+			rd.Fail("%v", bad)
+			break
+		}
+		rd.Buf = rest
+	default:
+		rd.Fail("unknown response kind %d", kind)
+	}
+	if rd.Err != nil {
+		return nil, fmt.Errorf("%w: %w", errBadResponse, rd.Err)
+	}
+	return callErr, nil
+}
+
+func (a *responseReader) end() error {
+	if len(a.rd.Buf) != 0 {
+		return fmt.Errorf("%w: %d bytes follow the last result", errBadResponse, len(a.rd.Buf))
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package forward
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+)
+
+// Forwarder sends the commands and index requests of this node to the leaders of their groups.
+type Forwarder struct {
+	calls   *peer.Calls
+	metrics *Metrics
+	known   *command.VectorClock
+	lanes   sync.Map        // laneKey → *lane
+	callers sync.Map        // node id → *atomic.Int64: requests that wait for that node
+	floors  []atomic.Uint64 // by group, see Floor
+	indexes *indexRequests
+}
+
+type laneKey struct {
+	node  string
+	group int
+}
+
+// New returns a Forwarder. groups is the node's number of groups, including the directory. known is sent with each batch,
+// and learns from each response.
+func New(calls *peer.Calls, groups int, known *command.VectorClock, m *Metrics) *Forwarder {
+	return &Forwarder{calls: calls, metrics: m, known: known, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
+}
+
+// Propose has the node leader propose a request to the log of a group, and waits for the result. Its errors are those of
+// propose.Proposer.Propose.
+func (f *Forwarder) Propose(ctx context.Context, leader string, group int, r *propose.Request) error {
+	return f.ProposeTraced(ctx, leader, group, r, nil)
+}
+
+// ProposeTraced is Propose for a leader that continues the trace of span, unless that is nil. The leader must know CallTracedBatch.
+func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int, r *propose.Request, span *trace.SpanContext) error {
+	err := f.lane(leader, group).propose(ctx, r, span)
+	f.metrics.answered(err)
+	return err
+}
+
+// ProposeMany has the node leader propose the requests of a batch to the log of a group. It does not wait for their results: the caller
+// must call Await. Requests are NotApplied if they have not been sent by the time until.
+func (f *Forwarder) ProposeMany(leader string, group int, b *propose.Batch, until time.Time) {
+	b.Failed = f.metrics.answered
+	f.lane(leader, group).proposeMany(b, until)
+}
+
+// ReadIndex asks the leader of a group for the group's index. If linearizable is true, the leader first confirms that
+// it still leads.
+func (f *Forwarder) ReadIndex(ctx context.Context, leader string, group int, linearizable bool) (uint64, error) {
+	return f.indexes.readIndex(ctx, indexKey{leader, group, linearizable})
+}
+
+// Floor returns the highest index of a group's log in any response to a batch. State older than that may lack writes
+// that were acknowledged to callers.
+func (f *Forwarder) Floor(group int) uint64 { return f.floors[group].Load() }
+
+func (f *Forwarder) lane(node string, group int) *lane {
+	key := laneKey{node, group}
+	if l, ok := f.lanes.Load(key); ok {
+		return l.(*lane)
+	}
+	crowd, _ := f.callers.LoadOrStore(node, new(atomic.Int64))
+	l, _ := f.lanes.LoadOrStore(key, &lane{forwarder: f, laneKey: key, callers: crowd.(*atomic.Int64)})
+	return l.(*lane)
+}
+
+// raiseFloor sets the floor of a group to index, unless it is higher already.
+func (f *Forwarder) raiseFloor(group int, index uint64) {
+	floor := &f.floors[group]
+	for {
+		has := floor.Load()
+		if has >= index || floor.CompareAndSwap(has, index) {
+			return
+		}
+	}
+}
+
+// Redirect makes requests that are pending for other nodes than the group's new leader fail with
+// outcome.ErrNotLeader, because the old leader may be unreachable.
+func (f *Forwarder) Redirect(group int, leader string) {
+	f.lanes.Range(func(key, l any) bool {
+		if k := key.(laneKey); k.group == group && k.node != leader {
+			l.(*lane).failPending(&outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader})
+		}
+		return true
+	})
+}

@@ -1,0 +1,266 @@
+package forward
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+)
+
+const (
+	// batchesInFlight is how many batches of a group may be in flight to one node. A few are faster than
+	// many small ones, because each takes all commands that arrived while the earlier ones were in flight.
+	batchesInFlight = 4
+	// maxCallers limits how many requests may wait for one node.
+	maxCallers = 65536
+	// responseGrace is how much longer than its commands a batch may wait for its response.
+	responseGrace = time.Second
+)
+
+// lane has the commands that are forwarded to one node for one group. Up to batchesInFlight
+// goroutines (carriers) send them. Each takes all pending commands as one batch, and ends when
+// there are none.
+type lane struct {
+	laneKey
+	forwarder *Forwarder
+	callers   *atomic.Int64 // requests that wait for this node, in all lanes
+
+	mu       sync.Mutex
+	pending  []forwarded
+	carriers int
+}
+
+// forwarded is a request, and the time until which its caller waits.
+type forwarded struct {
+	*propose.Request
+	until time.Time
+	span  *trace.SpanContext // nil unless the leader continues a trace
+}
+
+func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.SpanContext) error {
+	if err := ctx.Err(); err != nil {
+		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
+	}
+	defer l.callers.Add(-1)
+	if l.callers.Add(1) > maxCallers {
+		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrOverload}
+	}
+	if err := l.enqueue(Deadline(ctx), span, r); err != nil {
+		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
+	}
+	return r.Await(ctx)
+}
+
+// proposeMany queues the requests of a batch, and refuses those that are too many.
+func (l *lane) proposeMany(b *propose.Batch, until time.Time) {
+	rs := b.Enter(l.callers, maxCallers)
+	if len(rs) == 0 {
+		return
+	}
+	if err := l.enqueue(until, nil, rs...); err != nil {
+		b.Refuse(rs, err)
+	}
+}
+
+// Deadline returns the time until which the caller with this context waits for forwarded commands.
+func Deadline(ctx context.Context) time.Time {
+	if until, ok := ctx.Deadline(); ok {
+		return until
+	}
+	return time.Now().Add(maxForwardTime)
+}
+
+func (l *lane) enqueue(until time.Time, span *trace.SpanContext, rs ...*propose.Request) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.pending)+len(rs) > maxCallers { // includes requests whose callers have left
+		return outcome.ErrOverload
+	}
+	if l.carriers < batchesInFlight {
+		if !l.forwarder.calls.Go(l.carry) {
+			return outcome.ErrClosed
+		}
+		l.carriers++
+	}
+	for _, r := range rs {
+		l.pending = append(l.pending, forwarded{r, until, span})
+	}
+	return nil
+}
+
+// carry sends batches until nothing is pending. It takes requests only once there is a connection.
+// Until then they certainly have not been sent, so their callers can stop waiting and try another node.
+func (l *lane) carry() {
+	var b outBatch
+	calls := l.forwarder.calls
+	for l.more() {
+		if err := calls.Reach(calls.Context(), l.node); err != nil {
+			l.failPending(lostBatch(l.node, err))
+		}
+		if l.take(&b); len(b.requests) > 0 {
+			l.send(&b)
+		}
+	}
+}
+
+// failPending fails all pending requests with err. They have not been sent.
+func (l *lane) failPending(err error) {
+	l.mu.Lock()
+	all := l.pending
+	l.pending = nil
+	l.mu.Unlock()
+	for _, f := range all {
+		if f.Take() {
+			f.Finish(err)
+		}
+	}
+}
+
+// outBatch is a batch to be sent.
+type outBatch struct {
+	requests  []*propose.Request
+	budgets   []time.Duration
+	commands  []byte
+	traces    []traced
+	longest   time.Duration // the largest budget
+	hasCauses bool          // it was sent with a vector clock
+}
+
+// more reports whether anything is pending. If not, it no longer counts the calling carrier, which must end.
+func (l *lane) more() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.pending) == 0 {
+		l.carriers--
+		return false
+	}
+	return true
+}
+
+// take fills b with the pending requests. b is empty if another carrier has just taken them.
+func (l *lane) take(b *outBatch) {
+	l.mu.Lock()
+	all := l.pending
+	l.pending = nil
+	l.mu.Unlock()
+	if rest := b.fill(all); len(rest) > 0 {
+		l.mu.Lock()
+		l.pending = append(rest, l.pending...)
+		l.mu.Unlock()
+	}
+}
+
+// fill packs requests until the batch is full, and returns the rest.
+func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
+	b.requests, b.budgets, b.commands, b.traces, b.longest = b.requests[:0], b.budgets[:0], b.commands[:0], b.traces[:0], 0
+	now := time.Now()
+	for i, f := range all {
+		if len(b.requests) == batchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
+			return all[i:]
+		}
+		budget := f.until.Sub(now)
+		if budget <= 0 {
+			// The caller's deadline has passed. Fail the request here in case its caller still waits.
+			if f.Take() {
+				f.Finish(&outcome.Error{Outcome: outcome.NotApplied, Err: context.DeadlineExceeded})
+			}
+			continue
+		}
+		if !f.Take() {
+			continue // its caller has left
+		}
+		if f.span != nil {
+			b.traces = append(b.traces, traced{len(b.requests), *f.span})
+		}
+		b.requests, b.budgets = append(b.requests, f.Request), append(b.budgets, budget)
+		b.commands = f.AppendTo(b.commands)
+		b.longest = max(b.longest, min(budget, maxForwardTime))
+	}
+	return nil
+}
+
+// encode returns a batch's message in a new slice, because the connection's writer keeps it.
+func (l *lane) encode(b *outBatch) []byte {
+	const usualVector = 8 // bytes for each group
+	body := make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)+usualVector*len(l.forwarder.floors))
+	if len(b.traces) > 0 {
+		body = appendTraces(body, b.traces)
+	}
+	if b.hasCauses = l.forwarder.known.Enabled(); !b.hasCauses {
+		return append(appendBatch(body, l.group, b.budgets), b.commands...)
+	}
+	return l.forwarder.known.AppendTo(append(appendBatch(body, l.group|withCauses, b.budgets), b.commands...))
+}
+
+// send sends a batch to the leader, waits for the response, and completes the requests.
+func (l *lane) send(b *outBatch) {
+	kind, body := uint8(CallBatch), l.encode(b)
+	if len(b.traces) > 0 {
+		kind = CallTracedBatch
+	}
+	ctx, cancel := context.WithTimeout(l.forwarder.calls.Context(), b.longest+responseGrace)
+	defer cancel()
+	begun := time.Now()
+	reply, err := l.forwarder.calls.Call(ctx, l.node, kind, body)
+	l.forwarder.metrics.sent(len(b.requests), len(body), time.Since(begun))
+	if err != nil {
+		b.fail(0, lostBatch(l.node, err))
+	} else if answered, err := l.deliver(b, reply); err != nil {
+		b.fail(answered, &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: node %q: %w", outcome.ErrNoQuorum, l.node, err)})
+	}
+	clear(b.requests)
+}
+
+// deliver completes each request with its result. It returns how many it completed.
+func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
+	var a responseReader
+	var term uint64
+	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
+		reply, term = reply[:end], binary.LittleEndian.Uint64(reply[end:])
+	}
+	if err := a.open(reply, len(b.requests)); err != nil {
+		return 0, err
+	}
+	l.forwarder.raiseFloor(l.group, a.index) // before a caller reads from this node again
+	l.forwarder.known.Learn(l.group, command.Position{Index: a.index, Term: term})
+	for i, r := range b.requests {
+		callErr, bad := a.next(&r.Result)
+		if bad != nil {
+			return i, bad
+		}
+		if callErr != nil && outcome.Number(callErr) == 0 { // a failed leader of an earlier release sends the error of its disk
+			callErr = RemoteError(&outcome.Error{Outcome: outcome.Of(callErr), Err: &outcome.Fault{Cause: callErr}})
+		}
+		r.Finish(callErr)
+	}
+	return len(b.requests), a.end()
+}
+
+func (b *outBatch) fail(from int, err error) {
+	for _, r := range b.requests[from:] {
+		r.Finish(err)
+	}
+}
+
+// lostBatch returns the error for a batch's callers when err is all that came back: the call failed, or
+// the leader refused the batch as a whole.
+func lostBatch(node string, err error) error {
+	became := outcome.Of(err)
+	if errors.Is(err, peer.ErrBroken) {
+		became = outcome.Unknown
+	}
+	if errors.Is(err, outcome.ErrNotLeader) || errors.Is(err, outcome.ErrOverload) {
+		return &outcome.Error{Outcome: became, Err: err}
+	}
+	return &outcome.Error{Outcome: became, Err: fmt.Errorf("%w: node %q: %v", outcome.ErrNoQuorum, node, err)}
+}

@@ -1,0 +1,68 @@
+package forward
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/internal/peer"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
+	"github.com/usherhq/usher/raftfsm/wire"
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have
+// timed out. came is when the batch arrived. applied returns the last entry that the group has applied. known is p's
+// clock. The batch must not be used again.
+func (b *Batch) Answer(ctx context.Context, came time.Time, p *propose.Proposer, known *command.VectorClock, applied func() command.Position) []byte {
+	if b.causes != nil {
+		known.Merge(b.causes)
+	} else {
+		defer known.Blind()()
+	}
+	many := propose.NewBatch(b.requests)
+	p.ProposeMany(many)
+	until := make([]time.Time, len(b.budgets))
+	for i, budget := range b.budgets {
+		until[i] = came.Add(budget)
+	}
+	many.Await(ctx, until)
+	b.endSpans()
+	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests)))
+	f := new(fields.Fields)
+	for _, r := range b.requests {
+		err := r.Err()
+		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+			err = &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed} // ctx ends with this node
+		}
+		if len(reply) > peer.MaxReply/2 {
+			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the response is too long", outcome.ErrNoQuorum)}
+		}
+		reply = appendResponse(reply, f, &r.Result, RemoteError(err))
+		r.Free()
+	}
+	// The index is read last, so that it covers the entries of all decided commands.
+	last := applied()
+	binary.LittleEndian.PutUint64(reply, last.Index)
+	if b.causes != nil {
+		reply = wire.PutU64(reply, last.Term)
+	}
+	return reply
+}
+
+// RemoteError converts an error of this node for callers on other nodes. If this node is starting, closing
+// or has halted, they get outcome.ErrNoQuorum, because the group may soon have another leader.
+func RemoteError(err error) error {
+	if err == nil || !errors.Is(err, outcome.ErrClosed) && !errors.Is(err, outcome.ErrHalted) && !errors.Is(err, outcome.ErrStarting) {
+		return err
+	}
+	why := err.Error()
+	if fault, ok := errors.AsType[*outcome.Fault](err); ok {
+		why = fault.Redacted()
+	}
+	return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: the leader cannot respond: %s", outcome.ErrNoQuorum, why)}
+}

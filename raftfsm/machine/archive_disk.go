@@ -1,0 +1,147 @@
+package machine
+
+import (
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/reuse"
+	"github.com/usherhq/usher/shard/frame"
+)
+
+// This file stores ended events on disk, for the state machines.
+//
+// An archive is swap space, not a durable copy: the log and the snapshots contain everything, and a new archive is
+// filled from them at startup. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums and
+// repaired by a restart.
+
+// fileName is the name that a new archive's file has until it is unlinked.
+const fileName = "archive.new"
+
+// window is the compression window, in bytes. Compression needs a few times as much memory.
+const window = 256 << 10
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// packers and unpackers have idle *zstd.Encoder and *zstd.Decoder. They are pools, because each takes a megabyte that is rarely needed.
+var (
+	packers = reuse.Pool{Pool: sync.Pool{New: func() any {
+		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
+		return z
+	}}}
+	unpackers = reuse.Pool{Pool: sync.Pool{New: func() any {
+		z, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true)) // likewise
+		return z
+	}}}
+)
+
+func pack(data []byte) []byte {
+	z := packers.Get().(*zstd.Encoder)
+	defer packers.Put(z)
+	return slices.Clip(slices.Clone(z.EncodeAll(data, nil)))
+}
+
+func unpack(packed []byte) ([]byte, error) {
+	z := unpackers.Get().(*zstd.Decoder)
+	defer unpackers.Put(z)
+	return z.DecodeAll(packed, nil)
+}
+
+// DiskArchive is a frame.Archive. Its file is unlinked, so its space is freed when it is no longer referenced or the
+// process exits.
+type DiskArchive struct {
+	dir    string // if empty, there is no file and the compressed data stays in memory
+	recent recent
+
+	mu      sync.Mutex // guards the fields below
+	file    *os.File   // nil until something is stored; closed once it is unreachable
+	size    int64
+	current *generation
+	wiped   []extent
+}
+
+// ArchiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
+func ArchiveIn(dir string) *DiskArchive {
+	a := &DiskArchive{dir: dir, recent: recent{limit: restoringBytes}}
+	a.current = &generation{DiskArchive: a}
+	return a
+}
+
+// ForgetParsed clears the cache of parsed values.
+func (a *DiskArchive) ForgetParsed() { a.recent.forget() }
+
+func (a *DiskArchive) open() (err error) {
+	if a.file == nil {
+		a.file, err = disk.CreateUnlinked(filepath.Join(a.dir, fileName))
+	}
+	return err
+}
+
+// Store stores data, compressed.
+func (a *DiskArchive) Store(data []byte) (frame.Stored, error) {
+	packed := pack(data)
+	if a.dir == "" {
+		return &inMemory{a, packed}, nil
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err := a.open(); err != nil {
+		return nil, err
+	}
+	if _, err := a.file.WriteAt(packed, a.size); err != nil {
+		return nil, err
+	}
+	s := &inFile{at: a.size, len: uint32(len(packed)), sum: crc32.Checksum(packed, castagnoli)}
+	s.in.Store(a.current)
+	a.size += int64(len(packed))
+	return s, nil
+}
+
+type inMemory struct {
+	in     *DiskArchive
+	packed []byte
+}
+
+// Load returns the stored data.
+func (s *inMemory) Load() ([]byte, error) { return unpack(s.packed) }
+
+// Parsed implements frame.Stored.
+func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
+	return s.in.recent.get(s, parse)
+}
+
+type inFile struct {
+	in  atomic.Pointer[generation]
+	at  int64
+	len uint32
+	sum uint32
+}
+
+func (s *inFile) end() int64 { return s.at + int64(s.len) }
+
+// Load reads the data. The error is disk.ErrDamaged if it is not what was stored.
+func (s *inFile) Load() ([]byte, error) {
+	packed := make([]byte, s.len)
+	_, err := s.in.Load().file.ReadAt(packed, s.at)
+	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil { // after the read, which Wipe may have overtaken
+		packed = wiped
+	} else if err != nil {
+		return nil, err
+	}
+	if crc32.Checksum(packed, castagnoli) != s.sum {
+		return nil, fmt.Errorf("%w: %d archived bytes at %d have changed", disk.ErrDamaged, s.len, s.at)
+	}
+	return unpack(packed)
+}
+
+// Parsed implements frame.Stored.
+func (s *inFile) Parsed(parse func([]byte) (any, error)) (any, error) {
+	return s.in.Load().recent.get(s, parse)
+}

@@ -1,0 +1,99 @@
+package machine
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/reuse"
+	"github.com/usherhq/usher/shard/frame"
+)
+
+func TestWhatIsStoredIsLoaded(t *testing.T) {
+	dir := t.TempDir()
+	for name, to := range map[string]frame.Archive{"memory": ArchiveIn(""), "file": ArchiveIn(dir)} {
+		var all sync.WaitGroup
+		for i := range 50 {
+			all.Go(func() {
+				want := bytes.Repeat(fmt.Append(nil, "event ", i), 1+i*100)
+				s, err := to.Store(want)
+				if err != nil {
+					t.Errorf("%s: %v", name, err)
+					return
+				}
+				if got, err := s.Load(); err != nil || !bytes.Equal(got, want) {
+					t.Errorf("%s: %d bytes of %d, %v", name, len(got), len(want), err)
+				}
+			})
+		}
+		all.Wait()
+	}
+	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
+		t.Errorf("the folder has %v, %v: a crash would leave them there", left, err)
+	}
+}
+
+func TestDamageAndFullDisks(t *testing.T) {
+	a := ArchiveIn(t.TempDir())
+	s, err := a.Store([]byte("all seats are sold"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.file.WriteAt([]byte{1, 2, 3}, 5); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Load(); !errors.Is(err, disk.ErrDamaged) {
+		t.Errorf("changed bytes: %v", err)
+	}
+	if _, err := ArchiveIn(filepath.Join(t.TempDir(), "missing")).Store(nil); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("without a folder: %v", err)
+	}
+}
+
+func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
+	a := ArchiveIn(t.TempDir())
+	a.ForgetParsed()
+	parses := 0
+	read := func(s frame.Stored) {
+		if _, err := s.Parsed(func(data []byte) (any, error) { parses++; return data, nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var all []frame.Stored
+	for range alwaysKept + 1 {
+		s, err := a.Store(make([]byte, recentBytes))
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, s)
+		read(s)
+	}
+	if read(all[1]); parses != len(all) {
+		t.Errorf("one of the last %d was parsed again", alwaysKept)
+	}
+	if read(all[0]); parses != len(all)+1 {
+		t.Error("the oldest has stayed in memory")
+	}
+	a.ForgetParsed()
+	if read(all[0]); parses != len(all)+2 {
+		t.Error("what was forgotten has stayed in memory")
+	}
+}
+
+// TestPackingInEachBubble: an engine in memory archives too, also in the tests of an application.
+func TestPackingInEachBubble(t *testing.T) {
+	reuse.Stop()
+	for range 3 {
+		synctest.Test(t, func(t *testing.T) {
+			if got, err := unpack(pack([]byte("seats"))); err != nil || string(got) != "seats" {
+				t.Errorf("unpacked %q, %v", got, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,137 @@
+package store
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/raftfsm/disk"
+)
+
+// This file knows whether a replica has never applied a log entry, also before its last start. Only then may a command
+// of the entry be skipped. A panic in a replay proves nothing: another binary may have applied the entry and acknowledged it.
+//
+// An entry that arrived after the start was never applied before. If such an entry panics, a file says so to later starts. The
+// file is removed before anybody can see the effects of that entry.
+
+// UnappliedFile is the name of the file in a group's directory.
+const UnappliedFile = "unapplied.json"
+
+// file is the content of UnappliedFile.
+type file struct {
+	From uint64 `json:"from"` // this replica has never applied this entry or a later one
+	// Witness is another node that was seen to have applied the entries up to WitnessApplied. It may be gone when a skip is asked for.
+	Witness        string `json:"witness,omitempty"`
+	WitnessApplied uint64 `json:"witness_applied,omitempty"`
+}
+
+// Unapplied is what one replica knows. It is safe for concurrent use.
+type Unapplied struct {
+	path      string // "" in memory
+	firstNew  uint64 // no entry from this one on was applied before the start
+	termAtEnd uint64 // of the log's last entry at the start
+
+	from atomic.Uint64 // file.From, for the apply loop; 0: there is no file
+	mu   sync.Mutex
+	file file
+}
+
+// OpenUnapplied reads the record in a group's directory; with "" the record is only in memory. last and term are those of the last entry
+// in the log. A file that cannot be decoded counts as missing, which only prevents a skip.
+func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
+	r := &Unapplied{firstNew: last + 1, termAtEnd: term}
+	if dir == "" {
+		return r, nil
+	}
+	r.path = filepath.Join(dir, UnappliedFile)
+	raw, err := os.ReadFile(r.path)
+	if errors.Is(err, os.ErrNotExist) {
+		return r, nil
+	} else if err != nil {
+		return nil, err
+	}
+	var f file
+	if json.Unmarshal(raw, &f) == nil && f.From > 0 {
+		r.file, r.firstNew = f, min(r.firstNew, f.From)
+		r.from.Store(f.From)
+	}
+	return r, nil
+}
+
+// Panicked notes that an entry has panicked which this process has not applied. After an error the record is still right, but a
+// later start will not know.
+func (r *Unapplied) Panicked(index, term uint64) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.has(index) || index < r.firstNew && term <= r.termAtEnd {
+		return nil
+	}
+	r.file.From = index
+	r.from.Store(index)
+	return r.write()
+}
+
+// Witness notes that another node has applied the entries up to index.
+func (r *Unapplied) Witness(node string, index uint64) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.has(index) || index <= r.file.WitnessApplied {
+		return nil
+	}
+	r.file.Witness, r.file.WitnessApplied = node, index
+	return r.write()
+}
+
+// Applied must be called for each entry before its effects are seen. After an error they must not be.
+func (r *Unapplied) Applied(index uint64) error {
+	if !r.has(index) {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.path != "" {
+		if err := disk.Remove(r.path); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
+		if err := disk.SyncDir(filepath.Dir(r.path)); err != nil {
+			return err
+		}
+	}
+	r.file = file{}
+	r.from.Store(0)
+	return nil
+}
+
+// Doubt returns why an entry that has panicked may have been applied, or "" if this replica never has, and knows of no other.
+func (r *Unapplied) Doubt(index uint64) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case !r.has(index):
+		return "cannot tell whether it applied the entry before its last start"
+	case index <= r.file.WitnessApplied:
+		return fmt.Sprintf("has seen that node %s has applied the entry", r.file.Witness)
+	}
+	return ""
+}
+
+// From returns the first entry that this replica has never applied because of a panic, or 0 if it has no such record.
+func (r *Unapplied) From() uint64 { return r.from.Load() }
+
+// has reports whether the file covers an entry.
+func (r *Unapplied) has(index uint64) bool {
+	from := r.from.Load()
+	return from != 0 && from <= index
+}
+
+func (r *Unapplied) write() error {
+	raw, err := json.Marshal(r.file)
+	if err != nil || r.path == "" {
+		return err
+	}
+	return disk.ReplaceFile(r.path, append(raw, '\n'), true)
+}

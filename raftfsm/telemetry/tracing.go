@@ -1,0 +1,65 @@
+package telemetry
+
+import (
+	"context"
+	"reflect"
+
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/usherhq/usher/raftfsm/command"
+)
+
+// This file starts the OpenTelemetry spans of an engine and its nodes. It uses only the API: the application supplies
+// the SDK. Spans leave the cluster, so they have numbers and opaque ids, and never the content of a command.
+
+// TraceScope is the instrumentation scope of the engine's spans.
+const TraceScope = "github.com/usherhq/usher/engine"
+
+// Tracer starts spans. A nil Tracer means that tracing is off. Its methods are safe for concurrent use.
+type Tracer struct {
+	trace.Tracer
+	// OnPropose is called on a group's leader before it proposes a sampled call's command, with that call's span. Work that the
+	// command causes can then join the trace, although the log has no trace ids. It must not block or keep cmd. It may be nil.
+	OnPropose func(group int, cmd command.Command, call trace.SpanContext)
+}
+
+// NewTracer returns nil if p is nil.
+func NewTracer(p trace.TracerProvider) *Tracer {
+	if p == nil {
+		return nil
+	}
+	return &Tracer{Tracer: p.Tracer(TraceScope)}
+}
+
+// Sampled reports whether ctx has a span that is being recorded. Background jobs have none, and so start no traces.
+func (t *Tracer) Sampled(ctx context.Context) bool {
+	return t != nil && trace.SpanFromContext(ctx).IsRecording()
+}
+
+// Propose starts the span in which a leader takes a command from its proposal until it is applied. The parent is the span in ctx,
+// which is on another node if the command was forwarded.
+func (t *Tracer) Propose(ctx context.Context, node string, group int, cmd command.Command) trace.Span {
+	parent, kind := trace.SpanContextFromContext(ctx), trace.SpanKindInternal
+	if parent.IsRemote() {
+		kind = trace.SpanKindServer
+	}
+	if t.OnPropose != nil {
+		t.OnPropose(group, cmd, parent)
+	}
+	_, span := t.Start(ctx, "propose", trace.WithSpanKind(kind), trace.WithAttributes(
+		attribute.String("usher.node", node), GroupAttribute(group), attribute.String("usher.command", reflect.TypeOf(cmd).Elem().Name())))
+	return span
+}
+
+// GroupAttribute returns the attribute for a group's number.
+func GroupAttribute(no int) attribute.KeyValue { return attribute.Int("usher.group", no) }
+
+// EndSpan ends a span. err is nil or an error of consensus: the text of any other error may quote a request.
+func EndSpan(span trace.Span, err error) {
+	if err != nil {
+		span.SetStatus(codes.Error, err.Error())
+	}
+	span.End()
+}

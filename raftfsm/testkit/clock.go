@@ -1,0 +1,74 @@
+package testkit
+
+import (
+	"math/rand/v2"
+	"sync"
+	"time"
+)
+
+// Clock is a clock.Clock whose readings a test sets. The test may write to its fields while nothing else
+// reads the clock.
+type Clock struct {
+	mu    sync.Mutex
+	Now   time.Time     // of the wall clock
+	Mono  time.Duration // of the monotonic clock
+	ID    string        // of this boot
+	Since time.Duration // that boot
+	Asked int           // how often the boot clock was read
+	Told  time.Duration // what the boot clock said last
+}
+
+// NewClock returns the clock of a machine that was booted an hour ago.
+func NewClock() *Clock {
+	return &Clock{Now: time.Date(2026, 8, 16, 19, 30, 0, 0, time.UTC), ID: "b1", Since: time.Hour}
+}
+
+// Wall returns Now.
+func (c *Clock) Wall() time.Time { c.mu.Lock(); defer c.mu.Unlock(); return c.Now }
+
+// Monotonic returns Mono.
+func (c *Clock) Monotonic() time.Duration { c.mu.Lock(); defer c.mu.Unlock(); return c.Mono }
+
+// Boot returns ID and Since.
+func (c *Clock) Boot() (string, time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.Asked++
+	c.Told = c.Since
+	return c.ID, c.Since
+}
+
+// Pass lets time go by on all clocks.
+func (c *Clock) Pass(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.Now, c.Mono, c.Since = c.Now.Add(d), c.Mono+d, c.Since+d
+}
+
+// Jump moves the wall clock alone.
+func (c *Clock) Jump(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.Now = c.Now.Add(d)
+}
+
+// Standstill simulates a virtual machine that was paused for d. Each of its clocks may count the pause or
+// not, and the boot clock may fall behind its last reading. At least one clock shows the pause: no process
+// could notice it otherwise.
+func (c *Clock) Standstill(dice *rand.Rand, d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	signs := 1 + dice.IntN(15)
+	if signs&1 != 0 {
+		c.Mono += d
+	}
+	if signs&2 != 0 {
+		c.Now = c.Now.Add(d)
+	}
+	if signs&4 != 0 {
+		c.Since += d
+	}
+	if signs&8 != 0 {
+		c.Since = c.Told - 1 - time.Duration(dice.Int64N(int64(time.Hour)))
+	}
+}

@@ -1,0 +1,67 @@
+package testkit
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"syscall"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// inside is set in the environment of the process that has mounts of its own.
+const inside = "USHER_TEST_OWN_MOUNTS"
+
+// RunWithOwnMounts runs a test in a process that has mounts of its own, which no other process sees. In such a
+// process it returns true. The test's first process is none: there RunWithOwnMounts runs the test again in a
+// child process, logs its output and returns false, and the test must return. Some systems allow no such
+// process, so such tests have the build tag slow.
+func RunWithOwnMounts(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv(inside) != "" {
+		return true
+	}
+	args := []string{"-test.run=^" + t.Name() + "$", "-test.v"}
+	if end, ok := t.Deadline(); ok {
+		args = append(args, fmt.Sprint("-test.timeout=", time.Until(end)))
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
+	cmd.Env = append(os.Environ(), inside+"=1")
+	// Pdeathsig kills the child when the thread that started it ends, so this thread has to stay.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Unshareflags: syscall.CLONE_NEWNS}
+	if os.Geteuid() != 0 {
+		cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
+		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Geteuid(), Size: 1}}
+		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getegid(), Size: 1}}
+	}
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		t.Fatalf("cannot start a process in a new mount namespace: %v", err)
+	}
+	t.Logf("%s", out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return false
+}
+
+// MountSmall mounts an empty file system of the given size until the test ends. Call it only where
+// RunWithOwnMounts returns true.
+func MountSmall(t *testing.T, bytes int) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	if err := unix.Mount("usher-test", dir, "tmpfs", 0, fmt.Sprint("size=", bytes)); err != nil {
+		t.Fatalf("cannot mount a tmpfs: %v", err)
+	}
+	t.Cleanup(func() {
+		if err := unix.Unmount(dir, unix.MNT_DETACH); err != nil {
+			t.Error(err)
+		}
+	})
+	return dir
+}

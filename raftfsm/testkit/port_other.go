@@ -1,0 +1,5 @@
+//go:build !linux
+
+package testkit
+
+func reserve() (addr string, free func(), err error) { return reserveLow() }

@@ -1,0 +1,163 @@
+package boxoffice
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file has the tickets of a booking as individuals: each has a place, a type and a price of its own, also in a
+// standing area.
+//
+// A ticket always keeps its index in the booking's [TicketList], so a list never grows by changes. What changes is its code, which
+// is part of the printed ticket id. A ticket is sold with the code of its place. Every change that outdates the printed
+// ticket gives it a code that no ticket of the booking has had, so an old code never admits again, and still says which ticket
+// has replaced it.
+
+// MaxTicketType is the maximum size in bytes of a ticket type's name.
+const MaxTicketType = 64
+
+// Ticket is the right of a booking to one seat, or to one place in an area.
+type Ticket struct {
+	// Key never changes. The ticket's name and check-in are stored under it. It is the ticket's first code.
+	Key    uint32
+	Code   uint32 // the only code that admits
+	Seat   uint32 // as TicketPlace returns it
+	Type   string // empty: none
+	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
+	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
+	Ended  bool   // it was cancelled, or given back for resale. Only an unsold one can become valid again
+
+	// Codes before the issue Reissue were revoked at ReissuedAt, in unix ms, and those before Revoked even earlier. 0: none were.
+	Revoked    uint32
+	Reissue    uint32
+	ReissuedAt int64
+}
+
+// SoldTicket returns a ticket that has not changed since it was sold. code is the number of its seat. For the nth place that a
+// booking has in an area, it is inventory.AreaCode with the quantity n.
+func SoldTicket(code uint32) Ticket { return Ticket{Key: code, Code: code, Seat: TicketPlace(code)} }
+
+// TicketPlace returns the same code for all places of an area, and a seat's own.
+func TicketPlace(code uint32) uint32 {
+	if area, _, inArea := inventory.SplitCode(code); inArea {
+		return inventory.AreaCode(area, 1)
+	}
+	return code
+}
+
+// InArea reports whether the ticket is for a standing area.
+func (t *Ticket) InArea() bool {
+	_, _, is := inventory.SplitCode(t.Seat)
+	return is
+}
+
+// A later code has the bits 01, then the ticket's index, then the number of the issue. It is above all seats, and below all areas.
+const (
+	laterCode = 1 << 30
+	issueBits = 19
+	maxIssue  = 1<<issueBits - 1
+	// MaxTickets is the maximum length of a list. That is more than a booking can have had.
+	MaxTickets = laterCode >> issueBits
+)
+
+var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{}
+
+func codeOf(index int, issue uint32) uint32 { return laterCode | uint32(index)<<issueBits | issue }
+
+// split returns the parts of a later code; ok is false for the code of a place, whose issue is 0.
+func split(code uint32) (index int, issue uint32, ok bool) {
+	if code>>30 != 1 {
+		return 0, 0, false
+	}
+	return int(code &^ laterCode >> issueBits), code & maxIssue, true
+}
+
+func issueOf(code uint32) uint32 {
+	_, issue, _ := split(code)
+	return issue
+}
+
+// CountsScan reports whether an entry with one of the ticket's codes, made at a door that was offline, uses the ticket up. It
+// does unless the code had been revoked by then. Only the time of the last reissue is known, so a code that an earlier one
+// has revoked never counts: it must not lock the owner out. at is in unix ms.
+func (t *Ticket) CountsScan(code uint32, at int64) bool {
+	return issueOf(code) >= t.Reissue || issueOf(code) >= t.Revoked && at < t.ReissuedAt
+}
+
+// TicketList has all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
+type TicketList []Ticket
+
+// Fields lists the fields of the tickets.
+func (l *TicketList) Fields(f *fields.Fields) {
+	fields.List(f, (*[]Ticket)(l), MaxTickets, func(f *fields.Fields, t *Ticket) {
+		f.U32(&t.Key)
+		f.U32(&t.Code)
+		f.U32(&t.Seat)
+		f.Text(&t.Type, MaxTicketType)
+		f.I64(&t.Amount)
+		f.I64(&t.Off)
+		f.Bool(&t.Ended)
+		f.U32(&t.Revoked)
+		f.U32(&t.Reissue)
+		f.I64(&t.ReissuedAt)
+	})
+}
+
+// Find returns the index of the ticket that has or had a code; -1: there is none.
+func (l TicketList) Find(code uint32) int {
+	i, issue, later := split(code)
+	switch {
+	case !later:
+		return slices.IndexFunc(l, func(t Ticket) bool { return t.Key == code })
+	case i >= len(l) || issue > issueOf(l[i].Code):
+		return -1
+	}
+	return i
+}
+
+// Lacks reports whether a code comes from a change that the list does not have.
+func (l TicketList) Lacks(code uint32) bool { return issueOf(code) > 0 && l.Find(code) < 0 }
+
+// Valid returns the tickets that have not ended: seats in the order of their numbers, then places in areas.
+func (l TicketList) Valid() TicketList {
+	bySeat := func(a, b Ticket) int { return cmp.Compare(a.Seat, b.Seat) }
+	ended := func(t Ticket) bool { return t.Ended }
+	if !slices.ContainsFunc(l, ended) && slices.IsSortedFunc(l, bySeat) {
+		return l
+	}
+	valid := slices.DeleteFunc(slices.Clone(l), ended)
+	slices.SortStableFunc(valid, bySeat)
+	return valid
+}
+
+// Seats returns the places of the valid tickets as a booking lists them, with one code for each area.
+func (l TicketList) Seats() (codes []uint32) {
+	for _, t := range l.Valid() {
+		if last := len(codes) - 1; last >= 0 && t.InArea() && TicketPlace(codes[last]) == t.Seat {
+			codes[last]++
+		} else {
+			codes = append(codes, t.Seat)
+		}
+	}
+	return codes
+}
+
+// Check returns an error if two tickets could be confused, or if one has an impossible value.
+func (l TicketList) Check() error {
+	keys := make(map[uint32]bool, len(l))
+	for i, t := range l {
+		keyIndex, _, laterKey := split(t.Key)
+		index, issue, later := split(t.Code)
+		if keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key ||
+			t.Seat != TicketPlace(t.Seat) || t.Amount < 0 || t.Off < 0 || t.Revoked > t.Reissue || t.Reissue > issue {
+			return fmt.Errorf("ticket %d is %+v", i, t)
+		}
+		keys[t.Key] = true
+	}
+	return nil
+}

@@ -1,0 +1,158 @@
+package boxoffice
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// TicketChange names a ticket of a list. For Exchange it also says what the ticket becomes.
+type TicketChange struct {
+	Index uint32
+	// Unused means that the ticket was picked from several because it was unused, so it must still be.
+	Unused bool
+
+	Seat   uint32 // these four as in Ticket
+	Type   string
+	Amount int64
+	Off    int64
+}
+
+// ListChanges lists the fields of changes.
+func ListChanges(f *fields.Fields, changes *[]TicketChange) {
+	fields.List(f, changes, MaxTickets, func(f *fields.Fields, c *TicketChange) {
+		f.U32(&c.Index)
+		f.Bool(&c.Unused)
+		f.U32(&c.Seat)
+		f.Text(&c.Type, MaxTicketType)
+		f.I64(&c.Amount)
+		f.I64(&c.Off)
+	})
+}
+
+// Accepts reports whether changes name valid tickets, in ascending order.
+func (l TicketList) Accepts(changes []TicketChange) bool {
+	for i, c := range changes {
+		if int(c.Index) >= len(l) || l[c.Index].Ended || i > 0 && c.Index <= changes[i-1].Index {
+			return false
+		}
+	}
+	return true
+}
+
+// IssueStep is how far the issue of a ticket advances with each new code.
+type IssueStep uint32
+
+// IssueStepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were issued
+// after its backup, and some of them were revoked again. With a step of its own it passes over them.
+func IssueStepFor(salt [16]byte) IssueStep {
+	if salt == [16]byte{} {
+		return 1
+	}
+	return 64 + IssueStep(salt[0])
+}
+
+// End returns the list with some tickets ended. It must accept the changes, as for Exchange and Reissue.
+func (l TicketList) End(changes []TicketChange) TicketList {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		l[c.Index].Ended = true
+	}
+	return l
+}
+
+// Exchange returns the list with other places, types and amounts. A ticket keeps its code if only its amount changes.
+func (l TicketList) Exchange(changes []TicketChange, step IssueStep) TicketList {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		t := &l[c.Index]
+		if t.Seat != c.Seat || t.Type != c.Type {
+			l.renew(int(c.Index), step)
+		}
+		t.Seat, t.Type, t.Amount, t.Off = c.Seat, c.Type, c.Amount, c.Off
+	}
+	return l
+}
+
+// ChangedTickets returns the changes that exchange one list for another. picked has those that say how their tickets were picked.
+func ChangedTickets(before, after TicketList, picked []TicketChange) (changes []TicketChange) {
+	for i, t := range after {
+		if b := before[i]; t.Seat != b.Seat || t.Type != b.Type || t.Amount != b.Amount || t.Off != b.Off {
+			unused := slices.ContainsFunc(picked, func(c TicketChange) bool { return int(c.Index) == i && c.Unused })
+			changes = append(changes, TicketChange{Index: uint32(i), Unused: unused, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off})
+		}
+	}
+	return changes
+}
+
+// Reissue returns the list with new codes for some tickets, whose earlier codes are revoked at now, in unix ms.
+func (l TicketList) Reissue(changes []TicketChange, now int64, step IssueStep) TicketList {
+	l = slices.Clone(l)
+	for _, c := range changes {
+		l.renew(int(c.Index), step)
+		t := &l[c.Index]
+		t.Revoked, t.Reissue, t.ReissuedAt = t.Reissue, issueOf(t.Code), now
+	}
+	return l
+}
+
+// Restore returns the list with tickets that were for resale valid again. They keep their codes, so that what the buyer has printed
+// still admits. The tickets in others were given back before the booking had a list. They have no codes yet, and are appended.
+func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
+	l = slices.Clone(l)
+	for _, i := range indexes {
+		l[i].Ended = false
+	}
+	keys := make(map[uint32]bool, len(l))
+	for _, t := range l {
+		keys[t.Key] = true
+	}
+	for _, t := range others {
+		t.Key = t.Seat
+		for t.InArea() && keys[t.Key] { // the positional commands give back the last places of an area
+			t.Key++
+		}
+		if keys[t.Key] {
+			t.Key = codeOf(len(l), 0)
+		}
+		t.Code, keys[t.Key] = t.Key, true
+		l = append(l, t)
+	}
+	return l
+}
+
+// renew gives a ticket its next code.
+func (l TicketList) renew(i int, step IssueStep) {
+	l[i].Code = codeOf(i, min(issueOf(l[i].Code)+uint32(step), maxIssue))
+}
+
+// CodesUsedUp reports whether a ticket has taken its last code. Such a list must not be stored, so that no code repeats.
+func (l TicketList) CodesUsedUp() bool {
+	return len(l) > MaxTickets || slices.ContainsFunc(l, func(t Ticket) bool { return issueOf(t.Code) == maxIssue })
+}
+
+// TicketDifference returns the places that a booking frees and those that it takes when its tickets change, both as a booking lists them.
+func TicketDifference(before, after TicketList) (free, take []uint32) {
+	more := make(map[uint32]int) // by Ticket.Seat
+	for _, t := range before.Valid() {
+		more[t.Seat]--
+	}
+	for _, t := range after.Valid() {
+		more[t.Seat]++
+	}
+	for _, seat := range slices.Sorted(maps.Keys(more)) {
+		n, code := more[seat], seat
+		if area, _, inArea := inventory.SplitCode(seat); inArea {
+			code = inventory.AreaCode(area, uint32(max(n, -n)))
+		}
+		switch {
+		case n < 0:
+			free = append(free, code)
+		case n > 0:
+			take = append(take, code)
+		}
+	}
+	return free, take
+}

@@ -1,0 +1,248 @@
+package shard
+
+import (
+	"errors"
+	"iter"
+	"math"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/table"
+)
+
+// This file stores the chargebacks of a group's payments. A buyer's bank takes the disputed amount from the organizer
+// when the dispute opens, and returns it only if the organizer wins. Records are never removed.
+//
+// [RecordDispute] decides what a dispute does to refunds.
+
+// MaxDisputeText is the maximum size in bytes of a dispute's id, of its reason, and of the names of its payment.
+const MaxDisputeText = 255
+
+// ErasedDisputeReason replaces the reason of a dispute whose buyer is erased.
+const ErasedDisputeReason = "(erased)"
+
+// DisputeStatus is the state of a dispute.
+type DisputeStatus uint8
+
+// The states of a dispute. The numbers are in logs and snapshots, and never change.
+const (
+	DisputeOpen DisputeStatus = 1
+	DisputeWon  DisputeStatus = 2 // the organizer has the money back
+	DisputeLost DisputeStatus = 3 // the buyer keeps it
+)
+
+// DisputedPayment identifies a payment by its booking record or, if it has bought nothing, by the attempt to pay a hold.
+type DisputedPayment struct {
+	Event, Booking uint32
+	Hold, Try      uint32 // both 0 if there is a Booking
+}
+
+// DisputeReport is what a provider, or staff, say about a dispute.
+type DisputeReport struct {
+	DisputedPayment
+	ID        string // unique for the payment
+	Status    DisputeStatus
+	Amount    int64 // minor units, above 0; it may exceed the payment's amount
+	Currency  [3]byte
+	Reason    string
+	RespondBy int64 // deadline for evidence, unix ms; 0: unknown
+	Method    string
+	PaymentID string
+}
+
+// Fields lists the fields of the report.
+func (r *DisputeReport) Fields(f *fields.Fields) {
+	for _, v := range [...]*uint32{&r.Event, &r.Booking, &r.Hold, &r.Try} {
+		f.U32(v)
+	}
+	fields.Enum(f, &r.Status, DisputeLost)
+	f.I64(&r.Amount)
+	f.Raw(r.Currency[:])
+	f.I64(&r.RespondBy)
+	for _, text := range [...]*string{&r.ID, &r.Reason, &r.Method, &r.PaymentID} {
+		f.Text(text, MaxDisputeText)
+	}
+}
+
+// MaxDisputeAmount is the largest disputed amount, in minor units. It keeps sums of amounts far from overflowing.
+const MaxDisputeAmount = 1 << 50
+
+// Valid reports whether the report's values are in range.
+func (r *DisputeReport) Valid() bool {
+	return r.Status >= DisputeOpen && r.Status <= DisputeLost && r.ID != "" && r.Amount > 0 && r.Amount <= MaxDisputeAmount && r.RespondBy >= 0 &&
+		(r.Booking == 0) != (r.Hold == 0) && (r.Hold != 0 || r.Try == 0) && max(len(r.ID), len(r.Reason), len(r.Method), len(r.PaymentID)) <= MaxDisputeText
+}
+
+// DisputeRecord is a dispute.
+type DisputeRecord struct {
+	DisputeReport
+	OpenedAt, ClosedAt int64 // log time, unix ms; ClosedAt is 0 while it is open
+	// Covered is the part of Amount that has replaced refunds. It is 0 unless the dispute is lost.
+	Covered int64
+}
+
+// Fields lists the fields of the record.
+func (r *DisputeRecord) Fields(f *fields.Fields) {
+	r.DisputeReport.Fields(f)
+	f.I64(&r.OpenedAt)
+	f.I64(&r.ClosedAt)
+	f.I64(&r.Covered)
+}
+
+// ChangedBy reports whether a report about the same dispute is news. A closed dispute never reopens, so late reports do no harm.
+// Its outcome can change, as banks sometimes revise a loss.
+func (r *DisputeRecord) ChangedBy(news *DisputeReport) bool {
+	return r.DisputeReport != *news && (news.Status != DisputeOpen || r.Status == DisputeOpen)
+}
+
+// Lost returns the amount that the buyer keeps.
+func (r *DisputeRecord) Lost() int64 {
+	if r.Status == DisputeLost {
+		return r.Amount
+	}
+	return 0
+}
+
+// Sum returns the record's share of the digest.
+func (r *DisputeRecord) Sum(n uint32) uint64 {
+	if r.Status == 0 {
+		return 0
+	}
+	return frame.MixBytes(uint64(n)^frame.K2, fields.Append(nil, r))
+}
+
+// KeptUntil returns a time that never comes.
+func (r *DisputeRecord) KeptUntil() int64 { return math.MaxInt64 }
+
+// Write writes the record to a snapshot.
+func (r *DisputeRecord) Write(f *frame.Writer) { f.Str(fields.Append(nil, r)) }
+
+// DisputeTotals sums up the disputes of a payment.
+type DisputeTotals struct {
+	Open    bool  // one of them is open
+	Credit  int64 // the lost amount that has not yet replaced a refund
+	Covered int64 // the lost amount that has
+}
+
+// Withholds reports whether no refund may be sent.
+func (t DisputeTotals) Withholds() bool { return t.Open || t.Credit > 0 }
+
+// DisputeTable has the disputes of a group. Use newDisputeTable.
+type DisputeTable struct {
+	records   table.Table[DisputeRecord, *DisputeRecord]
+	byPayment map[DisputedPayment][]uint32 // record numbers, ascending; derived
+}
+
+// newDisputeTable returns an empty table.
+func newDisputeTable() DisputeTable {
+	return DisputeTable{records: table.Table[DisputeRecord, *DisputeRecord]{Due: math.MaxInt64}}
+}
+
+// All returns all disputes with their numbers, the oldest first. Callers must not change them.
+func (t *DisputeTable) All() iter.Seq2[uint32, *DisputeRecord] { return t.records.All() }
+
+// Of returns the disputes of a payment, as All does.
+func (t *DisputeTable) Of(p DisputedPayment) iter.Seq2[uint32, *DisputeRecord] {
+	return func(yield func(uint32, *DisputeRecord) bool) {
+		for _, n := range t.byPayment[p] {
+			if !yield(n, t.records.Get(n)) {
+				return
+			}
+		}
+	}
+}
+
+// Find returns a copy of a payment's dispute, and its number; 0: there is none with this id.
+func (t *DisputeTable) Find(p DisputedPayment, id string) (uint32, DisputeRecord) {
+	for n, r := range t.Of(p) {
+		if r.ID == id {
+			return n, *r
+		}
+	}
+	return 0, DisputeRecord{}
+}
+
+// Totals returns the totals of a payment.
+func (t *DisputeTable) Totals(p DisputedPayment) (sum DisputeTotals) {
+	for _, n := range t.byPayment[p] {
+		r := t.records.Get(n)
+		sum = DisputeTotals{sum.Open || r.Status == DisputeOpen, sum.Credit + r.Lost() - r.Covered, sum.Covered + r.Covered}
+	}
+	return sum
+}
+
+// Put replaces record n, or adds a record if n is 0.
+func (t *DisputeTable) Put(n uint32, r DisputeRecord, gen uint64) {
+	if n == 0 {
+		n = t.records.Add(gen)
+		t.index(n, &r)
+	}
+	t.records.Put(n, r, gen)
+}
+
+func (t *DisputeTable) index(n uint32, r *DisputeRecord) {
+	if t.byPayment == nil {
+		t.byPayment = make(map[DisputedPayment][]uint32)
+	}
+	t.byPayment[r.DisputedPayment] = append(t.byPayment[r.DisputedPayment], n)
+}
+
+// Cover uses up to amount of a payment's credit, and returns how much it has used.
+func (t *DisputeTable) Cover(p DisputedPayment, amount int64, gen uint64) (used int64) {
+	for n, r := range t.Of(p) {
+		next, part := *r, min(amount-used, r.Lost()-r.Covered)
+		next.Covered, used = next.Covered+part, used+part
+		t.records.Put(n, next, gen)
+	}
+	return used
+}
+
+// Freeze returns the table as it is now, for Mix and Write.
+func (t *DisputeTable) Freeze() DisputeTable { return DisputeTable{records: t.records.Freeze()} }
+
+// Mix adds the table to the digest h. An empty table leaves it unchanged.
+func (t *DisputeTable) Mix(h uint64) uint64 {
+	if t.records.Last == 0 {
+		return h
+	}
+	return frame.Mix(frame.Mix(h, uint64(t.records.Last)), t.records.Sum)
+}
+
+// Write writes the table to a snapshot, unless it is empty.
+func (t *DisputeTable) Write(f *frame.Writer, kind frame.Kind) {
+	if t.records.Last > 0 {
+		f.Begin(kind)
+		f.U32(t.records.Last)
+		f.End()
+		t.records.Write(f, kind)
+	}
+}
+
+// Read reads the table, whose first frame has already been read, and returns the kind of the next frame.
+func (t *DisputeTable) Read(f *frame.Reader, kind frame.Kind, gen uint64) frame.Kind {
+	if t.records.Last = f.U32(); f.Err == nil && t.records.Last == 0 {
+		f.Fail("an empty table of disputes")
+	}
+	f.Done()
+	return t.records.Read(f, kind, gen, func(n uint32, r *DisputeRecord) {
+		if err := fields.Read(f.Str(8*MaxDisputeText), r); err != nil {
+			f.Fail("dispute %d: %v", n, err)
+		}
+		t.index(n, r)
+	})
+}
+
+// Check verifies the records. exists reports whether there is such a payment.
+func (t *DisputeTable) Check(exists func(DisputedPayment) bool) error {
+	count := uint32(0)
+	for n, r := range t.All() {
+		first, _ := t.Find(r.DisputedPayment, r.ID)
+		if count++; !r.Valid() || !exists(r.DisputedPayment) || first != n || r.Covered < 0 || r.Covered > r.Lost() || (r.Status == DisputeOpen) != (r.ClosedAt == 0) {
+			return errors.New("dispute " + r.ID + " is invalid, is listed twice, or has no payment")
+		}
+	}
+	if count != t.records.Last {
+		return errors.New("a dispute is missing")
+	}
+	return t.records.Check()
+}

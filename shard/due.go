@@ -1,0 +1,71 @@
+package shard
+
+import "math"
+
+// This file tells a group's leader when it next has work, without reading the events on which nothing happens.
+//
+// The state counts its [Writes], and the leader keeps a [DueCache]. Commands read neither, so no replicated state depends on them.
+
+// blockSize is how many events with consecutive numbers are counted and cached together.
+const blockSize = 16
+
+// DueTimes has a time for each part of a group, in unix ms, before which nothing is due in it.
+type DueTimes struct{ Seats, Rooms, Office int64 }
+
+// NeverDue means that nothing is scheduled.
+var NeverDue = DueTimes{math.MaxInt64, math.MaxInt64, math.MaxInt64}
+
+// Min returns the earlier time of each part.
+func (t DueTimes) Min(u DueTimes) DueTimes {
+	return DueTimes{min(t.Seats, u.Seats), min(t.Rooms, u.Rooms), min(t.Office, u.Office)}
+}
+
+// Writes counts the writes to the events of one state, including those to their waiting rooms and files.
+type Writes struct{ blocks []uint64 }
+
+// Note counts a write. It must also be called for each new event.
+func (w *Writes) Note(event uint32) {
+	for int(event/blockSize) >= len(w.blocks) {
+		w.blocks = append(w.blocks, 0)
+	}
+	w.blocks[event/blockSize]++
+}
+
+// DueCache has the times of the events that were not written since it read them. The zero value is empty. Use it from one goroutine.
+type DueCache struct {
+	of     *Writes // a restored state has another one
+	blocks []block
+}
+
+type block struct {
+	DueTimes
+	writes uint64
+	readAt int64 // unix ms
+}
+
+// isValid is false once a time is imminent, and after the clock has gone back: whether a room admits depends on the time too.
+func (b *block) isValid(writes uint64, now int64) bool {
+	return b.writes == writes && b.readAt <= now && now+1 < min(b.Seats, b.Rooms, b.Office)
+}
+
+// Earliest returns the minimum of read for the events 0…events-1. A time after now+1 that read returns must hold until the event's
+// next write.
+func (c *DueCache) Earliest(w *Writes, events int, now int64, read func(event uint32) DueTimes) DueTimes {
+	if c.of != w {
+		*c = DueCache{of: w}
+	}
+	c.blocks = append(c.blocks, make([]block, len(w.blocks)-len(c.blocks))...)
+	earliest := NeverDue
+	for i, writes := range w.blocks {
+		b := &c.blocks[i]
+		if !b.isValid(writes, now) {
+			times := NeverDue
+			for event := i * blockSize; event < min((i+1)*blockSize, events); event++ {
+				times = times.Min(read(uint32(event)))
+			}
+			*b = block{times, writes, now}
+		}
+		earliest = earliest.Min(b.DueTimes)
+	}
+	return earliest
+}

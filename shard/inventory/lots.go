@@ -1,0 +1,160 @@
+package inventory
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+)
+
+// This file keeps the places of an event's standing areas that are off general sale: blocked, or allotted to a channel.
+//
+// Places have no numbers, so they are kept in lots. A hold that takes places of a channel has a share of the lot, and so has the
+// booking that it becomes. When they give places back, these return to the lot, as a channel's seats do.
+//
+// area.go owns the counts of an area, and subtracts [Lots.Kept] from its free places.
+
+// MaxLots is the largest number of lots of one event.
+const MaxLots = 1024
+
+// LotLabel is what the places of a lot have in common.
+type LotLabel struct {
+	Channel string // empty: they are blocked
+	Reason  string
+	Until   int64 // when they go on general sale, unix ms; 0: never
+}
+
+// Lot is some places of one area.
+type Lot struct {
+	LotLabel
+	Area  uint32
+	Free  uint32 // neither held nor booked
+	Taken uint32 // held or booked; the sum of its shares
+	// Ended means that the places go on general sale when they come back. Until then they keep the channel's name, since their price
+	// may depend on it.
+	Ended bool
+
+	no uint32 // shares refer to it
+}
+
+// share is the places that one hold has of one lot.
+type share struct{ lot, places uint32 }
+
+// Lots are the lots of one event. The zero value has none. A lot without places is removed.
+type Lots struct {
+	list      []Lot              // by number
+	shares    map[uint32][]share // by hold; the slices are replaced, never written in place
+	sharesSum uint64             // additive digest
+}
+
+// Clone returns a copy that can change while l is read.
+func (l *Lots) Clone() Lots {
+	return Lots{slices.Clone(l.list), maps.Clone(l.shares), l.sharesSum}
+}
+
+// Any reports whether there is a lot.
+func (l *Lots) Any() bool { return len(l.list) > 0 }
+
+// All returns the lots, oldest first. The caller must not write to them.
+func (l *Lots) All() []Lot { return l.list }
+
+// Kept returns the free places of an area's lots, which are not on general sale.
+func (l *Lots) Kept(area uint32) (places uint32) {
+	for i := range l.list {
+		if l.list[i].Area == area {
+			places += l.list[i].Free
+		}
+	}
+	return places
+}
+
+// FreeFor returns the free places that an area has for a channel.
+func (l *Lots) FreeFor(area uint32, channel string) (places uint32) {
+	for i := range l.list {
+		if lot := &l.list[i]; lot.Area == area && lot.Channel == channel {
+			places += lot.Free
+		}
+	}
+	return places
+}
+
+// HasRoomFor reports whether Add can be called for so many areas.
+func (l *Lots) HasRoomFor(areas int) bool { return len(l.list)+areas <= MaxLots }
+
+// Add takes places, which must be on general sale, off it.
+func (l *Lots) Add(area, places uint32, label LotLabel) {
+	no := uint32(1)
+	for i := range l.list {
+		lot := &l.list[i]
+		if lot.Area == area && lot.LotLabel == label && !lot.Ended {
+			lot.Free += places
+			return
+		}
+		no = lot.no + 1
+	}
+	l.list = append(l.list, Lot{LotLabel: label, Area: area, Free: places, no: no})
+}
+
+// Release puts up to so many free places of the label's channel on general sale, and returns how many. It begins with the lot that
+// has exactly this label, and goes on with the newest.
+func (l *Lots) Release(area, places uint32, label LotLabel) uint32 {
+	released := l.cut(area, places, func(lot *Lot) bool { return lot.LotLabel == label })
+	return released + l.cut(area, places-released, func(lot *Lot) bool { return lot.Channel == label.Channel })
+}
+
+// Shrink removes free places from an area's lots, the newest first, until they have at most so many.
+func (l *Lots) Shrink(area, most uint32) {
+	if kept := l.Kept(area); kept > most {
+		l.cut(area, kept-most, func(*Lot) bool { return true })
+	}
+}
+
+func (l *Lots) cut(area, places uint32, from func(*Lot) bool) (removed uint32) {
+	for i := range slices.Backward(l.list) {
+		if lot := &l.list[i]; lot.Area == area && from(lot) {
+			n := min(lot.Free, places-removed)
+			lot.Free -= n
+			removed += n
+		}
+	}
+	l.dropEmpty()
+	return removed
+}
+
+// End ends the lots that match, and returns the areas in which places have gone on general sale, ascending.
+func (l *Lots) End(match func(*Lot) bool) (areas []uint32) {
+	for i := range l.list {
+		if lot := &l.list[i]; !lot.Ended && match(lot) {
+			if lot.Free > 0 {
+				areas = append(areas, lot.Area)
+			}
+			lot.Free, lot.Ended, lot.LotLabel = 0, true, LotLabel{Channel: lot.Channel}
+		}
+	}
+	l.dropEmpty()
+	slices.Sort(areas)
+	return slices.Compact(areas)
+}
+
+// NextEnd returns the earliest Until, or math.MaxInt64.
+func (l *Lots) NextEnd() int64 {
+	next := int64(math.MaxInt64)
+	for i := range l.list {
+		next = min(next, l.list[i].end())
+	}
+	return next
+}
+
+func (lot *Lot) end() int64 { return cmp.Or(lot.Until, math.MaxInt64) }
+
+func (l *Lots) dropEmpty() {
+	l.list = slices.DeleteFunc(l.list, func(lot Lot) bool { return lot.Free == 0 && lot.Taken == 0 })
+}
+
+// lot returns the lot with this number, or nil.
+func (l *Lots) lot(no uint32) *Lot {
+	if i, found := slices.BinarySearchFunc(l.list, no, func(lot Lot, no uint32) int { return cmp.Compare(lot.no, no) }); found {
+		return &l.list[i]
+	}
+	return nil
+}

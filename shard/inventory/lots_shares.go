@@ -1,0 +1,75 @@
+package inventory
+
+import "slices"
+
+// Take gives a hold up to so many of a channel's free places in an area. It begins with the lot that ends first.
+func (l *Lots) Take(hold, area, places uint32, channel string) {
+	for places > 0 {
+		var first *Lot
+		for i := range l.list {
+			if lot := &l.list[i]; lot.Area == area && lot.Channel == channel && lot.Free > 0 && (first == nil || lot.end() < first.end()) {
+				first = lot
+			}
+		}
+		if first == nil {
+			return
+		}
+		n := min(places, first.Free)
+		first.Free, first.Taken, places = first.Free-n, first.Taken+n, places-n
+		l.setShares(hold, append(slices.Clip(l.shares[hold]), share{first.no, n}))
+	}
+}
+
+// Keep returns to their lots the places of a hold in an area beyond so many. So of a hold that gives up some of its places, those
+// from the general sale go back first.
+func (l *Lots) Keep(hold, area, places uint32) {
+	if len(l.shares[hold]) == 0 {
+		return
+	}
+	var kept []share
+	for _, s := range l.shares[hold] {
+		if lot := l.lot(s.lot); lot.Area == area {
+			back := s.places - min(s.places, places)
+			s.places -= back
+			places -= s.places
+			if lot.Taken -= back; !lot.Ended {
+				lot.Free += back
+			}
+		}
+		if s.places > 0 {
+			kept = append(kept, s)
+		}
+	}
+	l.setShares(hold, kept)
+	l.dropEmpty()
+}
+
+// Move gives the shares of a hold to another, after those that this one has.
+func (l *Lots) Move(from, to uint32) {
+	if shares := l.shares[from]; len(shares) > 0 {
+		l.setShares(from, nil)
+		l.setShares(to, slices.Concat(l.shares[to], shares))
+	}
+}
+
+// Of returns how many places of an area a hold has from a channel, and that channel.
+func (l *Lots) Of(hold, area uint32) (places uint32, channel string) {
+	for _, s := range l.shares[hold] {
+		if lot := l.lot(s.lot); lot.Area == area {
+			places, channel = places+s.places, lot.Channel
+		}
+	}
+	return places, channel
+}
+
+func (l *Lots) setShares(hold uint32, shares []share) {
+	l.sharesSum += sumOf(hold, shares) - sumOf(hold, l.shares[hold])
+	switch {
+	case len(shares) == 0:
+		delete(l.shares, hold)
+	case l.shares == nil:
+		l.shares = map[uint32][]share{hold: shares}
+	default:
+		l.shares[hold] = shares
+	}
+}

@@ -1,0 +1,99 @@
+package shard
+
+import (
+	"iter"
+
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// This file defines the entries that record what became of a booking's money after its sale.
+//
+// A payment is a booking record: that of the sale, or an extra payment for a change. The record has the payment's amount,
+// time and method, and its checkout has the progress of its refunds. The journal has only what these cannot tell, so an
+// ordinary sale has no entry. Entries are never changed or removed.
+//
+// This package writes entries wherever it moves money, package boxoffice stores them with their event, and package
+// engine/internal/boxoffice/billing combines them with the records into the ledger that callers see.
+
+// MaxJournalName is the maximum size in bytes of the name of a seller, or of whoever pays a refund out.
+const MaxJournalName = 128
+
+// JournalKind says what an entry records.
+type JournalKind uint8
+
+// The kinds of entries. The numbers are in snapshots and never change.
+const (
+	JournalRefund  JournalKind = 1 // money is due to the buyer
+	JournalKept    JournalKind = 2 // money for cancelled tickets stays with the organizer, and no cancellation refunds it
+	JournalPayout  JournalKind = 3 // refunds were made without a provider
+	JournalCovered JournalKind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry counts no more
+	JournalTender  JournalKind = 5 // the payment was made in cash or by card, whatever its record says. From cluster version 17 on
+)
+
+// RefundReason says why money is refunded or kept, or how it was paid out.
+type RefundReason uint8
+
+// The reasons. The numbers are in snapshots and never change.
+const (
+	RefundForCancellation RefundReason = 1
+	RefundForMove         RefundReason = 2 // or another change of tickets
+	RefundForResale       RefundReason = 3
+
+	// A JournalPayout may have one of these, from cluster version 14 on.
+	TenderCash RefundReason = 4
+	TenderCard RefundReason = 5
+
+	RefundOfKept RefundReason = 6 // a JournalRefund of money that was kept, from cluster version 17 on
+)
+
+// JournalEntry is a fact about one payment.
+type JournalEntry struct {
+	Payment uint32 // the number of its booking record
+	Kind    JournalKind
+	Reason  RefundReason // 0 for JournalCovered, and for a JournalPayout by the method of the payment
+	Amount  int64        // minor units, above 0
+	At      int64        // unix ms
+	// A JournalPayout settles, and JournalCovered replaces, Amount of the payment's refunds, after the first From minor units of them.
+	From int64
+	By   string // who paid it out, or corrected it; may be empty
+}
+
+// Fields lists the fields of the entry.
+func (e *JournalEntry) Fields(f *fields.Fields) {
+	f.U32(&e.Payment)
+	fields.Enum(f, &e.Kind, JournalTender)
+	fields.Enum(f, &e.Reason, RefundOfKept)
+	f.I64(&e.Amount)
+	f.I64(&e.At)
+	f.I64(&e.From)
+	f.Text(&e.By, MaxJournalName)
+}
+
+// Valid reports whether the entry's values are in range.
+func (e *JournalEntry) Valid() bool {
+	reasonFits := e.Kind == JournalRefund || e.Kind == JournalKept
+	switch e.Reason {
+	case 0:
+		reasonFits = e.Kind == JournalPayout || e.Kind == JournalCovered
+	case TenderCash, TenderCard:
+		reasonFits = e.Kind == JournalPayout || e.Kind == JournalTender
+	case RefundOfKept:
+		reasonFits = e.Kind == JournalRefund
+	}
+	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && reasonFits && len(e.By) <= MaxJournalName
+}
+
+// NamesTender reports whether the entry says how money has changed hands.
+func (e *JournalEntry) NamesTender() bool { return e.Reason == TenderCash || e.Reason == TenderCard }
+
+// JournalSum adds up the entries of one kind. Money that was kept and then refunded counts only as a JournalRefund.
+func JournalSum(entries iter.Seq[*JournalEntry], kind JournalKind) (amount int64) {
+	for e := range entries {
+		if e.Kind == kind {
+			amount += e.Amount
+		} else if kind == JournalKept && e.Reason == RefundOfKept {
+			amount -= e.Amount
+		}
+	}
+	return amount
+}
