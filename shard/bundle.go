@@ -70,7 +70,7 @@ func newBundles() bundles { return bundles{bundleTable: bundleTable{Due: never}}
 
 // newBundle stores a new bundle and returns its number.
 func (s *State) newBundle(r bundle) uint32 {
-	n := s.bundles.Add(s.gen)
+	n := table.Add(&s.bundles.bundleTable, s.gen)
 	s.putBundle(n, r)
 	return n
 }
@@ -80,7 +80,7 @@ func (s *State) putBundle(n uint32, r bundle) {
 	if was := s.bundles.Get(n); !was.key.IsZero() {
 		delete(s.bundles.keys, was.key.Hash)
 	}
-	s.bundles.reindex(n, s.bundles.Put(n, r, s.gen))
+	s.bundles.reindex(n, table.Put(&s.bundles.bundleTable, n, r, s.gen))
 }
 
 func (b *bundles) reindex(n uint32, r *bundle) {

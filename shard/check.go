@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // Check verifies every invariant of the whole state and returns the first violation. It reads everything, so
@@ -69,7 +70,7 @@ func (s *State) checkBundles() error {
 	if keyed != len(s.bundles.keys) {
 		return fmt.Errorf("bundles: %d have an idempotency key, %d are indexed", keyed, len(s.bundles.keys))
 	}
-	if err := s.bundles.Check(); err != nil {
+	if err := table.Check(&s.bundles.bundleTable); err != nil {
 		return fmt.Errorf("bundles: %w", err)
 	}
 	return s.checkLinks()
@@ -316,7 +317,7 @@ func (s *State) checkCheckouts() error {
 			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, t.keys[r.pending.key.Hash])
 		}
 	}
-	if err := t.Check(); err != nil {
+	if err := table.Check(&t.checkoutTable); err != nil {
 		return fmt.Errorf("checkouts: %w", err)
 	}
 	if busy != t.busy || keyed != len(t.keys) || len(newest) != len(t.index) {

@@ -180,7 +180,7 @@ func newCheckouts() checkouts { return checkouts{checkoutTable: checkoutTable{Du
 
 // newCheckout stores a new checkout and returns its number.
 func (s *State) newCheckout(r checkout) uint32 {
-	n := s.checkouts.Add(s.gen)
+	n := table.Add(&s.checkouts.checkoutTable, s.gen)
 	r.try = s.nextTry(&r, n)
 	s.putCheckout(n, r)
 	s.checkouts.indexHold(n, &r)
@@ -210,7 +210,7 @@ func (s *State) putCheckout(n uint32, r checkout) {
 		s.checkouts.busy--
 	}
 	s.checkouts.failures.count(was, -1)
-	s.checkouts.indexState(n, s.checkouts.Put(n, r, s.gen))
+	s.checkouts.indexState(n, table.Put(&s.checkouts.checkoutTable, n, r, s.gen))
 	s.changes.add(n)
 	if s.extra.followed[n] {
 		s.extra.changed = append(s.extra.changed, n)

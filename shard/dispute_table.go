@@ -174,10 +174,10 @@ func (t *DisputeTable) Totals(p DisputedPayment) (sum DisputeTotals) {
 // Put replaces record n, or adds a record if n is 0.
 func (t *DisputeTable) Put(n uint32, r DisputeRecord, gen uint64) {
 	if n == 0 {
-		n = t.records.Add(gen)
+		n = table.Add(&t.records, gen)
 		t.index(n, &r)
 	}
-	t.records.Put(n, r, gen)
+	table.Put(&t.records, n, r, gen)
 }
 
 func (t *DisputeTable) index(n uint32, r *DisputeRecord) {
@@ -192,13 +192,13 @@ func (t *DisputeTable) Cover(p DisputedPayment, amount int64, gen uint64) (used 
 	for n, r := range t.Of(p) {
 		next, part := *r, min(amount-used, r.Lost()-r.Covered)
 		next.Covered, used = next.Covered+part, used+part
-		t.records.Put(n, next, gen)
+		table.Put(&t.records, n, next, gen)
 	}
 	return used
 }
 
 // Freeze returns the table as it is now, for Mix and Write.
-func (t *DisputeTable) Freeze() DisputeTable { return DisputeTable{records: t.records.Freeze()} }
+func (t *DisputeTable) Freeze() DisputeTable { return DisputeTable{records: table.Freeze(&t.records)} }
 
 // Mix adds the table to the digest h. An empty table leaves it unchanged.
 func (t *DisputeTable) Mix(h uint64) uint64 {
@@ -214,7 +214,7 @@ func (t *DisputeTable) Write(f *frame.Writer, kind frame.Kind) {
 		f.Begin(kind)
 		f.U32(t.records.Last)
 		f.End()
-		t.records.Write(f, kind)
+		table.Write(&t.records, f, kind)
 	}
 }
 
@@ -224,7 +224,7 @@ func (t *DisputeTable) Read(f *frame.Reader, kind frame.Kind, gen uint64) frame.
 		f.Fail("an empty table of disputes")
 	}
 	f.Done()
-	return t.records.Read(f, kind, gen, func(n uint32, r *DisputeRecord) {
+	return table.Read(&t.records, f, kind, gen, func(n uint32, r *DisputeRecord) {
 		if err := fields.Read(f.Str(8*MaxDisputeText), r); err != nil {
 			f.Fail("dispute %d: %v", n, err)
 		}
@@ -244,5 +244,5 @@ func (t *DisputeTable) Check(exists func(DisputedPayment) bool) error {
 	if count != t.records.Last {
 		return errors.New("a dispute is missing")
 	}
-	return t.records.Check()
+	return table.Check(&t.records)
 }

@@ -106,7 +106,7 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 		}
 		s.record(now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalPayout, Amount: r.returned + was.Owes() - from, From: from, By: string(c.By)})
 	}
-	s.endings.Put(s.endings.Add(s.gen), ending{
+	table.Put(&s.endings, table.Add(&s.endings, s.gen), ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,
 		amount: was.Owes(), currency: r.currency, method: r.method, payment: r.payment, by: string(c.By), reason: string(c.Reason),
 	}, s.gen)
@@ -169,7 +169,7 @@ func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	}
 	s.endings.Last = f.U32()
 	f.Done()
-	return s.endings.Read(f, frameEndings, s.gen, func(_ uint32, r *ending) {
+	return table.Read(&s.endings, f, frameEndings, s.gen, func(_ uint32, r *ending) {
 		r.read(f)
 		if what := s.endingProblem(r); f.Err == nil && what != "" {
 			f.Fail("%s", what)
@@ -221,7 +221,7 @@ func (s *State) checkEndings() error {
 	if next <= s.endings.Last { // none is ever forgotten
 		return fmt.Errorf("ending %d is missing", next)
 	}
-	if err := s.endings.Check(); err != nil {
+	if err := table.Check(&s.endings); err != nil {
 		return fmt.Errorf("endings: %w", err)
 	}
 	return nil

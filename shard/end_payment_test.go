@@ -170,13 +170,13 @@ func TestForgedEndings(t *testing.T) {
 		good := *w.s.endings.Get(1)
 		r := good
 		change(&r)
-		w.s.endings.Put(1, r, w.s.gen)
+		table.Put(&w.s.endings, 1, r, w.s.gen)
 		if err := w.s.Check(); err == nil {
 			t.Errorf("%s passes Check", what)
 		}
 		if _, err := Restore(bytes.NewReader(snapshotOf(t, w.s)), nil, 0); !errors.Is(err, ErrBadSnapshot) {
 			t.Errorf("%s: read as %v", what, err)
 		}
-		w.s.endings.Put(1, good, w.s.gen) // the cleanup checks that the state is valid again, so the change was the only fault
+		table.Put(&w.s.endings, 1, good, w.s.gen) // the cleanup checks that the state is valid again, so the change was the only fault
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // Expire ends expired holds and forgets old records, at most Limit holds and pages of records. It also ends blocks and
@@ -58,10 +59,10 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 		s.endDependents(now, e)
 	}
 	if left > 0 && s.bundles.Due <= now {
-		left -= s.bundles.Forget(now, left, s.bundles.unindex)
+		left -= table.Forget(&s.bundles.bundleTable, now, left, s.bundles.unindex)
 	}
 	if left > 0 && s.checkouts.Due <= now {
-		left -= s.checkouts.Forget(now, left, s.checkouts.unindex)
+		left -= table.Forget(&s.checkouts.checkoutTable, now, left, s.checkouts.unindex)
 	}
 	out.More = left <= 0 && s.NextDue() <= now
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // Restore reads a snapshot. It verifies each frame's checksum and order and the range of every number, compares the
@@ -150,7 +151,7 @@ func (s *State) readBundles(f *frame.Reader) frame.Kind {
 		f.Fail("no bundles")
 		return 0
 	}
-	return b.Read(f, frameBundles, s.gen, func(n uint32, r *bundle) {
+	return table.Read(&b.bundleTable, f, frameBundles, s.gen, func(n uint32, r *bundle) {
 		s.readBundle(f, r)
 		b.reindex(n, r)
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that older
@@ -45,7 +46,7 @@ func (s *State) Freeze() *Frozen {
 	s.gen++
 	return &Frozen{
 		now: s.now, version: s.version, removals: s.removals, charts: s.Charts.Freeze(), events: slices.Clone(s.events), archived: s.archive.events,
-		bundles: s.bundles.Freeze(), checkouts: s.checkouts.Freeze(), endings: s.endings.Freeze(), disputes: s.disputes.Freeze(), feed: s.feed.freeze(),
+		bundles: table.Freeze(&s.bundles.bundleTable), checkouts: table.Freeze(&s.checkouts.checkoutTable), endings: table.Freeze(&s.endings), disputes: s.disputes.Freeze(), feed: s.feed.freeze(),
 	}
 }
 
@@ -80,15 +81,15 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 		f.Begin(frameBundles)
 		f.U32(z.bundles.Last) // written first, because the newest pages may have been dropped
 		f.End()
-		z.bundles.Write(f, frameBundles)
+		table.Write(&z.bundles, f, frameBundles)
 	}
 	if z.feed.begun {
 		z.feed.write(f, z.checkouts.Last)
-		z.checkouts.Write(f, frameCheckouts)
+		table.Write(&z.checkouts, f, frameCheckouts)
 		f.Begin(frameEndings)
 		f.U32(z.endings.Last)
 		f.End()
-		z.endings.Write(f, frameEndings)
+		table.Write(&z.endings, f, frameEndings)
 		z.feed.notifications.write(f)
 	}
 	z.feed.writeKey(f)
@@ -253,7 +254,7 @@ func (r *checkout) Write(f *frame.Writer) {
 
 // readCheckouts reads the checkouts, and returns the kind of the frame after them.
 func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
-	return s.checkouts.Read(f, frameCheckouts, s.gen, func(n uint32, r *checkout) {
+	return table.Read(&s.checkouts.checkoutTable, f, frameCheckouts, s.gen, func(n uint32, r *checkout) {
 		if r.read(f); f.Err == nil {
 			s.wantCheckout(f, r)
 		}

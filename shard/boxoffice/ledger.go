@@ -115,13 +115,13 @@ func (l *pagedLedger[R, P]) get(n uint32) *R {
 func (l *pagedLedger[R, P]) share(n uint32) uint64 { return l.table.Get(n).sum }
 
 func (l *pagedLedger[R, P]) add(gen uint64, r R) uint32 {
-	n := l.table.Add(gen)
+	n := table.Add(&l.table, gen)
 	l.put(gen, n, r)
 	return n
 }
 
 func (l *pagedLedger[R, P]) put(gen uint64, n uint32, r R) {
-	c := l.table.Put(n, l.hasher.cell(n, r), gen)
+	c := table.Put(&l.table, n, l.hasher.cell(n, r), gen)
 	l.index(n, &c.r)
 }
 
@@ -147,7 +147,7 @@ func (l *pagedLedger[R, P]) digest(h uint64) uint64 {
 }
 
 func (l *pagedLedger[R, P]) freeze() anyLedger {
-	return &pagedLedger[R, P]{kind: l.kind, table: l.table.Freeze()}
+	return &pagedLedger[R, P]{kind: l.kind, table: table.Freeze(&l.table)}
 }
 
 func (l *pagedLedger[R, P]) write(f *frame.Writer) {
@@ -157,7 +157,7 @@ func (l *pagedLedger[R, P]) write(f *frame.Writer) {
 	f.Begin(l.kind)
 	f.U32(l.table.Last) // written first, because the newest pages may have been dropped
 	f.End()
-	l.table.Write(f, l.kind)
+	table.Write(&l.table, f, l.kind)
 }
 
 func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
@@ -165,7 +165,7 @@ func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 		f.Fail("an empty ledger")
 	}
 	f.Done()
-	return l.table.Read(f, l.kind, gen, func(n uint32, c *cell[R, P]) {
+	return table.Read(&l.table, f, l.kind, gen, func(n uint32, c *cell[R, P]) {
 		var r R
 		if err := fields.Read(f.Str(maxRecord), P(&r)); err != nil {
 			f.Fail("record %d of kind %d: %v", n, l.kind, err)
@@ -183,7 +183,7 @@ func (l *pagedLedger[R, P]) verify() error {
 			return fmt.Errorf("record %d of kind %d has changed since it was stored", n, l.kind)
 		}
 	}
-	if err := l.table.Check(); err != nil {
+	if err := table.Check(&l.table); err != nil {
 		return fmt.Errorf("records of kind %d: %w", l.kind, err)
 	}
 	return nil
@@ -193,7 +193,7 @@ func (l *pagedLedger[R, P]) forget(now int64, limit int) int {
 	if l.table.Due > now || limit <= 0 {
 		return 0
 	}
-	return l.table.Forget(now, limit, func(n uint32, c *cell[R, P]) {
+	return table.Forget(&l.table, now, limit, func(n uint32, c *cell[R, P]) {
 		if l.unindex != nil {
 			l.unindex(n, &c.r)
 		}

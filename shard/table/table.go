@@ -29,6 +29,9 @@ type record[R any] interface {
 
 // Table has all records of one kind, by number from 1. Snapshots share its pages. A page is dropped once all
 // its records may be forgotten.
+//
+// Most operations are functions, for the sake of build times: Go compiles the methods of a generic type again in every
+// package that can reach it.
 type Table[R any, P record[R]] struct {
 	Pages pageList[R]
 	Last  uint32 // number of the newest record; 0: there never was one
@@ -44,9 +47,9 @@ type recordPage[R any] struct {
 }
 
 // Freeze returns the table as it is now, for reading; the next write to a page copies the page first.
-func (t *Table[R, P]) Freeze() Table[R, P] {
+func Freeze[R any, P record[R]](t *Table[R, P]) Table[R, P] {
 	f := *t
-	f.Pages = t.Pages.clone()
+	f.Pages = clone(&t.Pages)
 	return f
 }
 
@@ -63,7 +66,7 @@ func (t *Table[R, P]) Get(n uint32) P {
 }
 
 // Add reserves the next record number and returns it.
-func (t *Table[R, P]) Add(gen uint64) uint32 {
+func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 	t.Last++
 	if (t.Last-1)%RecordsInPage == 0 {
 		page := &recordPage[R]{gen: gen, Due: forever}
@@ -71,12 +74,12 @@ func (t *Table[R, P]) Add(gen uint64) uint32 {
 		clear(page.Recs[:])
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
-	t.own(t.Last, gen).used++
+	own(t, t.Last, gen).used++
 	return t.Last
 }
 
 // own returns the page of record n for writing.
-func (t *Table[R, P]) own(n uint32, gen uint64) *recordPage[R] {
+func own[R any, P record[R]](t *Table[R, P], n uint32, gen uint64) *recordPage[R] {
 	pg := (n - 1) / RecordsInPage
 	p := t.Pages.At(pg)
 	if p.gen != gen {
@@ -89,13 +92,13 @@ func (t *Table[R, P]) own(n uint32, gen uint64) *recordPage[R] {
 }
 
 // Put replaces record n with r, and returns where it is stored.
-func (t *Table[R, P]) Put(n uint32, r R, gen uint64) P {
-	page := t.own(n, gen)
+func Put[R any, P record[R]](t *Table[R, P], n uint32, r R, gen uint64) P {
+	page := own(t, n, gen)
 	p := P(&page.Recs[(n-1)%RecordsInPage])
 	t.Sum -= p.Sum(n)
 	*p = r
 	t.Sum += p.Sum(n)
-	page.Due = t.droppableAfterPut(page, n)
+	page.Due = droppableAfterPut[R, P](page, n)
 	t.Due = min(t.Due, page.Due)
 	return p
 }
@@ -103,7 +106,7 @@ func (t *Table[R, P]) Put(n uint32, r R, gen uint64) P {
 // droppableAfterPut is droppableAt for a page in which only record n has changed. No other record is kept longer than
 // the page was due, so the scan ends at the first that is kept as long. It begins after n, because records mostly
 // change in order.
-func (t *Table[R, P]) droppableAfterPut(p *recordPage[R], n uint32) int64 {
+func droppableAfterPut[R any, P record[R]](p *recordPage[R], n uint32) int64 {
 	if p.used < RecordsInPage {
 		return forever
 	}
@@ -117,7 +120,7 @@ func (t *Table[R, P]) droppableAfterPut(p *recordPage[R], n uint32) int64 {
 }
 
 // droppableAt returns when a page may be dropped: once it is full and all its records may be forgotten.
-func (t *Table[R, P]) droppableAt(p *recordPage[R]) int64 {
+func droppableAt[R any, P record[R]](p *recordPage[R]) int64 {
 	if p.used < RecordsInPage {
 		return forever
 	}
@@ -132,7 +135,7 @@ func (t *Table[R, P]) droppableAt(p *recordPage[R]) int64 {
 
 // Forget drops up to limit pages, the oldest first, calls dropped for their records, and returns how many it
 // dropped.
-func (t *Table[R, P]) Forget(now int64, limit int, dropped func(n uint32, r P)) (done int) {
+func Forget[R any, P record[R]](t *Table[R, P], now int64, limit int, dropped func(n uint32, r P)) (done int) {
 	t.Due = forever
 	for pg, p := range t.Pages.all() {
 		if p.Due > now || done == limit {
@@ -164,7 +167,7 @@ func (t *Table[R, P]) All() iter.Seq2[uint32, P] {
 }
 
 // Check returns an error if the digest sum or a due time differs from the recomputed one.
-func (t *Table[R, P]) Check() error {
+func Check[R any, P record[R]](t *Table[R, P]) error {
 	var sum uint64
 	for n, r := range t.All() {
 		sum += r.Sum(n)
@@ -173,7 +176,7 @@ func (t *Table[R, P]) Check() error {
 		return fmt.Errorf("digest sum is %x, recomputed %x", t.Sum, sum)
 	}
 	for pg, p := range t.Pages.all() {
-		if at := t.droppableAt(p); p.Due != at || t.Due > at {
+		if at := droppableAt[R, P](p); p.Due != at || t.Due > at {
 			return fmt.Errorf("page %d may be dropped at %d, but is due at %d, and the table at %d", pg, at, p.Due, t.Due)
 		}
 	}
@@ -181,7 +184,7 @@ func (t *Table[R, P]) Check() error {
 }
 
 // Write writes one frame for each page.
-func (t *Table[R, P]) Write(f *frame.Writer, kind frame.Kind) {
+func Write[R any, P record[R]](t *Table[R, P], f *frame.Writer, kind frame.Kind) {
 	for pg, p := range t.Pages.all() {
 		f.Begin(kind)
 		f.U32(pg)
@@ -195,7 +198,7 @@ func (t *Table[R, P]) Write(f *frame.Writer, kind frame.Kind) {
 
 // Read reads the pages of a table whose last number is set, each record with the function read. It returns
 // the kind of the next frame.
-func (t *Table[R, P]) Read(f *frame.Reader, kind frame.Kind, gen uint64, read func(n uint32, r P)) frame.Kind {
+func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, gen uint64, read func(n uint32, r P)) frame.Kind {
 	pages := (uint64(t.Last) + RecordsInPage - 1) / RecordsInPage
 	next := -1
 	found := f.Read()
@@ -213,7 +216,7 @@ func (t *Table[R, P]) Read(f *frame.Reader, kind frame.Kind, gen uint64, read fu
 			t.Sum += r.Sum(n)
 		}
 		f.Done()
-		p.Due = t.droppableAt(p)
+		p.Due = droppableAt[R, P](p)
 		t.Due = min(t.Due, p.Due)
 		t.Pages.Set(pg, p)
 	}
@@ -277,7 +280,7 @@ func (l *pageList[R]) all() iter.Seq2[uint32, *recordPage[R]] {
 }
 
 // clone returns a list of the same pages that later calls of set and drop do not change.
-func (l *pageList[R]) clone() pageList[R] {
+func clone[R any](l *pageList[R]) pageList[R] {
 	c := pageList[R]{make([]*pageBlock[R], len(l.blocks))}
 	for b, block := range l.blocks {
 		if block != nil {

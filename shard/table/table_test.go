@@ -20,21 +20,21 @@ func (r *note) Write(f *frame.Writer) { f.I64(int64(*r)) }
 func notes() *Table[note, *note] {
 	t := &Table[note, *note]{Due: forever}
 	for range 2*RecordsInPage + RecordsInPage/2 {
-		n := t.Add(1)
-		t.Put(n, note(n), 1)
+		n := Add(t, 1)
+		Put(t, n, note(n), 1)
 	}
 	return t
 }
 
 func TestFrozenTableStaysAsItWas(t *testing.T) {
 	table := notes()
-	frozen := table.Freeze()
-	table.Put(3, 99, 2)
-	table.Put(table.Add(2), 1, 2)
+	frozen := Freeze(table)
+	Put(table, 3, 99, 2)
+	Put(table, Add(table, 2), 1, 2)
 	if *frozen.Get(3) != 3 || frozen.Get(table.Last) != nil || *table.Get(3) != 99 {
 		t.Errorf("record 3 is %d, and %d in the frozen table", *table.Get(3), *frozen.Get(3))
 	}
-	if err := errors.Join(table.Check(), frozen.Check()); err != nil {
+	if err := errors.Join(Check(table), Check(&frozen)); err != nil {
 		t.Error(err)
 	}
 }
@@ -42,21 +42,21 @@ func TestFrozenTableStaysAsItWas(t *testing.T) {
 func TestOnlyFullPagesAreForgotten(t *testing.T) {
 	table, dropped := notes(), 0
 	count := func(uint32, *note) { dropped++ }
-	if table.Forget(RecordsInPage-1, 9, count) != 0 || table.Due != RecordsInPage {
+	if Forget(table, RecordsInPage-1, 9, count) != 0 || table.Due != RecordsInPage {
 		t.Errorf("%d records were forgotten before the last one of a page may be; due at %d", dropped, table.Due)
 	}
-	if pages := table.Forget(1000, 9, count); pages != 2 || dropped != 2*RecordsInPage || table.Get(1) != nil || table.Get(table.Last) == nil {
+	if pages := Forget(table, 1000, 9, count); pages != 2 || dropped != 2*RecordsInPage || table.Get(1) != nil || table.Get(table.Last) == nil {
 		t.Errorf("%d pages with %d records were forgotten", pages, dropped)
 	}
 
 	var b bytes.Buffer
 	w := frame.NewWriter(&b)
-	table.Write(w, 1)
+	Write(table, w, 1)
 	w.Begin(2)
 	w.End()
 	r, again := frame.NewReader(&b, 1<<20, errors.New("corrupt")), &Table[note, *note]{Last: table.Last, Due: forever}
-	next := again.Read(r, 1, 1, func(_ uint32, n *note) { *n = note(r.I64()) })
-	if err := errors.Join(r.Err, again.Check()); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
+	next := Read(again, r, 1, 1, func(_ uint32, n *note) { *n = note(r.I64()) })
+	if err := errors.Join(r.Err, Check(again)); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
 		t.Errorf("read again: %v, with the sum %d of %d", err, again.Sum, table.Sum)
 	}
 }
@@ -71,10 +71,10 @@ func TestDueFollowsEveryPut(t *testing.T) {
 		}
 		n := 1 + rng.Uint32N(table.Last)
 		if i%100 == 0 {
-			n = table.Add(1)
+			n = Add(table, 1)
 		}
-		table.Put(n, until, 1)
-		if err := table.Check(); err != nil {
+		Put(table, n, until, 1)
+		if err := Check(table); err != nil {
 			t.Fatalf("put %d: %v", i, err)
 		}
 	}
