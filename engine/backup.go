@@ -84,7 +84,8 @@ func groupTotals(t backup.GroupTotals) GroupTotals {
 // it, all groups pause together for a few milliseconds (up to about 100 in a cluster), during which requests wait. The
 // copy is then written while normal work continues. Only one backup can run at a time; another call returns
 // ErrOverloaded. Errors before the first byte are consensus errors.
-func (e *Engine) Backup(ctx context.Context, w io.Writer) error {
+func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}
@@ -120,7 +121,7 @@ func backupError(err error) error {
 }
 
 // cutGroups returns the current leader of each group.
-func (e *Engine) cutGroups() ([]backup.Group, error) {
+func (e *instance) cutGroups() ([]backup.Group, error) {
 	if err := e.Err(); err != nil {
 		return nil, err
 	}
@@ -139,7 +140,7 @@ func (e *Engine) cutGroups() ([]backup.Group, error) {
 	return all, nil
 }
 
-func (e *Engine) manifest() backup.Manifest {
+func (e *instance) manifest() backup.Manifest {
 	m := backup.Manifest{MadeAt: e.cfg.Clock.Wall().UTC(), Usher: programVersion()}
 	_ = e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica makes no backup anyway
 		if !d.Cluster().IsZero() {

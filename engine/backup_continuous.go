@@ -57,7 +57,7 @@ func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 }
 
 // openShipper prepares the continuous backup, if there is one.
-func (e *Engine) openShipper() error {
+func (e *instance) openShipper() error {
 	b := e.cfg.Backup
 	if b == nil {
 		return nil
@@ -147,7 +147,8 @@ func (s *BackupStatus) UnmarshalJSON(text []byte) error {
 }
 
 // BackupStatus returns the state of the continuous backup, without waiting. It works on every node of a cluster.
-func (e *Engine) BackupStatus() BackupStatus {
+func (eng *Engine) BackupStatus() BackupStatus {
+	e := instanceOf(eng)
 	if !e.isOpened() || e.shipper == nil {
 		return BackupStatus{}
 	}
@@ -161,7 +162,8 @@ func (e *Engine) BackupStatus() BackupStatus {
 
 // FlushBackup waits until a restore from the continuous backup would have everything that this engine has acknowledged. While the store
 // is away, it waits until ctx ends. Errors: ErrBackupConflict, ErrClosed, *InvalidError without Config.Backup.
-func (e *Engine) FlushBackup(ctx context.Context) error {
+func (eng *Engine) FlushBackup(ctx context.Context) error {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}

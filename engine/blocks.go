@@ -49,16 +49,18 @@ type BlockResult struct {
 // the seats is held or booked, or an area has too few free places, nothing changes and the error is a *SeatsUnavailableError.
 //
 // Areas, Until, and a Channel without a key need cluster version 14.
-func (e *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
+	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
 	if err = cmp.Or(err, input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel()); err != nil {
 		return BlockResult{}, err
 	}
 	return commit(ctx, txn.Op[BlockResult]{
 		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),
 		Idempotent: len(r.Areas) == 0 && r.Until == "", // places add up, and an end may have passed when the command is sent again
-		Command:    r.command,
-		Rejected:   r.rejected,
+		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			return blockCommand(&r, ref, key)
+		},
+		Rejected: func(ref *catalog.Event, res *shard.Result) error { return blockRejected(&r, ref, res) },
 		Result: func(res *shard.Result) BlockResult {
 			return BlockResult{EventID: ref.ID, Changed: res.Changed(), Version: res.Version}
 		},
@@ -91,8 +93,8 @@ func (r *BlockRequest) fields() []string {
 	return fields
 }
 
-// command returns the oldest command that can do what is asked, so that a cluster of an earlier version accepts it.
-func (r *BlockRequest) command(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
+// blockCommand returns the oldest command that can do what is asked, so that a cluster of an earlier version accepts it.
+func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
 	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.LotLabel{Channel: r.Channel, Reason: r.Reason}, Key: key}
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
@@ -102,7 +104,7 @@ func (r *BlockRequest) command(ref *catalog.Event, key inventory.Key) (_ command
 	if c.Places, err = areaCodes(ref, r.Areas, chart.MaxCapacity, ""); err != nil {
 		return nil, err
 	}
-	if c.Label.Until, err = r.until(ref); err != nil {
+	if c.Label.Until, err = blockEnd(r, ref); err != nil {
 		return nil, err
 	}
 	if r.ChannelKey != "" {
@@ -117,8 +119,8 @@ func (r *BlockRequest) command(ref *catalog.Event, key inventory.Key) (_ command
 	return &shard.Allot{Event: ref.No, Seats: c.Seats, Name: []byte(r.Channel), Hash: c.Hash, Reason: []byte(r.Reason), Key: key}, nil
 }
 
-// until returns the end in unix ms; 0: there is none.
-func (r *BlockRequest) until(ref *catalog.Event) (int64, error) {
+// blockEnd returns the end in unix ms; 0: there is none.
+func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 	if r.Until == "" {
 		return 0, nil
 	}
@@ -132,9 +134,9 @@ func (r *BlockRequest) until(ref *catalog.Event) (int64, error) {
 	return max(end.UnixMilli(), 1), nil
 }
 
-// rejected explains the errors of the fields that only the log can check.
-func (r *BlockRequest) rejected(ref *catalog.Event, res *shard.Result) error {
-	switch until, _ := r.until(ref); {
+// blockRejected explains the errors of the fields that only the log can check.
+func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error {
+	switch until, _ := blockEnd(r, ref); {
 	case errors.Is(res.Err, inventory.ErrUnknownChannel):
 		return input.Invalid("channel_key", "is required, since the event has no channel %s yet", r.Channel)
 	case errors.Is(res.Err, inventory.ErrLimitExceeded):
@@ -174,10 +176,10 @@ type BlockedPlaces struct {
 }
 
 // Blocks lists the seats and places that are not on general sale, from the local replica. It scans every seat.
-func (e *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) {
+func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) {
 	var ref *catalog.Event
 	var groups blockGroups
-	list, err := read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
+	list, err := read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
 		ref, groups = v.Event, blockGroups{at: map[inventory.LotLabel]int{}}
 		groups.read(v.Chart, v.Inventory())
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil

@@ -45,8 +45,8 @@ type BookRequest struct {
 // ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken,
 // ErrTokenRequired (for a lease), ErrAlreadyBooked, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
 // errors. See ErrRemembered for payments that the caller has taken itself.
-func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
-	a, err := e.newAttempt(ctx, &r)
+func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
+	a, err := instanceOf(eng).newAttempt(ctx, &r)
 	if err != nil {
 		return Booking{}, err
 	}
@@ -71,7 +71,7 @@ func (e *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 // attempt is one call of Book. It does not use commit, because its result comes from the payment provider, and not from
 // its command.
 type attempt struct {
-	e       *Engine
+	e       *instance
 	ref     *catalog.Event
 	cmd     shard.Pay
 	request txn.Request
@@ -82,7 +82,7 @@ type attempt struct {
 	bundle  bool
 }
 
-func (e *Engine) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
+func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
 	ref, hold, err := e.find(ctx, catalog.HoldID(r.HoldID))
 	if err != nil {
 		return nil, err

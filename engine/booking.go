@@ -87,8 +87,8 @@ type Booking struct {
 }
 
 // BookingByID returns a booking. Errors: ErrUnknownBooking, read errors.
-func (e *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, error) {
-	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+func (eng *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, error) {
+	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))
 	if err != nil {
 		return Booking{}, err
 	}
@@ -120,21 +120,21 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 			account.HideStaff()
 		}
 		if info.Bundle == 0 {
-			err = b.addTickets(v, n, 0, &order.Order, sold || b.Status == BookingBooked)
+			err = addTickets(&b, v, n, 0, &order.Order, sold || b.Status == BookingBooked)
 		}
 		return err
 	})
 	if err == nil && bundle.Number != 0 {
-		err = b.addParts(ctx, ref, &bundle, &order.Order, account)
+		err = addBookingParts(ctx, &b, ref, &bundle, &order.Order, account)
 	}
 	if err != nil {
 		return Booking{}, err
 	}
-	b.addOrder(ref.Catalog, &order)
+	addOrder(&b, ref.Catalog, &order)
 	if account != nil {
 		account.HideVouchers(caller)
-		b.setMoney(account)
-		b.addDisputes(ref, n, account.Disputes)
+		setMoney(&b, account)
+		addDisputes(&b, ref, n, account.Disputes)
 	}
 	return b, nil
 }
@@ -148,7 +148,7 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 	}
 }
 
-func (b *Booking) setMoney(a *billing.Account) {
+func setMoney(b *Booking, a *billing.Account) {
 	b.Ledger, b.PaymentStatus, b.Amount = a.Ledger, paymentStatus[a.State], billing.Money(a.Amount, a.Currency)
 	if b.PaymentMethod = a.Method; a.Ledger != nil && a.Ledger.Owed > 0 {
 		b.Owed = billing.Money(a.Ledger.Owed, a.Currency)
@@ -162,7 +162,7 @@ func (b *Booking) setMoney(a *billing.Account) {
 }
 
 // addDisputes adds the disputes of booking n, and shows them in its payment status.
-func (b *Booking) addDisputes(ref *catalog.Event, n uint32, all []shard.DisputeRecord) {
+func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []shard.DisputeRecord) {
 	for _, r := range all {
 		b.Disputes = append(b.Disputes, checkout.DescribeDispute(ref, n, &r))
 		switch {
@@ -194,8 +194,8 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 	inventory.MoneyElsewhere: PaymentElsewhere,
 }
 
-// addParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
-func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
+// addBookingParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
+func addBookingParts(ctx context.Context, b *Booking, ref *catalog.Event, bundle *shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
 	parts, err := records.Parts(ctx, ref, bundle)
 	if err != nil {
 		return err
@@ -204,7 +204,7 @@ func (b *Booking) addParts(ctx context.Context, ref *catalog.Event, bundle *shar
 		b.Items = append(b.Items, holdItem(p))
 		if p.Booking != 0 {
 			if err := txn.Local(ctx, p.Event, func(v txn.View) error {
-				return b.addTickets(v, p.Booking, i, order, account == nil || b.Status == BookingBooked)
+				return addTickets(b, v, p.Booking, i, order, account == nil || b.Status == BookingBooked)
 			}); err != nil {
 				return err
 			}
@@ -243,7 +243,8 @@ type BookingChange struct {
 
 // ChangeBooking updates a booking's order details. The feed then shows the booking as changed. Errors:
 // ErrUnknownBooking, ErrBookingChanged, *InvalidError, idempotency errors, and consensus errors.
-func (e *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
+func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return Booking{}, err
@@ -301,7 +302,7 @@ func seatsToName(first HoldItem, items []HoldItem) []billing.OrderSeats {
 }
 
 // addOrder adds to a booking what its shop has stored with it. Names come with the tickets.
-func (b *Booking) addOrder(c *catalog.Catalog, o *boxoffice.OrderInfo) {
+func addOrder(b *Booking, c *catalog.Catalog, o *boxoffice.OrderInfo) {
 	b.OrderReference, b.Email, b.BuyerName = o.Reference, o.Email, o.BuyerName
 	if len(o.Terms) > 0 {
 		b.AcceptedTerms, b.TermsAcceptedAt = slices.Clone(o.Terms), new(unixMilli(o.TermsAt))
@@ -383,7 +384,8 @@ type BookingPage struct {
 //
 // There is no index by holder: a holder's list over all events scans every booking. Errors: ErrUnknownEvent,
 // *InvalidError, read errors.
-func (e *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, error) {
+func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, error) {
+	e := instanceOf(eng)
 	query, err := q.check()
 	if err := e.checkReady(ctx, err); err != nil {
 		return BookingPage{}, err

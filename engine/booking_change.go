@@ -58,7 +58,8 @@ type CancelRequest struct {
 // Errors: *InvalidError (also for some of the seats of a multi-event booking, or of a table that is sold as a whole),
 // ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
 // freed, its outcome is OutcomeApplied.
-func (e *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
+func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
+	e := instanceOf(eng)
 	named := r.selection()
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
 	if err != nil {
@@ -104,7 +105,8 @@ func (r *CancelRequest) change(booking uint32) *bookings.Change {
 }
 
 // PreviewCancel returns what CancelBooking would refund and keep, and changes nothing. Errors: as CancelBooking, and read errors.
-func (e *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Preview, error) {
+func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Preview, error) {
+	e := instanceOf(eng)
 	named := r.selection()
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
 	if err != nil {
@@ -122,7 +124,7 @@ func (e *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Pre
 }
 
 // previewChange is changeTickets without the commit.
-func previewChange(ctx context.Context, e *Engine, ref *catalog.Event, r *bookings.Change, prepare func(*catalog.Event) error) (p ledger.Preview, err error) {
+func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *bookings.Change, prepare func(*catalog.Event) error) (p ledger.Preview, err error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return p, err
@@ -196,11 +198,11 @@ func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revi
 // BookingHistory returns what has happened to a booking, as far as its records tell. They have no changes of its order details, and
 // no moves or cancellations of tickets that moved no money: only the audit log has those. Errors: ErrUnknownBooking, ErrForbidden for
 // a buyer, read errors.
-func (e *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
+func (eng *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
 	if buyerOf(identityFrom(orBackground(ctx))) != "" {
 		return history.History{}, fmt.Errorf("%w: a history names staff", ErrForbidden)
 	}
-	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))
 	if err != nil {
 		return history.History{}, err
 	}
@@ -220,7 +222,8 @@ type ReissueRequest struct {
 //
 // Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
 // paid, *InvalidError, idempotency errors, and consensus errors.
-func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
+func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
+	e := instanceOf(eng)
 	named := selection{bookingID: r.BookingID, ticketIDs: r.TicketIDs}
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
 	if err != nil {
@@ -258,7 +261,7 @@ func (e *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking,
 }
 
 // afterChange returns a booking once the provider has completed a change's refunds, or has timed out.
-func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, version uint64) (Booking, error) {
+func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, version uint64) (Booking, error) {
 	if err := e.payments.AwaitRefund(ctx, ref, r.Booking); err != nil {
 		return Booking{}, err
 	}
@@ -271,7 +274,7 @@ func (e *Engine) afterChange(ctx context.Context, ref *catalog.Event, r *booking
 
 // changeTickets commits a change of a booking's tickets: see package bookings. op has the event, the key and the read-back.
 // prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if that fails.
-func changeTickets[T any](ctx context.Context, e *Engine, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
+func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return checkedInError(ctx, ref, res) }
@@ -309,7 +312,7 @@ func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.Planne
 }
 
 // planChange returns the command for a change, once it is known that its payment can be made.
-func (e *Engine) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
+func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
 	r.Mixed = !e.replicas.Supports(raftfsm.TicketsVersion)
 	var rejected shard.Result
 	plan, err := txn.Get(ctx, ref, func(v txn.View) (*bookings.PlannedChange, error) {

@@ -29,7 +29,8 @@ type PayoutRequest struct {
 // PayOut marks the refunds that the shop or an earlier system owes a buyer as paid. It moves no money. Without Amount it is not an
 // error if nothing is owed. Errors: ErrBookingChanged if another amount is owed, ErrUnknownBooking, *InvalidError, idempotency
 // errors, and consensus errors.
-func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
+func (eng *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
+	e := instanceOf(eng)
 	with, err := billing.Tender(r.With)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), err)
 	if err != nil {
@@ -56,7 +57,8 @@ func (e *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
 // CorrectTender changes a payment at the counter from cash to card, or back. Ledgers, reports and tills then show it as if it had
 // been entered so, but a till's past closings stay as they were recorded. Errors: ErrUnknownBooking, *InvalidError, idempotency
 // errors, and consensus errors.
-func (e *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection) (Booking, error) {
+func (eng *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection) (Booking, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return Booking{}, err
@@ -75,7 +77,8 @@ func (e *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection) (
 // RefundKept refunds money that a cancellation has kept, such as its fee. It waits for the provider as CancelBooking does. Without
 // Amount it is not an error if nothing is kept. Errors: ErrUnknownBooking, ErrBookingChanged, *InvalidError (also if a chargeback
 // is open, or would replace the refund), idempotency errors, and consensus errors.
-func (e *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking, error) {
+func (eng *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return Booking{}, err
@@ -108,7 +111,8 @@ func correctLedger(ctx context.Context, booking uint32, plan func(txn.View) ([]s
 
 // RecordDispute records a dispute or changes it, and returns the booking. A closed dispute does not reopen, but its outcome
 // can be corrected. Errors: ErrUnknownBooking, *InvalidError.
-func (e *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (Booking, error) {
+func (eng *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (Booking, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), checkout.CheckDispute(&r))
 	if err != nil {
 		return Booking{}, err
@@ -137,7 +141,8 @@ func (e *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (Bo
 }
 
 // Disputes lists disputes. Errors: *InvalidError, read errors.
-func (e *Engine) Disputes(ctx context.Context, q ledger.DisputeQuery) (ledger.DisputePage, error) {
+func (eng *Engine) Disputes(ctx context.Context, q ledger.DisputeQuery) (ledger.DisputePage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return ledger.DisputePage{}, err
 	}

@@ -23,7 +23,7 @@ import (
 
 // find is the first step of an operation on an event. It rejects a closed engine, then the first of the errors that the
 // caller has found in its request, and then resolves the request's id.
-func (e *Engine) find(ctx context.Context, target catalog.Target, invalid ...error) (*catalog.Event, uint32, error) {
+func (e *instance) find(ctx context.Context, target catalog.Target, invalid ...error) (*catalog.Event, uint32, error) {
 	if err := cmp.Or(e.check(ctx), cmp.Or(invalid...)); err != nil {
 		return nil, 0, err
 	}
@@ -31,12 +31,12 @@ func (e *Engine) find(ctx context.Context, target catalog.Target, invalid ...err
 }
 
 // checkReady is the first step of an operation on all events, as find is for one.
-func (e *Engine) checkReady(ctx context.Context, invalid ...error) error {
+func (e *instance) checkReady(ctx context.Context, invalid ...error) error {
 	return cmp.Or(e.check(ctx), cmp.Or(invalid...), e.Ready())
 }
 
 // read is an operation that reads an event: see txn.Read. fn gets the number of the record that the target names.
-func read[T any](ctx context.Context, e *Engine, target catalog.Target, fn func(v txn.View, n uint32) (T, error), invalid ...error) (T, error) {
+func read[T any](ctx context.Context, e *instance, target catalog.Target, fn func(v txn.View, n uint32) (T, error), invalid ...error) (T, error) {
 	var out, none T
 	ref, n, err := e.find(ctx, target, invalid...)
 	if err == nil {
@@ -116,15 +116,11 @@ func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) boo
 }
 
 // Access returns the engine's API keys and audit log.
-func (e *Engine) Access() *access.Access {
-	if e == nil {
-		return nil
-	}
-	return e.access
-}
+func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
 
 // Quotas returns the quotas of the engine's venues.
-func (e *Engine) Quotas() *quota.Quotas {
+func (eng *Engine) Quotas() *quota.Quotas {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return nil
 	}
@@ -132,7 +128,8 @@ func (e *Engine) Quotas() *quota.Quotas {
 }
 
 // Reports returns the sums of the engine's sales and check-ins.
-func (e *Engine) Reports() *report.Service {
+func (eng *Engine) Reports() *report.Service {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return nil
 	}
@@ -261,10 +258,11 @@ func ConsistencyFrom(ctx context.Context) Consistency {
 
 // Stale returns how long it has been since this process heard from a leader of the event's group, which bounds how old
 // its data may be. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
-func (e *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
+func (eng *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	if report, ok := ctx.Value((*Engine)(nil)).(func(*Engine)); ok {
-		report(e) // package transport searches for the engine behind a wrapper, to enforce its keys
+		report(eng) // package transport searches for the engine behind a wrapper, to enforce its keys
 	}
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {

@@ -34,7 +34,8 @@ type ChartInfo struct {
 // change c. created is false if chartID already has an identical chart. The error for an invalid chart is a
 // *chart.BadChart with every problem. Other errors: ErrForbidden if chartID belongs to a venue that the caller lacks,
 // ErrChartReplaced (see WithChartCondition), *quota.Error, and consensus errors.
-func (e *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
+func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return ChartInfo{}, false, err
 	}
@@ -128,7 +129,8 @@ type ChartDeletion struct {
 // DeleteChart deletes a chart with all its versions and its draft, which frees its memory, its share of the quota and its id. Events
 // outside the caller's venues do not prevent that: they keep their version. Errors: ErrUnknownChart, ErrChartInUse, ErrForbidden if the
 // chart is of a venue that the caller lacks or has a draft that the caller may not delete, *InvalidError, and consensus errors.
-func (e *Engine) DeleteChart(ctx context.Context, r ChartDeletion) error {
+func (eng *Engine) DeleteChart(ctx context.Context, r ChartDeletion) error {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.CheckID("chart_id", r.ChartID), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
 	}
@@ -180,7 +182,8 @@ func chartInfo(id string, c *chart.Chart, sum [32]byte) ChartInfo {
 // Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier one with
 // this id. For a caller from whom unpublished events hide the current version, the id names the newest one that it may see.
 // The caller may change the bytes. Errors: ErrUnknownChart, read errors.
-func (e *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical []byte, info ChartInfo, err error) {
+func (eng *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical []byte, info ChartInfo, err error) {
+	e := instanceOf(eng)
 	info, sum, err := e.findChart(ctx, chartID, sha256)
 	if err != nil {
 		return nil, info, err
@@ -190,12 +193,12 @@ func (e *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical [
 }
 
 // FindChart is Chart without the document, which it does not read.
-func (e *Engine) FindChart(ctx context.Context, chartID, sha256 string) (ChartInfo, error) {
-	info, _, err := e.findChart(ctx, chartID, sha256)
+func (eng *Engine) FindChart(ctx context.Context, chartID, sha256 string) (ChartInfo, error) {
+	info, _, err := instanceOf(eng).findChart(ctx, chartID, sha256)
 	return info, err
 }
 
-func (e *Engine) findChart(ctx context.Context, chartID, sha256 string) (info ChartInfo, sum [32]byte, err error) {
+func (e *instance) findChart(ctx context.Context, chartID, sha256 string) (info ChartInfo, sum [32]byte, err error) {
 	if err := e.check(ctx); err != nil {
 		return info, sum, err
 	}
@@ -238,7 +241,8 @@ type ChartPage struct {
 
 // Charts lists the charts that the caller's venues own, by id. Errors: ErrForbidden for a caller that is limited to some events,
 // *InvalidError, read errors.
-func (e *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error) {
+func (eng *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, needWholeVenues(ctx, "list charts"),
 		input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
 		return ChartPage{}, err
@@ -284,7 +288,8 @@ type ChartVersionPage struct {
 
 // ChartVersions lists the versions of a chart, the newest first. One that was stored several times is listed once, at its latest
 // position. Errors: ErrUnknownChart, ErrForbidden unless the caller's venues own the chart, *InvalidError, read errors.
-func (e *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (ChartVersionPage, error) {
+func (eng *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (ChartVersionPage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.CheckID("chart_id", f.ChartID), input.PageLimit(&f.Limit)); err != nil {
 		return ChartVersionPage{}, err
 	}
@@ -306,7 +311,8 @@ func (e *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (Chart
 }
 
 // Drafts returns the unfinished work of chart editors.
-func (e *Engine) Drafts() *draft.Service {
+func (eng *Engine) Drafts() *draft.Service {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return nil
 	}

@@ -38,7 +38,7 @@ const MaxItems = shard.MaxItems // 64
 // Thousands are in flight, and are out of the CPU cache when their result comes. So a plain claim has all its memory in
 // this struct, which is kept small.
 type claim struct {
-	e                *Engine
+	e                *instance
 	slab             *claimSlab // that a batched claim is in; nil: its caller waits for it alone
 	holder           string     // in normal form C
 	mode             Mode
@@ -102,7 +102,7 @@ func (c *claim) memory() *claimMemory {
 }
 
 // reset empties the claim.
-func (c *claim) reset(e *Engine) {
+func (c *claim) reset(e *instance) {
 	more := c.more
 	*c = claim{}
 	c.e, c.more = e, more

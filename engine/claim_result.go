@@ -85,11 +85,11 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 			h.SeatIDs = append(make([]string, 0, len(c.asAsked)), c.asAsked...) // faster than slices.Clone
 		}
 	}
-	h.set(ref, &inventory.HoldInfo{
+	setHold(h, ref, &inventory.HoldInfo{
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)
 	h.Substituted, h.Routing = home.substituted(g.Seats), c.routing
-	h.addWarnings(ref, res.Now, res.Expires)
+	addHoldWarnings(h, ref, res.Now, res.Expires)
 	if len(granted) == 1 {
 		h.setExtendable(ref.Settings.HoldLimits().HoldLife().End(res.Now, c.buyer), res.Expires)
 		return c.setPrice(ctx, home, res, g, h)
@@ -100,7 +100,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		it := HoldItem{EventID: p.ref.ID, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}
 		it.SeatIDs, it.Areas = placesOf(p.ref, g.Seats)
 		if h.Items = append(h.Items, it); p != home {
-			h.addWarnings(p.ref, res.Now, res.Expires)
+			addHoldWarnings(h, p.ref, res.Now, res.Expires)
 		}
 		if s, err := c.bill(ctx, p, false, g); err != nil {
 			return err

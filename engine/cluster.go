@@ -198,7 +198,8 @@ type NodeChange struct {
 }
 
 // ClusterStatus asks all nodes for their state. Without a cluster it describes this process.
-func (e *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
+func (eng *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	if err := e.check(ctx); err != nil {
 		return nil, err
@@ -212,7 +213,8 @@ func (e *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 
 // AddNode makes a newly joined or drained node a voter in its share of the groups. Groups with an event on sale change
 // only with DuringSales. Errors: ErrUnknownNode, ErrNodeRemoved, and consensus errors.
-func (e *Engine) AddNode(ctx context.Context, c NodeChange) error {
+func (eng *Engine) AddNode(ctx context.Context, c NodeChange) error {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}
@@ -221,7 +223,8 @@ func (e *Engine) AddNode(ctx context.Context, c NodeChange) error {
 
 // DrainNode moves all votes and leadership off a node, which continues to serve reads. It returns before that is done.
 // Its errors are those of AddNode.
-func (e *Engine) DrainNode(ctx context.Context, c NodeChange) error {
+func (eng *Engine) DrainNode(ctx context.Context, c NodeChange) error {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}
@@ -231,14 +234,15 @@ func (e *Engine) DrainNode(ctx context.Context, c NodeChange) error {
 // RemoveNode drains a node, waits until it votes in no group or ctx ends, and then removes it from the
 // cluster permanently. If ctx ends first, the node stays drained, and the call can be retried. Its errors are those of
 // AddNode.
-func (e *Engine) RemoveNode(ctx context.Context, c NodeChange) error {
+func (eng *Engine) RemoveNode(ctx context.Context, c NodeChange) error {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}
 	return e.setNode(ctx, c, directory.MemberRemoved)
 }
 
-func (e *Engine) setNode(ctx context.Context, c NodeChange, s directory.MemberState) error {
+func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.MemberState) error {
 	if c.NodeID == "" {
 		return input.Invalid("node_id", "is required")
 	}
@@ -248,7 +252,8 @@ func (e *Engine) setNode(ctx context.Context, c NodeChange, s directory.MemberSt
 // TransferLead transfers the leadership of a group to the node named by to. With group −1, it transfers all groups led
 // by the node named by from. An empty to means any voter that is up to date. It returns the groups whose leader changed.
 // The error is ErrNoQuorum if the target does not respond or is behind; the group's writes are not delayed then.
-func (e *Engine) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
+func (eng *Engine) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -297,7 +302,8 @@ type SkippedCommand struct {
 // SkipCommand resumes a group that has halted because a command panicked: all replicas, and all restores of a backup, leave
 // that command out and apply all others. The error is ErrSkipRefused unless every replica has halted at the command and is sure
 // never to have applied it, so nothing that was acknowledged is lost. Other errors: *InvalidError, consensus errors.
-func (e *Engine) SkipCommand(ctx context.Context, r SkipRequest) (*SkippedCommand, error) {
+func (eng *Engine) SkipCommand(ctx context.Context, r SkipRequest) (*SkippedCommand, error) {
+	e := instanceOf(eng)
 	switch err := e.check(ctx); {
 	case err != nil:
 		return nil, err
@@ -385,7 +391,8 @@ func replicaStatus(s raftfsm.Status) ReplicaStatus {
 }
 
 // Status returns the state of every replica of every group in this process; nil after Close.
-func (e *Engine) Status() []GroupStatus {
+func (eng *Engine) Status() []GroupStatus {
+	e := instanceOf(eng)
 	if !e.isOpened() || e.closed.Load() {
 		return nil
 	}
@@ -425,7 +432,8 @@ type LeftOut struct {
 // SpreadLeads distributes leadership evenly across the nodes. A group's writes pause briefly while its leader changes,
 // even during a sale. Without this call, leadership is rebalanced some time after all nodes are back, except in groups
 // with an event on sale.
-func (e *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
+func (eng *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -441,7 +449,8 @@ func (e *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 
 // Warnings returns problems that operators should solve although the engine still works, e.g. a disk that
 // is nearly full. Each is a sentence that says what to do. There are none after Close.
-func (e *Engine) Warnings() []string {
+func (eng *Engine) Warnings() []string {
+	e := instanceOf(eng)
 	if !e.isOpened() || e.closed.Load() {
 		return nil
 	}
@@ -454,14 +463,16 @@ func (e *Engine) Warnings() []string {
 
 // SetWarning adds a problem of the application that embeds the engine to Warnings, here and in the cluster's status.
 // The text is a sentence that says what to do. It replaces the earlier one with the same subject, and "" removes that.
-func (e *Engine) SetWarning(about, text string) {
+func (eng *Engine) SetWarning(about, text string) {
+	e := instanceOf(eng)
 	if e.check(context.Background()) == nil {
 		e.replicas.Node().SetWarning(about, text)
 	}
 }
 
 // SetGateways replaces this node's gateways in the cluster's status. Package transport calls it.
-func (e *Engine) SetGateways(gateways []Gateway) {
+func (eng *Engine) SetGateways(gateways []Gateway) {
+	e := instanceOf(eng)
 	if e.check(context.Background()) == nil {
 		e.replicas.Node().SetGateways(convertGateways[raftfsm.Gateway](gateways))
 	}
@@ -520,7 +531,8 @@ func (c *Certificate) Problem() string { return c.below().Problem() }
 
 // Seen returns this node's view of all nodes of its cluster, itself included. It sends no requests. It
 // returns nil without a cluster and after Close.
-func (e *Engine) Seen() []SeenNode {
+func (eng *Engine) Seen() []SeenNode {
+	e := instanceOf(eng)
 	if !e.isOpened() || e.closed.Load() || len(e.replicas.Nodes()) == 0 {
 		return nil
 	}

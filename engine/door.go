@@ -100,7 +100,8 @@ func checkDoor(name string) error {
 // CheckIn admits the holder of a ticket, or records an exit. If one ticket is checked in concurrently, even at different doors,
 // exactly one request succeeds. Errors: ErrTicketInvalid, ErrTicketForeign, ErrTicketEnded, ErrEventCancelled, *CheckedInError,
 // *InvalidError.
-func (e *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
+func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
+	e := instanceOf(eng)
 	cmd := &boxoffice.CheckIn{Door: input.NFC(strings.TrimSpace(r.Door))}
 	ref, _, err := e.find(ctx, e.ticket(r.Ticket, &cmd.Ticket), checkDoor(cmd.Door))
 	if err != nil {
@@ -175,9 +176,9 @@ const (
 )
 
 // UndoCheckin makes a checked-in ticket usable again, or takes an exit back. Undoing twice is not an error. Errors: ErrUnknownCheckin.
-func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, error) {
+func (eng *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, error) {
 	cmd := new(boxoffice.UndoCheckIn)
-	ref, n, err := e.find(ctx, tickets.CheckinID(checkinID, &cmd.Booking))
+	ref, n, err := instanceOf(eng).find(ctx, tickets.CheckinID(checkinID, &cmd.Booking))
 	if err != nil {
 		return Checkin{}, err
 	}
@@ -189,8 +190,8 @@ func (e *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, er
 }
 
 // CheckinByID returns a check-in. Errors: ErrUnknownCheckin, read errors.
-func (e *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, error) {
-	return read(ctx, e, tickets.CheckinID(checkinID, new(uint32)), checkinOf)
+func (eng *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, error) {
+	return read(ctx, instanceOf(eng), tickets.CheckinID(checkinID, new(uint32)), checkinOf)
 }
 
 func localCheckin(ctx context.Context, ref *catalog.Event, n uint32) (Checkin, error) {
@@ -230,8 +231,8 @@ type DoorCounts struct {
 }
 
 // Checkins counts an event's check-ins. Errors: ErrUnknownEvent, read errors.
-func (e *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, error) {
-	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (CheckinCounts, error) {
+func (eng *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts, error) {
+	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (CheckinCounts, error) {
 		ev := v.Inventory()
 		counts := CheckinCounts{EventID: v.ID, Tickets: int(ev.Counts().Booked), Inside: v.Office.Inside(v.No), Doors: []DoorCounts{}}
 		for i := range ev.Areas() {
@@ -274,7 +275,8 @@ type GuestPage struct {
 
 // Guests lists an event's valid tickets in chart order, areas last. It is for offline scanners and printed lists. A
 // cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, read errors.
-func (e *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
+func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
+	e := instanceOf(eng)
 	invalid := input.PageLimit(&q.Limit)
 	if err := e.check(ctx); err != nil {
 		return GuestPage{}, err
@@ -373,7 +375,8 @@ type DoorScan struct {
 
 // DoorList lists an event's bookings with their valid tickets, and then those that have changed, so that a scanner keeps its
 // copy current without downloading it again. Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (e *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
+func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
+	e := instanceOf(eng)
 	invalid := input.PageLimit(&q.Limit)
 	if q.Name != "" && q.After != "" {
 		invalid = input.Invalid("after", "cannot be used with name")

@@ -65,31 +65,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"sync"
-	"sync/atomic"
 	"time"
-
-	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/guard"
-	"github.com/usherhq/usher/engine/heat"
-	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
-	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
-	"github.com/usherhq/usher/engine/internal/boxoffice/events"
-	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
-	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
-	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/claims"
-	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/metrics"
-	"github.com/usherhq/usher/engine/internal/core/queue"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/engine/internal/core/watch"
-	"github.com/usherhq/usher/engine/report"
-	"github.com/usherhq/usher/raftfsm/backup/continuous"
-	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
 // For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
@@ -123,92 +99,13 @@ import (
 
 // Engine is a running node, or several replicas in one process. Its methods are safe for concurrent use.
 type Engine struct {
-	cfg        Config
-	replicas   *replicas.Set
-	bundles    *claims.Coordinator
-	charts     *catalog.ChartStore
-	catalog    *catalog.Catalog
-	access     *access.Access
-	events     *events.Manager
-	erasures   *erasures.Service
-	router     *claims.Router
-	lines      sync.Map // *queue.Room → *Line
-	watchers   *watch.Table
-	payments   *checkout.Payments
-	queues     *queue.Queues
-	doorLists  tickets.Lists
-	heat       *heat.Heat // counts nothing if Config.HeatOff is set
-	metrics    *metrics.Counts
-	backups    sync.Mutex          // held while a backup is made
-	shipper    *continuous.Shipper // nil without Config.Backup
-	registered *metrics.Registry
-	guard      *guard.Guard // runs the embedder's code
-	outbox     *webhooks.Outbox
-	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
-
-	integrations *integration.Service
-	reports      *report.Service
-
-	lock   *disk.DirLock   // on the data directory, if the nodes have directories of their own
-	ctx    context.Context // cancelled by Close, for goroutines that outlive a call
-	cancel context.CancelFunc
-	jobs   *jobs.Runner // background work; ends with ctx
-
-	// The jobs of leaders end with the engine, also if an error has stopped only one of its replicas.
-	leaderJobs  *jobs.Runner
-	stopLeading context.CancelFunc
-
-	wg      sync.WaitGroup
-	opened  chan struct{} // closed once all nodes are open
-	done    chan struct{} // closed once err is set
-	err     atomic.Pointer[error]
-	closed  atomic.Bool // set by Close: exported methods then return ErrClosed
-	closing sync.Once
+	impl any // *instance, hidden to keep builds fast: see instance.go
 }
-
-// end closes Done. Only the first call has an effect: its err is the result of Err.
-func (e *Engine) end(err error) {
-	if e.err.CompareAndSwap(nil, &err) {
-		close(e.done)
-		e.stopLeading()
-	}
-}
-
-var (
-	errNotOpened = errors.New("usher: this Engine is not open: create one with Open or Start")
-	errNoContext = input.Invalid("ctx", "is nil")
-	neverOpened  = make(chan struct{}) // closed: the result of Done for an Engine that was never opened
-)
-
-func init() { close(neverOpened) }
-
-// check is the first step of every exported method. It rejects an engine that is closed or was never opened,
-// and a nil context.
-func (e *Engine) check(ctx context.Context) error {
-	switch {
-	case !e.isOpened():
-		return errNotOpened
-	case e.closed.Load():
-		return ErrClosed
-	case ctx == nil:
-		return errNoContext
-	}
-	return nil
-}
-
-// orBackground replaces a nil context, for methods that accepted nil in earlier versions.
-func orBackground(ctx context.Context) context.Context {
-	if ctx == nil {
-		return context.Background()
-	}
-	return ctx
-}
-
-func (e *Engine) isOpened() bool { return e != nil && e.done != nil }
 
 // Done returns a channel that is closed when the engine has stopped, by Close or by an error; see Err. An
 // engine that stopped by an error has left its groups to the other nodes, but must still be closed.
-func (e *Engine) Done() <-chan struct{} {
+func (eng *Engine) Done() <-chan struct{} {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return neverOpened
 	}
@@ -216,7 +113,8 @@ func (e *Engine) Done() <-chan struct{} {
 }
 
 // Err returns nil while the engine runs, ErrClosed after Close, or the error that stopped the engine, which matches ErrHalted.
-func (e *Engine) Err() error {
+func (eng *Engine) Err() error {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return errNotOpened
 	}
@@ -228,7 +126,8 @@ func (e *Engine) Err() error {
 
 // Ready returns nil once every group has applied all entries that were committed when the engine started.
 // Before that it returns ErrStarting, and after the engine's end the reason.
-func (e *Engine) Ready() error {
+func (eng *Engine) Ready() error {
+	e := instanceOf(eng)
 	if e.isOpened() && e.closed.Load() {
 		return ErrClosed
 	}
@@ -246,11 +145,11 @@ func (e *Engine) Ready() error {
 // Voting returns nil once the engine is ready and this node votes in all groups in which it is meant to
 // vote. In a rolling upgrade, wait for that before you stop the next node. After its first nil, Voting
 // equals Ready.
-func (e *Engine) Voting() error {
-	if err := e.Ready(); err != nil {
+func (eng *Engine) Voting() error {
+	if err := eng.Ready(); err != nil {
 		return err
 	}
-	for _, n := range e.replicas.Nodes() {
+	for _, n := range instanceOf(eng).replicas.Nodes() {
 		if err := n.CheckVotes(); err != nil {
 			return ownError(err)
 		}
@@ -259,7 +158,8 @@ func (e *Engine) Voting() error {
 }
 
 // WaitReady waits until Ready returns nil, the engine ends, a restored cluster replaces it, or ctx ends.
-func (e *Engine) WaitReady(ctx context.Context) error {
+func (eng *Engine) WaitReady(ctx context.Context) error {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	if err := e.check(ctx); err != nil {
 		return err

@@ -72,7 +72,8 @@ type ErasedCounts struct {
 //
 // Errors: *InvalidError, ErrUnknownEvent, ErrForbidden for a caller that is limited to some events, ErrIdempotencyMismatch, and
 // consensus errors.
-func (e *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
+func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
+	e := instanceOf(eng)
 	request, invalid := r.convert()
 	if err := e.checkReady(ctx, invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey), needWholeVenues(ctx, "erase")); err != nil {
 		return Erasure{}, err
@@ -117,7 +118,8 @@ func (r *EraseRequest) convert() (to erasures.Request, err error) {
 
 // Erasure returns an erasure with its progress. A caller that is limited to some venues sees only the erasures that are limited to
 // these too. Errors: ErrUnknownErasure, and read errors.
-func (e *Engine) Erasure(ctx context.Context, erasureID string) (Erasure, error) {
+func (eng *Engine) Erasure(ctx context.Context, erasureID string) (Erasure, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx); err != nil {
 		return Erasure{}, err
 	}

@@ -153,7 +153,8 @@ type Event struct {
 
 // Published reports whether everybody may see an event. It waits for no leader, unless the caller may not see the event. Error:
 // ErrUnknownEvent.
-func (e *Engine) Published(ctx context.Context, eventID string) (bool, error) {
+func (eng *Engine) Published(ctx context.Context, eventID string) (bool, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return false, err
 	}
@@ -162,7 +163,8 @@ func (e *Engine) Published(ctx context.Context, eventID string) (bool, error) {
 }
 
 // Event returns an event, read from the local replica. Errors: ErrUnknownEvent, read errors.
-func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
+func (eng *Engine) Event(ctx context.Context, eventID string) (Event, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return Event{}, err
@@ -171,7 +173,7 @@ func (e *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 }
 
 // describe returns an event with its current state. withChannels is for callers who may change the event.
-func (e *Engine) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
+func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
 	if err := reader.View(ctx, ref, func(v txn.View) error {
@@ -331,14 +333,15 @@ type EventPage struct {
 
 // Events lists events by date, then by show time, then by id. It leaves out those that the caller may not see. Errors:
 // *InvalidError, read errors.
-func (e *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
+func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, f.check()); err != nil {
 		return EventPage{}, err
 	}
 	if err := e.catalog.AwaitFreshness(ctx); err != nil {
 		return EventPage{}, err
 	}
-	list, err := e.catalog.List(f.listed())
+	list, err := e.catalog.List(catalogFilter(&f))
 	if err != nil {
 		return EventPage{}, err
 	}
@@ -364,7 +367,8 @@ type VenuePage struct {
 }
 
 // Venues lists the caller's venues by id: those of its key or, if it has all, those with an event. Errors: as for Charts.
-func (e *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
+func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
 		return VenuePage{}, err
 	}
@@ -382,8 +386,8 @@ func (e *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
 	return page, nil
 }
 
-// matches reports whether an event has the filter's name, chart and status. folded is its Query after spelling.Fold.
-func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded string, now time.Time) bool {
+// filterMatches reports whether an event has the filter's name, chart and status. folded is its Query after spelling.Fold.
+func filterMatches(f *EventFilter, l *catalog.Listing, s *catalog.Summary, folded string, now time.Time) bool {
 	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) && !containsFolded(s.FoldedName, folded) {
 		return false
 	}
@@ -402,7 +406,7 @@ func (f *EventFilter) matches(l *catalog.Listing, s *catalog.Summary, folded str
 }
 
 // firstMatching returns the first page of those events of a list that the caller may see, and that have the filter's name and status.
-func (e *Engine) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
+func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
 	page, last := EventPage{Items: []Event{}}, ""
 	caller, now, folded := identityFrom(ctx), e.cfg.Clock.Wall(), spelling.Fold(f.Query)
 	for l := range list {
@@ -417,7 +421,7 @@ func (e *Engine) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listi
 		if err != nil {
 			return EventPage{}, err
 		}
-		if s.Corrupt || s.Unpublished && !caller.IsStaffOf(l.ID) || !f.matches(l, s, folded, now) {
+		if s.Corrupt || s.Unpublished && !caller.IsStaffOf(l.ID) || !filterMatches(f, l, s, folded, now) {
 			continue
 		}
 		if !l.Active {
@@ -469,13 +473,13 @@ func (f *EventFilter) check() error {
 	return nil
 }
 
-// listed returns the part of a checked filter that needs no settings.
-func (f *EventFilter) listed() catalog.Filter {
+// catalogFilter returns the part of a checked filter that needs no settings.
+func catalogFilter(f *EventFilter) catalog.Filter {
 	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending}
 }
 
-// finds reports whether an event has the filter's Query in its id or name.
-func (f *EventFilter) finds(ref *catalog.Event) bool {
+// filterFinds reports whether an event has the filter's Query in its id or name.
+func filterFinds(f *EventFilter, ref *catalog.Event) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
 	return has(ref.ID) || has(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
 }

@@ -27,7 +27,8 @@ import (
 // and consensus errors.
 // OutcomeApplied means that the event is placed. A retry gets the first response or, if the event has been changed or
 // cancelled since, the event as it is.
-func (e *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error) {
+func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return Event{}, err
 	}
@@ -95,7 +96,8 @@ type EventChange struct {
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
 // event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
 // errors, and consensus errors.
-func (e *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
+func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {
 		return Event{}, err
@@ -165,7 +167,8 @@ func (r *ChartChange) move() events.Move {
 // there, with how many places are left.
 //
 // Blocks, channels and seat prices stay with their seats. Event.Warnings names those that are lost because the chart lacks the seats.
-func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
+func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
+	e := instanceOf(eng)
 	request, err := r.fingerprint()
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, input.CheckOptionalSum("chart_sha256", r.ChartSHA256))
 	if err != nil {
@@ -192,8 +195,8 @@ func (e *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) 
 }
 
 // PreviewChartChange returns what ChangeChart would do now, or its error, and changes nothing. It does not check quotas.
-func (e *Engine) PreviewChartChange(ctx context.Context, r ChartChange) (preview.ChartChange, error) {
-	p, err := e.previewMove(ctx, r.EventID, r.IfVersion, r.move())
+func (eng *Engine) PreviewChartChange(ctx context.Context, r ChartChange) (preview.ChartChange, error) {
+	p, err := instanceOf(eng).previewMove(ctx, r.EventID, r.IfVersion, r.move())
 	if err != nil {
 		return preview.ChartChange{}, err
 	}
@@ -206,7 +209,8 @@ const MaxPreviewedEvents = 20
 // PreviewUpload returns what moving each event to a chart would do now, if PutChart stored it first. It stores nothing and checks no
 // quotas, and changes c as PutChart does. An event that is unknown or cannot move has that error in its result. Errors:
 // *chart.BadChart, *InvalidError, read errors.
-func (e *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.Chart, eventIDs []string) ([]preview.Move, error) {
+func (eng *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.Chart, eventIDs []string) ([]preview.Move, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -228,7 +232,7 @@ func (e *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.Cha
 }
 
 // previewMove returns the preview even with an error, if it is the log that would reject the move.
-func (e *Engine) previewMove(ctx context.Context, eventID string, ifVersion uint32, to events.Move) (preview.ChartChange, error) {
+func (e *instance) previewMove(ctx context.Context, eventID string, ifVersion uint32, to events.Move) (preview.ChartChange, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID), input.CheckOptionalSum("chart_sha256", to.SHA256))
 	if err == nil {
 		ref, err = e.catalog.Current(ctx, ref)
@@ -259,7 +263,8 @@ type EventCancellation struct {
 // cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A
 // multi-event booking is cancelled as a whole. Cancelling again is not an error, and keeps the original reason. Errors:
 // *InvalidError, ErrUnknownEvent, and consensus errors.
-func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
+func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
+	e := instanceOf(eng)
 	r.Reason = strings.TrimSpace(r.Reason)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.CheckReason(r.Reason, boxoffice.MaxReason))
 	if err != nil {
@@ -276,8 +281,8 @@ func (e *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, e
 
 // PreviewCancellation returns what CancelEvent without KeepBookings would do now, and changes nothing. It reads every booking of
 // the event, a few at a time. Errors: ErrUnknownEvent, read errors.
-func (e *Engine) PreviewCancellation(ctx context.Context, eventID string) (preview.Cancellation, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+func (eng *Engine) PreviewCancellation(ctx context.Context, eventID string) (preview.Cancellation, error) {
+	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return preview.Cancellation{}, err
 	}
@@ -303,7 +308,8 @@ type EventDeletion struct {
 //
 // The error is ErrEventInUse if the event has bookings, even cancelled ones; if a payment for it is in progress or has ended in the
 // last 24 hours; or if it has a hold that includes other events. Other errors: ErrUnknownEvent, *InvalidError, consensus errors.
-func (e *Engine) DeleteEvent(ctx context.Context, r EventDeletion) error {
+func (eng *Engine) DeleteEvent(ctx context.Context, r EventDeletion) error {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.Required("event_id", r.EventID != ""), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
 	}

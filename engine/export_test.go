@@ -20,26 +20,27 @@ import (
 
 // SetHeatOff turns counting on or off between the rounds of a benchmark: two separate engines would differ
 // by more than the effect to measure.
-func (e *Engine) SetHeatOff(off bool) { e.cfg.HeatOff = off }
+func (eng *Engine) SetHeatOff(off bool) { instanceOf(eng).cfg.HeatOff = off }
 
 // FewAtWork limits the concurrent requests to each payment provider to n.
-func (e *Engine) FewAtWork(n int) {
-	e.payments.SetAtWork(n)
+func (eng *Engine) FewAtWork(n int) {
+	instanceOf(eng).payments.SetAtWork(n)
 }
 
 // StartJob starts background work that Close waits for.
-func (e *Engine) StartJob(job func()) { e.jobs.Go(job) }
+func (eng *Engine) StartJob(job func()) { instanceOf(eng).jobs.Go(job) }
 
 // Halt stops the replicas of a group, with a command that is invalid there.
-func (e *Engine) Halt(ctx context.Context, group int) error {
+func (eng *Engine) Halt(ctx context.Context, group int) error {
 	r := propose.NewRequest()
 	r.Cmd = &directory.ActivateEvent{}
-	_, err := e.replicas.Propose(ctx, group, r, false)
+	_, err := instanceOf(eng).replicas.Propose(ctx, group, r, false)
 	return err
 }
 
 // Panic proposes a command that panics in an event's group, and returns the group.
-func (e *Engine) Panic(ctx context.Context, eventID string) (group int, err error) {
+func (eng *Engine) Panic(ctx context.Context, eventID string) (group int, err error) {
+	e := instanceOf(eng)
 	ref, err := e.catalog.Event(ctx, eventID)
 	if err == nil {
 		_, err = e.replicas.Commit(ctx, ref.Group, faulty.NewBug().Hold(ref.No, 0))
@@ -48,7 +49,8 @@ func (e *Engine) Panic(ctx context.Context, eventID string) (group int, err erro
 }
 
 // AwaitReplicas waits until all replicas of this process have what any of them has applied. A write waits only for a majority.
-func (e *Engine) AwaitReplicas(ctx context.Context) error {
+func (eng *Engine) AwaitReplicas(ctx context.Context) error {
+	e := instanceOf(eng)
 	for group := range e.replicas.Groups() {
 		var newest uint64
 		for _, n := range e.replicas.Nodes() {
@@ -64,7 +66,8 @@ func (e *Engine) AwaitReplicas(ctx context.Context) error {
 }
 
 // IsArchived reports whether an event was evicted from memory.
-func (e *Engine) IsArchived(eventID string) (archived bool) {
+func (eng *Engine) IsArchived(eventID string) (archived bool) {
+	e := instanceOf(eng)
 	if ref, err := e.catalog.Event(context.Background(), eventID); err == nil {
 		_ = e.replicas.Reader(ref.Group).View(func(s *shard.State) { archived = s.Archived(ref.No) })
 	}
@@ -72,17 +75,19 @@ func (e *Engine) IsArchived(eventID string) (archived bool) {
 }
 
 // Resting returns how many of a group's checkouts wait on this node for their next request to the provider.
-func (e *Engine) Resting(group int) int { return e.payments.Resting(group) }
+func (eng *Engine) Resting(group int) int { return instanceOf(eng).payments.Resting(group) }
 
 // Snapshot makes the leader's replica of a group write its state to disk.
-func (e *Engine) Snapshot(group int) error { return e.replicas.Leader(group).Snapshot() }
+func (eng *Engine) Snapshot(group int) error {
+	return instanceOf(eng).replicas.Leader(group).Snapshot()
+}
 
 // Waited returns how many of a group's checkouts have a caller waiting on this node.
-func (e *Engine) Waited(group int) int { return e.payments.Waited(group) }
+func (eng *Engine) Waited(group int) int { return instanceOf(eng).payments.Waited(group) }
 
 // BookOver is Book, with a call of happens after Book has read the hold.
-func (e *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) (Booking, error) {
-	a, err := e.newAttempt(ctx, &r)
+func (eng *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) (Booking, error) {
+	a, err := instanceOf(eng).newAttempt(ctx, &r)
 	if err != nil {
 		return Booking{}, err
 	}
@@ -92,18 +97,22 @@ func (e *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) (B
 }
 
 // LookForFailedRefunds does at once what a node does every 10 minutes.
-func (e *Engine) LookForFailedRefunds() { e.payments.Refunds.Poll(e.ctx) }
+func (eng *Engine) LookForFailedRefunds() {
+	e := instanceOf(eng)
+	e.payments.Refunds.Poll(e.ctx)
+}
 
 // Forgotten reports whether a checkout is no longer in its group's log.
-func (e *Engine) Forgotten(group int, checkout uint32) bool {
+func (eng *Engine) Forgotten(group int, checkout uint32) bool {
 	known := true
-	err := e.replicas.Reader(group).View(func(s *shard.State) { _, known = s.Checkout(checkout) })
+	err := instanceOf(eng).replicas.Reader(group).View(func(s *shard.State) { _, known = s.Checkout(checkout) })
 	return err == nil && !known
 }
 
 // SpoilPlan gives new events on a chart another seating plan, with an aisle before each seat of the first
 // row, as if an older release had created them. end restores the correct plan.
-func (e *Engine) SpoilPlan(ctx context.Context, chartID string) (end func(), err error) {
+func (eng *Engine) SpoilPlan(ctx context.Context, chartID string) (end func(), err error) {
+	e := instanceOf(eng)
 	sum, err := e.catalog.ChartSum(ctx, chartID, "")
 	if err != nil {
 		return nil, err
@@ -128,17 +137,17 @@ func (c *Cluster) BeforeLogs(f func()) { c.beforeLogs = f }
 func (c *Cluster) Reads(version uint32) { c.reads = version }
 
 // Deliver records in the log that a webhook has received a group's feed up to seq.
-func (e *Engine) Deliver(ctx context.Context, group int, hook [16]byte, seq uint64) error {
+func (eng *Engine) Deliver(ctx context.Context, group int, hook [16]byte, seq uint64) error {
 	r := propose.NewRequest()
 	r.Cmd = &shard.Deliver{Subscriber: hook, Seq: seq}
-	res, err := e.replicas.Propose(ctx, group, r, true)
+	res, err := instanceOf(eng).replicas.Propose(ctx, group, r, true)
 	return errors.Join(err, res.Err)
 }
 
 // Delivered returns how far a webhook has received a group's feed according to the log, the feed's end, and
 // how many webhooks the log knows.
-func (e *Engine) Delivered(group int, hook [16]byte) (had, end uint64, known int) {
-	err := e.replicas.Reader(group).View(func(s *shard.State) { had, end, known = s.DeliveredUpTo(hook), s.FeedEnd(), len(s.Subscribers()) })
+func (eng *Engine) Delivered(group int, hook [16]byte) (had, end uint64, known int) {
+	err := instanceOf(eng).replicas.Reader(group).View(func(s *shard.State) { had, end, known = s.DeliveredUpTo(hook), s.FeedEnd(), len(s.Subscribers()) })
 	if err != nil {
 		panic(err)
 	}
@@ -159,13 +168,15 @@ func FeedAhead(place string, by uint64) string {
 
 // StoppedWaiting reports whether a read of an event's group once gave up waiting for this process's own
 // writes.
-func (e *Engine) StoppedWaiting(ctx context.Context, event string) bool {
+func (eng *Engine) StoppedWaiting(ctx context.Context, event string) bool {
+	e := instanceOf(eng)
 	ref, err := e.catalog.Event(ctx, event)
 	return err == nil && e.replicas.GaveUp(ref.Group)
 }
 
 // LooksForLost reports whether claims of an event are checked before they are queued.
-func (e *Engine) LooksForLost(event string) bool {
+func (eng *Engine) LooksForLost(event string) bool {
+	e := instanceOf(eng)
 	ref, err := e.catalog.Event(context.Background(), event)
 	if err != nil || e.replicas.Leader(ref.Group) == nil {
 		return false
@@ -175,7 +186,8 @@ func (e *Engine) LooksForLost(event string) bool {
 }
 
 // KnowsKey reports whether an event stores a response under the key's hash, and whether it has the key's fingerprint.
-func (e *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
+func (eng *Engine) KnowsKey(event string, key inventory.Key) (known, same bool) {
+	e := instanceOf(eng)
 	ref, err := e.catalog.Event(context.Background(), event)
 	if err != nil {
 		return false, false
@@ -194,11 +206,14 @@ type Parts struct {
 	Charts   *catalog.ChartStore
 }
 
-func (e *Engine) Parts() Parts { return Parts{e.replicas, e.bundles, e.catalog, e.payments, e.charts} }
+func (eng *Engine) Parts() Parts {
+	e := instanceOf(eng)
+	return Parts{e.replicas, e.bundles, e.catalog, e.payments, e.charts}
+}
 
 // Reservation returns a reservation of the same seats of several events, for which no step was taken yet.
-func (e *Engine) Reservation(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *claims.Bundle {
-	c := &claim{e: e, holder: holder, mode: ModeDirect, ttl: ttl}
+func (eng *Engine) Reservation(holder string, ttl time.Duration, refs []*catalog.Event, seats ...uint32) *claims.Bundle {
+	c := &claim{e: instanceOf(eng), holder: holder, mode: ModeDirect, ttl: ttl}
 	for _, ref := range refs {
 		c.parts = append(c.parts, claimPart{ref: ref, item: inventory.Item{Event: ref.No, Seats: seats}})
 	}
@@ -206,19 +221,19 @@ func (e *Engine) Reservation(holder string, ttl time.Duration, refs []*catalog.E
 }
 
 // ReserveAgain is the step that holds the seats of an expired hold again when its payment arrives late.
-func (e *Engine) ReserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle) error {
-	return e.reserveAgain(ctx, ref, c, report)
+func (eng *Engine) ReserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, report *shard.Settle) error {
+	return instanceOf(eng).reserveAgain(ctx, ref, c, report)
 }
 
 // Manifest returns the beginning of a backup's manifest, without groups.
-func (e *Engine) Manifest() backup.Manifest { return e.manifest() }
+func (eng *Engine) Manifest() backup.Manifest { return instanceOf(eng).manifest() }
 
 // StallReplica keeps this node's replica of a group from applying entries until resume is called.
-func (e *Engine) StallReplica(group int) (resume func()) {
+func (eng *Engine) StallReplica(group int) (resume func()) {
 	locked, done := make(chan struct{}), make(chan struct{})
 	stall := func() { close(locked); <-done }
 	go func() {
-		if g := e.replicas.Reader(group); group == 0 {
+		if g := instanceOf(eng).replicas.Reader(group); group == 0 {
 			_ = g.ViewDirectory(func(*directory.Directory) { stall() })
 		} else {
 			_ = g.View(func(*shard.State) { stall() })

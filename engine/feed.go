@@ -85,7 +85,8 @@ type FeedPage struct {
 //
 // Bookings from versions of Usher without checkouts in the log enter the feed with the next booking,
 // cancellation or provider webhook in their group.
-func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
+func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
+	e := instanceOf(eng)
 	var invalid error
 	if q.Wait < 0 || q.Wait > maxFeedWait {
 		invalid = input.Invalid("wait", "%v is not between 0 and %v", q.Wait, maxFeedWait)
@@ -129,7 +130,7 @@ func (e *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	}
 }
 
-func (e *Engine) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
+func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
 	entries, more, err := r.Next(q.Limit)
 	if err != nil {
 		return FeedPage{}, err
@@ -166,7 +167,7 @@ func (e *Engine) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuery)
 
 // feedItem returns the feed's item for an entry. It returns nil if the booking has changed again, since a
 // later entry has that change, for the parts of a booking whose first event is in another group, and for what is out of scope.
-func (e *Engine) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
+func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
 	latest := false
 	check := func(s *shard.State) {
 		latest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
@@ -187,7 +188,7 @@ func (e *Engine) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.
 }
 
 // describeChange returns the item for an entry, or nil if its subject was forgotten.
-func describeChange(ctx context.Context, e *Engine, f *webhooks.Entry) (*FeedItem, error) {
+func describeChange(ctx context.Context, e *instance, f *webhooks.Entry) (*FeedItem, error) {
 	if f.Kind == inventory.NewsEventDeleted {
 		id, _, err := e.catalog.IDOf(ctx, f.Group, f.Event)
 		return &FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: id, News: &DeletedEvent{id, access.VenueOf(id)}}, err
@@ -223,7 +224,7 @@ type hookBody struct {
 }
 
 // hookMessage returns the webhook message for an entry of the feed, or nil if feedItem does.
-func (e *Engine) hookMessage(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
+func (e *instance) hookMessage(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
 	item, err := e.feedItem(ctx, f, scope)
 	if err != nil || item == nil {
 		return nil, err
@@ -275,7 +276,8 @@ type FailedMessageChoice struct {
 // ReplaceHookSecrets replaces the secrets that sign messages to the hook with this URL: one secret, or two during a
 // rotation. It affects only this process, so call it on every node, and pass the same secrets to the next Open. The
 // error is an *InvalidError, and contains neither the URL nor a secret.
-func (e *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error {
+func (eng *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error {
+	e := instanceOf(eng)
 	if err := e.check(context.Background()); err != nil {
 		return err
 	}
@@ -290,7 +292,8 @@ func (e *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error 
 }
 
 // FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, read errors.
-func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
+func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
 		return FailedMessagePage{}, err
 	}
@@ -312,17 +315,17 @@ func (e *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fail
 // trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
 // It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
 // *InvalidError, consensus errors.
-func (e *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
-	return e.changeFailedMessages(ctx, &which, shard.AsideRetry)
+func (eng *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
 }
 
 // DropMessages removes failed messages without sending them. It returns how many it removed. Errors: *InvalidError,
 // consensus errors.
-func (e *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
-	return e.changeFailedMessages(ctx, &which, shard.AsideDrop)
+func (eng *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
 }
 
-func (e *Engine) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, step shard.AsideStep) (int, error) {
+func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, step shard.AsideStep) (int, error) {
 	if err := e.check(ctx); err != nil {
 		return 0, err
 	}
@@ -341,9 +344,4 @@ func (e *Engine) changeFailedMessages(ctx context.Context, which *FailedMessageC
 }
 
 // Integrations returns the webhooks and allowed origins that venues set for themselves.
-func (e *Engine) Integrations() *integration.Service {
-	if e == nil {
-		return nil
-	}
-	return e.integrations
-}
+func (eng *Engine) Integrations() *integration.Service { return instanceOf(eng).integrations }

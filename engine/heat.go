@@ -52,31 +52,37 @@ type HeatFocus = heat.Focus
 // HeatViewer is a person who is viewing an event. It counts in the event's heat until Close. It must not be used
 // concurrently.
 type HeatViewer struct {
-	e      *Engine
+	impl any // *heatViewer, hidden to keep builds fast: see instance.go
+}
+
+type heatViewer struct {
+	e      *instance
 	ref    *catalog.Event
 	viewer *heat.Viewer
 	focus  HeatFocus
 }
 
 // HeatViewer creates a viewer of an event, with no focus yet.
-func (e *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, error) {
+func (eng *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
 	}
-	return &HeatViewer{e: e, ref: ref, viewer: e.heat.Viewer(ref.HeatKey(), ref.Shape)}, nil
+	return &HeatViewer{&heatViewer{e: e, ref: ref, viewer: e.heat.Viewer(ref.HeatKey(), ref.Shape)}}, nil
 }
 
 // Look sets the viewer's focus, which is unchanged after an error. Errors: *InvalidError, *UnknownSeatError,
 // ErrUnknownSection, ErrClosed. If too many events are active, the focus is silently not counted.
-func (v *HeatViewer) Look(at Sight) error { return v.LookAs(1, at) }
+func (viewer *HeatViewer) Look(at Sight) error { return viewer.LookAs(1, at) }
 
 // maxCrowd keeps the counts of viewers, which have 32 bits, far from overflowing.
 const maxCrowd = 1 << 24
 
 // LookAs is Look for a viewer that stands for 1…2²⁴ people with the same sight, at the cost of one.
-func (v *HeatViewer) LookAs(people int, at Sight) error {
+func (viewer *HeatViewer) LookAs(people int, at Sight) error {
+	v := viewer.impl.(*heatViewer)
 	if people < 1 || people > maxCrowd {
 		return input.Invalid("people", "%d is not between 1 and %d", people, maxCrowd)
 	}
@@ -99,10 +105,10 @@ func (v *HeatViewer) LookAs(people int, at Sight) error {
 }
 
 // Focus returns the viewer's current focus.
-func (v *HeatViewer) Focus() HeatFocus { return v.focus }
+func (viewer *HeatViewer) Focus() HeatFocus { return viewer.impl.(*heatViewer).focus }
 
 // Close removes the viewer from the event's heat.
-func (v *HeatViewer) Close() { v.viewer.Close() }
+func (viewer *HeatViewer) Close() { viewer.impl.(*heatViewer).viewer.Close() }
 
 // Focus finds the sight in a chart, such as SeatMap.Chart, that has this shape. Errors: *InvalidError, *UnknownSeatError,
 // ErrUnknownSection.
@@ -144,35 +150,42 @@ type (
 // HeatFrames produces frames that say how contested an event's seats are, for a group of subscribers. Send Classes to
 // each new subscriber, and each result of Next to all of them. It must not be used concurrently, and needs no Close.
 type HeatFrames struct {
-	e      *Engine
+	impl any // *heatFrames, hidden to keep builds fast: see instance.go
+}
+
+type heatFrames struct {
+	e      *instance
 	ref    *catalog.Event
 	frames *heat.Frames
 }
 
 // HeatFrames begins with the event's current heat.
-func (e *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames, error) {
+func (eng *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
 	}
-	f := &HeatFrames{e: e, ref: ref, frames: heat.NewFrames(ref.Shape)}
+	f := &heatFrames{e: e, ref: ref, frames: heat.NewFrames(ref.Shape)}
 	e.heat.Next(ref.HeatKey(), f.frames, max(ref.Shape.Seats(), ref.Shape.Sections()))
-	return f, nil
+	return &HeatFrames{f}, nil
 }
 
 // Classes returns the classes that were sent so far.
-func (f *HeatFrames) Classes() HeatClasses { return f.frames.Snapshot() }
+func (frames *HeatFrames) Classes() HeatClasses { return frames.impl.(*heatFrames).frames.Snapshot() }
 
 // Next returns the classes that have changed since the last frame. Its size is limited: the remaining
 // changes follow in later frames.
-func (f *HeatFrames) Next() HeatChange {
+func (frames *HeatFrames) Next() HeatChange {
+	f := frames.impl.(*heatFrames)
 	return f.e.heat.Next(f.ref.HeatKey(), f.frames, heat.FrameSeats)
 }
 
 // Looks returns the state of the viewers' foci, all at one moment, and the number of the event's viewers.
 // It returns the errors of SeatMap.
-func (f *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int, err error) {
+func (frames *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int, err error) {
+	f := frames.impl.(*heatFrames)
 	var available func(uint32) bool
 	if len(foci) > 0 {
 		if available, err = availability(f.ref); err != nil {
@@ -184,7 +197,7 @@ func (f *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int, err
 }
 
 // Sections returns the number of sections in Classes.
-func (f *HeatFrames) Sections() int { return f.ref.Shape.Sections() }
+func (frames *HeatFrames) Sections() int { return frames.impl.(*heatFrames).ref.Shape.Sections() }
 
 // MaxHeatSeats is the most seats in a HeatReport.
 const MaxHeatSeats = 200
@@ -206,7 +219,8 @@ type (
 
 // Heat reports an event's contention, with the most contested seats: 0 ≤ seats ≤ MaxHeatSeats. It scans
 // every seat: call it about once a second and share the result.
-func (e *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatReport, error) {
+func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatReport, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 // *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
 // ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed,
 // ErrUnknownChannel, ErrNoPlan, idempotency errors, and consensus errors.
-func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
+func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return h, err
 	}
@@ -31,7 +32,7 @@ func (e *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
 // hold takes a claim whose caller waits through all steps. It begins again if this node's view of an event was out of date.
-func (c *claim) hold(ctx context.Context, e *Engine, r *HoldRequest, h *Hold) error {
+func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) error {
 	for try, approved, confirmed := 1, false, false; ; try++ {
 		c.reset(e)
 		c.approved, c.confirmed, c.buyer = approved, confirmed, limitsCaller(ctx, e.replicas)

@@ -24,7 +24,8 @@ import (
 // Release frees a hold's seats. If the hold is being paid for, the payment is refunded. Releasing a released or expired
 // hold is not an error. Errors: ErrAlreadyBooked if it was booked; ErrStaleFencingToken if the token is not the hold's;
 // ErrTokenRequired for a lease without its token.
-func (e *Engine) Release(ctx context.Context, r ReleaseRequest) error {
+func (eng *Engine) Release(ctx context.Context, r ReleaseRequest) error {
+	e := instanceOf(eng)
 	ref, cmd, req, err := e.releaseRequest(ctx, &r)
 	if err != nil {
 		return err
@@ -38,7 +39,7 @@ func (e *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 
 // releaseRequest checks the request, and resolves its names to numbers. Releases are as frequent as claims, so they
 // bypass commit, whose command would be an allocation.
-func (e *Engine) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *catalog.Event, cmd shard.Release, req *propose.Request, err error) {
+func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *catalog.Event, cmd shard.Release, req *propose.Request, err error) {
 	if ref, cmd.Hold, err = e.find(ctx, catalog.HoldID(r.HoldID)); err != nil {
 		return nil, cmd, nil, err
 	}
@@ -60,7 +61,8 @@ func (e *Engine) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *ca
 
 // ReleaseMany releases many holds at once, and returns one error for each, in their order: what Release would
 // return. The releases are independent of each other. It is to Release what HoldMany is to Hold.
-func (e *Engine) ReleaseMany(ctx context.Context, rs []ReleaseRequest) []error {
+func (eng *Engine) ReleaseMany(ctx context.Context, rs []ReleaseRequest) []error {
+	e := instanceOf(eng)
 	errs := make([]error, len(rs))
 	var groups []*groupReleases
 	for i := range rs {
@@ -93,7 +95,7 @@ type groupReleases struct {
 }
 
 // finish waits for the results, and writes the errors of those that have failed.
-func (g *groupReleases) finish(ctx context.Context, e *Engine, errs []error) {
+func (g *groupReleases) finish(ctx context.Context, e *instance, errs []error) {
 	g.proposed.Wait(ctx, func(*propose.Request) bool { return true })
 	released := make([]shard.Release, 0, len(g.requests))
 	for i, r := range g.requests {
@@ -114,7 +116,8 @@ func (g *groupReleases) finish(ctx context.Context, e *Engine, errs []error) {
 // time. Errors: *NotExtendableError if the hold already lasts as long as it may; ErrHoldExpired or ErrHoldReleased if it has ended;
 // ErrStaleFencingToken if the token is not the hold's, or one of its seats has been granted again since;
 // ErrPaymentOpen while the hold is being paid; ErrAlreadyBooked; ErrUnknownHold.
-func (e *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
+func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID),
 		input.Required("fencing_token", r.FencingToken != 0 || len(r.FencingTokens) > 0), checkTTL("ttl_seconds", r.TTL), checkLongHold(orBackground(ctx), r.TTL))
 	if err != nil {
@@ -152,7 +155,8 @@ func (e *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being
 // paid; ErrHoldExpired, ErrHoldReleased or ErrStaleFencingToken if it has ended or was replaced; ErrTokenRequired for a lease
 // without its token; ErrIdempotencyShare once a buyer has used three quarters of its share; ErrAlreadyBooked; ErrUnknownHold.
-func (e *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
+func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.HoldID(r.HoldID))
 	if err != nil {
 		return Hold{}, err
@@ -198,7 +202,7 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 		old, _ = v.Inventory().HoldInfo(cmd.Hold)
 		terms := v.Office.PriceTerms(v.No, cmd.Hold)
 		sale, err := billing.Compute(v.Event, old.Seats, &terms)
-		has, voucher, wanted = sale.Bill, terms.Voucher, r.applyTo(v.Event, old.Seats, sale.Bill, terms.Voucher)
+		has, voucher, wanted = sale.Bill, terms.Voucher, applyHoldChange(r, v.Event, old.Seats, sale.Bill, terms.Voucher)
 		if r.AtCounter {
 			wanted.Channels = slices.Concat(r.Channels, v.Inventory().ChannelsOf(cmd.Hold, old.Seats))
 		}
@@ -272,8 +276,8 @@ func refuseRise(v txn.View, old *inventory.HoldInfo, cmd *boxoffice.ChangeHold) 
 	return cmp.Or[error](err, &PricesChangedError{EventID: v.ID, Amount: sale.Total()})
 }
 
-// applyTo returns the claim for what a hold has after the change. bill is nil if the hold has neither prices nor ticket types.
-func (r *HoldChange) applyTo(ref *catalog.Event, seats []uint32, bill *pricing.Bill, voucher string) HoldRequest {
+// applyHoldChange returns the claim for what a hold has after the change. bill is nil if the hold has neither prices nor ticket types.
+func applyHoldChange(r *HoldChange, ref *catalog.Event, seats []uint32, bill *pricing.Bill, voucher string) HoldRequest {
 	out := HoldRequest{
 		EventID: ref.ID, Voucher: *cmp.Or(r.Voucher, &voucher), ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken,
 		AtCounter: r.AtCounter,
@@ -327,7 +331,8 @@ func buyerTTLOfHold(ctx context.Context, ref *catalog.Event, n uint32) (int64, e
 // something on the holder's behalf. The result is linearizable. The token of a booked hold stays valid
 // until the booking is cancelled. Errors: ErrStaleFencingToken if the token is not the hold's, or one of
 // its seats has been granted again since; ErrHoldExpired; ErrHoldReleased; ErrUnknownHold.
-func (e *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold, error) {
+func (eng *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.HoldID(holdID), input.Required("token", token != 0))
 	if err != nil {
 		return Hold{}, err

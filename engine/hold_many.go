@@ -36,9 +36,9 @@ type HoldResult struct {
 // Up to 32 holds of a call are allocated together, so one that is kept for long keeps the memory of the others.
 //
 // If ctx ends, HoldMany returns at once. For each error, OutcomeOf then reports whether the claim took effect.
-func (e *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
+func (eng *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 	results := make([]HoldResult, len(rs))
-	call := &holdCall{e: e, ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) { results[i] = r }}
+	call := &holdCall{e: instanceOf(eng), ctx: ctx, rs: rs, deliver: func(i int, r HoldResult) { results[i] = r }}
 	if last := call.start(); last != nil {
 		last.Wait(ctx)
 	}
@@ -54,15 +54,15 @@ func (e *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult {
 // be called before HoldAsync returns, and on several goroutines at the same time. It should not block, because
 // that delays the call's other results. rs and its slices must not change until the last
 // result.
-func (e *Engine) HoldAsync(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
-	e.asyncCall(ctx, rs, answer).startAsync()
+func (eng *Engine) HoldAsync(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
+	instanceOf(eng).asyncCall(ctx, rs, answer).startAsync()
 }
 
 // HoldAsyncFor is HoldAsync for the requests of different callers, which still share batches and log entries. rs[i] is made by
 // CallerFrom(callers[i]), with that caller's API key, limits and idempotency keys. Nothing else of callers[i] is used: ctx ends the
 // call, and has all other values. Unless there is a context for each request, all requests get an *InvalidError.
-func (e *Engine) HoldAsyncFor(ctx context.Context, callers []context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
-	call := e.asyncCall(ctx, rs, answer)
+func (eng *Engine) HoldAsyncFor(ctx context.Context, callers []context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) {
+	call := instanceOf(eng).asyncCall(ctx, rs, answer)
 	if len(callers) != len(rs) || slices.Contains(callers, nil) {
 		call.reject(input.Invalid("callers", "must have a context for each of the %d requests", len(rs)))
 		return
@@ -74,7 +74,7 @@ func (e *Engine) HoldAsyncFor(ctx context.Context, callers []context.Context, rs
 	call.startAsync()
 }
 
-func (e *Engine) asyncCall(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) *holdCall {
+func (e *instance) asyncCall(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) *holdCall {
 	if answer == nil {
 		answer = func(int, HoldResult) {}
 	}
@@ -86,7 +86,7 @@ func (e *Engine) asyncCall(ctx context.Context, rs []HoldRequest, answer func(i 
 
 // holdCall is a call of HoldMany, HoldAsync or HoldAsyncFor.
 type holdCall struct {
-	e       *Engine
+	e       *instance
 	ctx     context.Context
 	rs      []HoldRequest
 	callers []claimCaller  // one for each request, or one for all

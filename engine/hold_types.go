@@ -256,14 +256,14 @@ func appendPlaces(ids []string, r *catalog.Event, codes []uint32) (_ []string, a
 // holdParts is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
 // for the breakdown, so it is computed lazily.
 type holdParts struct {
-	known *Price         // if nil, it is computed from the price list in usual
-	usual *catalog.Event // the event, if each seat costs what its price list says; nil: nothing costs anything
+	known *Price // if nil, it is computed from the price list in usual
+	usual any    // the *catalog.Event, if each seat costs what its price list says; nil: nothing costs anything
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
 // the engine returned them.
 func (h *Hold) Price() *Price {
-	ref := h.parts.usual
+	ref, _ := h.parts.usual.(*catalog.Event)
 	if h.parts.known != nil || ref == nil {
 		return h.parts.known
 	}

@@ -19,8 +19,8 @@ import (
 )
 
 // HoldByID returns a hold. An ended hold can be read for 24 hours of log time. Errors: ErrUnknownHold, read errors.
-func (e *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
-	ref, n, err := e.find(ctx, catalog.HoldID(holdID))
+func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
+	ref, n, err := instanceOf(eng).find(ctx, catalog.HoldID(holdID))
 	if err != nil {
 		return Hold{}, err
 	}
@@ -62,8 +62,8 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 		record, _ := ev.Hold(n)
 		h, seats = Hold{HoldID: v.HoldID(n), offer: record.Offer()}, info.Seats
-		if h.set(v.Event, &info, ev.Token(n), ev.Version(), v.Now); pays {
-			h.addPayment(v.Event, &paid)
+		if setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now); pays {
+			addHoldPayment(&h, v.Event, &paid)
 		}
 		if res == nil && info.State == inventory.HoldReleased {
 			if next := v.Office.ReplacedBy(v.No, n); next != 0 {
@@ -76,12 +76,12 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 		if h.Status == HoldHeld {
 			h.setExtendable(s.ExtendableUntil(v.No, n, buyer), h.ExpiresAt.UnixMilli())
-			h.addWarnings(v.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
+			addHoldWarnings(&h, v.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 		return nil
 	})
 	if err == nil {
-		err = h.addPrice(ctx, ref, n, seats, &bundle)
+		err = addHoldPrice(ctx, &h, ref, n, seats, &bundle)
 	}
 	if err != nil {
 		return Hold{}, nil, err
@@ -90,8 +90,8 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	return h, seats, nil
 }
 
-// addPrice sets a hold's price from what the log has, and the items of a bundle.
-func (h *Hold) addPrice(ctx context.Context, ref *catalog.Event, n uint32, seats []uint32, bundle *shard.BundleInfo) error {
+// addHoldPrice sets a hold's price from what the log has, and the items of a bundle.
+func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, seats []uint32, bundle *shard.BundleInfo) error {
 	if bundle.Number == 0 {
 		s, err := billing.OfHold(ctx, ref, n, seats)
 		if s.Bill != nil {
@@ -106,7 +106,7 @@ func (h *Hold) addPrice(ctx context.Context, ref *catalog.Event, n uint32, seats
 	h.Items = convert(parts, holdItem)
 	for _, p := range parts {
 		if h.Status == HoldHeld && p.Event.ID != ref.ID {
-			h.addWarnings(p.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
+			addHoldWarnings(h, p.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 	}
 	if h.Amount, h.parts.known, _, err = billing.OfParts(ctx, parts); errors.Is(err, ErrUnknownHold) {
@@ -121,9 +121,9 @@ func holdItem(p records.Part) HoldItem {
 	return it
 }
 
-// set sets the fields that follow from the hold's record. It leaves HoldID, the payment and the price to the caller, and
+// setHold sets the fields that follow from the hold's record. It leaves HoldID, the payment and the price to the caller, and
 // SeatIDs if the caller has set them. now is the log time of the response, in unix ms.
-func (h *Hold) set(ref *catalog.Event, info *inventory.HoldInfo, token, version uint64, now int64) {
+func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, version uint64, now int64) {
 	if h.SeatIDs == nil {
 		h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
 	}
@@ -146,8 +146,8 @@ func (h *Hold) setExtendable(limit, expires int64) {
 	}
 }
 
-// addWarnings warns if the hold outlasts one of its events. Times are in unix ms. A usual claim pays only for the comparison.
-func (h *Hold) addWarnings(ref *catalog.Event, now, expires int64) {
+// addHoldWarnings warns if the hold outlasts one of its events. Times are in unix ms. A usual claim pays only for the comparison.
+func addHoldWarnings(h *Hold, ref *catalog.Event, now, expires int64) {
 	if inventory.IsLong(expires - now) {
 		h.Warnings = append(h.Warnings, ref.Settings.HoldWarnings(ref.ID, now, expires)...)
 	}
@@ -157,8 +157,8 @@ var holdStatus = [...]HoldStatus{
 	inventory.HoldHeld: HoldHeld, inventory.HoldBooked: HoldBooked, inventory.HoldReleased: HoldReleased, inventory.HoldExpired: HoldExpired,
 }
 
-// addPayment adds the latest checkout to a hold.
-func (h *Hold) addPayment(ref *catalog.Event, c *shard.CheckoutInfo) {
+// addHoldPayment adds the latest checkout to a hold.
+func addHoldPayment(h *Hold, ref *catalog.Event, c *shard.CheckoutInfo) {
 	if h.Status == HoldHeld && c.State == shard.CheckoutPaying {
 		h.Status = HoldPaying
 	}
@@ -220,7 +220,8 @@ type HoldPage struct {
 // Holds lists a holder's active holds, including those being paid for. A multi-event hold is in the list of each event,
 // and once in the list of all events. There is no index by holder: the list of all events scans all holds, a few at a
 // time. Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (e *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err error) {
+func (eng *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err error) {
+	e := instanceOf(eng)
 	q.HolderID, err = input.Holder(q.HolderID)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), err); err != nil {
 		return HoldPage{}, err

@@ -93,7 +93,8 @@ type ImportResult struct {
 //
 // The returned error applies to the whole call: *InvalidError for their number, consensus errors. Items before it may
 // have been imported.
-func (e *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportResult, error) {
+func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportResult, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -143,7 +144,7 @@ func (m *importer) checkCurrencies(b *importBatch) {
 }
 
 type importer struct {
-	e       *Engine
+	e       *instance
 	results []ImportResult
 	batches []*importBatch
 	seen    map[[2]string]int         // items by event and order reference

@@ -58,8 +58,8 @@ type Invited struct {
 
 // Invite adds invitations to an invitation-only waiting room. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
 // ErrTooManyInvitations, and consensus errors.
-func (e *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
-	room, err := e.invitedRoom(ctx, r.EventID)
+func (eng *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
+	room, err := instanceOf(eng).invitedRoom(ctx, r.EventID)
 	if err != nil {
 		return Invited{}, err
 	}
@@ -75,7 +75,7 @@ func (e *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
 }
 
 // invitedRoom returns the event's waiting room, which must be for invited people only.
-func (e *Engine) invitedRoom(ctx context.Context, eventID string) (*catalog.Room, error) {
+func (e *instance) invitedRoom(ctx context.Context, eventID string) (*catalog.Room, error) {
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err == nil && !room.Invited {
 		err = input.Invalid("event_id", "the waiting room of %s is open to everyone: invitations need a waiting room with invited_only", eventID)
@@ -119,8 +119,8 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 
 // WithdrawInvitation removes an invitation. If its holder has used no other one, the holder's place in the queue or
 // admission ends. What the holder has held or booked stays. Errors: ErrUnknownInvitation, and those of Invite.
-func (e *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) error {
-	room, err := e.invitedRoom(ctx, eventID)
+func (eng *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) error {
+	room, err := instanceOf(eng).invitedRoom(ctx, eventID)
 	if err != nil {
 		return err
 	}
@@ -146,7 +146,8 @@ type InvitationPage struct {
 
 // Invitations returns a page of a waiting room's invitations. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
 // and read errors.
-func (e *Engine) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
+func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
+	e := instanceOf(eng)
 	room, err := e.invitedRoom(ctx, q.EventID)
 	if err != nil {
 		return InvitationPage{}, err

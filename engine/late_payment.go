@@ -20,7 +20,7 @@ import (
 const lateTTL = time.Minute
 
 // checkoutShop implements checkout.Shop for package checkout.
-type checkoutShop struct{ e *Engine }
+type checkoutShop struct{ e *instance }
 
 // CheckoutNames implements checkout.Shop.
 func (s checkoutShop) CheckoutNames(ctx context.Context, group int, event, hold uint32) (checkout.Names, error) {
@@ -52,7 +52,7 @@ func (s checkoutShop) ReserveAgain(ctx context.Context, group int, c *shard.Chec
 //
 // The process may crash before s is in the log. The next call then finds the same hold by its key, or makes
 // a new one if that has expired.
-func (e *Engine) reserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, s *shard.Settle) error {
+func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, s *shard.Settle) error {
 	money := s.Word == shard.ReportAuthorized || s.Word == shard.ReportCaptured
 	if c.State != shard.CheckoutLapsed || !money {
 		return nil
@@ -107,7 +107,7 @@ func undecided(err error) bool {
 
 // claimAgain returns a claim for the seats of an ended hold over several events, or nil if the hold was for
 // one event. The error is ErrUnknownHold if the hold's record is gone.
-func (e *Engine) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32) (*claim, error) {
+func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32) (*claim, error) {
 	info, b, err := e.readEndedHold(ctx, ref, hold)
 	if err != nil || info.Number != 0 && info.Bundle == 0 {
 		return nil, err
@@ -138,7 +138,7 @@ func (e *Engine) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32
 
 // readEndedHold reads an ended hold and its bundle. It returns an error while some group does not know of
 // the end yet, since the seats are still held there.
-func (e *Engine) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, b shard.BundleInfo, err error) {
+func (e *instance) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, b shard.BundleInfo, err error) {
 	read := func(s *shard.State) {
 		info, _ = s.Event(ref.No).HoldInfo(hold)
 		b, _ = s.Bundle(info.Bundle)

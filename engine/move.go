@@ -78,7 +78,8 @@ func (r *MoveRequest) change(booking uint32) (*bookings.Change, func(*catalog.Ev
 
 // PreviewMove returns what MoveBooking would charge or refund, and changes nothing. It ignores the request's payment, and keeps no
 // seats. Errors: as MoveBooking, but none about payments, and read errors.
-func (e *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Preview, error) {
+func (eng *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Preview, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return ledger.Preview{}, err
@@ -107,7 +108,8 @@ type AreaMove struct {
 // ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a multi-event
 // booking, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
 // See ErrRemembered for payments that the caller has taken itself.
-func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
+func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
+	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID))
 	if err != nil {
 		return Booking{}, err
@@ -137,7 +139,7 @@ func (e *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error
 
 // awaitMovePayment waits until this node's replica knows how a move ended that had to be paid. It returns nil if the move
 // was made.
-func (e *Engine) awaitMovePayment(ctx context.Context, ref *catalog.Event, move uint32) error {
+func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, move uint32) error {
 	var info boxoffice.MoveInfo
 	var outcome error
 	ended := func() bool {

@@ -20,7 +20,8 @@ type OnSale struct {
 
 // OnSale returns the live figures of an event's sale. It may be polled every second: its cost does not depend on how many have
 // booked or wait. [Engine.Stale] says whether they may be old. Errors: ErrUnknownEvent, and read errors.
-func (e *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
+func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return OnSale{}, err
@@ -50,7 +51,8 @@ func (e *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 
 // SaleSummary returns the revenue, the demand and the history of an event's sale. It costs as much as the event's report, whose
 // cache it shares. Errors: *InvalidError, ErrUnknownEvent, and read errors.
-func (e *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale.Summary, error) {
+func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale.Summary, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(q.EventID))
 	if err == nil {
 		err = input.InRange("minutes", q.Minutes, 0, onsale.MaxMinutes)
@@ -77,7 +79,7 @@ func (e *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale
 }
 
 // addRoom adds a sale's waiting room, and the places of those of its events that are published.
-func (e *Engine) addRoom(ctx context.Context, sale *events.SummarizedSale) error {
+func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) error {
 	room, err := e.events.Room(ctx, sale.Event)
 	if err != nil {
 		return err

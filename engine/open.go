@@ -61,7 +61,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	if cfg.Clock == nil {
 		cfg.Clock = clock.System()
 	}
-	e := &Engine{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
+	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
+	e.impl = e
 	e.sandboxLog.Store(sandboxLog)
 	e.replicas = replicas.New(e, cfg.Cluster == nil)
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
@@ -98,11 +99,11 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.payments.Open()
 	close(e.opened)
 	e.startJobs()
-	return e, nil
+	return &e.Engine, nil
 }
 
 // open registers the metrics, and opens the replicas and the outbox.
-func (e *Engine) open(ctx context.Context) error {
+func (e *instance) open(ctx context.Context) error {
 	node := raftfsm.Config{
 		Dir: e.cfg.Dir, InMemory: e.cfg.inMemory, Groups: e.cfg.Groups, LogStore: store.Kind(e.cfg.LogStore),
 		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Tracer: e.replicas.Tracer, OnSuspend: e.forgetEvents,
@@ -147,7 +148,7 @@ func (e *Engine) open(ctx context.Context) error {
 }
 
 // startJobs starts all background work.
-func (e *Engine) startJobs() {
+func (e *instance) startJobs() {
 	for _, n := range e.replicas.Nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}
@@ -181,9 +182,9 @@ func (e *Engine) startJobs() {
 func init() {
 	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
 	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
-	testhook.Jobs = func(engine any) *jobs.Scheduler { return engine.(*Engine).jobs.Scheduler }
+	testhook.Jobs = func(engine any) *jobs.Scheduler { return instanceOf(engine.(*Engine)).jobs.Scheduler }
 	testhook.Groups = func(engine any) (all []testhook.Group) {
-		for _, n := range engine.(*Engine).replicas.Nodes() {
+		for _, n := range instanceOf(engine.(*Engine)).replicas.Nodes() {
 			for no := range n.Groups() {
 				all = append(all, n.Group(no))
 			}
@@ -193,7 +194,7 @@ func init() {
 }
 
 // endIfStopped ends the engine if replica n stops.
-func (e *Engine) endIfStopped(n *raftfsm.Node) {
+func (e *instance) endIfStopped(n *raftfsm.Node) {
 	select {
 	case <-n.Done():
 		e.end(n.Err())
@@ -205,7 +206,8 @@ func (e *Engine) endIfStopped(n *raftfsm.Node) {
 // call of Close has returned, the data directory is unlocked and the engine's caches are freed. Further
 // calls do nothing. Close waits for the disk and for your own code, such as a payment provider. A node of a
 // cluster gives up its leadership even if these never return.
-func (e *Engine) Close() (err error) {
+func (eng *Engine) Close() (err error) {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return errNotOpened
 	}
@@ -222,13 +224,13 @@ const (
 )
 
 // leaveCluster stops a node of a cluster. Other replicas are left running, since no other process could take over.
-func (e *Engine) leaveCluster() {
+func (e *instance) leaveCluster() {
 	if nodes := e.replicas.Nodes(); !e.replicas.Alone() && len(nodes) > 0 {
 		nodes[0].Stop()
 	}
 }
 
-func (e *Engine) close() error {
+func (e *instance) close() error {
 	blocked := time.AfterFunc(flushGrace, e.leaveCluster)
 	defer blocked.Stop()
 	e.access.AwaitEnds()
@@ -258,7 +260,7 @@ func (e *Engine) close() error {
 
 // forgetEvents clears all caches of events, so that a closed engine keeps little memory and an engine that
 // is no longer ready does not serve from them.
-func (e *Engine) forgetEvents() {
+func (e *instance) forgetEvents() {
 	e.catalog.Forget()
 	e.lines.Clear()
 	e.queues.Forget()

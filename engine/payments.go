@@ -80,7 +80,8 @@ type EndedPaymentPage struct {
 // OpenPayments lists the payments that need another step by their provider. A payment that takes a step while the pages
 // are read may be listed twice. Providers that can list failed refunds are asked for them, for at most 5 s. Errors:
 // *InvalidError, read errors.
-func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPaymentPage, err error) {
+func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPaymentPage, err error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return OpenPaymentPage{}, err
 	}
@@ -113,7 +114,8 @@ func (e *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPay
 
 // EndedPayments lists the payments that operators resolved with EndPayment. They are kept forever. Errors:
 // *InvalidError, read errors.
-func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedPaymentPage, err error) {
+func (eng *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedPaymentPage, err error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return EndedPaymentPage{}, err
 	}
@@ -133,7 +135,8 @@ func (e *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedP
 // PaymentMismatches compares the providers' payments with the bookings, and lists those that have no booking or an unknown
 // refund. Call it after a restore, until Next is empty. Each call asks a provider for one page, and a payment may be on
 // several. Read-only. Errors: *InvalidError, the provider's errors, read errors.
-func (e *Engine) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
+func (eng *Engine) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx); err != nil {
 		return ledger.MismatchPage{}, err
 	}
@@ -156,7 +159,8 @@ type EndPaymentRequest struct {
 //
 // Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking, or a
 // dispute withholds its refund.
-func (e *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
+func (eng *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return Payment{}, err
 	}
@@ -190,7 +194,8 @@ type NoticeResult struct {
 //
 // A webhook is only a hint: Usher asks the provider for the payment's current state. Webhooks may therefore be
 // duplicated, reordered or lost without harm.
-func (e *Engine) PaymentNotice(ctx context.Context, method string, h http.Header, body []byte) (NoticeResult, error) {
+func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Header, body []byte) (NoticeResult, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return NoticeResult{}, err
 	}
@@ -200,7 +205,8 @@ func (e *Engine) PaymentNotice(ctx context.Context, method string, h http.Header
 
 // TrustsCaller reports whether a payment method records money that was collected elsewhere, and so is only for operators: see
 // [payment.Believer].
-func (e *Engine) TrustsCaller(method string) bool {
+func (eng *Engine) TrustsCaller(method string) bool {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return false
 	}

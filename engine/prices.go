@@ -103,7 +103,8 @@ type Quote struct {
 //
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
 // a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel, ErrNoPlan, read errors.
-func (e *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err error) {
+func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err error) {
+	e := instanceOf(eng)
 	c := &claim{e: e}
 	if r.HolderID != "" {
 		c.holder, err = input.Holder(r.HolderID)
@@ -221,7 +222,8 @@ type VoucherUse struct {
 
 // HasReservedType reports whether one of these tickets is of a type in an event's ReservedTypes. It reads only this replica, and
 // is false for an event that is unknown there.
-func (e *Engine) HasReservedType(ctx context.Context, eventID string, tickets []TicketRequest) bool {
+func (eng *Engine) HasReservedType(ctx context.Context, eventID string, tickets []TicketRequest) bool {
+	e := instanceOf(eng)
 	if e.check(ctx) != nil {
 		return false
 	}
@@ -242,9 +244,9 @@ const MaxVouchers = vouchers.Max // 200,000
 var ErrTooManyVouchers = boxoffice.ErrTooManyVouchers
 
 // Vouchers returns all vouchers of an event, ordered by code. Errors: ErrUnknownEvent, read errors.
-func (e *Engine) Vouchers(ctx context.Context, eventID string) (list []VoucherUse, _ error) {
+func (eng *Engine) Vouchers(ctx context.Context, eventID string) (list []VoucherUse, _ error) {
 	for q, more := (VoucherQuery{EventID: eventID}), true; more; more = q.After != "" {
-		page, err := e.ListVouchers(ctx, q)
+		page, err := eng.ListVouchers(ctx, q)
 		if err != nil {
 			return nil, err
 		}
@@ -270,8 +272,8 @@ type VoucherPage struct {
 }
 
 // ListVouchers returns a page of an event's vouchers. Errors: *InvalidError, ErrUnknownEvent, read errors.
-func (e *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPage, error) {
-	return read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (page VoucherPage, err error) {
+func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPage, error) {
+	return read(ctx, instanceOf(eng), catalog.EventID(q.EventID), func(v txn.View, _ uint32) (page VoucherPage, err error) {
 		var list []CodedVoucher
 		if code := pricing.Code(q.Code); q.Code == "" {
 			list, page.Next, err = vouchers.Page(v, q.After, cmp.Or(q.Limit, max(1000, len(v.Settings.Vouchers))))
@@ -306,7 +308,8 @@ type AddedVouchers struct {
 // changes. Nothing is added if one is invalid. A long list takes several log entries, so after an error with OutcomeUnknown a part
 // of it may have been added: retry. Errors: *InvalidError, ErrUnknownEvent, ErrTooManyVouchers, *quota.Error, idempotency
 // errors, and consensus errors.
-func (e *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVouchers, error) {
+func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVouchers, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
 		return AddedVouchers{}, err
@@ -328,8 +331,8 @@ type VoucherWithdrawal struct {
 // WithdrawVouchers withdraws vouchers, whether they came with the event's settings or from AddVouchers, and returns how many of
 // them the event had. No limit prevents that. Holds and bookings keep their discounts. Errors: ErrUnknownEvent, idempotency errors,
 // and consensus errors, as for AddVouchers.
-func (e *Engine) WithdrawVouchers(ctx context.Context, r VoucherWithdrawal) (int, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+func (eng *Engine) WithdrawVouchers(ctx context.Context, r VoucherWithdrawal) (int, error) {
+	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
 		return 0, err
 	}

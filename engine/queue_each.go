@@ -17,7 +17,8 @@ import (
 // answer is called once for each request, with its index and what Join would return. So a request that is rejected, or whose event
 // has no leader, neither fails nor delays the others. answer may be called on several goroutines at the same time, should not
 // block, and must not change what a place points to. JoinEach returns after the last call.
-func (e *Engine) JoinEach(ctx context.Context, callers []context.Context, rs []JoinRequest, answer func(i int, p Place, err error)) {
+func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs []JoinRequest, answer func(i int, p Place, err error)) {
+	e := instanceOf(eng)
 	c := &joinCall{placesCall{e: e, ctx: ctx, method: "JoinEach", answer: answer}, callers, rs}
 	err := e.check(ctx)
 	if err == nil && (len(callers) != len(rs) || slices.Contains(callers, nil)) {
@@ -37,7 +38,8 @@ func (e *Engine) JoinEach(ctx context.Context, callers []context.Context, rs []J
 }
 
 // QueuePlaces is QueuePlace for many tickets, of any waiting rooms. It calls answer as JoinEach does.
-func (e *Engine) QueuePlaces(ctx context.Context, tickets []string, answer func(i int, p Place, err error)) {
+func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer func(i int, p Place, err error)) {
+	e := instanceOf(eng)
 	c := &placesCall{e: e, ctx: ctx, method: "QueuePlaces", answer: answer}
 	var rooms byRoom[*queue.Room, queued]
 	err := e.check(ctx)
@@ -56,7 +58,7 @@ func (e *Engine) QueuePlaces(ctx context.Context, tickets []string, answer func(
 }
 
 // cachedRoom returns the waiting room of an event that everybody may see, or nil if finding it might have to wait.
-func (e *Engine) cachedRoom(eventID string) *catalog.Room {
+func (e *instance) cachedRoom(eventID string) *catalog.Room {
 	if ref := e.catalog.Cached(eventID); ref != nil && !ref.Settings.Unpublished {
 		return ref.Room.Load()
 	}
@@ -91,7 +93,7 @@ func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
 
 // placesCall is a call of QueuePlaces, or a part of a joinCall.
 type placesCall struct {
-	e       *Engine
+	e       *instance
 	ctx     context.Context
 	method  string
 	answer  func(i int, p Place, err error)
@@ -159,7 +161,7 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 			}
 			p := common
 			p.New = q.isNew
-			p.setTicket(room, &s, q.ticket)
+			setQueueTicket(&p, room, &s, q.ticket)
 			c.deliver(q.index, p, nil)
 		}
 	}

@@ -36,7 +36,8 @@ type JoinRequest struct {
 // retry. Concurrent joins share log entries. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom, ErrSaleOver,
 // ErrRoomClosed, ErrRoomFull, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed, ErrOverloaded, and
 // consensus errors.
-func (e *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
+func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
+	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, r.EventID)
 	if err != nil {
 		return Place{}, err
@@ -131,7 +132,7 @@ func countIf(b bool) int {
 
 // entrant checks a request and hashes its holder. path is the request's position in a longer request, for
 // errors.
-func (e *Engine) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest, path string) (waitroom.Entrant, error) {
+func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest, path string) (waitroom.Entrant, error) {
 	holder, err := CanonicalHolderID(q.HolderID)
 	if err != nil {
 		return waitroom.Entrant{}, input.WithPath(path, err)
@@ -167,7 +168,8 @@ type Joined struct {
 //
 // After an error some holders may have joined, unless the outcome is OutcomeNotApplied. The call is safe
 // to retry. With ErrRoomClosed the result is valid too: holders that got no place have an empty Ticket.
-func (e *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest) ([]Joined, error) {
+func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest) ([]Joined, error) {
+	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
@@ -196,7 +198,7 @@ func (e *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest)
 
 // manyJoins is the state of one call of JoinMany.
 type manyJoins struct {
-	e            *Engine
+	e            *instance
 	room         *catalog.Room
 	eventID      string
 	rs           []JoinRequest
@@ -369,7 +371,8 @@ func (m *manyJoins) result(ctx context.Context) error {
 
 // LeaveQueue gives up a place in the queue, or ends an admission. It is safe to retry. Errors: ErrUnknownTicket, and
 // consensus errors.
-func (e *Engine) LeaveQueue(ctx context.Context, ticket string) error {
+func (eng *Engine) LeaveQueue(ctx context.Context, ticket string) error {
+	e := instanceOf(eng)
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
 		return err

@@ -84,7 +84,8 @@ type Span struct {
 }
 
 // QueuePlace returns the state of a queue ticket. Errors: ErrUnknownTicket, and read errors.
-func (e *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error) {
+func (eng *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error) {
+	e := instanceOf(eng)
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
 		return Place{}, err
@@ -96,18 +97,18 @@ func (e *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error) {
 }
 
 // placeOf returns the state of a queue ticket on this process's replica.
-func (e *Engine) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
+func (e *instance) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
 	s, err := room.ReadTicket(ctx, n)
 	if err != nil {
 		return Place{}, err
 	}
 	p, err := e.commonPlace(ctx, room, &s)
-	p.setTicket(room, &s, n)
+	setQueueTicket(&p, room, &s, n)
 	return p, err
 }
 
 // commonPlace returns what is the same for all tickets of a room that want the same nights.
-func (e *Engine) commonPlace(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
+func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
 	info := &s.Room
 	p = Place{
 		RatePerMinute: queue.PerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
@@ -123,8 +124,8 @@ func (e *Engine) commonPlace(ctx context.Context, room *queue.Room, s *queue.Tic
 	return p, err
 }
 
-// setTicket completes a result of commonPlace for ticket n.
-func (p *Place) setTicket(room *queue.Room, s *queue.TicketView, n uint32) {
+// setQueueTicket completes a result of commonPlace for ticket n.
+func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	t, info := &s.Ticket, &s.Room
 	p.Ticket, p.Tier, p.Entrant = room.TicketID(n), room.Tier(t.Lane), hex.EncodeToString(t.Entrant[:])
 	p.Drawn, p.NothingLeft, p.SaleOver = int(t.Place), !t.Possible, t.Over
@@ -168,12 +169,17 @@ func queueState(s waitroom.TicketState) (QueueState, string) {
 // Line gives callers that follow many tickets of a waiting room cheap access to their positions. Each room
 // has one Line, which needs no Close.
 type Line struct {
-	e    *Engine
+	impl any // *roomLine, hidden to keep builds fast: see instance.go
+}
+
+type roomLine struct {
+	e    *instance
 	room *queue.Room
 }
 
 // Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, and read errors.
-func (e *Engine) Line(ctx context.Context, ticket string) (*Line, uint32, error) {
+func (eng *Engine) Line(ctx context.Context, ticket string) (*Line, uint32, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
@@ -186,22 +192,23 @@ func (e *Engine) Line(ctx context.Context, ticket string) (*Line, uint32, error)
 }
 
 // lineOf returns the same *Line for the same room, so that callers can compare it.
-func (e *Engine) lineOf(room *queue.Room) *Line {
-	line, _ := e.lines.LoadOrStore(room, &Line{e, room})
+func (e *instance) lineOf(room *queue.Room) *Line {
+	line, _ := e.lines.LoadOrStore(room, &Line{&roomLine{e, room}})
 	return line.(*Line)
 }
 
 // View calls fn while the waiting room is locked. fn must be quick, must not call methods of the engine,
 // and must not keep v.
-func (l *Line) View(fn func(v LineView)) error {
+func (line *Line) View(fn func(v LineView)) error {
 	if fn == nil {
 		return input.Invalid("fn", "is nil")
 	}
-	return l.room.View(func(room *waitroom.Room, now int64) { fn(LineView{room, now}) })
+	return line.impl.(*roomLine).room.View(func(room *waitroom.Room, now int64) { fn(LineView{room, now}) })
 }
 
 // Place returns the state of ticket n, with its admission token once it is admitted.
-func (l *Line) Place(ctx context.Context, n uint32) (Place, error) {
+func (line *Line) Place(ctx context.Context, n uint32) (Place, error) {
+	l := line.impl.(*roomLine)
 	return l.e.placeOf(ctx, l.room, n)
 }
 
@@ -232,7 +239,8 @@ func (v *LineView) At(n uint32) (state QueueState, position int) {
 }
 
 // LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (e *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
+func (eng *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
@@ -243,14 +251,17 @@ func (e *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
 
 // Number returns a queue ticket's number in this line; ok is false for a forged ticket and for one of
 // another room.
-func (l *Line) Number(ticket string) (n uint32, ok bool) { return l.room.TicketNumber(ticket) }
+func (line *Line) Number(ticket string) (n uint32, ok bool) {
+	return line.impl.(*roomLine).room.TicketNumber(ticket)
+}
 
 // Replicas returns the number of the line's replicas in this process.
-func (l *Line) Replicas() int { return len(l.e.replicas.Nodes()) }
+func (line *Line) Replicas() int { return len(line.impl.(*roomLine).e.replicas.Nodes()) }
 
 // ViewReplica is View for replica i, 0…Replicas()-1, even if that replica is behind. Tests use it to
 // compare replicas.
-func (l *Line) ViewReplica(i int, fn func(v LineView)) error {
+func (line *Line) ViewReplica(i int, fn func(v LineView)) error {
+	l := line.impl.(*roomLine)
 	g := l.e.replicas.Nodes()[i].Group(l.room.Group)
 	return l.room.ViewIn(g, func(room *waitroom.Room, now int64) { fn(LineView{room, now}) })
 }
@@ -284,7 +295,7 @@ func (v *LineView) ETA(n uint32) *Span {
 }
 
 // Ticket returns the id of ticket n.
-func (l *Line) Ticket(n uint32) string { return l.room.TicketID(n) }
+func (line *Line) Ticket(n uint32) string { return line.impl.(*roomLine).room.TicketID(n) }
 
 // listNights returns the events that a ticket is for, as indexes in the room's list: first those with a
 // preference, then the others in the room's order.
@@ -299,7 +310,7 @@ func listNights(n waitroom.Nights, events int) []int {
 }
 
 // nights converts the ids of the wanted events to the log's form.
-func (e *Engine) nights(ctx context.Context, room *catalog.Room, ids []string, path string) (waitroom.Nights, error) {
+func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string, path string) (waitroom.Nights, error) {
 	if len(ids) == 0 {
 		return 0, nil
 	}
@@ -336,7 +347,7 @@ func (e *Engine) nights(ctx context.Context, room *catalog.Room, ids []string, p
 
 // wantedNights returns the ids of a ticket's events in order of preference. first is the first one with something left, or else
 // the first of all. Deleted and unpublished events are left out; if there is no other, the first one stays.
-func (e *Engine) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, n waitroom.Nights) (first string, ids []string, err error) {
+func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, n waitroom.Nights) (first string, ids []string, err error) {
 	list := listNights(n, len(info.Events))
 	if len(list) == 0 {
 		return "", nil, fmt.Errorf("%w: waiting room %s has no events", ErrDamaged, room.ID)
@@ -390,7 +401,8 @@ type VerifiedAdmission struct {
 // VerifyAdmission checks whether an admission token is valid now. Errors: ErrAdmissionRequired, ErrAdmissionInvalid,
 // ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrNoWaitingRoom, ErrUnknownEvent, and read errors;
 // with Start also consensus errors.
-func (e *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
+func (eng *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return VerifiedAdmission{}, err
 	}
@@ -399,7 +411,7 @@ func (e *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (Verified
 	return v, err
 }
 
-func (e *Engine) verifyAdmission(ctx context.Context, r *VerifyRequest) (v VerifiedAdmission, err error) {
+func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v VerifiedAdmission, err error) {
 	ref, room, err := e.eventRoom(ctx, r.EventID)
 	switch {
 	case err != nil:

@@ -25,7 +25,7 @@ import (
 )
 
 // eventRoom is find for an operation on the waiting room of an event.
-func (e *Engine) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
+func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, nil, err
@@ -35,7 +35,7 @@ func (e *Engine) eventRoom(ctx context.Context, eventID string) (*catalog.Event,
 }
 
 // findTicket is find for an operation on a queue ticket. A malformed or forged id gives ErrUnknownTicket.
-func (e *Engine) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
+func (e *instance) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, 0, err
 	}
@@ -107,7 +107,8 @@ type RoomKey struct {
 
 // Room returns the counts and settings of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read
 // errors.
-func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
+func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
+	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return Room{}, err
@@ -146,8 +147,8 @@ func (e *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 // SetRoom changes an event's waiting room and returns its new state. Errors: *InvalidError, ErrUnknownEvent,
 // ErrNoWaitingRoom, and consensus errors. Do not retry a call with RotateKey whose outcome is unknown: it could rotate
 // the keys twice.
-func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
-	ref, room, err := e.eventRoom(ctx, eventID)
+func (eng *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
+	ref, room, err := instanceOf(eng).eventRoom(ctx, eventID)
 	if err != nil {
 		return Room{}, err
 	}
@@ -160,11 +161,11 @@ func (e *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Roo
 	case err != nil:
 		return Room{}, err
 	case set.Mask == 0 && !set.Announce:
-		return e.Room(ctx, eventID)
+		return eng.Room(ctx, eventID)
 	}
 	return commit(ctx, txn.Op[Room]{
 		Event: ref, Command: txn.Fixed(set), AtMostOnce: c.RotateKey,
-		ReadBack: func(*catalog.Event, *shard.Result) (Room, error) { return e.Room(ctx, eventID) },
+		ReadBack: func(*catalog.Event, *shard.Result) (Room, error) { return eng.Room(ctx, eventID) },
 	})
 }
 
@@ -234,8 +235,8 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 
 // RoomKeys returns the keys that can have signed a valid token, the current one first. With them a shop can
 // verify tokens itself. Keep them secret: they also allow anyone to create tokens.
-func (e *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error) {
-	_, room, err := e.eventRoom(ctx, eventID)
+func (eng *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error) {
+	_, room, err := instanceOf(eng).eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
 	}
@@ -263,7 +264,8 @@ type Draw struct {
 }
 
 // DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (e *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
+func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
+	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return Draw{}, err
@@ -286,7 +288,8 @@ func (e *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 // DrawChunk returns a chunk of the draw that a progress document names, for [progress.DrawnPlace]. It never changes, and is empty if
 // the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, and
 // read errors.
-func (e *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
+func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
+	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
@@ -312,7 +315,8 @@ const entrantsAtOnce = 4096
 // WriteEntrants writes the participants of the draw as CSV with a header line: entrant (hex of its 16
 // bytes), tier, place. Rows are in the order of the tickets, which is also that of the draw's digest.
 // Before the draw is done it returns ErrDrawNotDone.
-func (e *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer) error {
+func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer) error {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}
@@ -361,16 +365,17 @@ func (e *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer)
 
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (e *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
+func (eng *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
+	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
 	}
-	report, err := (&Line{e, room.Room}).report(ctx, time.Second)
+	report, err := (&roomLine{e, room.Room}).report(ctx, time.Second)
 	return report.Document, err
 }
 
-func (l *Line) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
+func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
 	return l.room.Progress(maxAge, func(event uint32) (string, error) {
 		switch ref, err := l.e.catalog.ByNumber(ctx, l.room.Group, event); {
 		case errors.Is(err, ErrUnknownEvent):
@@ -404,7 +409,8 @@ type LineUpdate struct {
 const updateMaxAge = 450 * time.Millisecond
 
 // Update returns what has happened in the line since it had a version.
-func (l *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
+func (line *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
+	l := line.impl.(*roomLine)
 	report, err := l.report(orBackground(ctx), updateMaxAge)
 	if err != nil {
 		return LineUpdate{}, err

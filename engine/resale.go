@@ -74,8 +74,8 @@ type Resale struct {
 // the remaining tickets would break a ticket rule; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
 // the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea, ErrSaleOver,
 // idempotency errors, and consensus errors.
-func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
-	return e.changeResale(ctx, &r, "resale", boxoffice.ActionGiveBack)
+func (eng *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
+	return instanceOf(eng).changeResale(ctx, &r, "resale", boxoffice.ActionGiveBack)
 }
 
 // TakeBack withdraws unsold tickets from resale and restores them to their booking, atomically. They keep their ids. It also works
@@ -84,11 +84,11 @@ func (e *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) 
 // Errors: *SeatsUnavailableError while somebody holds one of the seats; *LimitError and *TicketsMissingError as for a claim;
 // ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, idempotency errors, and
 // consensus errors.
-func (e *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
-	return e.changeResale(ctx, &r, "take-back", boxoffice.ActionTakeBack)
+func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
+	return instanceOf(eng).changeResale(ctx, &r, "take-back", boxoffice.ActionTakeBack)
 }
 
-func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation string, action boxoffice.Action) (Resale, error) {
+func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation string, action boxoffice.Action) (Resale, error) {
 	named := &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
 	if err != nil {
@@ -109,8 +109,8 @@ func (e *Engine) changeResale(ctx context.Context, r *ResaleRequest, operation s
 }
 
 // Resale returns the tickets that a booking has listed for resale. Errors: ErrUnknownBooking, read errors.
-func (e *Engine) Resale(ctx context.Context, bookingID string) (Resale, error) {
-	return read(ctx, e, catalog.BookingID(bookingID), resaleOf)
+func (eng *Engine) Resale(ctx context.Context, bookingID string) (Resale, error) {
+	return read(ctx, instanceOf(eng), catalog.BookingID(bookingID), resaleOf)
 }
 
 func resaleOf(v txn.View, booking uint32) (Resale, error) {

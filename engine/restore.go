@@ -98,7 +98,8 @@ func (l Lineage) Differs(other Lineage) bool {
 
 // Meet returns the engine's lineage. If one of the others replaces it, the engine first stops selling permanently. Package transport calls it for
 // gateways. They need not be trusted: it takes this cluster's backup to make such a lineage.
-func (e *Engine) Meet(others ...Lineage) Lineage {
+func (eng *Engine) Meet(others ...Lineage) Lineage {
+	e := instanceOf(eng)
 	if !e.isOpened() || e.closed.Load() {
 		return Lineage{}
 	}
@@ -127,7 +128,7 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 	case backup == nil:
 		return nil, input.Invalid("backup", "is nil")
 	}
-	f, err := o.folder(dir)
+	f, err := restoreFolder(o, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +157,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	case from == "":
 		return nil, input.Invalid("from", "is required: the data directory of a stopped node")
 	}
-	f, err := o.folder(dir)
+	f, err := restoreFolder(o, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -179,7 +180,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	}, ownError(err)
 }
 
-func (o RestoreOptions) folder(dir string) (f backup.NewFolder, err error) {
+func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error) {
 	if dir == "" {
 		return f, input.Invalid("Dir", "is required")
 	}
@@ -252,7 +253,7 @@ type RestoreReport struct {
 // All groups are held in memory and verified before anything is written. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup,
 // ErrFolderInUse, *DirInUseError, *InvalidError, and those of the store, whose calls are retried for half a minute.
 func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOptions) (*RestoreReport, error) {
-	f, err := o.folder(dir)
+	f, err := restoreFolder(o, dir)
 	if err == nil {
 		err = f.Check()
 	}

@@ -12,7 +12,8 @@ const sandboxWarning = "buyers get seats for free, because engine.Config.Payment
 
 // WarnOfDefaultSandbox tells the engine that buyers can choose their payment method. Package transport calls it. If Config.Payments
 // was nil, the first call adds that to Warnings and logs it: to log or, if that is nil, to Config.Logger or else to [slog.Default].
-func (e *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
+func (eng *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
+	e := instanceOf(eng)
 	if !e.isOpened() {
 		return
 	}

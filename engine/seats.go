@@ -89,13 +89,13 @@ type Changes struct {
 
 // SeatMap returns the status of every seat from the local replica; it works without a quorum. With minVersion > 0 it
 // waits until the event has this version, or ctx ends. Errors: ErrUnknownEvent, read errors.
-func (e *Engine) SeatMap(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
-	return e.seatMap(ctx, eventID, minVersion, func(*catalog.Event, *SeatMap, *inventory.Event) {})
+func (eng *Engine) SeatMap(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
+	return instanceOf(eng).seatMap(ctx, eventID, minVersion, func(*catalog.Event, *SeatMap, *inventory.Event) {})
 }
 
 // SeatVersions is SeatMap with the versions of all seats and areas.
-func (e *Engine) SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
-	return e.seatMap(ctx, eventID, minVersion, func(ref *catalog.Event, m *SeatMap, ev *inventory.Event) {
+func (eng *Engine) SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
+	return instanceOf(eng).seatMap(ctx, eventID, minVersion, func(ref *catalog.Event, m *SeatMap, ev *inventory.Event) {
 		m.Versions = make([]uint64, m.Seats)
 		for place := range m.Versions {
 			m.Versions[place] = ev.SeatVersion(ref.Chart.Number(uint32(place)))
@@ -110,7 +110,7 @@ func (e *Engine) SeatVersions(ctx context.Context, eventID string, minVersion ui
 }
 
 // seatMap reads the seat map. more can read other data of the event at the same moment.
-func (e *Engine) seatMap(ctx context.Context, eventID string, minVersion uint64, more func(*catalog.Event, *SeatMap, *inventory.Event)) (*SeatMap, error) {
+func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint64, more func(*catalog.Event, *SeatMap, *inventory.Event)) (*SeatMap, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err == nil && minVersion > 0 {
 		err = e.awaitVersion(ctx, ref, minVersion)
@@ -135,9 +135,9 @@ func (e *Engine) seatMap(ctx context.Context, eventID string, minVersion uint64,
 }
 
 // awaitVersion waits until the seats of an event have reached a version on this replica.
-func (e *Engine) awaitVersion(ctx context.Context, ref *catalog.Event, version uint64) error {
+func (e *instance) awaitVersion(ctx context.Context, ref *catalog.Event, version uint64) error {
 	w := e.watch(ref, 0)
-	defer w.Close()
+	defer w.close()
 	for {
 		at, err := w.cursor()
 		if err != nil || at.Version >= version {
@@ -153,16 +153,16 @@ func (e *Engine) awaitVersion(ctx context.Context, ref *catalog.Event, version u
 func len256(seats int) int { return (seats + 255) / 256 * 64 }
 
 // SeatVersion returns the event's epoch and version. It is much cheaper than SeatMap, and has the same errors.
-func (e *Engine) SeatVersion(ctx context.Context, eventID string) (Cursor, error) {
-	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (Cursor, error) {
+func (eng *Engine) SeatVersion(ctx context.Context, eventID string) (Cursor, error) {
+	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (Cursor, error) {
 		return Cursor{v.Epoch, v.Inventory().Version()}, nil
 	})
 }
 
 // Changes returns the changes since each of the versions, all read at one moment. If this replica has not
 // reached one of them, the error wraps ErrEpochChanged.
-func (e *Engine) Changes(ctx context.Context, eventID string, since ...uint64) (Changes, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+func (eng *Engine) Changes(ctx context.Context, eventID string, since ...uint64) (Changes, error) {
+	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return Changes{}, err
 	}
@@ -229,7 +229,8 @@ const MaxAlternatives = 10
 // Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
 // price category of the first wanted seat; the nearest groups come first. All were free at one moment on the local
 // replica, and none is reserved. It scans every seat, so call it when a buyer asks, not for every rejection.
-func (e *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
+func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err

@@ -58,7 +58,7 @@ type TicketKey struct {
 
 // addTickets adds the tickets of one event to a booking, unless listed is false, and their names. part is the event's place in a
 // booking over several events.
-func (b *Booking) addTickets(v txn.View, booking uint32, part int, order *boxoffice.Order, listed bool) error {
+func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffice.Order, listed bool) error {
 	if !listed && len(order.Names) == 0 {
 		return nil
 	}
@@ -133,7 +133,8 @@ func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
 
 // TicketKeys returns the public keys that verify an event's signed tickets. They never change. Errors: ErrUnknownEvent,
 // read errors.
-func (e *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, error) {
+func (eng *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
@@ -143,15 +144,15 @@ func (e *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, e
 }
 
 // SignedTickets returns the tickets of a booking, for those seats and places that it has now. Errors: as BookingByID.
-func (e *Engine) SignedTickets(ctx context.Context, bookingID string) ([]SignedTicket, error) {
-	b, err := e.BookingByID(ctx, bookingID)
+func (eng *Engine) SignedTickets(ctx context.Context, bookingID string) ([]SignedTicket, error) {
+	b, err := eng.BookingByID(ctx, bookingID)
 	if err != nil {
 		return nil, err
 	}
-	return e.sign(ctx, b.Tickets, b.Code)
+	return instanceOf(eng).sign(ctx, b.Tickets, b.Code)
 }
 
-func (e *Engine) sign(ctx context.Context, list []Ticket, bookingCode string) ([]SignedTicket, error) {
+func (e *instance) sign(ctx context.Context, list []Ticket, bookingCode string) ([]SignedTicket, error) {
 	out := make([]SignedTicket, len(list))
 	var key tickets.SigningKey
 	for i, t := range list {
@@ -172,7 +173,8 @@ func (e *Engine) sign(ctx context.Context, list []Ticket, bookingCode string) ([
 
 // TicketByText returns the ticket that a signed text or a ticket's id names. Errors: ErrTicketInvalid, ErrTicketEnded,
 // ErrEventCancelled, read errors.
-func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
+func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
+	e := instanceOf(eng)
 	var t boxoffice.TicketRef
 	var ref *catalog.Event
 	found, err := read(ctx, e, e.ticket(text, &t), func(v txn.View, _ uint32) (Ticket, error) {
@@ -200,7 +202,7 @@ func (e *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, e
 }
 
 // ticket is the target for a signed ticket or a ticket's id. It writes the ticket to t.
-func (e *Engine) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
+func (e *instance) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
 		ref, *t, err = tickets.Find(ctx, c, e.access, text)
 		return ref, t.Booking, err

@@ -158,7 +158,8 @@ type WaitlistPage struct {
 // is in the room now has left it. Errors: *InvalidError, ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError,
 // ErrWaitlistFull, ErrNotOnSale, ErrNoPlan, ErrRoomClosed, ErrInvitationRequired, ErrInvitationInvalid, ErrInvitationUsed,
 // a claim's errors about ticket types and vouchers, idempotency errors, and consensus errors.
-func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
+func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry, error) {
+	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
 		return WaitlistEntry{}, err
@@ -191,7 +192,7 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 				return nil, err
 			}
 			cmd.Key = key
-			if cmd.Terms, err = r.Tickets.terms(ctx, ref, r.Quantity); err != nil || cmd.Invitation == "" {
+			if cmd.Terms, err = offerTerms(ctx, r.Tickets, ref, r.Quantity); err != nil || cmd.Invitation == "" {
 				return cmd, err
 			}
 			return cmd, checkGuest(ctx, room, &waitroom.Guest{Code: cmd.Invitation, Holder: holder})
@@ -216,8 +217,8 @@ func (e *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEntry
 // with the same seats and expiry, and the present prices. Errors: ErrUnknownEntry, ErrAlreadyBooked, ErrPaymentOpen, ErrSaleOver,
 // ErrHoldExpired if the entry has expired, ErrHoldReleased if the party has left, *InvalidError, a claim's errors about ticket types
 // and vouchers, idempotency errors, and consensus errors.
-func (e *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (WaitlistEntry, error) {
-	ref, n, err := e.find(ctx, partyID(r.EntryID))
+func (eng *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (WaitlistEntry, error) {
+	ref, n, err := instanceOf(eng).find(ctx, partyID(r.EntryID))
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
@@ -230,7 +231,7 @@ func (e *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (Waitli
 			cmd := &boxoffice.SetPartyTerms{Event: ref.No, Party: n, Key: key}
 			party, err := entry(ref, nil)
 			if err == nil {
-				cmd.Terms, err = r.terms(ctx, ref, party.Quantity)
+				cmd.Terms, err = offerTerms(ctx, &r.OfferTickets, ref, party.Quantity)
 			}
 			return cmd, err
 		},
@@ -251,8 +252,8 @@ func (t *OfferTickets) fingerprint() (fields []string) {
 	return append(fields, t.Voucher)
 }
 
-// terms checks the tickets of a party as those of a claim for the best seats, and converts them to the log's form.
-func (t *OfferTickets) terms(ctx context.Context, ref *catalog.Event, quantity int) (none boxoffice.Terms, err error) {
+// offerTerms checks the tickets of a party as those of a claim for the best seats, and converts them to the log's form.
+func offerTerms(ctx context.Context, t *OfferTickets, ref *catalog.Event, quantity int) (none boxoffice.Terms, err error) {
 	if t.isEmpty() {
 		return none, nil
 	}
@@ -284,7 +285,7 @@ func withoutBest(err error) error {
 
 // joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. That is nil if there
 // is none, or if some node of the cluster is too old to apply its rules to waiting lists.
-func (e *Engine) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
+func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
 	if ref.Settings.WaitingRoom == nil || !e.replicas.Supports(shard.IsolationVersion) {
 		return nil, nil
 	}
@@ -340,8 +341,8 @@ func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
 }
 
 // WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, read errors.
-func (e *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEntry, error) {
-	return read(ctx, e, partyID(entryID), partyOf)
+func (eng *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEntry, error) {
+	return read(ctx, instanceOf(eng), partyID(entryID), partyOf)
 }
 
 // EntryQuery selects a holder's entry of an event's waiting list.
@@ -349,9 +350,9 @@ type EntryQuery struct{ EventID, HolderID string }
 
 // WaitlistEntries returns a holder's newest entry in any state, or none: earlier ones have ended.
 // Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (e *Engine) WaitlistEntries(ctx context.Context, q EntryQuery) ([]WaitlistEntry, error) {
+func (eng *Engine) WaitlistEntries(ctx context.Context, q EntryQuery) ([]WaitlistEntry, error) {
 	holder, err := input.Holder(q.HolderID)
-	return read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) ([]WaitlistEntry, error) {
+	return read(ctx, instanceOf(eng), catalog.EventID(q.EventID), func(v txn.View, _ uint32) ([]WaitlistEntry, error) {
 		n := v.Office.PartyOf(v.No, holder)
 		if n == 0 {
 			return []WaitlistEntry{}, nil
@@ -364,8 +365,8 @@ func (e *Engine) WaitlistEntries(ctx context.Context, q EntryQuery) ([]WaitlistE
 // LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again
 // is not an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, consensus
 // errors.
-func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
-	ref, n, err := e.find(ctx, partyID(entryID))
+func (eng *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
+	ref, n, err := instanceOf(eng).find(ctx, partyID(entryID))
 	if err == nil {
 		_, err = commit(ctx, txn.Op[any]{
 			Event: ref, Command: txn.Fixed(&boxoffice.LeaveWaitlist{Event: ref.No, Party: n}),
@@ -377,8 +378,8 @@ func (e *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
 
 // Waitlist lists the parties who wait for seats of an event, or have waited for some. Errors: ErrUnknownEvent,
 // *InvalidError, read errors.
-func (e *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(q.EventID),
+func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, error) {
+	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(q.EventID),
 		input.PageLimit(&q.Limit), input.OneOf("status", q.Status, WaitWaiting, WaitOffered, WaitBooked, WaitLapsed, WaitLeft))
 	if err != nil {
 		return WaitlistPage{}, err

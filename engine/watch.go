@@ -21,7 +21,11 @@ import (
 // Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one
 // larger delta. It must not be used concurrently, except for Close.
 type Watcher struct {
-	e       *Engine
+	impl any // *eventWatcher, hidden to keep builds fast: see instance.go
+}
+
+type eventWatcher struct {
+	e       *instance
 	ref     *catalog.Event
 	at      uint64
 	changed *watch.One
@@ -32,7 +36,8 @@ type Watcher struct {
 // Watch follows an event's seats from a version on. With the zero Cursor, the first delta has every seat
 // that ever changed. The error for a cursor of another epoch is ErrEpochChanged. The caller must close the
 // watcher.
-func (e *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Watcher, error) {
+func (eng *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Watcher, error) {
+	e := instanceOf(eng)
 	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
@@ -41,17 +46,18 @@ func (e *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Watch
 	if from.Epoch != "" && from.Epoch != ref.Epoch {
 		return nil, ErrEpochChanged
 	}
-	return e.watch(ref, from.Version), nil
+	return &Watcher{e.watch(ref, from.Version)}, nil
 }
 
-func (e *Engine) watch(ref *catalog.Event, at uint64) *Watcher {
-	return &Watcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.Group, No: ref.No}), closed: make(chan struct{})}
+func (e *instance) watch(ref *catalog.Event, at uint64) *eventWatcher {
+	return &eventWatcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.Group, No: ref.No}), closed: make(chan struct{})}
 }
 
 // Next waits until the event has changed since the last delta, and returns the net change. It returns an
 // error if ctx ends, the watcher is closed (ErrClosed), or the engine ends. The error is ErrEpochChanged if the event
 // has moved to another chart: read its SeatMap, and watch it from there. It is ErrUnknownEvent if the event was deleted.
-func (w *Watcher) Next(ctx context.Context) (Delta, error) {
+func (watcher *Watcher) Next(ctx context.Context) (Delta, error) {
+	w := watcher.impl.(*eventWatcher)
 	for {
 		now, err := w.cursor()
 		if err != nil {
@@ -78,7 +84,7 @@ func (w *Watcher) Next(ctx context.Context) (Delta, error) {
 }
 
 // cursor returns the event's current epoch and version.
-func (w *Watcher) cursor() (c Cursor, err error) {
+func (w *eventWatcher) cursor() (c Cursor, err error) {
 	var epoch [16]byte
 	deleted := false
 	err = txn.Group(w.e.replicas, w.ref.Group, func(s *shard.State) {
@@ -95,12 +101,12 @@ func (w *Watcher) cursor() (c Cursor, err error) {
 }
 
 // wait blocks until the event may have changed.
-func (w *Watcher) wait(ctx context.Context) error {
+func (w *eventWatcher) wait(ctx context.Context) error {
 	return w.e.awaitChange(ctx, w.changed.Signal, w.closed)
 }
 
 // awaitChange waits for the signal of a watcher. closed is closed with the watcher.
-func (e *Engine) awaitChange(ctx context.Context, signal, closed <-chan struct{}) error {
+func (e *instance) awaitChange(ctx context.Context, signal, closed <-chan struct{}) error {
 	select {
 	case <-signal:
 		return nil
@@ -115,10 +121,12 @@ func (e *Engine) awaitChange(ctx context.Context, signal, closed <-chan struct{}
 
 // Signal is for callers that read the event themselves. The channel gets one value for one or more changes
 // of seats or holds, and one when the engine is closed.
-func (w *Watcher) Signal() <-chan struct{} { return w.changed.Signal }
+func (watcher *Watcher) Signal() <-chan struct{} { return watcher.impl.(*eventWatcher).changed.Signal }
 
 // Close stops the watcher.
-func (w *Watcher) Close() {
+func (watcher *Watcher) Close() { watcher.impl.(*eventWatcher).close() }
+
+func (w *eventWatcher) close() {
 	w.once.Do(func() {
 		close(w.closed)
 		w.e.watchers.Drop(w.changed)
@@ -158,7 +166,11 @@ func (d *EventDelta) AreasByID() iter.Seq2[string, int] {
 // AllWatcher follows the seats of many events on the local replica. Like a Watcher it has no queue of changes:
 // a slow reader gets fewer and larger deltas. It must not be used concurrently, except for Close.
 type AllWatcher struct {
-	e       *Engine
+	impl any // *allWatcher, hidden to keep builds fast: see instance.go
+}
+
+type allWatcher struct {
+	e       *instance
 	filter  EventFilter
 	from    map[string]Cursor        // by event id; only of events that are not in at
 	at      map[watch.Event]uint64   // the version up to which the caller knows an event
@@ -177,7 +189,8 @@ const notSelected = math.MaxUint64
 // cursor is from another epoch, so replace your state for it. The caller must close the watcher.
 //
 // Errors: *InvalidError, for a filter with Limit, After, Status, Own, Unpublished, Descending or a chart, too.
-func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
+func (eng *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
+	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -196,14 +209,14 @@ func (e *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[stri
 	if err := e.checkReady(ctx, filter.check()); err != nil {
 		return nil, err
 	}
-	return &AllWatcher{
+	return &AllWatcher{&allWatcher{
 		e: e, filter: filter, from: maps.Clone(from), at: make(map[watch.Event]uint64), epochs: make(map[watch.Event][16]byte), closed: make(chan struct{}),
 		changed: e.watchers.FollowAll(e.replicas.Groups()-1, e.countEvents),
-	}, nil
+	}}, nil
 }
 
 // countEvents returns how many events a group has.
-func (e *Engine) countEvents(group int) (n uint32) {
+func (e *instance) countEvents(group int) (n uint32) {
 	_ = txn.Group(e.replicas, group, func(s *shard.State) { n = uint32(s.Events()) }) // a halted group has none to report
 	return n
 }
@@ -211,7 +224,8 @@ func (e *Engine) countEvents(group int) (n uint32) {
 // Next waits until one of the events has changed since its last delta, and returns its net change. The event that
 // has waited longest comes first. After an error no change is lost: call Next again. It returns an error if ctx
 // ends, the watcher is closed (ErrClosed), or the engine ends.
-func (w *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
+func (watcher *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
+	w := watcher.impl.(*allWatcher)
 	if err := w.e.check(ctx); err != nil {
 		return EventDelta{}, err
 	}
@@ -243,7 +257,7 @@ func (w *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 }
 
 // read returns what has changed in an event, or nil if the caller knows it or does not want it.
-func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
+func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
 	var version uint64
 	var epoch [16]byte
 	err := txn.Group(w.e.replicas, ev.Group, func(s *shard.State) { version, epoch = s.Facts(ev.No).Version, s.Facts(ev.No).Epoch })
@@ -279,8 +293,8 @@ func (w *AllWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 }
 
 // begin returns the version from which an event's changes are reported.
-func (w *AllWatcher) begin(ref *catalog.Event) uint64 {
-	if f := &w.filter; !f.listed().Selects(ref) || !f.finds(ref) {
+func (w *allWatcher) begin(ref *catalog.Event) uint64 {
+	if f := &w.filter; !catalogFilter(f).Selects(ref) || !filterFinds(f, ref) {
 		return notSelected
 	}
 	c := w.from[ref.ID]
@@ -291,7 +305,8 @@ func (w *AllWatcher) begin(ref *catalog.Event) uint64 {
 }
 
 // Close stops the watcher.
-func (w *AllWatcher) Close() {
+func (watcher *AllWatcher) Close() {
+	w := watcher.impl.(*allWatcher)
 	w.once.Do(func() {
 		close(w.closed)
 		w.e.watchers.DropAll(w.changed)
@@ -300,7 +315,8 @@ func (w *AllWatcher) Close() {
 
 // Cursors returns the current cursors of all events, by event id. Pass them to WatchAll to receive only future changes.
 // The events of a halted group are missing, so a watcher gets all their seats once it has resumed.
-func (e *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
+func (eng *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
+	e := instanceOf(eng)
 	if err := e.checkReady(ctx); err != nil {
 		return nil, err
 	}
@@ -328,8 +344,8 @@ type EventRevision struct {
 
 // EventRevision is a cheap way to find out whether an event's settings have changed, or it was cancelled. Errors: ErrUnknownEvent,
 // read errors.
-func (e *Engine) EventRevision(ctx context.Context, eventID string) (EventRevision, error) {
-	return read(ctx, e, catalog.EventID(eventID), func(v txn.View, _ uint32) (EventRevision, error) {
+func (eng *Engine) EventRevision(ctx context.Context, eventID string) (EventRevision, error) {
+	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (EventRevision, error) {
 		return EventRevision{v.Epoch, v.Version, v.Office.IsCancelled(v.No)}, nil
 	})
 }
@@ -356,26 +372,35 @@ type Holding struct {
 // changed, plus one scan of the event for all holders that are new to it. Claims do no work for it. It must not be used
 // concurrently, and need not be closed.
 type HolderWatcher struct {
-	e       *Engine
+	impl any // *holderWatcher, hidden to keep builds fast: see instance.go
+}
+
+type holderWatcher struct {
+	e       *instance
 	eventID string
 	tracker watch.Tracker
 }
 
 // WatchHolders returns a watcher that follows no holder yet.
-func (e *Engine) WatchHolders(eventID string) *HolderWatcher {
-	return &HolderWatcher{e: e, eventID: eventID}
+func (eng *Engine) WatchHolders(eventID string) *HolderWatcher {
+	return &HolderWatcher{&holderWatcher{e: instanceOf(eng), eventID: eventID}}
 }
 
 // Follow makes the next Poll return a holder's holdings, even if they are empty or were returned before, and later ones when they
 // have changed. holderID must be as CanonicalHolderID returns it.
-func (w *HolderWatcher) Follow(holderID string) { w.tracker.Follow(holderID) }
+func (watcher *HolderWatcher) Follow(holderID string) {
+	watcher.impl.(*holderWatcher).tracker.Follow(holderID)
+}
 
 // Unfollow ends all Follows of a holder.
-func (w *HolderWatcher) Unfollow(holderID string) { w.tracker.Unfollow(holderID) }
+func (watcher *HolderWatcher) Unfollow(holderID string) {
+	watcher.impl.(*holderWatcher).tracker.Unfollow(holderID)
+}
 
 // Poll returns the holdings that have changed since the last poll, in no order. It does not wait for a change. The result is valid
 // even with an error, and the next poll has the rest. Errors: ErrUnknownEvent, read errors.
-func (w *HolderWatcher) Poll(ctx context.Context) ([]Holdings, error) {
+func (watcher *HolderWatcher) Poll(ctx context.Context) ([]Holdings, error) {
+	w := watcher.impl.(*holderWatcher)
 	ref, _, err := w.e.find(ctx, catalog.EventID(w.eventID))
 	if err != nil {
 		return nil, err

@@ -65,7 +65,8 @@ const longestText = 1024
 // Begin records an action that an operator is about to take, and returns its number for End or Reject. While a cluster is being
 // upgraded from a version without an audit log, it stores nothing and returns 0. It can return consensus errors, in
 // which case the action must not be taken.
-func (a *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err error) {
+func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err error) {
+	a := acc.impl.(*service)
 	version, err := a.replicas.Version(ctx, raftfsm.IsolationVersion)
 	if err != nil || version < raftfsm.KeysVersion {
 		return 0, err
@@ -109,7 +110,7 @@ const (
 )
 
 // shareOf returns whose share of the audit log an entry takes: that of an organizer's keys of one name, which outlasts their rotation.
-func (a *Access) shareOf(e record) uint64 {
+func (a *service) shareOf(e record) uint64 {
 	organizer := e.Venues
 	if r, err := a.present(); err == nil && e.Session == "" && r.byID[e.KeyID] != nil {
 		organizer = organizerOf(r.byID[e.KeyID].Venues)
@@ -119,7 +120,8 @@ func (a *Access) shareOf(e record) uint64 {
 
 // End records an action's result: the response status, and the path of the created resource, if any. It does not wait,
 // because the response does not depend on it. It does nothing for the number 0.
-func (a *Access) End(number uint32, status int, made string) {
+func (acc *Access) End(number uint32, status int, made string) {
+	a := acc.impl.(*service)
 	if number == 0 {
 		return
 	}
@@ -132,7 +134,8 @@ func (a *Access) End(number uint32, status int, made string) {
 
 // Reject is End for a call that changed nothing. Such entries are retained separately, so that they do not push out changes.
 // Unless the server is at fault, Reject waits for the record, so that a flood of calls cannot outrun its results.
-func (a *Access) Reject(number uint32, status int) {
+func (acc *Access) Reject(number uint32, status int) {
+	a := acc.impl.(*service)
 	if number == 0 {
 		return
 	}
@@ -149,7 +152,7 @@ func (a *Access) Reject(number uint32, status int) {
 }
 
 // end stores a result. If that fails, the entry has no status, and counts as a change.
-func (a *Access) end(number uint32, rejected bool, result record) {
+func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()
 	separate := !a.replicas.Supports(raftfsm.IsolationVersion)
@@ -165,8 +168,8 @@ func (a *Access) end(number uint32, rejected bool, result record) {
 }
 
 // AwaitEnds waits up to a second for pending End records to be stored. The engine calls it before it closes.
-func (a *Access) AwaitEnds() {
-	for end := time.Now().Add(time.Second); a.ending.Load() > 0 && time.Now().Before(end); {
+func (acc *Access) AwaitEnds() {
+	for end := time.Now().Add(time.Second); acc.impl.(*service).ending.Load() > 0 && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
 }
@@ -200,7 +203,8 @@ const (
 )
 
 // Audit returns the audit log, newest first. Errors: *[FieldError], read errors.
-func (a *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
+func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
+	a := acc.impl.(*service)
 	page := AuditPage{Items: []AuditEntry{}}
 	before, err := strconv.ParseUint("0"+q.After, 10, 32)
 	if err != nil {

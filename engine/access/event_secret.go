@@ -10,7 +10,8 @@ import (
 
 // EventSecret returns a secret that all nodes have for an event and a purpose, also after a restore. It differs for
 // each purpose, and reveals nothing about the others. known is false if there is no such event. Errors: read errors.
-func (a *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
+func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
+	a := acc.impl.(*service)
 	look := func(d *directory.Directory) {
 		if p := d.Placement(eventID); p != nil {
 			own := p.Create.Secret // the same after a restore, so that printed tickets stay valid

@@ -16,7 +16,8 @@ const (
 
 // NoteKeyless records that a call without a key was accepted although there are keys. It writes at most once an hour, and does
 // not wait for that.
-func (a *Access) NoteKeyless() {
+func (acc *Access) NoteKeyless() {
+	a := acc.impl.(*service)
 	now, last := a.now().UnixMilli(), a.noted.Load()
 	if now-last < noteEvery.Milliseconds() || !a.noted.CompareAndSwap(last, now) {
 		return
@@ -36,7 +37,8 @@ func (a *Access) NoteKeyless() {
 
 // FollowsKeyless reports whether a request with a key may be the retry of one without. This holds until all stored
 // responses to keyless calls have expired.
-func (a *Access) FollowsKeyless() (bool, error) {
+func (acc *Access) FollowsKeyless() (bool, error) {
+	a := acc.impl.(*service)
 	r, err := a.present()
 	if err != nil || len(r.keys) == 0 {
 		return false, err

@@ -28,6 +28,11 @@ var (
 
 // Access holds an engine's keys and its audit log. Its methods are safe for concurrent use.
 type Access struct {
+	impl any // *service, hidden to keep builds fast: see engine/instance.go
+}
+
+type service struct {
+	Access
 	life     context.Context // ends when the engine is closed
 	replicas cluster
 	ready    func(context.Context) error // nil while the engine works
@@ -62,11 +67,14 @@ type cluster interface {
 
 // New returns the Access of an engine. Only package engine calls it.
 func New(life context.Context, set cluster, ready func(context.Context) error, now func() time.Time) *Access {
-	return &Access{life: life, replicas: set, ready: ready, now: now}
+	a := &service{life: life, replicas: set, ready: ready, now: now}
+	a.impl = a
+	return &a.Access
 }
 
 // Create creates a key. Errors: *[FieldError], [ErrTooManyKeys], consensus errors.
-func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
+func (acc *Access) Create(ctx context.Context, n NewKey) (Created, error) {
+	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {
 		return Created{}, err
 	}
@@ -92,7 +100,8 @@ func (a *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 // Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, a token that
 // it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group,
 // and cluster version 10. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
-func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
+func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
+	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {
 		return Key{}, err
 	}
@@ -122,7 +131,8 @@ func (a *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 }
 
 // Keys returns all keys in order of creation, revoked ones included.
-func (a *Access) Keys(ctx context.Context) ([]Key, error) {
+func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
+	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {
 		return nil, err
 	}
@@ -140,15 +150,15 @@ func (a *Access) Keys(ctx context.Context) ([]Key, error) {
 	return out, nil
 }
 
-func (a *Access) view(look func(*directory.Directory)) error {
+func (a *service) view(look func(*directory.Directory)) error {
 	return a.replicas.Reader(0).ViewDirectory(look)
 }
 
-func (a *Access) awaitVersion(ctx context.Context) error {
+func (a *service) awaitVersion(ctx context.Context) error {
 	return a.replicas.AwaitVersion(ctx, raftfsm.KeysVersion, "keys")
 }
 
 // propose runs a command of the directory that is safe to retry.
-func (a *Access) propose(ctx context.Context, c command.Command) (shard.Result, error) {
+func (a *service) propose(ctx context.Context, c command.Command) (shard.Result, error) {
 	return a.replicas.Commit(ctx, 0, c)
 }

@@ -18,29 +18,30 @@ import (
 const longestNote = 2048
 
 // Now returns the time by the engine's clock.
-func (a *Access) Now() time.Time { return a.now() }
+func (acc *Access) Now() time.Time { return acc.impl.(*service).now() }
 
 // BeginNote is Begin for an entry with a Note. It waits until all nodes keep notes: an erasure by an older one would drop them.
 // Errors: *[FieldError] if the note is too long, consensus errors.
-func (a *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
+func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > longestNote {
 		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), longestNote)}
 	}
-	if err := a.replicas.AwaitVersion(ctx, raftfsm.ConsoleVersion, "closings of tills"); err != nil {
+	if err := acc.impl.(*service).replicas.AwaitVersion(ctx, raftfsm.ConsoleVersion, "closings of tills"); err != nil {
 		return 0, err
 	}
-	return a.Begin(ctx, e)
+	return acc.Begin(ctx, e)
 }
 
 // Notes returns the entries of an action that have a note and were not rejected, the oldest first. They have only Number, At, Name,
 // Reason, Status and Note. It does not check the caller's permission. Errors: read errors.
-func (a *Access) Notes(ctx context.Context, action string) ([]AuditEntry, error) {
-	return a.NotesOf(ctx, action, "", nil)
+func (acc *Access) Notes(ctx context.Context, action string) ([]AuditEntry, error) {
+	return acc.NotesOf(ctx, action, "", nil)
 }
 
 // NotesOf is like Notes, for notes that are JSON objects. It selects those with this "seller", unless that is empty. With venues,
 // it leaves out those whose "venues" lists only others. It costs nothing for the notes that it does not select.
-func (a *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
+func (acc *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
+	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {
 		return nil, err
 	}

@@ -11,7 +11,8 @@ import (
 )
 
 // Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], read errors.
-func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
+func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
+	a := acc.impl.(*service)
 	if !strings.HasPrefix(token, secretPrefix) {
 		return a.buyer(ctx, token)
 	}
@@ -39,7 +40,8 @@ func (a *Access) Recognise(ctx context.Context, token string) (*Identity, error)
 
 // StillValid returns an error if the caller is no longer authenticated: its key or session is revoked or has expired. It is for
 // long-lived connections.
-func (a *Access) StillValid(i *Identity) error {
+func (acc *Access) StillValid(i *Identity) error {
+	a := acc.impl.(*service)
 	if i == nil || i.KeyID == "" {
 		return nil
 	}
@@ -60,7 +62,8 @@ func (a *Access) StillValid(i *Identity) error {
 }
 
 // CheckKey is StillValid for a key's id. It does not count as a use of the key.
-func (a *Access) CheckKey(id string) error {
+func (acc *Access) CheckKey(id string) error {
+	a := acc.impl.(*service)
 	k, err := a.existing(id)
 	if err != nil {
 		return err
@@ -68,7 +71,7 @@ func (a *Access) CheckKey(id string) error {
 	return validAt(k, a.now())
 }
 
-func (a *Access) existing(id string) (*directory.Key, error) {
+func (a *service) existing(id string) (*directory.Key, error) {
 	r, err := a.present()
 	if err != nil {
 		return nil, err
@@ -90,7 +93,7 @@ func validAt(k *directory.Key, now time.Time) error {
 }
 
 // use notes that a key is used. It returns an error if the key is not valid now.
-func (a *Access) use(k *directory.Key) error {
+func (a *service) use(k *directory.Key) error {
 	now := a.now()
 	if err := validAt(k, now); err != nil {
 		return err
@@ -105,7 +108,7 @@ func (a *Access) use(k *directory.Key) error {
 	return nil
 }
 
-func (a *Access) lastUse(keyID string) time.Time {
+func (a *service) lastUse(keyID string) time.Time {
 	if at, ok := a.used.Load(keyID); ok {
 		return time.Unix(at.(*atomic.Int64).Load(), 0).UTC()
 	}

@@ -19,13 +19,14 @@ type ring struct {
 }
 
 // HasKeys reports whether there has ever been a key.
-func (a *Access) HasKeys() (bool, error) {
-	r, err := a.present()
+func (acc *Access) HasKeys() (bool, error) {
+	r, err := acc.impl.(*service).present()
 	return err == nil && len(r.keys) > 0, err
 }
 
 // KnowsKeys returns an ErrStarting while the engine is starting, and may not have read all keys that are in its log.
-func (a *Access) KnowsKeys() error {
+func (acc *Access) KnowsKeys() error {
+	a := acc.impl.(*service)
 	if _, ready := a.replicas.Reader(0).Inherited(); ready {
 		return nil
 	}
@@ -37,7 +38,7 @@ func (a *Access) KnowsKeys() error {
 
 // key returns the key with this id, nil if there is none. A replica that does not know it first catches up, because the key
 // may have just been made on another node.
-func (a *Access) key(ctx context.Context, id string) (*directory.Key, error) {
+func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 	r, err := a.present()
 	if err != nil || r.byID[id] != nil || a.replicas.Alone() {
 		return r.byID[id], err
@@ -50,7 +51,7 @@ func (a *Access) key(ctx context.Context, id string) (*directory.Key, error) {
 }
 
 // present returns the keys currently on this replica.
-func (a *Access) present() (*ring, error) {
+func (a *service) present() (*ring, error) {
 	old, applied := a.ring.Load(), a.replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
 		return old, nil
@@ -77,7 +78,7 @@ func (a *Access) present() (*ring, error) {
 // catchUp waits until this replica has everything that the leader had when catchUp was called. Concurrent callers share
 // the next request to the leader and its result. Many invalid keys therefore cause few requests, and without a leader,
 // callers do not queue behind each other's timeouts.
-func (a *Access) catchUp(ctx context.Context) error {
+func (a *service) catchUp(ctx context.Context) error {
 	ended := make(chan error, 1)
 	go func() { ended <- a.catchUpTogether() }()
 	select {
@@ -88,7 +89,7 @@ func (a *Access) catchUp(ctx context.Context) error {
 	}
 }
 
-func (a *Access) catchUpTogether() error {
+func (a *service) catchUpTogether() error {
 	came := time.Now()
 	a.syncMu.Lock()
 	defer a.syncMu.Unlock()

@@ -126,7 +126,8 @@ var ErrSessionEnded = fmt.Errorf("%w: the session has ended: sign in again", Err
 
 // RecogniseSession authenticates a session's secret. [Access.Recognise] does not accept one, so that it cannot be sent as a bearer
 // token. Errors: [ErrUnauthenticated], read errors.
-func (a *Access) RecogniseSession(ctx context.Context, secret string) (*Identity, error) {
+func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identity, error) {
+	a := acc.impl.(*service)
 	s, err := a.sessionWith(ctx, sessionSecretPrefix, secret)
 	if err != nil {
 		return nil, err
@@ -141,7 +142,7 @@ func (a *Access) RecogniseSession(ctx context.Context, secret string) (*Identity
 }
 
 // checkSession is [Access.StillValid] for a session.
-func (a *Access) checkSession(id string) error {
+func (a *service) checkSession(id string) error {
 	s, err := a.session(id)
 	if err == nil && !a.isLive(s) {
 		return ErrSessionEnded
@@ -149,18 +150,18 @@ func (a *Access) checkSession(id string) error {
 	return err
 }
 
-func (a *Access) isLive(s *directory.Session) bool {
+func (a *service) isLive(s *directory.Session) bool {
 	return s != nil && s.Revoked == 0 && a.now().UnixMilli() < s.Expires
 }
 
-func (a *Access) session(id string) (s *directory.Session, err error) {
+func (a *service) session(id string) (s *directory.Session, err error) {
 	err = a.view(func(d *directory.Directory) { s = d.Session(id) })
 	return s, err
 }
 
 // sessionWith returns the session that has this secret or token, also if it has ended; nil if there is none. A replica that finds
 // none first catches up, because the session may have just been started on another node.
-func (a *Access) sessionWith(ctx context.Context, prefix, secret string) (*directory.Session, error) {
+func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*directory.Session, error) {
 	id, ok := idIn(prefix, secret)
 	if !ok {
 		return nil, nil

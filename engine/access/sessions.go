@@ -28,7 +28,7 @@ type Started struct {
 	Left   time.Duration `json:"-"` // until it expires, by the engine's clock
 }
 
-func (a *Access) started(s *directory.Session, secret string) Started {
+func (a *service) started(s *directory.Session, secret string) Started {
 	return Started{shownSession(s), secret, timeOf(s.Expires).Sub(a.now())}
 }
 
@@ -48,7 +48,8 @@ type Link struct {
 }
 
 // CreateLink creates a one-time link. Errors: *[FieldError], [ErrTooManySessions], consensus errors.
-func (a *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
+func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
+	a := acc.impl.(*service)
 	s, err := n.session(a.now())
 	if err = cmp.Or(err, checkLength("valid_seconds", n.Validity, MaxLinkValidity), checkLength("session_seconds", n.Length, MaxSessionLength)); err != nil {
 		return Link{}, err
@@ -73,7 +74,7 @@ func checkLength(field string, length, most time.Duration) error {
 }
 
 // keyBehind returns the id of a caller's key, or of the key from which its session was made; "" if there is none.
-func (a *Access) keyBehind(i *Identity) (string, error) {
+func (a *service) keyBehind(i *Identity) (string, error) {
 	if i == nil {
 		return "", nil
 	}
@@ -88,7 +89,7 @@ func (a *Access) keyBehind(i *Identity) (string, error) {
 }
 
 // putSession stores a session that expires after life, or with its key.
-func (a *Access) putSession(ctx context.Context, s *directory.Session, life time.Duration) error {
+func (a *service) putSession(ctx context.Context, s *directory.Session, life time.Duration) error {
 	if err := a.awaitSessions(ctx); err != nil {
 		return err
 	}
@@ -100,7 +101,7 @@ func (a *Access) putSession(ctx context.Context, s *directory.Session, life time
 	return err
 }
 
-func (a *Access) awaitSessions(ctx context.Context) error {
+func (a *service) awaitSessions(ctx context.Context) error {
 	if err := a.ready(ctx); err != nil {
 		return err
 	}
@@ -109,28 +110,28 @@ func (a *Access) awaitSessions(ctx context.Context) error {
 
 // SignIn starts a session for a person whom the caller has authenticated. A length of 0 means [DefaultSessionLength].
 // Errors: *[FieldError], [ErrTooManySessions], consensus errors.
-func (a *Access) SignIn(ctx context.Context, p Person, length time.Duration) (Started, error) {
+func (acc *Access) SignIn(ctx context.Context, p Person, length time.Duration) (Started, error) {
 	p.Subject = cmp.Or(p.Subject, p.Name) // each person has a limit of their own
-	return a.start(ctx, p, "", length)
+	return acc.impl.(*service).start(ctx, p, "", length)
 }
 
 // SignInWithKey starts a session with the name, role and venues of a key. It ends no later than the key. Errors:
 // [ErrUnauthenticated], [ErrForbidden] for a gateway's key, and those of [Access.SignIn].
-func (a *Access) SignInWithKey(ctx context.Context, secret string, length time.Duration) (Started, error) {
+func (acc *Access) SignInWithKey(ctx context.Context, secret string, length time.Duration) (Started, error) {
 	if !IsSecret(secret) {
 		return Started{}, fmt.Errorf("%w: this is not a key: keys begin with %s", ErrUnauthenticated, secretPrefix)
 	}
-	i, err := a.Recognise(ctx, secret)
+	i, err := acc.Recognise(ctx, secret)
 	if err != nil {
-		return Started{}, cmp.Or(a.KnowsKeys(), err)
+		return Started{}, cmp.Or(acc.KnowsKeys(), err)
 	}
 	if i.Role == Gateway {
 		return Started{}, fmt.Errorf("%w: a gateway's key cannot sign in", ErrForbidden)
 	}
-	return a.start(ctx, Person{Name: i.Name, Role: i.Role, Venues: i.Venues}, i.KeyID, length)
+	return acc.impl.(*service).start(ctx, Person{Name: i.Name, Role: i.Role, Venues: i.Venues}, i.KeyID, length)
 }
 
-func (a *Access) start(ctx context.Context, p Person, keyID string, length time.Duration) (Started, error) {
+func (a *service) start(ctx context.Context, p Person, keyID string, length time.Duration) (Started, error) {
 	s, err := p.session(a.now())
 	if err = cmp.Or(err, checkLength("session_seconds", length, MaxSessionLength)); err != nil {
 		return Started{}, err
@@ -146,7 +147,8 @@ func (a *Access) start(ctx context.Context, p Person, keyID string, length time.
 
 // SignInWithLink starts the session of a link's token. That succeeds once, on whichever node. Errors: [ErrUnauthenticated],
 // consensus errors.
-func (a *Access) SignInWithLink(ctx context.Context, token string) (Started, error) {
+func (acc *Access) SignInWithLink(ctx context.Context, token string) (Started, error) {
+	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {
 		return Started{}, err
 	}
@@ -166,17 +168,18 @@ func (a *Access) SignInWithLink(ctx context.Context, token string) (Started, err
 }
 
 // SignOut revokes the session that has this secret. It does nothing if there is none. Errors: consensus errors.
-func (a *Access) SignOut(ctx context.Context, secret string) error {
-	s, err := a.sessionWith(ctx, sessionSecretPrefix, secret)
+func (acc *Access) SignOut(ctx context.Context, secret string) error {
+	s, err := acc.impl.(*service).sessionWith(ctx, sessionSecretPrefix, secret)
 	if s == nil {
 		return err
 	}
-	return a.RevokeSession(replicas.WithoutCaller(ctx), s.ID) // a retry comes from a session that is already revoked
+	return acc.RevokeSession(replicas.WithoutCaller(ctx), s.ID) // a retry comes from a session that is already revoked
 }
 
 // RevokeSession ends a session or an unused link, with the guarantee of [Access.Revoke]. It is idempotent, so retry it after an
 // error. Errors: [ErrUnknownSession], consensus errors.
-func (a *Access) RevokeSession(ctx context.Context, sessionID string) error {
+func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
+	a := acc.impl.(*service)
 	if !IsSessionID(sessionID) {
 		return ErrUnknownSession
 	}
@@ -193,7 +196,7 @@ func (a *Access) RevokeSession(ctx context.Context, sessionID string) error {
 }
 
 // revokeSessionsInGroups makes the shard groups reject the commands of sessions that the directory has just revoked.
-func (a *Access) revokeSessionsInGroups(ctx context.Context, matches func(*directory.Session) bool) error {
+func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*directory.Session) bool) error {
 	if err := a.catchUp(ctx); err != nil {
 		return err
 	}
@@ -218,7 +221,8 @@ func (a *Access) revokeSessionsInGroups(ctx context.Context, matches func(*direc
 }
 
 // Sessions returns the sessions and unused links that have not ended, newest first.
-func (a *Access) Sessions(ctx context.Context) ([]Session, error) {
+func (acc *Access) Sessions(ctx context.Context) ([]Session, error) {
+	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {
 		return nil, err
 	}

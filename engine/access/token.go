@@ -25,7 +25,7 @@ const (
 
 // RequireAudience makes buyers' tokens valid only if their aud claim includes audience; "" ignores the claim. Only package
 // engine calls it, before the first token.
-func (a *Access) RequireAudience(audience string) { a.audience = audience }
+func (acc *Access) RequireAudience(audience string) { acc.impl.(*service).audience = audience }
 
 // tokens remembers secrets, and tokens that the library has verified: those of verifyFast cost less to verify again
 // than to keep. It evicts the older half all at once.
@@ -55,7 +55,7 @@ func (t *tokens) put(token string, i *Identity) {
 }
 
 // buyer authenticates the buyer for whom a shop has signed a token.
-func (a *Access) buyer(ctx context.Context, token string) (*Identity, error) {
+func (a *service) buyer(ctx context.Context, token string) (*Identity, error) {
 	i := a.verifyFast(token)
 	if i == nil {
 		i = a.tokens.get(token)
@@ -74,7 +74,7 @@ func (a *Access) buyer(ctx context.Context, token string) (*Identity, error) {
 }
 
 // verify checks a token's signature and what it says.
-func (a *Access) verify(ctx context.Context, token string) (*Identity, error) {
+func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	if len(token) > MaxToken {
 		return nil, fmt.Errorf("%w: the token has %d characters, at most %d are allowed", ErrUnauthenticated, len(token), MaxToken)
 	}

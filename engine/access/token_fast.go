@@ -69,7 +69,7 @@ func (s *signers) learn(token string, k *directory.Key) {
 }
 
 // verifyFast returns what verify returns for a valid token. It returns nil if verify must decide.
-func (a *Access) verifyFast(token string) *Identity {
+func (a *service) verifyFast(token string) *Identity {
 	header, _, _ := strings.Cut(token, ".")
 	s := a.signers.get(header)
 	if s == nil || len(token) > MaxToken {

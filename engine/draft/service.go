@@ -21,6 +21,10 @@ import (
 // Service saves and reads drafts. Its methods are safe for concurrent use. They return engine.ErrForbidden for a chart id of a venue
 // that the caller lacks, and for a caller that is limited to some events.
 type Service struct {
+	impl any // *service, hidden to keep builds fast: see engine/instance.go
+}
+
+type service struct {
 	catalog *catalog.Catalog
 	ready   func(context.Context, ...error) error
 	venues  func(context.Context) []string
@@ -36,12 +40,13 @@ type (
 // New is for package engine. ready returns why the engine cannot serve a call, venues the venues that share the quotas of a call's
 // caller, and key the caller's idempotency key.
 func New(c engineCatalog, ready func(context.Context, ...error) error, venues func(context.Context) []string, key keyFunc) *Service {
-	return &Service{c, ready, venues, key}
+	return &Service{&service{c, ready, venues, key}}
 }
 
 // Save creates or replaces a draft. A retry succeeds as long as its save is the latest one. Errors: ErrChanged, *quota.Error,
 // *invalid.Error, consensus errors.
-func (s *Service) Save(ctx context.Context, r Save) (Draft, error) {
+func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
+	s := svc.impl.(*service)
 	replaces, invalid := parseRevision(r.IfRevision)
 	if err := s.beginWrite(ctx, r.ChartID, invalid, r.check()); err != nil {
 		return Draft{}, err
@@ -68,7 +73,8 @@ func (s *Service) Save(ctx context.Context, r Save) (Draft, error) {
 }
 
 // Delete deletes a draft. Errors: ErrUnknown, ErrChanged, *invalid.Error, consensus errors.
-func (s *Service) Delete(ctx context.Context, r Deletion) error {
+func (svc *Service) Delete(ctx context.Context, r Deletion) error {
+	s := svc.impl.(*service)
 	revision, invalid := parseRevision(r.IfRevision)
 	if err := s.beginWrite(ctx, r.ChartID, input.CheckID("chart_id", r.ChartID), invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
@@ -80,13 +86,13 @@ func (s *Service) Delete(ctx context.Context, r Deletion) error {
 
 // AwaitWritable waits as Save does until all nodes support drafts, and returns the errors of Save that do not depend on the draft. It
 // is for a server that should not hold a scarce resource during that wait.
-func (s *Service) AwaitWritable(ctx context.Context, chartID string) error {
-	return s.beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
+func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
+	return svc.impl.(*service).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
 }
 
 // beginWrite returns why a write cannot be proposed. The log knows only the venues that share the caller's quotas, and the origin of
 // a page can leave the caller fewer.
-func (s *Service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
+func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err
 	}
@@ -103,7 +109,8 @@ func newRevision() uint64 {
 }
 
 // Get returns the draft of a chart id. Errors: ErrUnknown, *invalid.Error, read errors.
-func (s *Service) Get(ctx context.Context, chartID string) (WithDesign, error) {
+func (svc *Service) Get(ctx context.Context, chartID string) (WithDesign, error) {
+	s := svc.impl.(*service)
 	if err := s.ready(ctx, input.CheckID("chart_id", chartID)); err != nil {
 		return WithDesign{}, err
 	}
@@ -125,7 +132,8 @@ func (s *Service) Get(ctx context.Context, chartID string) (WithDesign, error) {
 }
 
 // List lists the drafts that the caller's venues own, by chart id. Errors: *invalid.Error, read errors.
-func (s *Service) List(ctx context.Context, f Filter) (Page, error) {
+func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
+	s := svc.impl.(*service)
 	if err := s.ready(ctx, input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After), input.CheckPrintable("q", f.Query, settings.MaxName)); err != nil {
 		return Page{}, err
 	}

@@ -37,7 +37,8 @@ type DeadLetterPage struct {
 }
 
 // DeadLetters lists a webhook's dead letters. Error: ErrUnknownWebhook.
-func (s *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLetterPage, error) {
+func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLetterPage, error) {
+	s := svc.impl.(*service)
 	w, err := s.find(ctx, q.Ref, input.PageLimit(&q.Limit))
 	if err != nil {
 		return DeadLetterPage{}, err
@@ -61,16 +62,16 @@ type Choice struct {
 }
 
 // RetryDeadLetters sends dead letters again, as engine.Engine.RetryMessages does, and returns how many. Error: ErrUnknownWebhook.
-func (s *Service) RetryDeadLetters(ctx context.Context, c Choice) (int, error) {
-	return s.changeDeadLetters(ctx, c, shard.AsideRetry)
+func (svc *Service) RetryDeadLetters(ctx context.Context, c Choice) (int, error) {
+	return svc.impl.(*service).changeDeadLetters(ctx, c, shard.AsideRetry)
 }
 
 // DropDeadLetters removes dead letters without sending them, and returns how many. Error: ErrUnknownWebhook.
-func (s *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) {
-	return s.changeDeadLetters(ctx, c, shard.AsideDrop)
+func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) {
+	return svc.impl.(*service).changeDeadLetters(ctx, c, shard.AsideDrop)
 }
 
-func (s *Service) changeDeadLetters(ctx context.Context, c Choice, step shard.AsideStep) (int, error) {
+func (s *service) changeDeadLetters(ctx context.Context, c Choice, step shard.AsideStep) (int, error) {
 	which, err := s.outbox.Choose(c.MessageIDs, c.All)
 	w, err := s.find(ctx, c.Ref, err)
 	if err != nil {

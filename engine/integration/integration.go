@@ -19,6 +19,10 @@ import (
 // Service has the integrations of all venues. Its methods are safe for concurrent use. Besides the errors that they list,
 // they return an *engine.InvalidError for invalid input, and the engine's read or consensus errors.
 type Service struct {
+	impl any // *service, hidden to keep builds fast: see engine/instance.go
+}
+
+type service struct {
 	outbox  *webhooks.Outbox
 	ready   func(ctx context.Context, invalid ...error) error
 	origins atomic.Pointer[originIndex]
@@ -29,11 +33,11 @@ type engineOutbox = *webhooks.Outbox
 
 // New returns the Service of an engine. Only package engine calls it.
 func New(o engineOutbox, ready func(ctx context.Context, invalid ...error) error) *Service {
-	return &Service{outbox: o, ready: ready}
+	return &Service{&service{outbox: o, ready: ready}}
 }
 
 // read is the first step of an operation on a venue. It returns the integrations, as recent as the context asks for.
-func (s *Service) read(ctx context.Context, venueID string, invalid ...error) (x directory.Integrations, err error) {
+func (s *service) read(ctx context.Context, venueID string, invalid ...error) (x directory.Integrations, err error) {
 	if err := s.ready(ctx, append(invalid, checkVenue("venue_id", venueID))...); err != nil {
 		return x, err
 	}

@@ -22,13 +22,14 @@ type Origins struct {
 }
 
 // Origins returns a venue's origins.
-func (s *Service) Origins(ctx context.Context, venueID string) (Origins, error) {
-	x, err := s.read(ctx, venueID)
+func (svc *Service) Origins(ctx context.Context, venueID string) (Origins, error) {
+	x, err := svc.impl.(*service).read(ctx, venueID)
 	return Origins{venueID, append([]string{}, x.OriginsOf(venueID)...)}, err
 }
 
 // SetOrigins replaces a venue's origins, and returns them as browsers send them. It is idempotent.
-func (s *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) {
+func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) {
+	s := svc.impl.(*service)
 	list, err := checkOrigins(o.Origins)
 	if err := s.ready(ctx, checkVenue("venue_id", o.VenueID), err); err != nil {
 		return Origins{}, err
@@ -89,15 +90,15 @@ type originIndex struct {
 
 // VenuesOf returns the venues that allow an origin, as far as this node knows; the caller must not change them. anyOrigin reports
 // whether any venue allows any origin. It waits for nothing.
-func (s *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
-	x := s.originIndex()
+func (svc *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
+	x := svc.impl.(*service).originIndex()
 	return x.venues[origin], len(x.venues) > 0
 }
 
 // AllOrigins returns the result of VenuesOf for every origin that a venue allows; the caller must not change it.
-func (s *Service) AllOrigins() map[string][]string { return s.originIndex().venues }
+func (svc *Service) AllOrigins() map[string][]string { return svc.impl.(*service).originIndex().venues }
 
-func (s *Service) originIndex() *originIndex {
+func (s *service) originIndex() *originIndex {
 	old, applied := s.origins.Load(), s.outbox.Replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
 		return old

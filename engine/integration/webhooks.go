@@ -71,7 +71,8 @@ type NewWebhook struct {
 
 // CreateWebhook adds a webhook, which receives the current state of all bookings that the venue has, and then their changes.
 // Errors: ErrWebhookExists, ErrTooManyWebhooks, engine.ErrIdempotencyMismatch.
-func (s *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
+func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
+	s := svc.impl.(*service)
 	request, err := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	w, err := s.put(ctx, n.VenueID, id, func(w *directory.Webhook) (changed bool, err error) {
@@ -90,7 +91,8 @@ func (s *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, err
 // ChangeWebhook calls change with a webhook's settings, and stores them unless it returns an error. If the webhook is changed
 // meanwhile, change is called again. The webhook keeps its position and its dead letters, and its deliveries are retried at
 // once. Errors: ErrUnknownWebhook, ErrWebhookExists.
-func (s *Service) ChangeWebhook(ctx context.Context, r Ref, change func(*Settings) error) (Webhook, error) {
+func (svc *Service) ChangeWebhook(ctx context.Context, r Ref, change func(*Settings) error) (Webhook, error) {
+	s := svc.impl.(*service)
 	w, err := s.update(ctx, r, func(w *directory.Webhook) (bool, error) {
 		next := settingsOf(w)
 		if err := change(&next); err != nil {
@@ -112,7 +114,8 @@ type Rotation struct {
 }
 
 // RotateSecret gives a webhook a new secret. Error: ErrUnknownWebhook.
-func (s *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, error) {
+func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, error) {
+	s := svc.impl.(*service)
 	request, err := requestID("rotate secret", r.VenueID, r.IdempotencyKey)
 	if r.Overlap < 0 || r.Overlap > MaxOverlap {
 		err = input.Invalid("overlap_seconds", "is not between 0 and %d", MaxOverlap/time.Second)
@@ -130,7 +133,8 @@ func (s *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, error)
 }
 
 // DeleteWebhook deletes a webhook with its dead letters. A message that is being sent may still arrive. Error: ErrUnknownWebhook.
-func (s *Service) DeleteWebhook(ctx context.Context, r Ref) error {
+func (svc *Service) DeleteWebhook(ctx context.Context, r Ref) error {
+	s := svc.impl.(*service)
 	w, err := s.find(ctx, r)
 	if err == nil {
 		_, err = s.outbox.Replicas.Commit(ctx, 0, &directory.DeleteWebhook{ID: w.ID, Venue: w.Venue})
@@ -139,7 +143,8 @@ func (s *Service) DeleteWebhook(ctx context.Context, r Ref) error {
 }
 
 // Webhook returns a webhook. Error: ErrUnknownWebhook.
-func (s *Service) Webhook(ctx context.Context, r Ref) (Webhook, error) {
+func (svc *Service) Webhook(ctx context.Context, r Ref) (Webhook, error) {
+	s := svc.impl.(*service)
 	w, err := s.find(ctx, r)
 	if err != nil {
 		return Webhook{}, err
@@ -148,13 +153,14 @@ func (s *Service) Webhook(ctx context.Context, r Ref) (Webhook, error) {
 }
 
 // CheckWebhook returns ErrUnknownWebhook unless the webhook exists. It costs less than Webhook.
-func (s *Service) CheckWebhook(ctx context.Context, r Ref) error {
-	_, err := s.find(ctx, r)
+func (svc *Service) CheckWebhook(ctx context.Context, r Ref) error {
+	_, err := svc.impl.(*service).find(ctx, r)
 	return err
 }
 
 // Webhooks returns a venue's webhooks, the oldest first.
-func (s *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, error) {
+func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, error) {
+	s := svc.impl.(*service)
 	x, err := s.read(ctx, venueID)
 	if err != nil {
 		return nil, err
@@ -182,7 +188,7 @@ func (r Ref) id() (id [10]byte) {
 }
 
 // find returns a webhook. It may just have been created through another node, so only the leader can say that it does not exist.
-func (s *Service) find(ctx context.Context, r Ref, invalid ...error) (*directory.Webhook, error) {
+func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory.Webhook, error) {
 	for _, ctx := range []context.Context{ctx, latest(ctx)} {
 		x, err := s.read(ctx, r.VenueID, invalid...)
 		if w := x.Webhook(r.VenueID, r.id()); w != nil || err != nil {
@@ -196,7 +202,7 @@ func (s *Service) find(ctx context.Context, r Ref, invalid ...error) (*directory
 type edit func(*directory.Webhook) (changed bool, err error)
 
 // update is put for a webhook that must exist.
-func (s *Service) update(ctx context.Context, r Ref, change edit, invalid ...error) (*directory.Webhook, error) {
+func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...error) (*directory.Webhook, error) {
 	return s.put(ctx, r.VenueID, r.id(), func(w *directory.Webhook) (bool, error) {
 		if w.Revision == 0 {
 			return false, ErrUnknownWebhook
@@ -206,7 +212,7 @@ func (s *Service) update(ctx context.Context, r Ref, change edit, invalid ...err
 }
 
 // put reads a webhook, edits it and writes it, until no other write has come in between. A new one has the Revision 0.
-func (s *Service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
+func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
 	for conflicts := 0; ; conflicts++ { // the write in between may be this one, if its result was lost
 		x, err := s.read(latest(ctx), venueID, invalid...)
 		if err != nil {
@@ -235,7 +241,7 @@ func newSecret() string {
 }
 
 // set validates the settings, and copies them to w.
-func (s *Service) set(w *directory.Webhook, to Settings) error {
+func (s *service) set(w *directory.Webhook, to Settings) error {
 	if err := s.outbox.Networks.CheckURL(to.URL); err != nil {
 		return input.Invalid("url", "%v", err)
 	}
@@ -259,7 +265,7 @@ func (a *Settings) equal(b *Settings) bool {
 	return a.URL == b.URL && a.News == b.News && a.Imported == b.Imported && slices.Equal(a.OtherVenues, b.OtherVenues)
 }
 
-func (s *Service) shown(w *directory.Webhook) Webhook {
+func (s *service) shown(w *directory.Webhook) Webhook {
 	out := Webhook{WebhookID: webhooks.WebhookID(w), VenueID: w.Venue, Settings: settingsOf(w), CreatedAt: localtime.FromLog(w.Created)}
 	if until := localtime.FromLog(w.OldUntil); until.After(s.outbox.Wall()) {
 		out.OldSecretExpiresAt = until
@@ -267,7 +273,7 @@ func (s *Service) shown(w *directory.Webhook) Webhook {
 	return out
 }
 
-func (s *Service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
+func (s *service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
 	if err != nil {
 		return Webhook{}, err
 	}
@@ -276,7 +282,7 @@ func (s *Service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
 	return out, nil
 }
 
-func (s *Service) withProgress(ctx context.Context, w *directory.Webhook) (Webhook, error) {
+func (s *service) withProgress(ctx context.Context, w *directory.Webhook) (Webhook, error) {
 	out := s.shown(w)
 	at, err := s.outbox.OldestPending(ctx, w)
 	if at != 0 {

@@ -72,6 +72,10 @@ type cluster interface {
 
 // Quotas reads and sets the quotas of venues. Its methods are safe for concurrent use.
 type Quotas struct {
+	impl any // *service, hidden to keep builds fast: see engine/instance.go
+}
+
+type service struct {
 	replicas cluster
 	ready    func(context.Context, ...error) error
 	venues   func(context.Context) []string
@@ -79,7 +83,7 @@ type Quotas struct {
 
 // New is for package engine. ready returns why the engine cannot serve a call, and venues the venues of a call's caller.
 func New(set cluster, ready func(context.Context, ...error) error, venues func(context.Context) []string) *Quotas {
-	return &Quotas{set, ready, venues}
+	return &Quotas{&service{set, ready, venues}}
 }
 
 // Usage is what a venue uses of its quotas.
@@ -99,7 +103,8 @@ type Use struct {
 
 // Usage returns what a venue uses. A venue needs no creation, so an unknown one uses nothing. Errors: *invalid.Error, read
 // errors.
-func (q *Quotas) Usage(ctx context.Context, venueID string) (Usage, error) {
+func (quotas *Quotas) Usage(ctx context.Context, venueID string) (Usage, error) {
+	q := quotas.impl.(*service)
 	if err := q.ready(ctx, input.CheckID("venue_id", venueID)); err != nil {
 		return Usage{}, err
 	}
@@ -127,7 +132,8 @@ type Change struct {
 
 // Set changes a venue's limits, and returns its usage. What the venue already has stays, even above a new limit. Errors:
 // *invalid.Error, consensus errors.
-func (q *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
+func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
+	q := quotas.impl.(*service)
 	if err := q.ready(ctx, input.CheckID("venue_id", c.VenueID)); err != nil {
 		return Usage{}, err
 	}
@@ -151,6 +157,6 @@ func (q *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
 	if err := q.replicas.AwaitWrites(ctx, 0); err != nil {
 		return Usage{}, replicas.Applied(err)
 	}
-	u, err := q.Usage(ctx, c.VenueID)
+	u, err := quotas.Usage(ctx, c.VenueID)
 	return u, replicas.Applied(err)
 }

@@ -28,7 +28,8 @@ type Share struct {
 
 // Ledgers calls fn once for each selected ledger, by event, for sums that no report has. fn runs under no lock, and may keep its
 // argument. Bookings that are made meanwhile may be left out. Errors: *invalid.Error, read errors.
-func (s *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) error {
+func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) error {
+	s := svc.impl.(*service)
 	if err := s.ready(ctx, input.CheckOptionalID("venue_id", q.VenueID)); err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func (s *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) er
 	})
 }
 
-func (s *Service) sharesOf(ctx context.Context, t *tally, block int, since int64, fn func(Share)) error {
+func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64, fn func(Share)) error {
 	ref, err := s.catalog.Event(ctx, t.id)
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ func (p *part) find(s *shard.State, of *catalog.Event) {
 type sources map[catalog.Key]uint64
 
 // changed reports whether a ledger that was read from one of the events may have changed.
-func (all sources) changed(ctx context.Context, s *Service) (changed bool, err error) {
+func (all sources) changed(ctx context.Context, s *service) (changed bool, err error) {
 	for event, digest := range all {
 		if event.Group == 0 {
 			return true, nil
@@ -76,7 +76,7 @@ func (all sources) changed(ctx context.Context, s *Service) (changed bool, err e
 
 // readParts completes those of an event's bookings that are over several events, and notes where it has read. It removes those
 // that their first event lacks, as the event's list of bookings does.
-func (s *Service) readParts(ctx context.Context, ref *catalog.Event, list []booking, from sources) ([]booking, error) {
+func (s *service) readParts(ctx context.Context, ref *catalog.Event, list []booking, from sources) ([]booking, error) {
 	byGroup := make(map[int][]*booking)
 	for i := range list {
 		if p := list[i].part; p != nil {

@@ -16,6 +16,10 @@ import (
 
 // Service makes reports. Its methods are safe for concurrent use, and read at the consistency level of their context.
 type Service struct {
+	impl any // *service, hidden to keep builds fast: see engine/instance.go
+}
+
+type service struct {
 	catalog *catalog.Catalog
 	ready   func(context.Context, ...error) error
 	cache   cache
@@ -26,13 +30,14 @@ type engineCatalog = *catalog.Catalog
 
 // New is for package engine. ready returns why the engine cannot serve a call.
 func New(c engineCatalog, ready func(context.Context, ...error) error) *Service {
-	return &Service{catalog: c, ready: ready}
+	return &Service{&service{catalog: c, ready: ready}}
 }
 
 var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay}
 
 // Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *invalid.Error, read errors.
-func (s *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
+func (svc *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
+	s := svc.impl.(*service)
 	t, err := s.ofEvent(ctx, q, salesBy...)
 	if err != nil {
 		return Report{}, err
@@ -42,8 +47,8 @@ func (s *Service) Event(ctx context.Context, q EventQuery) (Report, error) {
 
 // Attendance returns how many of an event's valid tickets are checked in. q.By is ByDoor, ByTime, ByCategory, BySection,
 // ByTicketType or empty. Errors: as for Event.
-func (s *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, error) {
-	t, err := s.ofEvent(ctx, q, ByDoor, ByTime, ByCategory, BySection, ByTicketType)
+func (svc *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, error) {
+	t, err := svc.impl.(*service).ofEvent(ctx, q, ByDoor, ByTime, ByCategory, BySection, ByTicketType)
 	if err != nil {
 		return Attendance{}, err
 	}
@@ -52,7 +57,8 @@ func (s *Service) Attendance(ctx context.Context, q EventQuery) (Attendance, err
 
 // Venue returns the sales of a venue's events, each as they were at one moment. A venue needs no creation, so an unknown one has
 // sold nothing. Errors: *invalid.Error, read errors.
-func (s *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
+func (svc *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
+	s := svc.impl.(*service)
 	invalid := cmp.Or(input.CheckID("venue_id", q.VenueID), checkDates(q.From, q.To), input.OneOf("by", q.By, append([]By{ByEvent}, salesBy...)...))
 	if err := s.ready(ctx, invalid); err != nil {
 		return Report{}, err
@@ -69,7 +75,7 @@ func (s *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 }
 
 // reportFor is newReport for the caller in the context. The tallies are shared by all callers.
-func (s *Service) reportFor(ctx context.Context, by By, top int, tallies []*tally) Report {
+func (s *service) reportFor(ctx context.Context, by By, top int, tallies []*tally) Report {
 	r := newReport(by, top, tallies)
 	if by == ByVoucher && !s.catalog.Identity(ctx).May(access.Run) {
 		r.hideKeys()
@@ -89,7 +95,7 @@ func checkDates(from, to string) error {
 	return nil
 }
 
-func (s *Service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*tally, error) {
+func (s *service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*tally, error) {
 	if err := s.ready(ctx, input.OneOf("by", q.By, allowed...)); err != nil {
 		return nil, err
 	}
@@ -101,7 +107,7 @@ func (s *Service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*ta
 }
 
 // eachEvent calls fn with the tallies of the events that the caller is staff of, by date.
-func (s *Service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tally) error) error {
+func (s *service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tally) error) error {
 	if err := s.catalog.AwaitFreshness(ctx); err != nil {
 		return err
 	}
@@ -129,7 +135,7 @@ func (s *Service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tall
 }
 
 // tallyOf returns the current sums of an event. If it has not changed, it is not loaded, and stays in the archive.
-func (s *Service) tallyOf(ctx context.Context, eventID string, group int) (*tally, error) {
+func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tally, error) {
 	if err := s.catalog.Replicas.AwaitFreshness(ctx, group); err != nil {
 		return nil, err
 	}
@@ -153,7 +159,7 @@ func (s *Service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 }
 
 // stampOf returns an event's stamp; zero if the group lacks the event.
-func (s *Service) stampOf(eventID string, group int) (now stamp, _ error) {
+func (s *service) stampOf(eventID string, group int) (now stamp, _ error) {
 	err := s.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(eventID); found {
 			now = stampOf(o, no)

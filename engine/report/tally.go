@@ -95,7 +95,7 @@ type walk struct {
 }
 
 // newTally returns an event's current sums. old may be nil. partsChanged says whether its sources have changed.
-func (s *Service) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
+func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
 	if w.sources = make(sources); old != nil {
 		w.resume(old, partsChanged)
@@ -252,7 +252,7 @@ func readBlock(v txn.View, block int, last uint32) ([]booking, error) {
 }
 
 // addUp replaces the sums of block i. It needs no lock, except for short ones to read the ledgers of other events.
-func (w *walk) addUp(ctx context.Context, s *Service, i int, list []booking) (err error) {
+func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (err error) {
 	hasParts := slices.ContainsFunc(list, func(b booking) bool { return b.part != nil })
 	if hasParts {
 		if list, err = s.readParts(ctx, w.ref, list, w.sources); err != nil {

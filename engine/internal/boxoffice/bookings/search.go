@@ -34,17 +34,18 @@ type Query struct {
 
 // Scan keeps a search from one page to the next.
 type Scan struct {
-	searcher *searcher
+	searcher any    // *searcher, hidden to keep builds fast: see engine/instance.go
 	next     string // the cursor at which it can go on
 }
 
 // resume returns the searcher that has made the page before, or nil. A cursor is bound to its query, except for the scope.
 func (k *Scan) resume(q *Query) *searcher {
 	was := *k
-	if *k = (Scan{}); was.searcher == nil || was.next != q.After || was.searcher.Scope != q.Scope {
+	s, _ := was.searcher.(*searcher)
+	if *k = (Scan{}); s == nil || was.next != q.After || s.Scope != q.Scope {
 		return nil
 	}
-	return was.searcher
+	return s
 }
 
 // place is where a booking is stored.

@@ -1,0 +1,132 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/metrics"
+	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/watch"
+	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/raftfsm/backup/continuous"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/raftfsm/jobs"
+)
+
+// instance has the state and the unexported methods of an Engine.
+//
+// The two are separate for the sake of build times. Go compiles the methods of a generic type again in every package that
+// can reach the type through fields, signatures or inlined bodies, even unexported ones. The state reaches about 900 such
+// methods, which would add a second to each package that names an Engine. So exported types keep their state behind an
+// interface, helpers that take internal types are functions and not methods of exported types, and short exported methods
+// are marked go:noinline. TestImportersCompileNoInternals checks the result.
+type instance struct {
+	Engine
+	cfg        Config
+	replicas   *replicas.Set
+	bundles    *claims.Coordinator
+	charts     *catalog.ChartStore
+	catalog    *catalog.Catalog
+	access     *access.Access
+	events     *events.Manager
+	erasures   *erasures.Service
+	router     *claims.Router
+	lines      sync.Map // *queue.Room → *Line
+	watchers   *watch.Table
+	payments   *checkout.Payments
+	queues     *queue.Queues
+	doorLists  tickets.Lists
+	heat       *heat.Heat // counts nothing if Config.HeatOff is set
+	metrics    *metrics.Counts
+	backups    sync.Mutex          // held while a backup is made
+	shipper    *continuous.Shipper // nil without Config.Backup
+	registered *metrics.Registry
+	guard      *guard.Guard // runs the embedder's code
+	outbox     *webhooks.Outbox
+	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
+
+	integrations *integration.Service
+	reports      *report.Service
+
+	lock   *disk.DirLock   // on the data directory, if the nodes have directories of their own
+	ctx    context.Context // cancelled by Close, for goroutines that outlive a call
+	cancel context.CancelFunc
+	jobs   *jobs.Runner // background work; ends with ctx
+
+	// The jobs of leaders end with the engine, also if an error has stopped only one of its replicas.
+	leaderJobs  *jobs.Runner
+	stopLeading context.CancelFunc
+
+	wg      sync.WaitGroup
+	opened  chan struct{} // closed once all nodes are open
+	done    chan struct{} // closed once err is set
+	err     atomic.Pointer[error]
+	closed  atomic.Bool // set by Close: exported methods then return ErrClosed
+	closing sync.Once
+}
+
+// unopened stands for an Engine that is nil, or was not made by Open or Start.
+var unopened instance
+
+func instanceOf(eng *Engine) *instance {
+	if eng == nil || eng.impl == nil {
+		return &unopened
+	}
+	return eng.impl.(*instance)
+}
+
+// end closes Done. Only the first call has an effect: its err is the result of Err.
+func (e *instance) end(err error) {
+	if e.err.CompareAndSwap(nil, &err) {
+		close(e.done)
+		e.stopLeading()
+	}
+}
+
+var (
+	errNotOpened = errors.New("usher: this Engine is not open: create one with Open or Start")
+	errNoContext = input.Invalid("ctx", "is nil")
+	neverOpened  = make(chan struct{}) // closed: the result of Done for an Engine that was never opened
+)
+
+func init() { close(neverOpened) }
+
+// check is the first step of every exported method. It rejects an engine that is closed or was never opened,
+// and a nil context.
+func (e *instance) check(ctx context.Context) error {
+	switch {
+	case !e.isOpened():
+		return errNotOpened
+	case e.closed.Load():
+		return ErrClosed
+	case ctx == nil:
+		return errNoContext
+	}
+	return nil
+}
+
+// orBackground replaces a nil context, for methods that accepted nil in earlier versions.
+func orBackground(ctx context.Context) context.Context {
+	if ctx == nil {
+		return context.Background()
+	}
+	return ctx
+}
+
+func (e *instance) isOpened() bool { return e.done != nil }
