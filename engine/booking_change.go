@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/history"
@@ -18,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
@@ -60,32 +57,29 @@ type CancelRequest struct {
 // freed, its outcome is OutcomeApplied.
 func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
 	e := instanceOf(eng)
-	named := r.selection()
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	ref, change, err := e.findCancellation(ctx, &r)
 	if err != nil {
 		return Booking{}, err
 	}
-	var keep []string
-	if r.Keep != nil || r.KeepAll { // the group must follow the rules that keep a journal
+	n, keeps := change.Booking, r.Keep != nil || r.KeepAll
+	if keeps { // the group must follow the rules that keep a journal
 		if err := e.replicas.AwaitVersion(ctx, shard.TicketsVersion, "cancellations that keep money"); err != nil {
 			return Booking{}, err
 		}
 		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
 			return Booking{}, err
 		}
-		keep = []string{fmt.Sprint("keep ", r.Keep, r.KeepAll)}
 	}
 	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
-	op.Fields, op.NumberedFields = named.fields(keep...)
-	change := r.change(n)
+	op.Fields, op.NumberedFields = keyFields(r.BookingID, change)
 	op.ReadBack = func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 		e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
 		return e.afterChange(ctx, ref, change, res.Version)
 	}
-	if !named.isEmpty() {
-		return changeTickets(ctx, e, change, named.into(change), op)
+	if !change.Selection.IsAll() {
+		return changeTickets(ctx, e, change, resolver(&change.Selection), op)
 	}
-	op.Idempotent, op.Optimistic = true, keep != nil
+	op.Idempotent, op.Optimistic = true, keeps
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		whole := &shard.CancelSeats{Event: ref.No, Booking: n, Key: key}
 		return whole, txn.Local(ctx, ref, func(v txn.View) (err error) {
@@ -96,29 +90,29 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	return commit(ctx, ifRevision(ctx, op, n, r.IfRevision))
 }
 
-func (r *CancelRequest) selection() *selection {
-	return &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
-}
-
-func (r *CancelRequest) change(booking uint32) *bookings.Change {
-	return &bookings.Change{Action: boxoffice.ActionCancel, Booking: booking, IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll}
+// findCancellation returns the booking's event, and the request as a change of its tickets.
+func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref *catalog.Event, change *bookings.Change, err error) {
+	change = &bookings.Change{
+		Action: boxoffice.ActionCancel, Selection: selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets),
+		IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll,
+	}
+	ref, change.Booking, err = e.find(ctx, catalog.BookingID(r.BookingID), change.Selection.Check())
+	return ref, change, err
 }
 
 // PreviewCancel returns what CancelBooking would refund and keep, and changes nothing. Errors: as CancelBooking, and read errors.
 func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Preview, error) {
 	e := instanceOf(eng)
-	named := r.selection()
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	ref, change, err := e.findCancellation(ctx, &r)
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	change := r.change(n)
-	if !named.isEmpty() {
-		return previewChange(ctx, e, ref, change, named.into(change))
+	if !change.Selection.IsAll() {
+		return previewChange(ctx, e, ref, change, resolver(&change.Selection))
 	}
 	p, err := bookings.PreviewWhole(ctx, ref, change)
 	if err == nil {
-		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, n, r.IfRevision) })
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, change.Booking, r.IfRevision) })
 	}
 	return p, err
 }
@@ -224,8 +218,8 @@ type ReissueRequest struct {
 // paid, *InvalidError, idempotency errors, and consensus errors.
 func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
 	e := instanceOf(eng)
-	named := selection{bookingID: r.BookingID, ticketIDs: r.TicketIDs}
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	named := bookings.Selection{TicketIDs: r.TicketIDs}
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.Check())
 	if err != nil {
 		return Booking{}, err
 	}
@@ -346,51 +340,27 @@ func overridden(ctx context.Context, ref *catalog.Event, r *bookings.Change) ([]
 	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return bookings.Warnings(v, r) })
 }
 
-// selection names tickets of a booking, as CancelRequest does.
-type selection struct {
-	bookingID string
-	seatIDs   []string
-	areas     []AreaRequest
-	ticketIDs []string
-	typed     []TicketRequest
-	override  bool
-}
-
-func (s *selection) isEmpty() bool {
-	return len(s.seatIDs)+len(s.areas)+len(s.ticketIDs)+len(s.typed) == 0
-}
-
-// check validates what does not depend on the event.
-func (s *selection) check() error {
-	if len(s.ticketIDs) > MaxSeatsPerHold || len(s.typed) > MaxSeatsPerHold {
-		return input.Invalid("ticket_ids", "at most %d are allowed", MaxSeatsPerHold)
+// selectTickets converts the fields by which requests name tickets.
+func selectTickets(ticketIDs, seatIDs []string, areas []AreaRequest, types []TicketRequest) bookings.Selection {
+	return bookings.Selection{
+		TicketIDs: ticketIDs, SeatIDs: seatIDs,
+		Areas: convert(areas, func(a AreaRequest) bookings.AreaCount { return bookings.AreaCount(a) }),
+		Types: convert(types, func(t TicketRequest) bookings.TypeCount { return bookings.TypeCount(t) }),
 	}
-	if slices.ContainsFunc(s.typed, func(t TicketRequest) bool { return t.AreaID == "" || t.SeatID != "" || t.Count < 0 }) {
-		return input.Invalid("ticket_types", "must name an area, and a number of its tickets")
-	}
-	return nil
 }
 
-// into returns a function that writes the selection to a request, with the numbers that its places have in the event.
-func (s *selection) into(r *bookings.Change) func(*catalog.Event) error {
-	r.TicketIDs = s.ticketIDs
-	r.Typed = convert(s.typed, func(t TicketRequest) bookings.Typed {
-		return bookings.Typed{AreaID: t.AreaID, Type: strings.TrimSpace(t.Type), Count: cmp.Or(t.Count, 1)}
-	})
+// resolver returns the function that sets a selection's Places from the event's chart.
+func resolver(s *bookings.Selection) func(*catalog.Event) error {
 	return func(ref *catalog.Event) (err error) {
-		r.Places, err = resolvePlaces(ref, s.seatIDs, s.areas)
+		s.Places, err = resolvePlaces(ref, s.SeatIDs, convert(s.Areas, func(a bookings.AreaCount) AreaRequest { return AreaRequest(a) }))
 		return err
 	}
 }
 
-// fields returns txn.Op's Fields and NumberedFields for the request, which has more of them.
-func (s *selection) fields(more ...string) ([]string, func(*catalog.Event) ([]string, error)) {
-	more = append(more, slices.Sorted(slices.Values(s.ticketIDs))...)
-	for _, t := range s.typed {
-		more = append(more, "type", t.AreaID, t.Type, strconv.Itoa(t.Count))
+// keyFields returns txn.Op's Fields and NumberedFields for a change of selected tickets.
+func keyFields(bookingID string, r *bookings.Change) ([]string, func(*catalog.Event) ([]string, error)) {
+	return r.KeyFields(bookingID, false), func(ref *catalog.Event) ([]string, error) {
+		err := resolver(&r.Selection)(ref)
+		return r.KeyFields(bookingID, true), err
 	}
-	if s.override {
-		more = append(more, "override")
-	}
-	return placeFields(s.bookingID, s.seatIDs, s.areas, more...)
 }

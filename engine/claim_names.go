@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
@@ -392,20 +391,4 @@ func resolvePlaces(ref *catalog.Event, seatIDs []string, areas []AreaRequest) ([
 		return nil, b.bad("seat_ids", "%d seats and places, at most %d are allowed", people, MaxSeatsPerHold)
 	}
 	return codes, err
-}
-
-// placeFields returns the txn.Op.Fields and NumberedFields of a request that names places of a booking. Both end with more.
-func placeFields(bookingID string, seatIDs []string, areas []AreaRequest, more ...string) ([]string, func(*catalog.Event) ([]string, error)) {
-	asSent := append([]string{bookingID, strconv.Itoa(len(seatIDs))}, seatIDs...)
-	for _, a := range areas {
-		asSent = append(asSent, a.AreaID, strconv.Itoa(a.Quantity))
-	}
-	return append(asSent, more...), func(ref *catalog.Event) ([]string, error) {
-		codes, err := resolvePlaces(ref, seatIDs, areas)
-		fields := []string{bookingID}
-		for _, code := range codes {
-			fields = append(fields, strconv.FormatUint(uint64(code), 10))
-		}
-		return append(fields, more...), err
-	}
 }

@@ -60,8 +60,8 @@ type MoveRequest struct {
 	BestFor []string
 }
 
-// change returns the change of the booking's tickets, and the function that completes it for each attempt.
-func (r *MoveRequest) change(booking uint32) (*bookings.Change, func(*catalog.Event) error) {
+// moveChange returns the change of the booking's tickets, and the function that completes it for each attempt.
+func moveChange(r *MoveRequest, booking uint32) (*bookings.Change, func(*catalog.Event) error) {
 	change := &bookings.Change{
 		Action: boxoffice.ActionExchange, Booking: booking, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
 		Areas:   convert(r.Areas, func(a AreaMove) bookings.AreaMove { return bookings.AreaMove(a) }),
@@ -84,7 +84,7 @@ func (eng *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Previ
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	change, prepare := r.change(n)
+	change, prepare := moveChange(&r, n)
 	return previewChange(ctx, e, ref, change, prepare)
 }
 
@@ -114,7 +114,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	if err != nil {
 		return Booking{}, err
 	}
-	change, prepare := r.change(n)
+	change, prepare := moveChange(&r, n)
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	if r.PaymentMethod != "" {
 		if change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {

@@ -89,14 +89,14 @@ func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error
 }
 
 func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation string, action boxoffice.Action) (Resale, error) {
-	named := &selection{r.BookingID, r.SeatIDs, r.Areas, r.TicketIDs, r.Tickets, r.Override}
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.check())
+	named := selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets)
+	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.Check())
 	if err != nil {
 		return Resale{}, err
 	}
-	fields, numbered := named.fields()
-	change := &bookings.Change{Action: action, Booking: n, Override: r.Override}
-	return changeTickets(ctx, e, change, named.into(change), txn.Op[Resale]{
+	change := &bookings.Change{Action: action, Booking: n, Selection: named, Override: r.Override}
+	fields, numbered := keyFields(r.BookingID, change)
+	return changeTickets(ctx, e, change, resolver(&change.Selection), txn.Op[Resale]{
 		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Resale, error) {
 			s, err := txn.Get(ctx, ref, func(v txn.View) (Resale, error) { return resaleOf(v, n) })

@@ -26,10 +26,7 @@ type Change struct {
 	// IfRevision is as in engine.CancelRequest. The engine checks it, not PlanChange.
 	IfRevision string
 
-	// These name the tickets of all actions but an exchange. If none is named, all are meant.
-	Places    []uint32 // seats, and numbers of places in areas, as in shard.Hold
-	Typed     []Typed
-	TicketIDs []string
+	Selection Selection // the tickets, for all actions but an exchange
 
 	// These two are for a cancellation, as in engine.CancelRequest.
 	Keep    *payment.Money
@@ -51,12 +48,6 @@ type Change struct {
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
 	// Mixed means that the cluster may have nodes that know only positional tickets.
 	Mixed bool
-}
-
-// Typed names some tickets of one type in an area.
-type Typed struct {
-	AreaID, Type string
-	Count        int
 }
 
 // AreaMove moves places from one area to another.

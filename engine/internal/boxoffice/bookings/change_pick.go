@@ -68,7 +68,7 @@ func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
 	if err := c.pickNamed(); err != nil {
 		return err
 	}
-	all := len(p.Places)+len(p.Typed)+len(p.TicketIDs) == 0
+	all := p.Selection.IsAll()
 	for _, t := range c.list {
 		switch {
 		case !t.picked && !all:
@@ -83,7 +83,7 @@ func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
 
 // pickNamed picks the tickets of the request, the most specific first, so that a count does not take a ticket that is named.
 func (c *candidates) pickNamed() error {
-	for _, id := range c.TicketIDs {
+	for _, id := range c.Selection.TicketIDs {
 		t, err := c.byID(id)
 		if err != nil {
 			return err
@@ -93,7 +93,8 @@ func (c *candidates) pickNamed() error {
 		}
 		t.picked = true
 	}
-	for _, typed := range c.Typed {
+	for _, typed := range c.Selection.Types {
+		typed.Type, typed.Count = strings.TrimSpace(typed.Type), cmp.Or(typed.Count, 1)
 		area, err := c.area(typed.AreaID)
 		if err != nil {
 			return err
@@ -102,7 +103,7 @@ func (c *candidates) pickNamed() error {
 			return fmt.Errorf("%w: %d × %s with %s", c.missing, typed.Count, typed.AreaID, typeText(typed.Type))
 		}
 	}
-	for _, code := range c.Places {
+	for _, code := range c.Selection.Places {
 		if _, ok := c.take(boxoffice.TicketPlace(code), int(inventory.People([]uint32{code})), nil); !ok {
 			return fmt.Errorf("%w: %s", c.missing, c.PlaceID(code))
 		}

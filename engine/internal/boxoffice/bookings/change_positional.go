@@ -18,7 +18,7 @@ func (r *Change) isPositional() bool {
 			return false
 		}
 	}
-	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Typed)+len(r.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) == 0
+	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Selection.Types)+len(r.Selection.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) == 0
 }
 
 // asPositional translates a command about tickets that are not listed.
@@ -36,7 +36,7 @@ func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 		has := slices.DeleteFunc(placesOf(before), func(p boxoffice.Place) bool { return before[before.Find(p.Seat)].Ended })
 		return &boxoffice.GiveBack{Event: c.Event, Booking: c.Booking, Seats: free, Has: has, Key: c.Key}
 	case boxoffice.ActionTakeBack:
-		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Places, Key: c.Key}
+		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Selection.Places, Key: c.Key}
 	}
 	move := &boxoffice.MoveBooking{Event: c.Event, Booking: c.Booking, Hold: c.Hold, Settings: c.Settings, Refund: c.Refund, Payment: c.Payment, Key: c.Key}
 	places := placesOf(after)

@@ -11,7 +11,7 @@ import (
 
 // Reissue returns the request that reissues the tickets of one event of a booking.
 func Reissue(p tickets.Part) *Change {
-	return &Change{Action: boxoffice.ActionReissue, Booking: p.Booking, TicketIDs: p.TicketIDs}
+	return &Change{Action: boxoffice.ActionReissue, Booking: p.Booking, Selection: Selection{TicketIDs: p.TicketIDs}}
 }
 
 // CheckReissues returns why the tickets of some part cannot be reissued. The parts are changed one after the other, and a

@@ -1,0 +1,79 @@
+package bookings
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// Selection names tickets of one booking, in any mix of four ways. An empty one selects all of them. Cancellations, resales and
+// reissues convert their requests to it, and [PlanChange] turns it into the ticket indexes that the log's command has.
+type Selection struct {
+	TicketIDs []string
+	SeatIDs   []string
+	Areas     []AreaCount
+	Types     []TypeCount
+
+	// Places has SeatIDs and Areas as in shard.Hold. The engine sets it before each attempt, since the chart may have changed.
+	Places []uint32
+}
+
+// AreaCount selects a number of tickets in a standing area.
+type AreaCount struct {
+	AreaID   string
+	Quantity int
+}
+
+// TypeCount selects tickets of one type in a standing area. It has the fields of engine.TicketRequest.
+type TypeCount struct {
+	Type   string
+	SeatID string // must be empty
+	AreaID string
+	Count  int // 0 means 1
+}
+
+// IsAll reports whether the selection names no ticket, and so means all.
+func (s *Selection) IsAll() bool {
+	return len(s.TicketIDs)+len(s.SeatIDs)+len(s.Areas)+len(s.Types) == 0
+}
+
+// Check validates what does not depend on the event.
+func (s *Selection) Check() error {
+	if max(len(s.TicketIDs), len(s.Types)) > seating.MaxSeatsPerHold {
+		return input.Invalid("ticket_ids", "at most %d are allowed", seating.MaxSeatsPerHold)
+	}
+	if slices.ContainsFunc(s.Types, func(t TypeCount) bool { return t.AreaID == "" || t.SeatID != "" || t.Count < 0 }) {
+		return input.Invalid("ticket_types", "must name an area, and a number of its tickets")
+	}
+	return nil
+}
+
+// KeyFields returns what identifies the change for its idempotency key: with the places as they were sent or, if numbered is set,
+// with Selection.Places. The fields' hash is in the log, so their order and spelling never change.
+func (r *Change) KeyFields(bookingID string, numbered bool) []string {
+	s, fields := &r.Selection, []string{bookingID}
+	if numbered {
+		for _, code := range s.Places {
+			fields = append(fields, strconv.FormatUint(uint64(code), 10))
+		}
+	} else {
+		fields = append(append(fields, strconv.Itoa(len(s.SeatIDs))), s.SeatIDs...)
+		for _, a := range s.Areas {
+			fields = append(fields, a.AreaID, strconv.Itoa(a.Quantity))
+		}
+	}
+	if r.Keep != nil || r.KeepAll {
+		fields = append(fields, fmt.Sprint("keep ", r.Keep, r.KeepAll))
+	}
+	fields = append(fields, slices.Sorted(slices.Values(s.TicketIDs))...)
+	for _, t := range s.Types {
+		fields = append(fields, "type", t.AreaID, t.Type, strconv.Itoa(t.Count))
+	}
+	if r.Override {
+		fields = append(fields, "override")
+	}
+	return fields
+}
