@@ -12,8 +12,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/testkit"
-	"github.com/usherhq/usher/shard"
 )
 
 // Package proptest/moments has the tests of continuous backups that need nothing from export_test.go.
@@ -72,11 +72,11 @@ func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
 func TestContinuousBackupBeginsAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
 	m, store := newMembers(t, "a"), new(storetest.Memory)
-	cfg := m.old(shard.RecoveryVersion - 1)
+	cfg := m.old(raftfsm.FloorsVersion)
 	cfg.Backup = shipTo(store)
 	e, event := open(t, cfg)
 	before := book(t, e, hold(t, e, event, "A-1"))
-	eventually(t, "a status that asks for the upgrade", func() bool { return strings.Contains(e.BackupStatus().Error, "cluster version 12") })
+	eventually(t, "a status that asks for the upgrade", func() bool { return strings.Contains(e.BackupStatus().Error, "cluster version 16") })
 	if names := store.Names(""); len(names) > 0 {
 		t.Errorf("the store has %q", names)
 	}
@@ -114,7 +114,7 @@ func TestContinuousBackupOutlastsAPurge(t *testing.T) {
 func TestBackupFileGetsLaterErasures(t *testing.T) {
 	t.Parallel()
 	ctx, m, store := t.Context(), newMembers(t, "a"), new(storetest.Memory)
-	cfg := m.old(shard.RecoveryVersion - 1)
+	cfg := m.old(raftfsm.FloorsVersion)
 	cfg.Backup = shipTo(store)
 	e, event := open(t, cfg)
 	erased, kept := bookFor(t, e, "zebulon", event, "A-1"), bookFor(t, e, "ada", event, "A-2")

@@ -63,7 +63,7 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	}
 	n, keeps := change.Booking, r.Keep != nil || r.KeepAll
 	if keeps { // the group must follow the rules that keep a journal
-		if err := e.replicas.AwaitVersion(ctx, shard.TicketsVersion, "cancellations that keep money"); err != nil {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "cancellations that keep money"); err != nil {
 			return Booking{}, err
 		}
 		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
@@ -307,7 +307,7 @@ func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.Planne
 
 // planChange returns the command for a change, once it is known that its payment can be made.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
-	r.Mixed = !e.replicas.Supports(raftfsm.TicketsVersion)
+	r.Mixed = !e.replicas.Supports(raftfsm.Version16)
 	var rejected shard.Result
 	plan, err := txn.Get(ctx, ref, func(v txn.View) (*bookings.PlannedChange, error) {
 		ref = v.Event

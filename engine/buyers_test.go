@@ -319,7 +319,7 @@ func TestShareBoundsWhatABuyerLeavesBehind(t *testing.T) {
 	}
 }
 
-// TestUpgradedEventKeepsItsLargeClaims: the log has no limits for an event from before cluster version 10.
+// TestUpgradedEventKeepsItsLargeClaims: the log has no limits for an event from before cluster version 16.
 func TestUpgradedEventKeepsItsLargeClaims(t *testing.T) {
 	t.Parallel()
 	a := openArena(t, engine.EventSpec{Limits: &engine.Limits{MaxPerClaim: 300}})

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/quota"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 )
@@ -72,7 +73,7 @@ func buyerOf(i *access.Identity) string {
 
 // limitsCaller reports whether the limits of buyers apply to the caller. They do once all nodes know them.
 func limitsCaller(ctx context.Context, set *replicas.Set) bool {
-	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(shard.IsolationVersion)
+	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(raftfsm.Version16)
 }
 
 // Caller identifies who makes a request. The engine trusts it: package transport checks keys and permissions.

@@ -52,7 +52,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		return info, false, err
 	}
 	if cmd.Conditional {
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.DesignerVersion, "conditional uploads of charts"); err != nil {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "conditional uploads of charts"); err != nil {
 			return info, false, err
 		}
 	}
@@ -67,7 +67,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		}
 	}
 	if c.HasPresentation() {
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.CheckoutVersion, "charts with drawings or display names"); err != nil {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "charts with drawings or display names"); err != nil {
 			return info, false, err
 		}
 	}
@@ -77,7 +77,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	if cmd.By, err = e.events.Scope(ctx); err != nil {
 		return info, false, err
 	}
-	cmd.Sum, cmd.Dated = sum, e.replicas.Supports(raftfsm.DesignerVersion)
+	cmd.Sum, cmd.Dated = sum, e.replicas.Supports(raftfsm.Version16)
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
 }
@@ -276,7 +276,7 @@ type ChartVersion struct {
 	Seats    int        `json:"seats"`
 	Standing int        `json:"standing"` // places in its areas
 	Current  bool       `json:"current"`
-	StoredAt *time.Time `json:"stored_at,omitempty"` // nil if it was stored before cluster version 15
+	StoredAt *time.Time `json:"stored_at,omitempty"` // nil if it was stored before cluster version 16
 	Events   int        `json:"events"`              // how many of the caller's events are on it
 }
 

@@ -271,7 +271,7 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	return nil
 }
 
-// upgradeLimits tells the log that an event allows large claims, if the event's settings are from before cluster version 10. Its buyers
+// upgradeLimits tells the log that an event allows large claims, if the event's settings are from before cluster version 16. Its buyers
 // would otherwise have the default limit.
 func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
 	known := false

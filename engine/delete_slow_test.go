@@ -90,7 +90,7 @@ func TestDeletionOnThreeNodes(t *testing.T) {
 func TestOrganizersBesideOldNodes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	e, _ := open(t, m.old(raftfsm.IsolationVersion-1))
+	e, _ := open(t, m.old(raftfsm.FloorsVersion))
 	a, b := organizer(t, "arena"), organizer(t, "club")
 	noError(t, storeRows(a, e, "arena", 5))
 	id := must(e.CreateEvent(a, tourAt("arena", 1, "summer")))(t).EventID

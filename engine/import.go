@@ -271,7 +271,7 @@ func (m *importer) money(ref *catalog.Event, it *ImportItem, b *boxoffice.Import
 		b.Sale.Amount = total.Amount
 		copy(b.Sale.Currency[:], total.Currency)
 	}
-	if len(it.Tickets) == 0 && !m.e.replicas.Supports(raftfsm.TicketsVersion) {
+	if len(it.Tickets) == 0 && !m.e.replicas.Supports(raftfsm.Version16) {
 		b.Places = nil // older nodes take the booking without them
 	}
 	const limit = inventory.MaxPaymentLen - len(importedBy) - 1

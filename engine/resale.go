@@ -53,7 +53,7 @@ type ResaleItem struct {
 	Amount  *Money       `json:"amount,omitempty"` // what is refunded when it is sold; nil: nothing was paid
 	GivenAt time.Time    `json:"given_at"`
 	EndedAt time.Time    `json:"ended_at,omitzero"` // when it was sold, withdrawn or cancelled
-	// TicketID is the id that the ticket had. It is empty if the ticket was listed before cluster version 11.
+	// TicketID is the id that the ticket had. It is empty if the ticket was listed before cluster version 16.
 	TicketID   string `json:"ticket_id,omitempty"`
 	TicketType string `json:"ticket_type,omitempty"`
 }

@@ -50,7 +50,7 @@ func TestFloorsAndViewsWaitForNewNodes(t *testing.T) {
 // TestDrawingsWaitForNewNodes: an older node could not read such a chart.
 func TestDrawingsWaitForNewNodes(t *testing.T) {
 	t.Parallel()
-	e, _ := open(t, newMembers(t).old(raftfsm.CheckoutVersion-1))
+	e, _ := open(t, newMembers(t).old(raftfsm.FloorsVersion))
 	c := smallChart(3)
 	c.Drawings = []chart.Drawing{{Kind: chart.DrawText, X: new(0.0), Y: new(0.0), Text: "Bar"}}
 	if _, _, err := e.PutChart(t.Context(), "drawn", c); !errors.Is(err, engine.ErrStarting) || !errors.Is(err, engine.ErrOldNodes) {
@@ -174,7 +174,7 @@ func (m *members) old(version uint32) engine.Config {
 func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	e, _ := open(t, m.old(raftfsm.IsolationVersion-1))
+	e, _ := open(t, m.old(raftfsm.FloorsVersion))
 	putChart(t, e, "large", enginetest.Chart(enginetest.Layout{Seats: 750, PerRow: 250}))
 	spec := engine.EventSpec{VenueID: "large", EventDate: "2099-01-01", ChartID: "large", Limits: &engine.Limits{MaxHoldSeconds: 60}}
 	wantRefusal(t, "max_hold_seconds", errOf(e.CreateEvent(t.Context(), spec)), engine.ErrStarting)
@@ -184,7 +184,7 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	first := must(e.Hold(eve, r))(t)
 
 	e = reopen(t, e, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.IsolationVersion) })
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
 	if again := must(e.Hold(eve, r))(t); again.HoldID != first.HoldID {
 		t.Errorf("the retry got %s, want %s", again.HoldID, first.HoldID)
 	}
@@ -198,7 +198,7 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	e, id := open(t, withExternal(t, m.old(raftfsm.TicketsVersion-1)))
+	e, id := open(t, withExternal(t, m.old(raftfsm.FloorsVersion)))
 	b := book(t, e, hold(t, e, id, "B-1", "B-2"))
 	hold(t, e, id, "A-1")
 	cancel := engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}, IdempotencyKey: "k"}
@@ -211,7 +211,7 @@ func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
 	}
 
 	e = reopen(t, e, withExternal(t, m.old(0)))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.TicketsVersion) })
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
 	if again := must(e.CancelBooking(t.Context(), cancel))(t); again.Version != first.Version {
 		t.Errorf("the retry got version %d, want %d", again.Version, first.Version)
 	}
@@ -223,7 +223,7 @@ func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
 func TestTicketsChangeBesideOldNodes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	mixed, upgraded := start(t, m.old(raftfsm.TicketsVersion-1)), start(t, engine.Config{Groups: 1})
+	mixed, upgraded := start(t, m.old(raftfsm.FloorsVersion)), start(t, engine.Config{Groups: 1})
 	got, b := changeInEveryWay(t, mixed)
 	if want, _ := changeInEveryWay(t, upgraded); !slices.Equal(got, want) {
 		t.Errorf("beside older nodes:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -232,7 +232,7 @@ func TestTicketsChangeBesideOldNodes(t *testing.T) {
 	wantRefusal(t, "a reissue beside older nodes", errOf(mixed.ReissueTickets(t.Context(), reissue)), engine.ErrStarting)
 
 	e := reopen(t, mixed, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.TicketsVersion) })
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
 	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID}}))(t)
 	if left := must(e.BookingByID(t.Context(), b.BookingID))(t).Tickets; !reflect.DeepEqual(left, b.Tickets[1:]) {
 		t.Errorf("after the upgrade the tickets are %+v, want %+v", left, b.Tickets[1:])
@@ -247,13 +247,13 @@ func TestTakeBackAfterUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx, m := t.Context(), newMembers(t, "a")
 	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
-	e := start(t, m.old(raftfsm.TicketsVersion-1))
+	e := start(t, m.old(raftfsm.FloorsVersion))
 	id := book(t, e, claim(t, e, engine.HoldRequest{EventID: enginetest.Hall(t, e), SeatIDs: []string{"A-1", "A-2"}, Areas: pit(4)})).BookingID
 	printed := must(e.BookingByID(ctx, id))(t).Tickets
 	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-1"}, Areas: pit(2)}))(t)
 
 	e = reopen(t, e, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.TicketsVersion) })
+	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
 	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, TicketIDs: []string{printed[3].TicketID}}))(t)
 	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, Areas: pit(1)}))(t)
 	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id}))(t)
@@ -310,7 +310,7 @@ func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.
 // TestCheckoutWaitsForNewNodes: an older node would not ask buyers, and could not read the new order details.
 func TestCheckoutWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
-	e, event := open(t, newMembers(t).old(raftfsm.CheckoutVersion-1))
+	e, event := open(t, newMembers(t).old(raftfsm.FloorsVersion))
 	ctx, sold, held := t.Context(), book(t, e, hold(t, e, event, "A-1")), hold(t, e, event, "A-2")
 	if found := must(e.Bookings(ctx, engine.BookingQuery{Code: sold.Code}))(t); len(found.Items) != 1 {
 		t.Errorf("the code %s finds %+v", sold.Code, found)
@@ -344,7 +344,7 @@ func TestCheckoutWaitsForNewNodes(t *testing.T) {
 func TestConsoleWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
 	ctx, m := t.Context(), newMembers(t, "a")
-	e, ids := openHouse(t, m.old(raftfsm.ConsoleVersion-1), engine.EventSpec{},
+	e, ids := openHouse(t, m.old(raftfsm.FloorsVersion), engine.EventSpec{},
 		engine.EventSpec{WaitingRoom: &engine.WaitingRoom{MaxActive: 5, NewPerMinute: 5, SessionSeconds: 600}})
 	event, queued := ids[0], ids[1]
 	entry := engine.CheckinRequest{Ticket: book(t, e, hold(t, e, event, "A-1")).Tickets[0].TicketID}
@@ -383,7 +383,7 @@ func TestConsoleWaitsForNewNodes(t *testing.T) {
 // TestRenamedCategoriesBesideOldNodes: parties follow a new name at once, and a merge leaves them alone and does not wait.
 func TestRenamedCategoriesBesideOldNodes(t *testing.T) {
 	t.Parallel()
-	e := start(t, newMembers(t, "a").old(raftfsm.MergedCategoriesVersion-1))
+	e := start(t, newMembers(t, "a").old(raftfsm.FloorsVersion))
 	putChart(t, e, "small", smallChart(2))
 	event := newEvent(t, e, "2099-01-01")
 	hold(t, e, event, seatsOf("A", 1, 10)...)
@@ -400,7 +400,7 @@ func TestRenamedCategoriesBesideOldNodes(t *testing.T) {
 func TestDesignerWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
 	ctx, m := t.Context(), newMembers(t, "a")
-	e := start(t, m.old(raftfsm.DesignerVersion-1))
+	e := start(t, m.old(raftfsm.FloorsVersion))
 	old := must(storeIf(ctx, e, 1, ""))(t)
 	event := newEvent(t, e, "2099-01-01")
 	must(e.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: "small", ChartSHA256: old}))(t)

@@ -48,7 +48,7 @@ func TestIntegrationsInACluster(t *testing.T) {
 func TestScopedFeedOverAnUpgrade(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	cfg := m.old(raftfsm.IsolationVersion - 1)
+	cfg := m.old(raftfsm.FloorsVersion)
 	openLoopback(&cfg)
 	x := &venueRig{T: t, e: start(t, cfg), events: map[string]string{}}
 	x.addEvents()

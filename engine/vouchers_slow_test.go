@@ -57,7 +57,7 @@ func TestOfferHoldsAtOnceOnEveryNode(t *testing.T) {
 func TestOfferWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
-	e, event := voucherHouse(t, m.old(raftfsm.IsolationVersion-1), map[string]engine.Voucher{"SUMMER": {Percent: 10_00}})
+	e, event := voucherHouse(t, m.old(raftfsm.FloorsVersion), map[string]engine.Voucher{"SUMMER": {Percent: 10_00}})
 	var all sync.WaitGroup
 	for name, call := range map[string]func() error{
 		"unpublished": func() error { return changeSpec(t, e, event, func(s *engine.EventSpec) { s.Unpublished = true }) },

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -286,7 +287,7 @@ func withoutBest(err error) error {
 // joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. That is nil if there
 // is none, or if some node of the cluster is too old to apply its rules to waiting lists.
 func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
-	if ref.Settings.WaitingRoom == nil || !e.replicas.Supports(shard.IsolationVersion) {
+	if ref.Settings.WaitingRoom == nil || !e.replicas.Supports(raftfsm.Version16) {
 		return nil, nil
 	}
 	if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {

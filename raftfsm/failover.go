@@ -47,6 +47,6 @@ func (g *Group) newWatcher() *failover.Watcher {
 // rely on raft's whole timeout.
 func (n *Node) leasesAreShort() (short bool) {
 	// A halted replica knows of no version.
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { short = d.ClusterVersion() >= RecoveryVersion })
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { short = d.ClusterVersion() >= Version16 })
 	return short
 }

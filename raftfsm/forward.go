@@ -49,7 +49,7 @@ func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *p
 	_, span := n.cfg.Tracer.Start(ctx, "forward", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.leader", leader)))
 	var parent *trace.SpanContext
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted replica knows no version
-		if d.ClusterVersion() >= shard.RecoveryVersion {
+		if d.ClusterVersion() >= Version16 {
 			parent = new(span.SpanContext())
 		}
 	})

@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
@@ -35,20 +34,9 @@ const (
 	BoxOfficeVersion   = 8 // what package boxoffice does, and events with channels
 	FloorsVersion      = 9 // charts with floors or views
 
-	// IsolationVersion has the quotas, shares and bounds that keep one caller from harming another.
-	IsolationVersion = shard.IsolationVersion
-	// TicketsVersion has individual tickets and the ledgers of bookings.
-	TicketsVersion = shard.TicketsVersion
-	// RecoveryVersion has fast failover, skipped commands and erasures.
-	RecoveryVersion = shard.RecoveryVersion
-	// CheckoutVersion has changes to holds, checkout settings and drawings in charts.
-	CheckoutVersion = shard.CheckoutVersion
-	// ConsoleVersion has sessions, timed blocks, blocked standing places and messages to a waiting room.
-	ConsoleVersion = shard.ConsoleVersion
-	// DesignerVersion has drafts, conditional uploads of charts, and the times of their versions.
-	DesignerVersion = shard.DesignerVersion
-	// MergedCategoriesVersion has waiting parties who follow a category that is merged into another.
-	MergedCategoriesVersion = shard.MergedCategoriesVersion
+	// Version16 gates all that came after version 9, such as quotas, individual tickets, ledgers, erasures, sessions and drafts.
+	// No release had the versions 10 to 15, so a cluster goes from 9 straight to 16.
+	Version16 = 16
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.

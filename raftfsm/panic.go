@@ -225,8 +225,8 @@ func (g *Group) panicStatus() *PanicStatus {
 	switch {
 	case p.Position == 0:
 		s.Objection = "has not panicked in a command"
-	case p.Version < RecoveryVersion:
-		s.Objection = fmt.Sprintf("panicked before the group had cluster version %d", RecoveryVersion)
+	case p.Version < Version16:
+		s.Objection = fmt.Sprintf("panicked before the group had cluster version %d", Version16)
 	case p.Index <= g.Applied():
 		s.Objection = "has applied the entry"
 	default:

@@ -32,7 +32,7 @@ type panicking struct {
 func newPanicking(t *testing.T, nodes int, change ...func(*Config)) *panicking {
 	c := &panicking{newTestCluster(t, nodes, 2, change...), faulty.NewBug()}
 	for group := 1; group <= 2; group++ {
-		noError(t, c.do(group, command.Envelope{Cmd: &shard.Upgrade{Version: RecoveryVersion}}).Err)
+		noError(t, c.do(group, command.Envelope{Cmd: &shard.Upgrade{Version: Version16}}).Err)
 		noError(t, c.do(group, holdOf(c.event(group, "a:2026-01-01", 10), 0)).Err)
 	}
 	return c

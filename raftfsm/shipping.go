@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
 )
 
 // This file has what a continuous backup needs of a node: the vector clock, and read access to logs and snapshots. Package continuous
@@ -60,7 +59,7 @@ func (g *Group) enableCauses() {
 		return
 	}
 	_ = g.ViewDirectory(func(d *directory.Directory) { // an error: the node stops
-		if d.ClusterVersion() >= shard.RecoveryVersion {
+		if d.ClusterVersion() >= Version16 {
 			causes.Enable()
 		}
 	})
@@ -109,13 +108,13 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 }
 
 // ErrOldCluster is the error of BackupID until all nodes can read vector clocks.
-var ErrOldCluster = fmt.Errorf("a continuous backup needs cluster version %d: upgrade all nodes", shard.RecoveryVersion)
+var ErrOldCluster = fmt.Errorf("a continuous backup needs cluster version %d: upgrade all nodes", Version16)
 
 // BackupID returns the directory's backup ID, which it sets if there is none.
 func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 	const poll = 5 * time.Millisecond
 	isOld := func(m *directory.Member) bool {
-		return m.State != directory.MemberRemoved && m.Version < shard.RecoveryVersion
+		return m.State != directory.MemberRemoved && m.Version < Version16
 	}
 	for old := false; !n.Causes().Enabled(); { // a new cluster takes a moment to raise its version
 		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { old = slices.ContainsFunc(d.Members(), isOld) }); err != nil || old {

@@ -6,27 +6,17 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// IsolationVersion is the cluster version whose rules bound what one caller can take from the others. It is the first that
-// a group records.
-const IsolationVersion = 10
-
-// TicketsVersion is the cluster version from which each ticket is an individual, and each booking has a ledger.
-const TicketsVersion = 11
-
-// RecoveryVersion is the cluster version of fast failover, skipped commands and erasures.
-const RecoveryVersion = 12
-
-// CheckoutVersion is the cluster version of changes to holds, checkout settings and drawings in charts.
-const CheckoutVersion = 13
-
-// ConsoleVersion is the cluster version of sessions, timed blocks, blocked standing places and messages to a waiting room.
-const ConsoleVersion = 14
-
-// DesignerVersion is the cluster version of drafts, conditional uploads of charts, and the times of their versions.
-const DesignerVersion = 15
-
-// MergedCategoriesVersion is the cluster version from which waiting parties follow a category that is merged into another.
-const MergedCategoriesVersion = 16
+// The versions from which the state machines apply a rule, or the log may have an encoding. No release had those below 16, but
+// they are part of the log's format. Code that proposes commands checks only raftfsm.Version16.
+const (
+	IsolationVersion        = 10 // bounds on what one caller can take from the others; the first that a group records
+	TicketsVersion          = 11 // individual tickets, and a ledger for each booking
+	RecoveryVersion         = 12 // skipped commands and erasures
+	CheckoutVersion         = 13 // changes to holds, and more order details
+	ConsoleVersion          = 14 // sessions, timed blocks, blocked standing places, exits
+	DesignerVersion         = 15 // drafts, and conditional uploads of charts
+	MergedCategoriesVersion = 16 // waiting parties follow a category that is merged into another
+)
 
 // LineageVersion is the cluster version from which a restored cluster records where it comes from, and an erasure what it has found.
 const LineageVersion = 17

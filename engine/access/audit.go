@@ -67,7 +67,7 @@ const longestText = 1024
 // which case the action must not be taken.
 func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	a := acc.impl.(*service)
-	version, err := a.replicas.Version(ctx, raftfsm.IsolationVersion)
+	version, err := a.replicas.Version(ctx, raftfsm.Version16)
 	if err != nil || version < raftfsm.KeysVersion {
 		return 0, err
 	}
@@ -87,7 +87,7 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 		return 0, err
 	}
 	var c command.Command = &directory.BeginAudit{Share: share, Routine: e.Privilege != "", Action: string(text)}
-	if version < raftfsm.IsolationVersion {
+	if version < raftfsm.Version16 {
 		c = &directory.Audit{Record: text}
 	}
 	if err := ctx.Err(); err != nil {
@@ -155,7 +155,7 @@ func (acc *Access) Reject(number uint32, status int) {
 func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()
-	separate := !a.replicas.Supports(raftfsm.IsolationVersion)
+	separate := !a.replicas.Supports(raftfsm.Version16)
 	if separate {
 		result.Of = number
 	}

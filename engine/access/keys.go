@@ -99,7 +99,7 @@ func (acc *Access) Create(ctx context.Context, n NewKey) (Created, error) {
 
 // Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, a token that
 // it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group,
-// and cluster version 10. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
+// and cluster version 16. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
 func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	a := acc.impl.(*service)
 	if err := a.ready(ctx); err != nil {

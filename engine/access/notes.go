@@ -26,7 +26,7 @@ func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, 
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > longestNote {
 		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), longestNote)}
 	}
-	if err := acc.impl.(*service).replicas.AwaitVersion(ctx, raftfsm.ConsoleVersion, "closings of tills"); err != nil {
+	if err := acc.impl.(*service).replicas.AwaitVersion(ctx, raftfsm.Version16, "closings of tills"); err != nil {
 		return 0, err
 	}
 	return acc.Begin(ctx, e)

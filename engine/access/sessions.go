@@ -105,7 +105,7 @@ func (a *service) awaitSessions(ctx context.Context) error {
 	if err := a.ready(ctx); err != nil {
 		return err
 	}
-	return a.replicas.AwaitVersion(ctx, raftfsm.ConsoleVersion, "sessions")
+	return a.replicas.AwaitVersion(ctx, raftfsm.Version16, "sessions")
 }
 
 // SignIn starts a session for a person whom the caller has authenticated. A length of 0 means [DefaultSessionLength].

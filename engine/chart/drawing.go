@@ -77,7 +77,7 @@ var Icons = []string{
 	"food", "bar", "cafe", "cloakroom", "first-aid", "info", "warning",
 }
 
-// HasPresentation reports whether the chart has anything that Plain removes. Such a chart needs cluster version 13.
+// HasPresentation reports whether the chart has anything that Plain removes. Such a chart needs cluster version 16.
 func (c *Chart) HasPresentation() bool {
 	return len(c.Drawings) > 0 ||
 		slices.ContainsFunc(c.Categories, func(k Category) bool { return k.DisplayName != "" }) ||

@@ -99,7 +99,7 @@ func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...err
 	if err := s.catalog.CheckChartOwner(ctx, chartID); err != nil {
 		return err
 	}
-	return s.catalog.Replicas.AwaitVersion(ctx, raftfsm.DesignerVersion, "drafts")
+	return s.catalog.Replicas.AwaitVersion(ctx, raftfsm.Version16, "drafts")
 }
 
 func newRevision() uint64 {

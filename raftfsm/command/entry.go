@@ -17,7 +17,7 @@ const (
 	entryVersion = 1
 	entryHeader  = 1 + 1 + 8 + 8 + 8 + 4
 	EntryTrailer = 4
-	flagCauses   = 1 // from cluster version 12 on
+	flagCauses   = 1 // from cluster version 16 on
 	// MaxEntry is the largest size of an entry, in bytes. raft sends entries whole, and a long
 	// one delays the heartbeats behind it.
 	MaxEntry = 256 << 10

@@ -42,7 +42,7 @@ type AuditEntry struct {
 	Result  string // empty if there is none
 }
 
-// AuditRecord is the JSON of an entry's Action or Result. Below cluster version 10, a result is an entry of its own, with Of. The log
+// AuditRecord is the JSON of an entry's Action or Result. Below cluster version 16, a result is an entry of its own, with Of. The log
 // reads it only for its indexes.
 type AuditRecord struct {
 	KeyID     string `json:"k,omitempty"`
@@ -57,7 +57,7 @@ type AuditRecord struct {
 	Of        uint32 `json:"of,omitempty"`
 	Status    int    `json:"s,omitempty"`
 	Made      string `json:"m,omitempty"`
-	Note      string `json:"note,omitempty"` // from cluster version 14 on
+	Note      string `json:"note,omitempty"` // from cluster version 16 on
 }
 
 // overhead is the memory of an entry besides its texts, in bytes.

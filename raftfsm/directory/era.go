@@ -106,7 +106,7 @@ func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
 	return c
 }
 
-// UniqueEpoch returns the epoch that c's event gets from cluster version 10 on. That of the request follows from its idempotency
+// UniqueEpoch returns the epoch that c's event gets from cluster version 16 on. That of the request follows from its idempotency
 // key, so an earlier event with the id may have had it. The secret is random.
 func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("unique epoch\x00"), c.Secret[:], c.Epoch[:]))

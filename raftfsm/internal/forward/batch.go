@@ -24,7 +24,7 @@ import (
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
 // commands (4), and for each command, in order, 0 and its result, or 1 and its error.
 //
-// From cluster version 12 on, the group has the bit withCauses. The batch then ends with the sender's vector clock, and
+// From cluster version 16 on, the group has the bit withCauses. The batch then ends with the sender's vector clock, and
 // the response with the leader's term (8).
 const (
 	withCauses     = 1 << 15
@@ -55,7 +55,7 @@ type Batch struct {
 const (
 	CallBatch       = 1
 	CallReadIndex   = 2
-	CallTracedBatch = 3 // since shard.RecoveryVersion
+	CallTracedBatch = 3 // since cluster version 16
 )
 
 // appendBatch appends the head of a batch. The caller appends the commands.

@@ -173,7 +173,7 @@ tags:
       Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment. A chargeback
       counts against the valid tickets first, since it will replace their refund.
     - **Several events.** Each event has entries for its share. Money that is kept counts for the first events first.
-    - **Refunds from before cluster version 11** are one entry per payment, with a time and a reason only if the booking was cancelled.
+    - **Refunds from before cluster version 16** are one entry per payment, with a time and a reason only if the booking was cancelled.
       Those of `external` payments count as paid out.
 
     ## Order details

@@ -438,7 +438,7 @@ paths:
         hold or have booked then stays theirs, and goes on general sale if it comes back. A later request for a seat replaces its reason
         and its end.
 
-        `areas`, `until`, and `allot` without a key need cluster version 14.
+        `areas`, `until`, and `allot` without a key need cluster version 16.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}

@@ -103,7 +103,7 @@ info:
     To try again, use a new key.
 
     A malformed payment or order, and a booking's wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them
-    under the same key. A move's price can change, so correcting its `amount` needs a new key. Rejections are logged from cluster version 11.
+    under the same key. A move's price can change, so correcting its `amount` needs a new key. Rejections are logged from cluster version 16.
 
     ## Conditional writes
 

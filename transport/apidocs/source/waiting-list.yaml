@@ -367,5 +367,5 @@ components:
         amount: {$ref: '#/components/schemas/Money'}
         given_at: {type: string, format: date-time}
         ended_at: {type: string, format: date-time, description: When the ticket was sold or withdrawn.}
-        ticket_id: {type: string, description: 'The ID that the ticket had. Absent if it was listed before cluster version 11.'}
+        ticket_id: {type: string, description: 'The ID that the ticket had. Absent if it was listed before cluster version 16.'}
         ticket_type: {type: string}

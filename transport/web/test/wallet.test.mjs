@@ -91,7 +91,7 @@ test('what was given back is read again whenever its booking changes', async (t)
   show(listed);
   await settled();
   assert.deepEqual([ids(wallet.listedOf(listed)), calls.length], [['2'], 1]);
-  await wallet.takeBack(listed, { seat_id: 's' }); // listed before cluster version 11
+  await wallet.takeBack(listed, { seat_id: 's' }); // listed before cluster version 16
   assert.equal(calls[1][2].seatId, 's');
   items = [];
   show(booking('a', [ticket('1'), ticket('2')]));

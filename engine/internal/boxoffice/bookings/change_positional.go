@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// While a cluster is being upgraded to shard.TicketsVersion, the requests that its older nodes accept must go on working. They
+// While a cluster is being upgraded to raftfsm.Version16, the requests that its older nodes accept must go on working. They
 // are planned like all others, and then translated to the positional commands that those nodes know.
 
 // isPositional reports whether positional commands can express the request.

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -49,7 +50,7 @@ func (s *Payments) SyncDisputes(ctx context.Context, method, paymentID, charge s
 	if err != nil || len(all) == 0 {
 		return false, err
 	}
-	if !s.Replicas.Supports(shard.TicketsVersion) {
+	if !s.Replicas.Supports(raftfsm.Version16) {
 		s.Logger.Warn("usher: checkout: there are disputes, which are recorded once all nodes are upgraded", "method", method, "payment", all[0].PaymentID)
 		return false, nil
 	}

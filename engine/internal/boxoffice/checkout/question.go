@@ -26,7 +26,7 @@ type Answer struct {
 	Driven bool            `json:"driven"`           // false: that node does not drive the checkout
 	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants from the buyer; empty: nothing
 	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not on their way
-	// Latency is that of raftfsm.Group.ClaimLatency. A node before cluster version 14 leaves it 0.
+	// Latency is that of raftfsm.Group.ClaimLatency. A node before cluster version 16 leaves it 0.
 	Latency time.Duration `json:"latency,omitempty"`
 }
 

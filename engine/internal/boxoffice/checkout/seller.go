@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -18,7 +19,7 @@ func (s *Payments) Seller(caller *access.Identity, field, stated string) (string
 		return "", fmt.Errorf("%w: stating a seller needs the permission to run sales", access.ErrForbidden)
 	case !input.Printable(stated, shard.MaxJournalName):
 		return "", input.Invalid(field, "is longer than %d bytes, or has characters that cannot be printed", shard.MaxJournalName)
-	case stated != "" || caller == nil || caller.Name == "" || !s.Replicas.Supports(shard.TicketsVersion):
+	case stated != "" || caller == nil || caller.Name == "" || !s.Replicas.Supports(raftfsm.Version16):
 		return stated, nil
 	case len(caller.Name) > shard.MaxJournalName:
 		return strings.ToValidUTF8(caller.Name[:shard.MaxJournalName], ""), nil

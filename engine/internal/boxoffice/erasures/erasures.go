@@ -20,6 +20,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
@@ -161,7 +162,7 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 
 // key returns the cluster's key. The first erasure stores it.
 func (s *Service) key(ctx context.Context) (k key, err error) {
-	if err := s.Replicas.AwaitVersion(ctx, shard.RecoveryVersion, "erasures"); err != nil {
+	if err := s.Replicas.AwaitVersion(ctx, raftfsm.Version16, "erasures"); err != nil {
 		return k, err
 	}
 	var events []*directory.Listed

@@ -109,7 +109,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 // is not rejected because of a price that the current payment methods do not accept.
 func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
 	was := &ref.Settings
-	if err := m.awaitIsolation(ctx, next); err != nil {
+	if err := m.awaitSupport(ctx, next); err != nil {
 		return err
 	}
 	if ref.PlanSum == [32]byte{} && next.Orphans != was.Orphans && settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow] {
@@ -176,14 +176,8 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 		return nil, nil, err
 	}
 	cmd.Plan = plan.Sum
-	if m.Replicas.Supports(raftfsm.DesignerVersion) {
-		cmd.SetRenamed(renamedPlaces(ref.Chart, x, true))
-	} else if m.Replicas.Supports(raftfsm.TicketsVersion) {
-		if cmd.Renamed = renamedPlaces(ref.Chart, x, false); len(cmd.Renamed) > boxoffice.MaxRenamed {
-			cmd.Renamed, cmd.RenamedMany = nil, true
-		}
-	}
-	if m.Replicas.Supports(raftfsm.MergedCategoriesVersion) {
+	if m.Replicas.Supports(raftfsm.Version16) {
+		cmd.SetRenamed(renamedPlaces(ref.Chart, x))
 		cmd.Merged = move.merged
 	}
 	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
@@ -278,16 +272,16 @@ func sameLabel(was, next *chart.Index, seat uint32) bool {
 	return was.Seat(seat).Number == next.Seat(seat).Number && was.Row(seat) == next.Row(seat) && was.Section(seat) == next.Section(seat)
 }
 
-// renamedPlaces lists the seats and areas that have other ids in the chart next, which continues the numbers of the chart was. With
-// labels, it also lists those that have other labels or categories.
-func renamedPlaces(was, next *chart.Index, labels bool) (codes []uint32) {
+// renamedPlaces lists the seats and areas that have other ids, labels or categories in the chart next, which continues the
+// numbers of the chart was.
+func renamedPlaces(was, next *chart.Index) (codes []uint32) {
 	for seat := range uint32(was.Len()) {
-		if was.ID(seat) != next.ID(seat) || labels && (was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat)) {
+		if was.ID(seat) != next.ID(seat) || was.Category(seat) != next.Category(seat) || !sameLabel(was, next, seat) {
 			codes = append(codes, seat)
 		}
 	}
 	for i, a := range was.Areas() {
-		if b := next.Areas()[i]; a.AreaID != b.AreaID || labels && a.Category != b.Category {
+		if b := next.Areas()[i]; a.AreaID != b.AreaID || a.Category != b.Category {
 			codes = append(codes, inventory.AreaCode(uint32(i), 1))
 		}
 	}

@@ -130,7 +130,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 // place commits a placement. It is safe to retry: a second placement with the same epoch finds the first one's event.
 func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key txn.Key) error {
 	id := place.Create.ID
-	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.RecoveryVersion) {
+	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.Version16) {
 		place.Avoid = halted
 	}
 	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, place)) }
@@ -196,7 +196,7 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 			return err
 		}
 	}
-	if err := cmp.Or(m.awaitIsolation(ctx, set), m.checkSeries(ctx, set, by), m.checkRoom(ctx, set, by)); err != nil {
+	if err := cmp.Or(m.awaitSupport(ctx, set), m.checkSeries(ctx, set, by), m.checkRoom(ctx, set, by)); err != nil {
 		return err
 	}
 	err := checkTimeIsFree(ctx, m.Catalog, set, set.EventID())
@@ -208,22 +208,16 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	return err
 }
 
-// awaitIsolation waits until all nodes enforce the settings. An older node would ignore some of them.
-func (m *Manager) awaitIsolation(ctx context.Context, set *settings.Settings) error {
+// awaitSupport waits until all nodes enforce the settings. An older node would ignore some of them.
+func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) error {
 	if set.IDSuffix != 0 {
 		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "events with id_suffix")
 	}
 	if _, named := set.TicketTypeInfo[""]; named { // an older node would reject every later change of the event
 		return m.Replicas.AwaitVersion(ctx, shard.LineageVersion, "names for the base ticket type")
 	}
-	if what := set.NeedsCheckout(); what != "" {
-		return m.Replicas.AwaitVersion(ctx, raftfsm.CheckoutVersion, what)
-	}
-	if what := set.NeedsTickets(); what != "" {
-		return m.Replicas.AwaitVersion(ctx, raftfsm.TicketsVersion, what)
-	}
-	if what := set.NeedsIsolation(); what != "" {
-		return m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, what)
+	if what := set.NeedsVersion16(); what != "" {
+		return m.Replicas.AwaitVersion(ctx, raftfsm.Version16, what)
 	}
 	return nil
 }
@@ -231,7 +225,7 @@ func (m *Manager) awaitIsolation(ctx context.Context, set *settings.Settings) er
 // holdLimits returns the limits on holds that an event gets. Large claims are no new feature, so they do not wait for the end
 // of an upgrade: the first claim of a buyer after it stores the limits.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
-	if l := set.HoldLimits(); l.Life != 0 || m.Replicas.Supports(raftfsm.IsolationVersion) {
+	if l := set.HoldLimits(); l.Life != 0 || m.Replicas.Supports(raftfsm.Version16) {
 		return l
 	}
 	return inventory.HoldLimits{}
@@ -273,7 +267,7 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	}
 	create.Limits = m.holdLimits(&set)
 	activate := &directory.ActivateEvent{EventID: create.ID}
-	if m.Replicas.Supports(raftfsm.IsolationVersion) { // from then on, an id can be used again
+	if m.Replicas.Supports(raftfsm.Version16) { // from then on, an id can be used again
 		create.Epoch, activate.Placement = directory.UniqueEpoch(&create), p.Nonce()
 	}
 	if create.Channels, err = set.InitialChannels(); err != nil {

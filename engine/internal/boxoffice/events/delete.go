@@ -18,7 +18,7 @@ import (
 // Delete deletes an event in two steps. Its group decides, since it has the bookings. Then the directory removes the event. If that
 // step is lost, a retry, a new event with the id, or the group's leader takes it: see Reconcile.
 func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
-	if err := m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, "deletions"); err != nil {
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
 		return err
 	}
 	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
@@ -53,7 +53,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 
 // DeleteChart deletes a chart, or its old versions.
 func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions bool, key txn.Key) error {
-	if err := m.Replicas.AwaitVersion(ctx, raftfsm.IsolationVersion, "deletions"); err != nil {
+	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
 		return err
 	}
 	// The directory must know which charts the events are on, also those that moved before the cluster was upgraded.

@@ -26,7 +26,7 @@ func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
 	if len(venues) == 0 {
 		return nil, nil
 	}
-	if reads, err := m.reads(ctx, raftfsm.IsolationVersion); err != nil || !reads {
+	if reads, err := m.reads(ctx, raftfsm.Version16); err != nil || !reads {
 		return nil, err
 	}
 	return venues, nil
@@ -54,7 +54,7 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	}); err != nil || !needed {
 		return err
 	}
-	if reads, err := m.reads(ctx, raftfsm.IsolationVersion); err != nil || !reads {
+	if reads, err := m.reads(ctx, raftfsm.Version16); err != nil || !reads {
 		return err
 	}
 	err = catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
@@ -87,7 +87,7 @@ func extraBytes(o *boxoffice.Office, event uint32) uint32 {
 
 // LeaveChart frees what an event no longer needs after it has moved from the chart that was has. What fails is left to KeepReconciled.
 func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
-	if !m.Replicas.Supports(raftfsm.IsolationVersion) {
+	if !m.Replicas.Supports(raftfsm.Version16) {
 		return
 	}
 	ctx = replicas.WithoutCaller(context.WithoutCancel(ctx)) // each step has a timeout of its own
@@ -104,7 +104,7 @@ func (m *Manager) KeepReconciled(term *jobs.Runner, group int) {
 	ctx := term.Context()
 	var inGroup, inDirectory leftovers
 	term.Every(PollInterval, func() {
-		if !m.Replicas.Supports(raftfsm.IsolationVersion) {
+		if !m.Replicas.Supports(raftfsm.Version16) {
 			return
 		}
 		var drop boxoffice.DropCharts

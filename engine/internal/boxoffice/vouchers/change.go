@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -62,7 +63,7 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 		known[v.Code], entries[i] = true, entryOf(v.Code, v.Voucher)
 	}
 	// Before the first part is added, although only a later one may need the version.
-	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since >= shard.TicketsVersion {
+	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since > raftfsm.FloorsVersion {
 		if err := ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers); err != nil {
 			return 0, nil, err
 		}

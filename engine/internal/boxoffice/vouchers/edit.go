@@ -88,7 +88,7 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, was := range e.ref.Settings.Vouchers {
 		if is, has := stored[code]; !has || entryOf(code, is) != entryOf(code, was) {
-			return e.ref.Replicas.Supports(raftfsm.TicketsVersion)
+			return e.ref.Replicas.Supports(raftfsm.Version16)
 		}
 	}
 	return false
@@ -97,7 +97,7 @@ func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 // canCarry reports whether a command can be proposed with its changes of the list.
 func (e *Edit) canCarry(cmd *boxoffice.ChangeEvent) bool {
 	n := len(cmd.Vouchers)
-	return n == 0 || n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey && e.ref.Replicas.Supports(raftfsm.IsolationVersion)
+	return n == 0 || n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey && e.ref.Replicas.Supports(raftfsm.Version16)
 }
 
 // maxKey is the size in bytes of the idempotency key that the command gets later.

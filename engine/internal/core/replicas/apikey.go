@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard/apikey"
 )
@@ -25,7 +26,7 @@ func (s *Set) APIKey(ctx context.Context) apikey.ID {
 	if !ok {
 		return 0
 	}
-	if key := caller.APIKey(); key != 0 && s.Supports(apikey.Since) {
+	if key := caller.APIKey(); key != 0 && s.Supports(raftfsm.Version16) {
 		return key
 	}
 	return 0
@@ -46,7 +47,7 @@ func (k onlyKey) APIKey() apikey.ID { return apikey.ID(k) }
 
 // RevokeInGroups logs a key's revocation in every shard group. It does nothing while the cluster has nodes that cannot read that.
 func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
-	if version, err := s.Version(ctx, apikey.Since); err != nil || version < apikey.Since {
+	if version, err := s.Version(ctx, raftfsm.Version16); err != nil || version < raftfsm.Version16 {
 		return err
 	}
 	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})

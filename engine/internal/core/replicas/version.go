@@ -25,6 +25,9 @@ func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 // cluster that was just bootstrapped, or is being upgraded, needs a moment. If the wait fails, the error
 // is an ErrStarting that names the feature what.
 func (s *Set) AwaitVersion(ctx context.Context, want uint32, what string) error {
+	if want > raftfsm.FloorsVersion { // a command may name one of the versions that no release had
+		want = max(want, raftfsm.Version16)
+	}
 	for end := time.Now().Add(ElectionWait); ; {
 		version, err := s.Version(ctx, want)
 		if err != nil || version >= want {

@@ -66,14 +66,3 @@ func withoutDisplayNames(fees map[string]pricing.Fee) map[string]pricing.Fee {
 	}
 	return fees
 }
-
-// NeedsCheckout names a setting that nodes before raftfsm.CheckoutVersion would ignore, and lose in a change; empty: there is none.
-func (s *Settings) NeedsCheckout() string {
-	switch {
-	case s.Checkout != nil:
-		return "events with checkout settings"
-	case len(s.TicketTypeInfo) > 0 || !maps.Equal(s.Fees, withoutDisplayNames(s.Fees)):
-		return "display names of ticket types and fees"
-	}
-	return ""
-}

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -86,9 +87,20 @@ func (s *Settings) checkReserved() error {
 	return nil
 }
 
-// NeedsIsolation names a setting that nodes before raftfsm.IsolationVersion would ignore; empty: there is none.
-func (s *Settings) NeedsIsolation() string {
+// NeedsVersion16 names a setting that nodes before raftfsm.Version16 would ignore, and lose in a change; empty: there is none.
+func (s *Settings) NeedsVersion16() string {
+	for _, v := range s.Vouchers {
+		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
+			return LimitedVouchers
+		}
+	}
 	switch {
+	case s.Checkout != nil:
+		return "events with checkout settings"
+	case len(s.TicketTypeInfo) > 0 || !maps.Equal(s.Fees, withoutDisplayNames(s.Fees)):
+		return "display names of ticket types and fees"
+	case s.CancelOnDispute != "":
+		return "events with cancel_on_dispute"
 	case s.HoldLimits().Life != 0:
 		return "events with max_hold_seconds"
 	case s.Unpublished:

@@ -66,18 +66,5 @@ func (s *Settings) normalizeVouchers() error {
 	return nil
 }
 
-// LimitedVouchers names the vouchers that need raftfsm.TicketsVersion, for errors.
+// LimitedVouchers names the vouchers that need raftfsm.Version16, for errors.
 const LimitedVouchers = "vouchers with an end or a limit of tickets"
-
-// NeedsTickets names a setting that nodes before raftfsm.TicketsVersion would ignore; empty: there is none.
-func (s *Settings) NeedsTickets() string {
-	if s.CancelOnDispute != "" {
-		return "events with cancel_on_dispute"
-	}
-	for _, v := range s.Vouchers {
-		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
-			return LimitedVouchers
-		}
-	}
-	return ""
-}

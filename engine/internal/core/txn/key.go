@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -92,7 +91,7 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 	if r.unresolved = !resolved; r.unresolved {
 		numbered = asSent
 	}
-	if k.SetFields(r, numbered...); k.Value != "" && r.Event.Replicas.Supports(shard.TicketsVersion) {
+	if k.SetFields(r, numbered...); k.Value != "" && r.Event.Replicas.Supports(raftfsm.Version16) {
 		r.Key.AddPrint(input.Fingerprint(asSent...))
 	}
 }
@@ -100,7 +99,7 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 // NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster
 // has nodes that know no shares.
 func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
-	if k.Buyer != "" && ref.Replicas.Supports(raftfsm.IsolationVersion) {
+	if k.Buyer != "" && ref.Replicas.Supports(raftfsm.Version16) {
 		id := input.HalfFingerprint(k.Buyer)
 		key.SetBuyer(binary.LittleEndian.Uint64(id[:]) | 1)
 	}

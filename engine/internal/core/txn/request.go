@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -60,13 +61,13 @@ func (r *Request) Reject(ctx context.Context, why error) (res shard.Result, err 
 	case errors.Is(why, inventory.ErrRemembered):
 		res.Err = inventory.ErrRemembered
 	case r.Recall(&res):
-		if res.Err == inventory.ErrIdempotencyMismatch && r.unresolved { // it may be a retry from before cluster version 11
+		if res.Err == inventory.ErrIdempotencyMismatch && r.unresolved { // it may be a retry from before cluster version 16
 			return res, why
 		}
 	case !r.Prepaid:
 		return res, why
 	default:
-		if version, err := set.Version(ctx, shard.TicketsVersion); err != nil || version < shard.TicketsVersion {
+		if version, err := set.Version(ctx, raftfsm.Version16); err != nil || version < raftfsm.Version16 {
 			return res, cmp.Or(err, why)
 		}
 		reason := encodeRejection(why)

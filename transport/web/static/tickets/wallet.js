@@ -98,7 +98,7 @@ export class Wallet {
     return this.#write(this.#byBooking(ticketIds).map(([booking, tickets]) => [way === 'cancel' ? 'cancel' : 'giveBack', booking, { ticketIds: tickets.map((t) => t.ticket_id) }]));
   }
 
-  /** Withdraws a ticket from resale. Those that were listed before cluster version 11 have no ticket_id. @param {Booking} booking @param {Listed} item */
+  /** Withdraws a ticket from resale. Those that were listed before cluster version 16 have no ticket_id. @param {Booking} booking @param {Listed} item */
   takeBack(booking, { ticket_id: ticketId, seat_id: seatId, area_id: areaId }) {
     return this.#write([['takeBack', booking, ticketId ? { ticketId } : { seatId, areaId }]]);
   }
