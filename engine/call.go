@@ -117,9 +117,13 @@ func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) boo
 }
 
 // Access returns the engine's API keys and audit log.
+//
+//go:noinline
 func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
 
 // Quotas returns the quotas of the engine's venues.
+//
+//go:noinline
 func (eng *Engine) Quotas() *quota.Quotas {
 	e := instanceOf(eng)
 	if !e.isOpened() {
@@ -129,6 +133,8 @@ func (eng *Engine) Quotas() *quota.Quotas {
 }
 
 // Reports returns the sums of the engine's sales and check-ins.
+//
+//go:noinline
 func (eng *Engine) Reports() *report.Service {
 	e := instanceOf(eng)
 	if !e.isOpened() {

@@ -311,6 +311,8 @@ func (eng *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (Cha
 }
 
 // Drafts returns the unfinished work of chart editors.
+//
+//go:noinline
 func (eng *Engine) Drafts() *draft.Service {
 	e := instanceOf(eng)
 	if !e.isOpened() {

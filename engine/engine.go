@@ -104,6 +104,8 @@ type Engine struct {
 
 // Done returns a channel that is closed when the engine has stopped, by Close or by an error; see Err. An
 // engine that stopped by an error has left its groups to the other nodes, but must still be closed.
+//
+//go:noinline
 func (eng *Engine) Done() <-chan struct{} {
 	e := instanceOf(eng)
 	if !e.isOpened() {
@@ -113,6 +115,8 @@ func (eng *Engine) Done() <-chan struct{} {
 }
 
 // Err returns nil while the engine runs, ErrClosed after Close, or the error that stopped the engine, which matches ErrHalted.
+//
+//go:noinline
 func (eng *Engine) Err() error {
 	e := instanceOf(eng)
 	if !e.isOpened() {

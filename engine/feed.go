@@ -344,4 +344,6 @@ func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessag
 }
 
 // Integrations returns the webhooks and allowed origins that venues set for themselves.
+//
+//go:noinline
 func (eng *Engine) Integrations() *integration.Service { return instanceOf(eng).integrations }

@@ -105,9 +105,13 @@ func (viewer *HeatViewer) LookAs(people int, at Sight) error {
 }
 
 // Focus returns the viewer's current focus.
+//
+//go:noinline
 func (viewer *HeatViewer) Focus() HeatFocus { return viewer.impl.(*heatViewer).focus }
 
 // Close removes the viewer from the event's heat.
+//
+//go:noinline
 func (viewer *HeatViewer) Close() { viewer.impl.(*heatViewer).viewer.Close() }
 
 // Focus finds the sight in a chart, such as SeatMap.Chart, that has this shape. Errors: *InvalidError, *UnknownSeatError,
@@ -197,6 +201,8 @@ func (frames *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int
 }
 
 // Sections returns the number of sections in Classes.
+//
+//go:noinline
 func (frames *HeatFrames) Sections() int { return frames.impl.(*heatFrames).ref.Shape.Sections() }
 
 // MaxHeatSeats is the most seats in a HeatReport.

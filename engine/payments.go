@@ -205,6 +205,8 @@ func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Head
 
 // TrustsCaller reports whether a payment method records money that was collected elsewhere, and so is only for operators: see
 // [payment.Believer].
+//
+//go:noinline
 func (eng *Engine) TrustsCaller(method string) bool {
 	e := instanceOf(eng)
 	if !e.isOpened() {

@@ -251,11 +251,15 @@ func (eng *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
 
 // Number returns a queue ticket's number in this line; ok is false for a forged ticket and for one of
 // another room.
+//
+//go:noinline
 func (line *Line) Number(ticket string) (n uint32, ok bool) {
 	return line.impl.(*roomLine).room.TicketNumber(ticket)
 }
 
 // Replicas returns the number of the line's replicas in this process.
+//
+//go:noinline
 func (line *Line) Replicas() int { return len(line.impl.(*roomLine).e.replicas.Nodes()) }
 
 // ViewReplica is View for replica i, 0…Replicas()-1, even if that replica is behind. Tests use it to
@@ -295,6 +299,8 @@ func (v *LineView) ETA(n uint32) *Span {
 }
 
 // Ticket returns the id of ticket n.
+//
+//go:noinline
 func (line *Line) Ticket(n uint32) string { return line.impl.(*roomLine).room.TicketID(n) }
 
 // listNights returns the events that a ticket is for, as indexes in the room's list: first those with a

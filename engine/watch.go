@@ -121,9 +121,13 @@ func (e *instance) awaitChange(ctx context.Context, signal, closed <-chan struct
 
 // Signal is for callers that read the event themselves. The channel gets one value for one or more changes
 // of seats or holds, and one when the engine is closed.
+//
+//go:noinline
 func (watcher *Watcher) Signal() <-chan struct{} { return watcher.impl.(*eventWatcher).changed.Signal }
 
 // Close stops the watcher.
+//
+//go:noinline
 func (watcher *Watcher) Close() { watcher.impl.(*eventWatcher).close() }
 
 func (w *eventWatcher) close() {
@@ -382,17 +386,23 @@ type holderWatcher struct {
 }
 
 // WatchHolders returns a watcher that follows no holder yet.
+//
+//go:noinline
 func (eng *Engine) WatchHolders(eventID string) *HolderWatcher {
 	return &HolderWatcher{&holderWatcher{e: instanceOf(eng), eventID: eventID}}
 }
 
 // Follow makes the next Poll return a holder's holdings, even if they are empty or were returned before, and later ones when they
 // have changed. holderID must be as CanonicalHolderID returns it.
+//
+//go:noinline
 func (watcher *HolderWatcher) Follow(holderID string) {
 	watcher.impl.(*holderWatcher).tracker.Follow(holderID)
 }
 
 // Unfollow ends all Follows of a holder.
+//
+//go:noinline
 func (watcher *HolderWatcher) Unfollow(holderID string) {
 	watcher.impl.(*holderWatcher).tracker.Unfollow(holderID)
 }

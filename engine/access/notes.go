@@ -18,6 +18,8 @@ import (
 const longestNote = 2048
 
 // Now returns the time by the engine's clock.
+//
+//go:noinline
 func (acc *Access) Now() time.Time { return acc.impl.(*service).now() }
 
 // BeginNote is Begin for an entry with a Note. It waits until all nodes keep notes: an erasure by an older one would drop them.

@@ -19,6 +19,8 @@ type ring struct {
 }
 
 // HasKeys reports whether there has ever been a key.
+//
+//go:noinline
 func (acc *Access) HasKeys() (bool, error) {
 	r, err := acc.impl.(*service).present()
 	return err == nil && len(r.keys) > 0, err

@@ -25,6 +25,8 @@ const (
 
 // RequireAudience makes buyers' tokens valid only if their aud claim includes audience; "" ignores the claim. Only package
 // engine calls it, before the first token.
+//
+//go:noinline
 func (acc *Access) RequireAudience(audience string) { acc.impl.(*service).audience = audience }
 
 // tokens remembers secrets, and tokens that the library has verified: those of verifyFast cost less to verify again

@@ -1,6 +1,6 @@
-// Package guard isolates panics in the code that an embedder passes to Usher, such as payment providers, a logger or a
-// clock. On one of Usher's goroutines, a panic would crash the process, and then each node that takes over its work.
-// This package turns the panic into an error, or into the result that the wrapper documents.
+// Package guard is plumbing, not for applications: it isolates panics in the code that an embedder passes to Usher, such as
+// payment providers, a logger or a clock. On one of Usher's goroutines, a panic would crash the process, and then each node
+// that takes over its work. This package turns the panic into an error, or into the result that the wrapper documents.
 //
 // Some faults cannot be caught and still end the process: os.Exit, a panic on a goroutine that the embedder's
 // code started, and fatal errors of the runtime, such as two goroutines that write to one map.

@@ -62,11 +62,15 @@ type Choice struct {
 }
 
 // RetryDeadLetters sends dead letters again, as engine.Engine.RetryMessages does, and returns how many. Error: ErrUnknownWebhook.
+//
+//go:noinline
 func (svc *Service) RetryDeadLetters(ctx context.Context, c Choice) (int, error) {
 	return svc.impl.(*service).changeDeadLetters(ctx, c, shard.AsideRetry)
 }
 
 // DropDeadLetters removes dead letters without sending them, and returns how many. Error: ErrUnknownWebhook.
+//
+//go:noinline
 func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) {
 	return svc.impl.(*service).changeDeadLetters(ctx, c, shard.AsideDrop)
 }

@@ -90,12 +90,16 @@ type originIndex struct {
 
 // VenuesOf returns the venues that allow an origin, as far as this node knows; the caller must not change them. anyOrigin reports
 // whether any venue allows any origin. It waits for nothing.
+//
+//go:noinline
 func (svc *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 	x := svc.impl.(*service).originIndex()
 	return x.venues[origin], len(x.venues) > 0
 }
 
 // AllOrigins returns the result of VenuesOf for every origin that a venue allows; the caller must not change it.
+//
+//go:noinline
 func (svc *Service) AllOrigins() map[string][]string { return svc.impl.(*service).originIndex().venues }
 
 func (s *service) originIndex() *originIndex {

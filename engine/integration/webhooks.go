@@ -153,6 +153,8 @@ func (svc *Service) Webhook(ctx context.Context, r Ref) (Webhook, error) {
 }
 
 // CheckWebhook returns ErrUnknownWebhook unless the webhook exists. It costs less than Webhook.
+//
+//go:noinline
 func (svc *Service) CheckWebhook(ctx context.Context, r Ref) error {
 	_, err := svc.impl.(*service).find(ctx, r)
 	return err

@@ -1,5 +1,5 @@
-// Package invalid defines the errors for requests that can never succeed. Package engine has an alias for each, so
-// applications need not import it: engine.InvalidError is [FieldError].
+// Package invalid is plumbing, not for applications: it defines the errors for requests that can never succeed. Package
+// engine has an alias for each: engine.InvalidError is [FieldError].
 package invalid
 
 import (

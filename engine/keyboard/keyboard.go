@@ -1,4 +1,5 @@
-// Package keyboard recovers a signed ticket that a barcode scanner has typed with the wrong keyboard layout, or with Caps Lock on.
+// Package keyboard is plumbing, not for applications: it recovers a signed ticket that a barcode scanner has typed with the
+// wrong keyboard layout, or with Caps Lock on.
 //
 // Such a scanner sends keystrokes, usually those of a US keyboard, and the computer turns them into characters by its own layout.
 // Undoing that admits nobody by mistake, because the signature is verified afterwards. Engine.CheckIn does both. This package is

@@ -1,5 +1,6 @@
-// Package turns limits the rate and concurrency of calls to a payment provider. Each call waits for its turn, and each node uses only its
-// share of the provider's limits, so that the cluster as a whole stays below them.
+// Package turns is plumbing, not for applications: it limits the rate and concurrency of calls to a payment provider. Each
+// call waits for its turn, and each node uses only its share of the provider's limits, so that the cluster as a whole stays
+// below them.
 package turns
 
 import (

@@ -1,5 +1,6 @@
-// Package scan is Usher's JSON tokenizer, for charts, request bodies and payment options. It steps through a text and checks
-// its syntax, several times faster than encoding/json, and does not allocate. It does not check UTF-8.
+// Package scan is plumbing, not for applications: it is Usher's JSON tokenizer, for charts, request bodies and payment
+// options. It steps through a text and checks its syntax, several times faster than encoding/json, and does not allocate. It
+// does not check UTF-8.
 //
 // Most functions take a position and return the position after what they have skipped, or Malformed. They accept Malformed as
 // a position, so a sequence of calls needs only one check. FuzzSyntax in transport/internal/request compares them with
