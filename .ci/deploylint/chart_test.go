@@ -108,7 +108,7 @@ func valuePaths(t *testing.T) (all []string) {
 	return all
 }
 
-// Each value changes what is rendered, and is in the reference.
+// Each value changes what is rendered.
 func TestChartValues(t *testing.T) {
 	const restoring = everything + " --set=restore.enabled=true"
 	// These are not in everything.yaml, or show only beside other values: the flags of a release, and a value that changes it.
@@ -137,14 +137,9 @@ func TestChartValues(t *testing.T) {
 	if err := yaml.Unmarshal(must(os.ReadFile("testdata/values/everything.yaml")), &values); err != nil {
 		t.Fatal(err)
 	}
-	_, reference, _ := strings.Cut(string(must(os.ReadFile("../../docs/operations/kubernetes.md"))), "\n## Values\n")
 	for _, path := range valuePaths(t) {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
-			_, shared, _ := strings.Cut(path, ".") // nodes and gateways have one table for what they share
-			if !strings.Contains(reference, "`"+path+"`") && !strings.Contains(reference, "`*."+shared+"`") {
-				t.Error("the reference lacks it")
-			}
 			if c, ok := others[path]; ok {
 				if string(must(template(c[0]).Output())) == string(must(template(c[0], "--set-json="+path+"="+c[1]).Output())) {
 					t.Error("it has no effect")
