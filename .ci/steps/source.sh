@@ -51,12 +51,13 @@ vulnerabilities() {
 }
 
 # generate regenerates all generated files: the API's descriptions and pages, the diagrams, the web bundles, the console, the
-# TypeScript types, and the clients for backends. It is not a check, and runs only when it is named.
+# TypeScript types and their pages, and the clients for backends. It is not a check, and runs only when it is named.
 generate() {
 	go generate ./...
 	(need_console; need_client_tools) &
 	need_weblint
 	node .ci/weblint/types.mjs transport/web/types
+	node .ci/weblint/reference.mjs
 	wait $!
 	node transport/console/app/build.js &
 	"$WORK/clients/generate/run"

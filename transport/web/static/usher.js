@@ -110,7 +110,8 @@ export { newKey } from './client/backoff.js';
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason. It may have taken effect
  * @property {number} [attempts]     overrides the client's setting
  * @property {string} [idempotencyKey]  makes a retry safe; by default, each call gets a new key
- * @property {string} [admissionToken]  for `reserve`, if the event has a waiting room: `token` of a `Queue`, `admission_token` of a place
+ * @property {string} [admissionToken]  for `reserve`, `quote` and `changeHold`, if the event has a waiting room: `token` of a `Queue`,
+ *   or `admission_token` of a place
  *
  * @typedef {object} PackedSeats
  * @property {Uint8Array} packed  for `new PackedMap(n, packed)`

@@ -1,4 +1,4 @@
-// Compares docs/reference/components.md with the sources. The tests of proptest/browser use the elements in a browser.
+// Compares the elements' types and their manual with the sources. The tests of proptest/browser use the elements in a browser.
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'node:test';
@@ -6,24 +6,22 @@ import { gzipSync } from 'node:zlib';
 
 const read = (path) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const manual = read('../../../docs/reference/components.md');
+const types = read('../types/elements.d.ts');
 const sources = readdirSync(new URL('../static/', import.meta.url), { recursive: true }).filter((name) => /\.(js|css)$/.test(name)).map((name) => read(`../static/${name}`)).join('\n');
 const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map((match) => match[1]))].sort();
 
-test('the manual has every variable, and no other', () => {
-  const variable = /(--usher-[a-z-]*[a-z])/g;
-  assert.deepEqual(all(manual, variable), all(sources, variable));
+test('the types have every variable, and no other', () => {
+  assert.deepEqual(all(types, /@cssprop (\S+)/g), all(sources, /(--usher-[\w-]*\w)/g));
 });
 
-test('the manual has every part, and each is made somewhere', () => {
+test('the types have every part, and each is made somewhere', () => {
   const parts = /const PARTS = new Set\('(.*?)'/.exec(sources)[1].split(' ');
-  const table = /\| Element \| Parts \|\n(.*?)\n\n/s.exec(manual)[1];
-  assert.deepEqual(all(table, /`([a-z-]+)`/g), [...parts, 'title'].sort());
+  assert.deepEqual(all(types, /@csspart (\S+)/g), [...parts, 'title'].sort());
   for (const part of parts) assert.ok(new RegExp(`h\\(['\`]\\w+(\\.[\\w-]+)*\\.${part}['.]|'${part}'\\)|fold\\('${part}'`).test(sources), part);
 });
 
-test('the manual, the types and React have the same events', () => {
-  const events = all(read('../types/elements.d.ts'), /^ {2}'usher-(\w+)':/gm);
-  assert.deepEqual(all(manual, /^\| `usher-(\w+)` \|/gm), events);
+test('the types and React have the same events', () => {
+  const events = all(types, /^ {2}'usher-(\w+)':/gm);
   assert.deepEqual(all(read('../static/react.js'), /on[A-Z]\w+: '(\w+)'/g), events);
   for (const name of events) assert.ok(new RegExp(`report\\([^,]*'${name}'`).test(sources), name);
 });

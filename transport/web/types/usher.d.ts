@@ -7010,11 +7010,12 @@ export type LiveOptions = {
 	 */
 	protocols?: string[];
 	/**
-	 * silence, in milliseconds, after which the connection is tested; browsers hide the server's pings
+	 * milliseconds of silence after which the connection is probed, since browsers hide the server's pings;
+	 * default 45,000
 	 */
 	idleMs?: number;
 	/**
-	 * how long such a test, or an attempt to connect, may take, in milliseconds
+	 * the timeout of a probe or a connection attempt, in milliseconds; default 10,000
 	 */
 	answerMs?: number;
 	/**
@@ -7111,7 +7112,8 @@ export declare class Live {
 	 */
 	watchSettings(eventId: string, onSettings: (settings: SettingsNews) => void, onError?: (error: Refusal$1) => void): Watch;
 	/**
-	 * Subscribes to a holder's holds, bookings and waiting list entry at an event.
+	 * Subscribes to a holder's holds, bookings and waiting list entry at an event. Messages have only their revisions, by id, so read
+	 * those that have a new one.
 	 *
 	 * @param {string} eventId
 	 * @param {string} holderId  with a buyer's token, the holder whom it names
@@ -7159,6 +7161,8 @@ export declare class Live {
  * shows a wrong map.
  */
 /**
+ * Decodes a binary frame of the subprotocol `usher.v1.bin`. You need this only if you manage the websocket yourself.
+ *
  * @param {ArrayBuffer|Uint8Array} data
  * @returns {{kind: "snapshot", id: number, version: number, n: number, epoch: string, packed: Uint8Array}
  *         | {kind: "delta", id: number, from: number, to: number, seats: [number, number][]}}
@@ -7328,7 +7332,8 @@ export type WriteOptions = {
 	 */
 	idempotencyKey?: string;
 	/**
-	 * for `reserve`, if the event has a waiting room: `token` of a `Queue`, `admission_token` of a place
+	 * for `reserve`, `quote` and `changeHold`, if the event has a waiting room: `token` of a `Queue`,
+	 * or `admission_token` of a place
 	 */
 	admissionToken?: string;
 };

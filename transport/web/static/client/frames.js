@@ -57,6 +57,8 @@ class Reader {
 }
 
 /**
+ * Decodes a binary frame of the subprotocol `usher.v1.bin`. You need this only if you manage the websocket yourself.
+ *
  * @param {ArrayBuffer|Uint8Array} data
  * @returns {{kind: "snapshot", id: number, version: number, n: number, epoch: string, packed: Uint8Array}
  *         | {kind: "delta", id: number, from: number, to: number, seats: [number, number][]}}

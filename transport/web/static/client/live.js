@@ -87,8 +87,9 @@ import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
  * @property {string} url            such as `wss://tickets.example.com/v1/live`
  * @property {typeof globalThis.WebSocket} [WebSocket]  default: the runtime's own
  * @property {string[]} [protocols]  in order of preference
- * @property {number} [idleMs]       silence, in milliseconds, after which the connection is tested; browsers hide the server's pings
- * @property {number} [answerMs]     how long such a test, or an attempt to connect, may take, in milliseconds
+ * @property {number} [idleMs]       milliseconds of silence after which the connection is probed, since browsers hide the server's pings;
+ *   default 45,000
+ * @property {number} [answerMs]     the timeout of a probe or a connection attempt, in milliseconds; default 10,000
  * @property {{base?: number, cap?: number, random?: () => number}} [backoff]  reconnection backoff in milliseconds: a random delay up
  *   to `base`, which doubles with each attempt up to `cap`. By default it also depends on what is watched: buyers reconnect first
  */
@@ -282,7 +283,8 @@ export class Live {
   }
 
   /**
-   * Subscribes to a holder's holds, bookings and waiting list entry at an event.
+   * Subscribes to a holder's holds, bookings and waiting list entry at an event. Messages have only their revisions, by id, so read
+   * those that have a new one.
    *
    * @param {string} eventId
    * @param {string} holderId  with a buyer's token, the holder whom it names
