@@ -35,6 +35,9 @@
 //	every booking has its own place in the feed, once the feed has begun
 //	digest == digest recomputed from scratch
 //
+// A bundle's holds in this group expire at the same time. While the bundle is undecided, or if another group decides it, they
+// do not expire at all.
+//
 // # Concurrency
 //
 // One goroutine writes. Methods that are documented as reads may run together with each other, but not

@@ -7,6 +7,13 @@ import (
 )
 
 // Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
+//
+// The invariants of a room are:
+//
+//   - Every ticket is in exactly one state, and the counts add up. A holder has at most one live ticket.
+//   - A ticket is waiting if and only if the bit for its place is set, and has a deadline record if and only if it is admitted.
+//   - In an invitation-only room, everyone who has a place has used an invitation, and no two holders have used the same one.
+//   - No 60 s have more than new_per_minute admissions, and at most max_active are active after any admission.
 func (rs *Rooms) Check() error {
 	if len(rs.byID) != len(rs.list) {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))

@@ -28,7 +28,7 @@ type Summary struct {
 
 	Demand *Demand `json:"demand,omitempty"` // nil without a waiting room
 	// SellOutSeconds is how long the free and held places last at the last minute's pace. It is 0 unless that pace can be expected
-	// to hold: see docs/console/onsale.md.
+	// to hold: see docs/console/events.md.
 	SellOutSeconds int `json:"sell_out_seconds,omitempty"`
 
 	// History has at most 200 points, the oldest first. It is empty until somebody has booked or joined. That of a whole sale in

@@ -2,7 +2,7 @@ tags:
 - name: Administration for back offices
   description: |
     These operations of [the operations listener](/docs/api/operations) are also part of the API, for admins. [The
-    console](/docs/console/operations) uses them. Nodes and leaders can be changed only on the operations listener.
+    console](/docs/console/signing-in#operations) uses them. Nodes and leaders can be changed only on the operations listener.
 paths:
   /v1/admin/doctor:
     get:

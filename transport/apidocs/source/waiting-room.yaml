@@ -167,7 +167,7 @@ paths:
       summary: Read the live figures of a sale
       description: |
         For operators, with or without a waiting room. Poll it every second or two: its cost does not depend on how many people have
-        booked or wait. It is behind the console's [on-sale room](/docs/console/onsale).
+        booked or wait. It is behind the console's [on-sale room](/docs/console/events#the-on-sale-room).
 
         All figures but `latency` come from the replicated state. Every node gives the same, also after a restart, and they cover only
         this event, except that a series can share `room`. For other rates, divide the difference of a count between two responses by
@@ -603,7 +603,7 @@ components:
         tickets_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
         bookings_last_minute: {type: integer, format: int64, description: 'Those of the last 60 seconds.'}
         demand: {$ref: '#/components/schemas/SaleDemand'}
-        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless [that pace can be expected to hold](/docs/console/onsale#the-figures).'}
+        sell_out_seconds: {type: integer, format: int64, description: 'How long the free and held places last at the last minute''s pace. Absent unless [that pace can be expected to hold](/docs/console/events#the-on-sale-room).'}
         history: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/SalePoint'}, description: 'From the first sale or the first person in the waiting room. If nothing has happened for an hour, the history of the whole sale ends with its last change.'}
         step_seconds: {type: integer, format: int64, description: 'The time between two points. The last one may be nearer.'}
     SaleDemand:
