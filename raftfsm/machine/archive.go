@@ -29,7 +29,7 @@ func (a *Archiving) newArchive() frame.Archive {
 	if a.After < 0 {
 		return nil
 	}
-	return ArchiveIn(a.Dir)
+	return archiveIn(a.Dir)
 }
 
 // forgetParsed frees what reads have left in memory of an archive's events.

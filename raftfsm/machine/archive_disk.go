@@ -67,8 +67,8 @@ type DiskArchive struct {
 	wiped   []extent
 }
 
-// ArchiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
-func ArchiveIn(dir string) *DiskArchive {
+// archiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
+func archiveIn(dir string) *DiskArchive {
 	a := &DiskArchive{dir: dir, recent: recent{limit: restoringBytes}}
 	a.current = &generation{DiskArchive: a}
 	return a

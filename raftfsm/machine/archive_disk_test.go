@@ -17,7 +17,7 @@ import (
 
 func TestWhatIsStoredIsLoaded(t *testing.T) {
 	dir := t.TempDir()
-	for name, to := range map[string]frame.Archive{"memory": ArchiveIn(""), "file": ArchiveIn(dir)} {
+	for name, to := range map[string]frame.Archive{"memory": archiveIn(""), "file": archiveIn(dir)} {
 		var all sync.WaitGroup
 		for i := range 50 {
 			all.Go(func() {
@@ -40,7 +40,7 @@ func TestWhatIsStoredIsLoaded(t *testing.T) {
 }
 
 func TestDamageAndFullDisks(t *testing.T) {
-	a := ArchiveIn(t.TempDir())
+	a := archiveIn(t.TempDir())
 	s, err := a.Store([]byte("all seats are sold"))
 	if err != nil {
 		t.Fatal(err)
@@ -51,13 +51,13 @@ func TestDamageAndFullDisks(t *testing.T) {
 	if _, err := s.Load(); !errors.Is(err, disk.ErrDamaged) {
 		t.Errorf("changed bytes: %v", err)
 	}
-	if _, err := ArchiveIn(filepath.Join(t.TempDir(), "missing")).Store(nil); !errors.Is(err, os.ErrNotExist) {
+	if _, err := archiveIn(filepath.Join(t.TempDir(), "missing")).Store(nil); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("without a folder: %v", err)
 	}
 }
 
 func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
-	a := ArchiveIn(t.TempDir())
+	a := archiveIn(t.TempDir())
 	a.ForgetParsed()
 	parses := 0
 	read := func(s frame.Stored) {

@@ -26,7 +26,7 @@ func textOf(n int) []byte { return fmt.Appendf(nil, "<text %d>", n) }
 
 // What is wiped leaves the file, and stays readable for a snapshot that still refers to it.
 func TestWipe(t *testing.T) {
-	a, rng := ArchiveIn(t.TempDir()), rand.New(rand.NewPCG(1, 2))
+	a, rng := archiveIn(t.TempDir()), rand.New(rand.NewPCG(1, 2))
 	var all []frame.Stored
 	wiped := map[int]bool{}
 	for round := range 20 {
@@ -60,7 +60,7 @@ func TestWipe(t *testing.T) {
 }
 
 func TestWipedDataLeavesMemory(t *testing.T) {
-	a := ArchiveIn(t.TempDir())
+	a := archiveIn(t.TempDir())
 	storeText(t, a, 0)
 	kept, first := storeText(t, a, 1), weak.Make(a.current)
 	if err := a.Wipe([]frame.Stored{kept}); err != nil {

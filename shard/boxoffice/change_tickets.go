@@ -64,7 +64,7 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.U32(&c.Settings)
 	f.U32(&c.Hold)
 	c.From.list(f)
-	ListChanges(f, &c.Changes)
+	listTicketChanges(f, &c.Changes)
 	f.U32s(&c.Resales, seating.MaxSeatsPerHold)
 	f.I64(&c.Refund)
 	key(f, &c.Key)
@@ -119,7 +119,7 @@ func (c *ChangeTickets) before(o *Office) Tickets {
 // After returns the tickets as the command leaves them. The list must accept the command's changes, and its listings must be
 // open. Read-only.
 func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketList {
-	switch step := IssueStepFor(o.seats.Event(c.Event).Salt()); c.Action {
+	switch step := issueStepFor(o.seats.Event(c.Event).Salt()); c.Action {
 	case ActionExchange:
 		return before.Exchange(c.Changes, step)
 	case ActionTakeBack:

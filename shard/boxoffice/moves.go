@@ -113,7 +113,7 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	f.I64(&r.EndedAt)
 	r.Exchange.list(f)
 	f.U32(&r.Revision)
-	ListChanges(f, &r.Changes)
+	listTicketChanges(f, &r.Changes)
 }
 
 // keptUntil is later than that of the checkout, which a late payment could still revive.
@@ -203,7 +203,7 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 			o.rebook(now, r.Event, r.Booking, &r.Exchange)
 			return
 		}
-		after := tickets.List.Exchange(r.Changes, IssueStepFor(e.Salt()))
+		after := tickets.List.Exchange(r.Changes, issueStepFor(e.Salt()))
 		o.write(r.Event).paid.setTickets(o.gen, r.Booking, tickets.next(after))
 		o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
 		o.reseat(now, r.Event, r.Booking, after)

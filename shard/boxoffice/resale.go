@@ -13,8 +13,9 @@ import (
 // Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer is refunded
 // for a seat only when it has been sold again. Until then the buyer can take the seat back.
 //
-// Places in an area have no numbers. There the organizer's own places are sold first: of the places that were given back,
-// only as many are unsold as the area has unsold places at all, and the first to be given back is the first to be sold.
+// Places in a standing area have no numbers, so a rule decides whose place a buyer gets. The organizer's own places are sold
+// first, and then those that were given back, oldest first. A listing therefore counts as sold when the area has fewer
+// unsold places than open listings.
 
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")

@@ -20,8 +20,8 @@ type TicketChange struct {
 	Off    int64
 }
 
-// ListChanges lists the fields of changes.
-func ListChanges(f *fields.Fields, changes *[]TicketChange) {
+// listTicketChanges lists the fields of changes.
+func listTicketChanges(f *fields.Fields, changes *[]TicketChange) {
 	fields.List(f, changes, MaxTickets, func(f *fields.Fields, c *TicketChange) {
 		f.U32(&c.Index)
 		f.Bool(&c.Unused)
@@ -45,9 +45,9 @@ func (l TicketList) Accepts(changes []TicketChange) bool {
 // IssueStep is how far the issue of a ticket advances with each new code.
 type IssueStep uint32
 
-// IssueStepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were issued
+// issueStepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were issued
 // after its backup, and some of them were revoked again. With a step of its own it passes over them.
-func IssueStepFor(salt [16]byte) IssueStep {
+func issueStepFor(salt [16]byte) IssueStep {
 	if salt == [16]byte{} {
 		return 1
 	}

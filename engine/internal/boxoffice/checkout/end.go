@@ -42,10 +42,10 @@ func (s *Payments) End(ctx context.Context, r EndRequest) (Payment, error) {
 
 // endOpen ends the part of a payment that is open in the log.
 func (s *Payments) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
-	ref, c, err := s.catalog.Checkout(ctx, charge)
+	ref, c, err := findCharge(ctx, s.catalog, charge)
 	if err == nil && c.Number == 0 { // completed long ago, or not on this replica yet
 		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err == nil {
-			ref, c, err = s.catalog.Checkout(ctx, charge)
+			ref, c, err = findCharge(ctx, s.catalog, charge)
 		}
 	}
 	if err != nil {
@@ -66,7 +66,7 @@ func (s *Payments) endOpen(ctx context.Context, r *EndRequest, charge string, st
 	case err != nil:
 		return Payment{}, err
 	}
-	p.State = StateName(res.Checkout)
+	p.State = stateName(res.Checkout)
 	if res.Changed() > 0 {
 		s.Logger.Warn("usher: checkout: an operator resolved a payment without its provider", "event", ref.ID, "checkout", r.CheckoutID,
 			"method", c.Method, "payment", c.Payment, "state", p.State, "by", r.By, "reason", r.Reason)

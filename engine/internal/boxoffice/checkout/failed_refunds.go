@@ -207,7 +207,7 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, said *paymen
 		return out, false, err
 	}
 	c := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: n, Method: method} // used if the checkout's record is gone
-	if _, known, err := f.catalog.Checkout(ctx, said.Charge); err == nil {
+	if _, known, err := findCharge(ctx, f.catalog, said.Charge); err == nil {
 		c = known
 	} else if !errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, err
@@ -227,7 +227,7 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, said *paymen
 		return out, false, err
 	}
 	if step, ok := saga.ParseRefundKey(said.Call); ok {
-		out.CheckoutID = ID(said.Charge, 0, step)
+		out.CheckoutID = checkoutID(said.Charge, 0, step)
 	}
 	return out, true, nil
 }

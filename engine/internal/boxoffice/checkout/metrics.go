@@ -25,8 +25,8 @@ var stateNames = [...]string{
 	shard.CheckoutRefunded: "refunded", shard.CheckoutUncollected: "uncollected",
 }
 
-// StateName returns a state's name for operators.
-func StateName(s shard.CheckoutState) string { return stateNames[s] }
+// stateName returns a state's name for operators.
+func stateName(s shard.CheckoutState) string { return stateNames[s] }
 
 // Register creates the metrics and registers them with add. Call it before Open.
 func (s *Service) Register(add func(...prometheus.Collector) error) error {
@@ -82,7 +82,7 @@ func (s *Service) oldest() (oldest int64) {
 
 // CountStep counts a checkout's change to the state to.
 func (s *Service) CountStep(to shard.CheckoutState) {
-	s.metrics.checkouts.WithLabelValues(StateName(to)).Inc()
+	s.metrics.checkouts.WithLabelValues(stateName(to)).Inc()
 }
 
 // countCall counts a call to a provider, and its duration.

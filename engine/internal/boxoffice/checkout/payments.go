@@ -1,6 +1,7 @@
 package checkout
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // This file has what callers and operators do with checkouts: check a payment before it starts, wait for its
@@ -105,7 +107,7 @@ func checkMethod(name string) error {
 func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
 	hold := ref.HoldID(c.Hold)
 	p := Payment{
-		CheckoutID: ID(hold, c.Try, c.Returned), EventID: ref.ID, HoldID: hold, State: StateName(c.State),
+		CheckoutID: checkoutID(hold, c.Try, c.Returned), EventID: ref.ID, HoldID: hold, State: stateName(c.State),
 		Method: c.Method, PaymentID: c.Payment,
 	}
 	if c.Booking != 0 {
@@ -114,8 +116,8 @@ func Describe(ref *catalog.Event, c *shard.CheckoutInfo) Payment {
 	return p
 }
 
-// ID names the part of a hold's payment that is to be refunded next.
-func ID(hold string, try uint32, returned int64) string {
+// checkoutID names the part of a hold's payment that is to be refunded next.
+func checkoutID(hold string, try uint32, returned int64) string {
 	id := saga.ChargeKey(hold, try)
 	if returned > 0 {
 		id += ":" + strconv.FormatInt(returned, 10)
@@ -136,4 +138,39 @@ func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
 // raiseAlarm tells operators that payments and bookings may be inconsistent.
 func (s *Payments) raiseAlarm(ref *catalog.Event, c *shard.CheckoutInfo, what string, err error) {
 	s.Alarm(ref.Group, Names{Event: ref.ID, Hold: ref.HoldID(c.Hold)}, c, what, err)
+}
+
+// findCharge returns the checkout of a charge, or ErrUnknownHold. If the checkout's record is gone, the
+// result comes from the booking and has Number 0.
+func findCharge(ctx context.Context, c *catalog.Catalog, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
+	hold, try, ok := saga.ParseChargeKey(charge)
+	if !ok {
+		return nil, nil, inventory.ErrUnknownHold
+	}
+	ref, n, err := catalog.HoldID(hold)(ctx, c)
+	if err != nil {
+		return nil, nil, err
+	}
+	var info shard.CheckoutInfo
+	read := func() error {
+		found := false
+		if err := c.Replicas.Reader(ref.Group).View(func(s *shard.State) {
+			if info, found = s.CheckoutTry(ref.No, n, try); found {
+				return
+			}
+			if h, _ := s.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
+				info, found = s.CheckoutOfBooking(ref.No, h.Booking), true // the checkout's record is gone
+			}
+		}); err != nil {
+			return err
+		}
+		if !found {
+			return inventory.ErrUnknownHold
+		}
+		return nil
+	}
+	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, read); err != nil {
+		return nil, nil, err
+	}
+	return ref, &info, nil
 }

@@ -89,7 +89,7 @@ func (s *Payments) HandleWebhook(ctx context.Context, method string, h http.Head
 		report.Key = key
 		res, err := s.Record(ctx, ref.Group, report)
 		if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
-			if _, now, err := s.catalog.Checkout(ctx, n.Charge); err == nil {
+			if _, now, err := findCharge(ctx, s.catalog, n.Charge); err == nil {
 				c = now
 			}
 		}
@@ -237,7 +237,7 @@ func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
 
 // checkoutOf returns the checkout of a charge. ref is nil if the charge does not belong to this shop.
 func (s *Payments) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
-	ref, c, err := s.catalog.Checkout(ctx, charge)
+	ref, c, err := findCharge(ctx, s.catalog, charge)
 	switch {
 	case errors.Is(err, inventory.ErrUnknownHold), err == nil && c.Method != method:
 		return nil, nil, nil

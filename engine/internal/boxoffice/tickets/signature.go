@@ -25,8 +25,8 @@ type SigningKey struct {
 	id      string
 }
 
-// NewSigningKey derives the key from a secret.
-func NewSigningKey(secret [32]byte) SigningKey {
+// newSigningKey derives the key from a secret.
+func newSigningKey(secret [32]byte) SigningKey {
 	k := SigningKey{private: ed25519.NewKeyFromSeed(secret[:])}
 	sum := sha256.Sum256(k.public())
 	k.id = base64.RawURLEncoding.EncodeToString(sum[:6])
@@ -85,8 +85,8 @@ func (k *SigningKey) Sign(said Payload) (string, error) {
 // ErrForged means that a text is not a signed ticket, or that this key did not sign it.
 var ErrForged = errors.New("the text is not signed with the event's key")
 
-// SignedTicketID returns the ticket id in a signed text, without verifying the signature. Use Check for that.
-func SignedTicketID(text string) (string, error) {
+// signedTicketID returns the ticket id in a signed text, without verifying the signature. Use Check for that.
+func signedTicketID(text string) (string, error) {
 	var said jwt.RegisteredClaims
 	if _, _, err := jwt.NewParser().ParseUnverified(text, &said); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrForged, err)

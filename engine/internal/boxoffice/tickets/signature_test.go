@@ -10,9 +10,9 @@ import (
 )
 
 func TestOnlyWhatTheKeyHasSignedIsAccepted(t *testing.T) {
-	key, other := NewSigningKey([32]byte{1}), NewSigningKey([32]byte{2})
+	key, other := newSigningKey([32]byte{1}), newSigningKey([32]byte{2})
 	text, err := key.Sign(Payload{TicketID: "tkt_1", EventID: "scala:2030-06-01", SeatID: "A-1"})
-	if id, idErr := SignedTicketID(text); errors.Join(err, idErr, key.Check(text)) != nil || id != "tkt_1" {
+	if id, idErr := signedTicketID(text); errors.Join(err, idErr, key.Check(text)) != nil || id != "tkt_1" {
 		t.Fatalf("%s is the ticket %q: %v", text, id, errors.Join(err, idErr, key.Check(text)))
 	}
 	parts := strings.Split(text, ".")
@@ -30,7 +30,7 @@ func TestOnlyWhatTheKeyHasSignedIsAccepted(t *testing.T) {
 }
 
 func TestKeyboardRecoversSignedTickets(t *testing.T) {
-	key := NewSigningKey([32]byte{1})
+	key := newSigningKey([32]byte{1})
 	text, err := key.Sign(Payload{TicketID: "tkt_1", EventID: "scala:2030-06-01", SeatID: "A-1"})
 	if err != nil {
 		t.Fatal(err)

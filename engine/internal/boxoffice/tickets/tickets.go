@@ -38,7 +38,7 @@ func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKe
 	if err == nil && !known {
 		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, eventID)
 	}
-	return NewSigningKey(secret), err
+	return newSigningKey(secret), err
 }
 
 // Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
@@ -54,7 +54,7 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	}
 	signed, id := strings.Contains(text, "."), strings.ToLower(text) // people type ids in capitals
 	if signed {
-		if id, err = SignedTicketID(text); err != nil {
+		if id, err = signedTicketID(text); err != nil {
 			return nil, t, ErrInvalid
 		}
 	}

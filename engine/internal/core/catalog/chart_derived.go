@@ -12,7 +12,7 @@ func (s *ChartStore) Scale(x *chart.Index) *Scale {
 	if v, ok := s.scales.Load(x); ok {
 		return v.(*Scale)
 	}
-	v, _ := s.scales.LoadOrStore(x, NewScale(x))
+	v, _ := s.scales.LoadOrStore(x, newScale(x))
 	return v.(*Scale)
 }
 

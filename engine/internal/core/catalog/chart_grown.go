@@ -85,7 +85,7 @@ func (s *ChartStore) Grow(group int, from, fromPlan ChartSum, next *chart.Index,
 	if err != nil {
 		return nil, nil, err
 	}
-	spec := GrownPlan(g)
+	spec := grownPlan(g)
 	if spec == nil {
 		return nil, nil, nil
 	}

@@ -232,11 +232,11 @@ func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) 
 	}); err != nil || found {
 		return sum, err
 	}
-	return ChartSum{}, UnknownChart(chartID, hexSum)
+	return ChartSum{}, unknownChart(chartID, hexSum)
 }
 
-// UnknownChart returns the error for a chart that Find does not find.
-func UnknownChart(chartID, hexSum string) error {
+// unknownChart returns the error for a chart that Find does not find.
+func unknownChart(chartID, hexSum string) error {
 	if hexSum != "" {
 		return fmt.Errorf("%w: no version of %s has sha256 %s", directory.ErrUnknownChart, chartID, hexSum)
 	}

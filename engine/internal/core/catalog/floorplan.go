@@ -19,7 +19,7 @@ func FloorPlan(x *chart.Index) *seating.PlanSpec {
 		return nil
 	}
 	m := planMaker{
-		index: x, scale: NewScale(x), apart: x.Apart(), category: make(map[string]uint16, len(c.Categories)),
+		index: x, scale: newScale(x), apart: x.Apart(), category: make(map[string]uint16, len(c.Categories)),
 		spec: &seating.PlanSpec{Categories: uint16(len(c.Categories)), Sections: uint16(len(c.Sections)), Seats: make([]seating.PlanSeat, 0, x.Len())},
 	}
 	for i := range c.Categories {

@@ -5,10 +5,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// GrownPlan returns the plan of an event whose chart has changed, using the stable numbers that g has assigned to seats,
+// grownPlan returns the plan of an event whose chart has changed, using the stable numbers that g has assigned to seats,
 // areas, categories and sections. It returns nil if FloorPlan would, or if the removed items take their count over the
 // limit.
-func GrownPlan(g *chart.Grown) *seating.PlanSpec {
+func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	x := g.Index()
 	c, spec := x.Chart(), FloorPlan(x.Shown())
 	if spec == nil || len(c.Categories) > seating.MaxPlanGroups || len(c.Sections) > seating.MaxPlanGroups || len(c.Areas) > seating.MaxPlanAreas {

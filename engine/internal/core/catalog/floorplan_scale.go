@@ -14,9 +14,9 @@ type Scale struct {
 	focal                    []chart.Point
 }
 
-// NewScale returns the scale of a chart. It reads every seat, so it is too slow to be called
+// newScale returns the scale of a chart. It reads every seat, so it is too slow to be called
 // for each claim.
-func NewScale(x *chart.Index) *Scale {
+func newScale(x *chart.Index) *Scale {
 	c := x.Chart()
 	s := &Scale{left: math.Inf(1), top: math.Inf(1), right: math.Inf(-1), bottom: math.Inf(-1), focal: c.FocalPoints}
 	for i := range uint32(x.Len()) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
-	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -59,39 +58,4 @@ func (c *Catalog) Owner(ctx context.Context, group int, event uint32, parsed boo
 		return nil, unknown
 	}
 	return ref, err
-}
-
-// Checkout returns the checkout of a charge, or ErrUnknownHold. If the checkout's record is gone, the
-// result comes from the booking and has Number 0.
-func (c *Catalog) Checkout(ctx context.Context, charge string) (*Event, *shard.CheckoutInfo, error) {
-	hold, try, ok := saga.ParseChargeKey(charge)
-	if !ok {
-		return nil, nil, inventory.ErrUnknownHold
-	}
-	ref, n, err := HoldID(hold)(ctx, c)
-	if err != nil {
-		return nil, nil, err
-	}
-	var info shard.CheckoutInfo
-	read := func() error {
-		found := false
-		if err := c.Replicas.Reader(ref.Group).View(func(s *shard.State) {
-			if info, found = s.CheckoutTry(ref.No, n, try); found {
-				return
-			}
-			if h, _ := s.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
-				info, found = s.CheckoutOfBooking(ref.No, h.Booking), true // the checkout's record is gone
-			}
-		}); err != nil {
-			return err
-		}
-		if !found {
-			return inventory.ErrUnknownHold
-		}
-		return nil
-	}
-	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, read); err != nil {
-		return nil, nil, err
-	}
-	return ref, &info, nil
 }

@@ -73,7 +73,7 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 		return nil, err
 	}
 	if versions = users.shown(i, versions); len(versions) == 0 {
-		return nil, UnknownChart(chartID, "")
+		return nil, unknownChart(chartID, "")
 	}
 	return versions, nil
 }

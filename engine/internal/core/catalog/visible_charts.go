@@ -32,7 +32,7 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 		sum, err = c.newestShown(i, chartID, users)
 		return sum, true, err
 	}
-	return sum, true, UnknownChart(chartID, hexSum)
+	return sum, true, unknownChart(chartID, hexSum)
 }
 
 var visitor = &access.Identity{Role: access.Nobody}
@@ -43,7 +43,7 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 		return sum, err
 	}
 	if versions = users.shown(i, versions); len(versions) == 0 {
-		return sum, UnknownChart(chartID, "")
+		return sum, unknownChart(chartID, "")
 	}
 	return versions[0].Sum, nil
 }

@@ -21,7 +21,7 @@ import (
 // names of the directory's nodes and the settings that were fixed when it was first used. Without
 // that file, no node could continue the directory's logs.
 //
-// LoadIdentity reads the identity and compares it with the configuration, or creates it; LoadMember does so
+// loadIdentity reads the identity and compares it with the configuration, or creates it; loadMember does so
 // for a node of a cluster. The caller must have locked the directory.
 
 const (
@@ -61,9 +61,9 @@ type MismatchError struct {
 
 func (e *MismatchError) Error() string { return fmt.Sprintf("usher: %s: %s", e.Field, e.Problem) }
 
-// LoadIdentity reads the directory's identity and compares it with the configuration, or creates one. It
+// loadIdentity reads the directory's identity and compares it with the configuration, or creates one. It
 // returns a *MismatchError, disk.ErrDamaged or an error of the file system.
-func LoadIdentity(w *DirSettings) (*Identity, error) {
+func loadIdentity(w *DirSettings) (*Identity, error) {
 	id, err := readIdentity(w.Dir)
 	if err != nil {
 		return nil, err

@@ -26,11 +26,11 @@ func (id *Identity) Joined() bootstrap.Joined {
 	return bootstrap.Joined{Cluster: m.Cluster, Founders: m.Founders, Groups: id.Groups, Voters: m.Voters}
 }
 
-// LoadMember is LoadIdentity for a node of a cluster. The directory of a single node becomes that of a new
+// loadMember is loadIdentity for a node of a cluster. The directory of a single node becomes that of a new
 // cluster's first node, under the name in w. If the directory has data, settings that apply only to
 // new directories are ignored, so that every node can always be started with the same
 // configuration.
-func LoadMember(w *DirSettings) (*Identity, error) {
+func loadMember(w *DirSettings) (*Identity, error) {
 	id, err := readIdentity(w.Dir)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func LoadMember(w *DirSettings) (*Identity, error) {
 	} else {
 		alone := *w
 		alone.Replicas = 0
-		if id, err = LoadIdentity(&alone); err != nil {
+		if id, err = loadIdentity(&alone); err != nil {
 			return nil, err
 		}
 	}

@@ -33,18 +33,18 @@ func wantMismatch(t *testing.T, err error, field string) {
 // TestLoad: a new directory gets the wanted settings, and keeps them.
 func TestLoad(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
-	made, err := LoadIdentity(wanted(dir, func(w *DirSettings) { w.Replicas, w.Groups, w.LogStore = 3, 5, store.Bolt }))
+	made, err := loadIdentity(wanted(dir, func(w *DirSettings) { w.Replicas, w.Groups, w.LogStore = 3, 5, store.Bolt }))
 	if err != nil || !slices.Equal(made.NodeIDs, []string{"replica-0", "replica-1", "replica-2"}) || made.Groups != 5 || made.LogStore != store.Bolt {
 		t.Fatalf("made %+v, %v", made, err)
 	}
-	again, err := LoadIdentity(wanted(dir, nil))
+	again, err := loadIdentity(wanted(dir, nil))
 	if err != nil || !slices.Equal(again.NodeIDs, made.NodeIDs) || again.Groups != 5 || again.LogStore != store.Bolt {
 		t.Errorf("read %+v, %v", again, err)
 	}
 	for field, change := range map[string]func(*DirSettings){
 		"Replicas": func(w *DirSettings) { w.Replicas = 1 }, "Groups": func(w *DirSettings) { w.Groups = 6 }, "LogStore": func(w *DirSettings) { w.LogStore = store.WAL },
 	} {
-		_, err := LoadIdentity(wanted(dir, change))
+		_, err := loadIdentity(wanted(dir, change))
 		wantMismatch(t, err, field)
 	}
 }
@@ -55,7 +55,7 @@ func TestLoadRefuses(t *testing.T) {
 	for field, change := range map[string]func(*DirSettings){
 		"Replicas": func(w *DirSettings) { w.Replicas = 2 }, "Groups": func(w *DirSettings) { w.Groups = 65 }, "LogStore": func(w *DirSettings) { w.LogStore = "paper" },
 	} {
-		_, err := LoadIdentity(wanted(dir, change))
+		_, err := loadIdentity(wanted(dir, change))
 		wantMismatch(t, err, field)
 	}
 	if names, err := os.ReadDir(dir); err != nil || len(names) > 0 {
@@ -69,14 +69,14 @@ func TestLostIdentity(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "groups"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := LoadIdentity(wanted(dir, nil)); !errors.Is(err, disk.ErrDamaged) {
+	if _, err := loadIdentity(wanted(dir, nil)); !errors.Is(err, disk.ErrDamaged) {
 		t.Errorf("logs without an identity: %v", err)
 	}
 	for _, text := range []string{"", "{}", `{"node_ids":["../x"],"groups":1,"log_store":"wal"}`, `{"node_ids":["a"],"groups":65,"log_store":"wal"}`} {
 		if err := os.WriteFile(filepath.Join(dir, fileName), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := LoadIdentity(wanted(dir, nil)); !errors.Is(err, disk.ErrDamaged) || strings.Contains(err.Error(), "nil") {
+		if _, err := loadIdentity(wanted(dir, nil)); !errors.Is(err, disk.ErrDamaged) || strings.Contains(err.Error(), "nil") {
 			t.Errorf("%q is an identity, or the error does not say what is wrong: %v", text, err)
 		}
 	}
@@ -87,11 +87,11 @@ func TestLostIdentity(t *testing.T) {
 func TestLoadMember(t *testing.T) {
 	dir := t.TempDir()
 	as := func(name string) *DirSettings { return wanted(dir, func(w *DirSettings) { w.NodeID = name }) }
-	first, err := LoadMember(as("n1"))
+	first, err := loadMember(as("n1"))
 	if err != nil || first.NodeIDs[0] != "n1" || first.Member.Voters != 3 || first.Member.Incarnation.IsZero() {
 		t.Fatalf("made %+v, %v", first, err)
 	}
-	id, err := LoadMember(as("n2"))
+	id, err := loadMember(as("n2"))
 	if err != nil || id.NodeIDs[0] != "n2" || id.Member.Incarnation == first.Member.Incarnation {
 		t.Fatalf("before it was in a cluster: %+v, %v", id, err)
 	}
@@ -99,9 +99,9 @@ func TestLoadMember(t *testing.T) {
 	if err := id.Save(dir); err != nil {
 		t.Fatal(err)
 	}
-	_, err = LoadMember(as("n3"))
+	_, err = loadMember(as("n3"))
 	wantMismatch(t, err, "Cluster.NodeID")
-	if again, err := LoadMember(wanted(dir, func(w *DirSettings) { w.Groups, w.Voters = 3, 5 })); err != nil || again.NodeIDs[0] != "n2" || again.Groups != defaultGroups || again.Member.Voters != 3 {
+	if again, err := loadMember(wanted(dir, func(w *DirSettings) { w.Groups, w.Voters = 3, 5 })); err != nil || again.NodeIDs[0] != "n2" || again.Groups != defaultGroups || again.Member.Voters != 3 {
 		t.Errorf("settings for new folders changed one: %+v, %v", again, err)
 	}
 }
@@ -109,9 +109,9 @@ func TestLoadMember(t *testing.T) {
 // TestReplicasStayAlone: a directory with several replicas cannot join a cluster.
 func TestReplicasStayAlone(t *testing.T) {
 	dir := t.TempDir()
-	if _, err := LoadIdentity(wanted(dir, func(w *DirSettings) { w.Replicas = 3 })); err != nil {
+	if _, err := loadIdentity(wanted(dir, func(w *DirSettings) { w.Replicas = 3 })); err != nil {
 		t.Fatal(err)
 	}
-	_, err := LoadMember(wanted(dir, nil))
+	_, err := loadMember(wanted(dir, nil))
 	wantMismatch(t, err, "Cluster")
 }

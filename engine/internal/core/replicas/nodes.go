@@ -63,7 +63,7 @@ func (o *opener) open(ctx context.Context) (err error) {
 	if o.Cluster != nil {
 		return o.openMember(ctx)
 	}
-	id, err := LoadIdentity(o.wanted())
+	id, err := loadIdentity(o.wanted())
 	switch {
 	case err != nil:
 		return err

@@ -34,7 +34,7 @@ type Cluster struct {
 // cluster, or ctx ends.
 func (o *opener) openMember(ctx context.Context) error {
 	c := o.Cluster
-	id, err := LoadMember(o.wanted())
+	id, err := loadMember(o.wanted())
 	if err != nil {
 		if c.Listener != nil {
 			_ = c.Listener.Close() // err says more
