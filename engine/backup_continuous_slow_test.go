@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-// Package proptest/moments has the tests of continuous backups that need nothing from export_test.go.
+// Package proptest/engine/restore has the tests of continuous backups that need nothing from export_test.go.
 
 func shipTo(store *storetest.Memory) *engine.ContinuousBackup {
 	return &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// The model in proptest/features covers prices, vouchers, limits, tables, offers, retries and restores. These tests cover the rest.
+// The model in proptest/engine/features covers prices, vouchers, limits, tables, offers, retries and restores. These tests cover the rest.
 
 func toSeats(h engine.Hold, seats ...string) engine.HoldChange {
 	return engine.HoldChange{HoldID: h.HoldID, SeatIDs: &seats}

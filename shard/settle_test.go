@@ -78,7 +78,7 @@ func (w *world) wantRepeated(report Report, st CheckoutState) {
 // The table effects has a function exactly where nextState has a state.
 func TestTransitionsAreThoseOfTheTable(t *testing.T) {
 	for st := range effects {
-		for report := range ReportCovered { // that one needs a dispute, and is tested in proptest/checkout
+		for report := range ReportCovered { // that one needs a dispute, and is tested in proptest/model/checkout
 			if (effects[st][report] != nil) != (nextState[st][report] != 0) {
 				t.Errorf("state %d, report %d: code and table differ", st, report)
 			}

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/usherhq/usher/proptest/guides"
+	"github.com/usherhq/usher/proptest/product/guides"
 )
 
 // release is a cluster with the reader's values.yaml.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/guides"
+	"github.com/usherhq/usher/proptest/product/guides"
 )
 
 const (
@@ -28,10 +28,10 @@ var elsewhere = map[string]string{
 	clusterPage + ": Try it on one machine":                   "TestManualCluster in proptest",
 	clusterPage + ": Renew certificates":                      "TestClusterCertificatesRenewed in proptest/cluster",
 	clusterPage + ": Change the CA":                           "TestClusterCertificatesRenewed in proptest/cluster",
-	backupPage + ": Continuous backup":                        "TestRunbook in proptest/disaster",
-	backupPage + ": Restore to a moment":                      "TestRunbook in proptest/disaster",
-	backupPage + ": Move a sale to another region":            "TestRunbook in proptest/disaster",
-	backupPage + ": Buyers whose sales were lost":             "TestRunbook in proptest/disaster",
+	backupPage + ": Continuous backup":                        "TestRunbook in proptest/cluster/disaster",
+	backupPage + ": Restore to a moment":                      "TestRunbook in proptest/cluster/disaster",
+	backupPage + ": Move a sale to another region":            "TestRunbook in proptest/cluster/disaster",
+	backupPage + ": Buyers whose sales were lost":             "TestRunbook in proptest/cluster/disaster",
 	installPage + ": Download and verify":                     "TestInstallArchive, in the step release",
 	installPage + ": From an archive":                         "TestInstallArchive, in the step release",
 	installPage + ": Shell completions":                       "TestInstallArchive, in the step release",
@@ -40,8 +40,8 @@ var elsewhere = map[string]string{
 	installPage + ": Remove a package":                        "TestInstallDeb and TestInstallRPM, in the step release",
 	installPage + ": With Go":                                 "TestInstallWithGo, in the step release",
 	serverPage + ": With Let's Encrypt":                       ".ci/acme, with Pebble as the authority",
-	"docs/operations/gateways.md: Try it on one machine":      "TestGatewayGuide in proptest/guides",
-	"docs/operations/slow-calls.md: Try it on one machine":    "TestSlowCallGuide in proptest/guides",
+	"docs/operations/gateways.md: Try it on one machine":      "TestGatewayGuide in proptest/product/guides",
+	"docs/operations/slow-calls.md: Try it on one machine":    "TestSlowCallGuide in proptest/product/guides",
 	"docs/operations/panics.md: Find the command":             "TestClusterPanic in proptest/cluster",
 	"docs/operations/panics.md: Skip the command":             "TestClusterPanic in proptest/cluster",
 	"docs/operations/payments.md: Chargebacks":                "bookings.txtar in cmd/usher",

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
-	"github.com/usherhq/usher/proptest/guides"
+	"github.com/usherhq/usher/proptest/product/guides"
 )
 
 func TestSingleNode(t *testing.T) {
@@ -118,7 +118,7 @@ func TestGoLive(t *testing.T) {
 
 	m.env = append(m.env, "USHER_SERVER=https://"+domain, "USHER_SERVER_CA=ca/ca.pem")
 	for _, b := range guides.Blocks(file("docs/guides/door.md")) {
-		if b.Language == "console" { // proptest/guides runs the others
+		if b.Language == "console" { // proptest/product/guides runs the others
 			scan := strings.TrimSpace(with(t, commands(b), "EVENT_ID", "metalist:2030-05-01:19:30"))
 			m.run(scan+" <<<no-ticket || true", "NO  this ticket")
 		}

@@ -11,7 +11,7 @@ build() {
 }
 
 # released checks that what users built on a release keeps working. The upgrades of whole clusters are among the slow tests.
-released() { slow_tests "/proptest/released | TestReleasedData\$" | run_listed go_test_slow; }
+released() { slow_tests "/proptest/product/released | TestReleasedData\$" | run_listed go_test_slow; }
 
 # embedder builds and runs the program in the README as a user would, in a module of its own: the replace and exclude
 # lines of our go.mod do not apply there, and it has another go.sum.

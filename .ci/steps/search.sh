@@ -40,7 +40,7 @@ sim_turn() {
 
 # model_seeds runs the models and the other property tests with new seeds.
 model_seeds() {
-	git grep --untracked -lE 'rapid\.Check|chance\.(Seed|FirstSeed)' -- '*_test.go' | xargs -n 1 dirname | sort -u | take_turns model_turn
+	git grep --untracked -lE 'rapid\.Check|property\.(Seed|FirstSeed)' -- '*_test.go' | xargs -n 1 dirname | sort -u | take_turns model_turn
 }
 
 model_turn() {
@@ -92,7 +92,7 @@ race_slow() {
 	use_race_detector
 	export USHER_PROPTEST_BINARY=$WORK/usher-race GORACE="$GORACE halt_on_error=1"
 	go build -race -o "$USHER_PROPTEST_BINARY" ./cmd/usher
-	pending /dev/null slow,race | cut -d' ' -f1 | uniq | grep -Ev "$SEQUENTIAL|/proptest/docs\$" | take_turns race_turn
+	pending /dev/null slow,race | cut -d' ' -f1 | uniq | grep -Ev "$SEQUENTIAL|/proptest/product/docs\$" | take_turns race_turn
 }
 
 # With the detector, transport and its second run, through gateways, can take half an hour on two cores.

@@ -3,8 +3,8 @@
 # The tests that have run are recorded, also those that failed. Later steps run only what is not yet in the record, so no test
 # runs twice in the same way, and the step complete fails if a test has run nowhere.
 
-# Packages whose slow tests only compute, or wait on virtual time. They may share the cores; all other slow tests run alone.
-MODELS="^$MODULE/proptest/(seats|bundles|checkout|rooms|boxoffice|blocks|venues|features|twins|rush|chance|mutation)(/| |\$)"
+# The slow tests that only compute, or wait on virtual time. They may share the cores; all other slow tests run alone.
+MODELS="^$MODULE/proptest/(model/|internal/|mutants |engine/features |engine/highdemand TestStripe)"
 
 # The tests of the tier packaging. All others belong to the tier all.
 PACKAGING="^$MODULE/(\.ci/(recipes|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
@@ -59,9 +59,11 @@ tests() {
 	return "$rc"
 }
 
-# docs checks the documents: their links and names, and that their commands and programs work.
+# docs checks the documents: their links and names, and that their commands and programs work. The guides take minutes, so it
+# leaves them to real_time.
 docs() {
-	pending "$RAN" slow | grep -E "^$MODULE/proptest(/docs)? | TestManual" | run_listed go_test_slow
+	pending "$RAN" slow | grep -E "^$MODULE/proptest(/product/(docs|guides))? | TestManual" | grep -Ev ' Test\w*Guides?$' |
+		run_listed go_test_slow
 	need_weblint
 	node .ci/weblint/manual.mjs docs/reference/javascript-client.md transport/web/types/usher.d.ts
 }
@@ -80,7 +82,7 @@ sim() {
 disaster() {
 	have weed || conda_install seaweedfs=4
 	have age-keygen || unpack age
-	PATH=$PATH:$WORK/conda/bin go_test_slow ./proptest/disaster
+	PATH=$PATH:$WORK/conda/bin go_test_slow ./proptest/cluster/disaster
 }
 
 # slow_tests prints the tests that have not run yet, and that grep -E finds with these arguments.

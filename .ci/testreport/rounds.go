@@ -36,7 +36,7 @@ func readRounds(file string) (all []minimum, err error) {
 	return all, err
 }
 
-// roundsLine matches what chance.FromEnv and rapid log.
+// roundsLine matches what property.FromEnv and rapid log.
 var roundsLine = regexp.MustCompile(`\.go:\d+: (USHER_PROPTEST_\w+)=(\d+)$|\[(rapid)\] OK, passed (\d+) tests`)
 
 func (p *pkg) noteRounds(e event) {

@@ -70,7 +70,7 @@ func TestRefundBeginsWithALookup(t *testing.T) {
 	}
 }
 
-// TestDisputeReplacesARefundByALookup covers a driver that has no other reason for a lookup. The model in proptest/checkout has none,
+// TestDisputeReplacesARefundByALookup covers a driver that has no other reason for a lookup. The model in proptest/model/checkout has none,
 // since its drivers look up a payment after every change of its disputes.
 func TestDisputeReplacesARefundByALookup(t *testing.T) {
 	t.Parallel()

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -19,8 +19,8 @@ func TestKill(t *testing.T) {
 	n, l := c.Nodes[0], c.newLoad()
 	l.pause = time.Microsecond // so that each kill cuts writes off
 	l.start()
-	rng := rand.New(rand.NewPCG(uint64(chance.FirstSeed(t)), 0))
-	for range chance.FromEnv(t, "USHER_PROPTEST_KILLS", 3) {
+	rng := rand.New(rand.NewPCG(uint64(property.FirstSeed(t)), 0))
+	for range property.FromEnv(t, "USHER_PROPTEST_KILLS", 3) {
 		due := len(l.history.all()) + 300 + rng.IntN(1200)
 		c.Eventually(func() error { return process.Unless(len(l.history.all()) >= due, "fewer than %d calls", due) })
 		func() {

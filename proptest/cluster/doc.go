@@ -45,6 +45,11 @@
 //
 //	TestClusterPanic   SIGKILL while halted, a lost node, a new one, a skip, a fixed binary, and a restore
 //
+// Erased personal data must leave the disks. The tests search all bytes of the data directories, decompressed where they are
+// compressed, and of the unlinked archives that are still open.
+//
+//	TestErasureLeavesAllDisks, TestErasureOfArchivedEvent, TestErasureDoesNotStallSales
+//
 // For longer:
 //
 //	USHER_PROPTEST_KILLS=20 go test -tags slow ./proptest/cluster -v -run ClusterLeaderKilled   kills; the log has the times

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/raftfsm/failover"
 )
@@ -28,7 +28,7 @@ func TestClusterLeaderKilled(t *testing.T) {
 		t.Fatalf("the on-sale is in group %d, and the hot event in group %d", group, hot)
 	}
 	var took []time.Duration
-	for range chance.FromEnv(t, "USHER_PROPTEST_KILLS", 3) {
+	for range property.FromEnv(t, "USHER_PROPTEST_KILLS", 3) {
 		time.Sleep(time.Second + rand.N(time.Second))
 		leader := c.Leader(hot)
 		at := l.history.now()

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -71,7 +71,7 @@ func (l *load) open() []*process.Node { return *l.nodes.Load() }
 // start starts the clients. After stop it may be called again.
 func (l *load) start() {
 	l.ended.Store(false)
-	seed := uint64(chance.FirstSeed(l.t))
+	seed := uint64(property.FirstSeed(l.t))
 	for i := range clusterClients {
 		c := &clusterClient{load: l, no: i, rng: rand.New(rand.NewPCG(seed, uint64(i)))}
 		l.clients.Go(c.run)

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/model/rooms"
 	"github.com/usherhq/usher/proptest/process"
-	"github.com/usherhq/usher/proptest/rooms"
 )
 
 // verify compares every node with what people were told.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -94,7 +94,7 @@ func TestClusterNodeDownInTheLog(t *testing.T) {
 		})
 	}
 	wantEach("level=WARN", "since=")
-	time.Sleep(time.Duration(chance.FromEnv(t, "USHER_PROPTEST_DOWN", 5)) * time.Second)
+	time.Sleep(time.Duration(property.FromEnv(t, "USHER_PROPTEST_DOWN", 5)) * time.Second)
 	down.Start(t)
 	c.WaitReady(down)
 	wantEach("level=INFO", "after=")

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/guides"
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/proptest/product/guides"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -30,7 +30,7 @@ func TestClusterUnderPressure(t *testing.T) {
 	if baseline := os.Getenv("USHER_PROPTEST_BASELINE"); baseline != "" {
 		binaries = append(binaries, baseline)
 	}
-	length := time.Duration(chance.FromEnv(t, "USHER_PROPTEST_PRESSURE", 15)) * time.Second
+	length := time.Duration(property.FromEnv(t, "USHER_PROPTEST_PRESSURE", 15)) * time.Second
 	var runs []run
 	for _, binary := range binaries {
 		c := newCluster(t, process.Config{Binary: binary})

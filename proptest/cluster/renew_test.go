@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/proptest/guides"
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/proptest/product/guides"
 )
 
 // docCommands returns the shell blocks of one chapter of docs/operations/cluster.md.

@@ -5,7 +5,7 @@ package cluster
 import (
 	"testing"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -19,7 +19,7 @@ func TestClusterRollingRestart(t *testing.T) {
 	l := c.newRealLoad()
 	l.start()
 	l.hotGroup(c)
-	rolls := chance.FromEnv(t, "USHER_PROPTEST_ROLLS", 1)
+	rolls := property.FromEnv(t, "USHER_PROPTEST_ROLLS", 1)
 	errors := c.logged("ERROR")
 	for range rolls {
 		for _, n := range c.Nodes {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/proptest/chance"
+	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -24,7 +24,7 @@ func TestClusterStaysSurviveLeaders(t *testing.T) {
 	l.start()
 	groups := l.apartGroups(c)
 	b := c.keepBackups(l)
-	kills := chance.FromEnv(t, "USHER_PROPTEST_KILLS", 3)
+	kills := property.FromEnv(t, "USHER_PROPTEST_KILLS", 3)
 	for i := range kills {
 		c.killLeader(l, groups[i%len(groups)])
 		if i == kills/2 {

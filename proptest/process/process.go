@@ -87,7 +87,6 @@ func Patched(t testing.TB, file, old, new string) string {
 }
 
 // Released returns the paths of the released binaries, the newest last. It builds those that are not cached.
-// The test's package must be a directory of proptest.
 func Released(t testing.TB) []string { return released(t) }
 
 // NewestRelease is like Released, for the newest release alone.
@@ -95,13 +94,23 @@ func NewestRelease(t testing.TB) string { return released(t, "newest")[0] }
 
 func released(t testing.TB, args ...string) []string {
 	needLinux(t)
-	build := exec.Command("../../.ci/released/build", args...)
+	build := exec.Command(filepath.Join(Repository(t), ".ci/released/build"), args...)
 	build.Stderr = t.Output()
 	out, err := build.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return strings.Split(strings.TrimSpace(string(out)), "\n")
+}
+
+// Repository returns the absolute path of the repository's root.
+func Repository(t testing.TB) string {
+	t.Helper()
+	out, err := exec.Command("go", "env", "GOMOD").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return filepath.Dir(strings.TrimSpace(string(out)))
 }
 
 // FreeAddress returns a free address on this machine, for processes that do not report which one

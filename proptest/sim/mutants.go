@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/proptest/mutation"
+	"github.com/usherhq/usher/proptest/internal/mutation"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/usherhq/usher/proptest/mutation"
+	"github.com/usherhq/usher/proptest/internal/mutation"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 

@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/usherhq/usher/proptest/mutation"
+	"github.com/usherhq/usher/proptest/internal/mutation"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// bucket imitates a strict service with the one bucket "backups". proptest/disaster tests a real one.
+// bucket imitates a strict service with the one bucket "backups". proptest/cluster/disaster tests a real one.
 type bucket struct{ storetest.Memory }
 
 func fail(w http.ResponseWriter, status int, code string) {

@@ -1,4 +1,4 @@
-// A buyer's way from the lobby to a hold, with the JavaScript client of any release. proptest/released runs it.
+// A buyer's way from the lobby to a hold, with the JavaScript client of any release. proptest/product/released runs it.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,4 @@
-// The pages of docs/guides/shop.md in Chromium, served by the guide's backend. proptest/guides follows the guide's commands.
+// The pages of docs/guides/shop.md in Chromium, served by the guide's backend. proptest/product/guides follows the guide's commands.
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,0 @@
-//go:build slow && !race
-
-package chance
-
-func init() {
-	full = true
-	setFlag("rapid.checks", 600)
-}

@@ -1,0 +1,181 @@
+package features
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/proptest/internal/property"
+)
+
+// The payment methods. Usher refunds only those of the sandbox itself: the others are owed until staff pay them out.
+const (
+	sandbox  = "sandbox"
+	external = "external"
+	imported = "imported"
+	cash     = "cash"
+	card     = "card"
+)
+
+// charge is a payment for a booking.
+type charge struct {
+	method         string
+	paid, refunded int64
+	kept           int64                 // for cancelled tickets
+	dispute        payment.DisputeStatus // of the whole payment, before any refund; empty: none
+}
+
+// isChargedBack reports whether the buyer's bank has the money. No refund must be sent then.
+func (c *charge) isChargedBack() bool {
+	return c.dispute == payment.DisputeOpen || c.dispute == payment.DisputeLost
+}
+
+// books are the sums of some payments.
+type books struct{ paid, refunded, chargedBack int64 }
+
+// atBank returns what the sandbox has captured and refunded for some orders.
+func atBank(orders []*order) (sum books) {
+	for _, o := range orders {
+		sum.paid, sum.refunded = sum.paid+o.total(sandbox).paid, sum.refunded+o.total(sandbox).refunded
+	}
+	return sum
+}
+
+func (o *order) pay(method string, amount int64) {
+	o.payments = append(o.payments, &charge{method: method, paid: amount})
+}
+
+func (c *charge) refundable() int64 { return c.paid - c.refunded - c.kept }
+
+// lastFirst returns an order's payments from the last to the first, but those that are charged back before all others.
+func (o *order) lastFirst() []*charge {
+	all := slices.Clone(o.payments)
+	slices.Reverse(all)
+	disputed := where(all, (*charge).isChargedBack)
+	return append(disputed, without(all, disputed)...)
+}
+
+func (o *order) refund(amount int64) {
+	for _, c := range o.lastFirst() {
+		part := min(amount, c.refundable())
+		c.refunded += part
+		amount -= part
+	}
+	need(amount == 0, "the model refunds %d more than was paid for %s", amount, o.bookingID)
+}
+
+// keep keeps the money that would be refunded last.
+func (o *order) keep(amount int64) {
+	for _, c := range slices.Backward(o.lastFirst()) {
+		part := min(amount, c.refundable())
+		c.kept += part
+		amount -= part
+	}
+}
+
+func (o *order) kept() (sum int64) {
+	for _, c := range o.payments {
+		if !c.isChargedBack() {
+			sum += c.kept
+		}
+	}
+	return sum
+}
+
+func (o *order) refundable() (left int64) {
+	for _, c := range o.payments {
+		left += c.refundable()
+	}
+	return left
+}
+
+// total adds up the payments with these methods, or all. A chargeback replaces the refunds of its payment.
+func (o *order) total(methods ...string) (sum books) {
+	for _, c := range where(o.payments, func(c *charge) bool { return len(methods) == 0 || slices.Contains(methods, c.method) }) {
+		if sum.paid += c.paid; c.isChargedBack() {
+			sum.chargedBack += c.paid
+		} else {
+			sum.refunded += c.refunded
+		}
+	}
+	return sum
+}
+
+func (o *order) owed() int64 { return o.total(external, imported, cash, card).refunded - o.paidOut }
+
+func amountOf(tickets []*ticket) (sum int64) {
+	for _, t := range tickets {
+		sum += t.amount
+	}
+	return sum
+}
+
+// tender is how somebody pays.
+type tender struct {
+	method   string
+	options  json.RawMessage
+	declined bool
+}
+
+// tender picks a way for staff to pay an amount.
+func (w *world) tender(amount int64) tender {
+	switch {
+	case amount > 0 && property.OneIn(w, 3):
+		if method := w.inTurn(external, cash, card); method != external {
+			return tender{method: method, options: fmt.Appendf(nil, `{"method":%q,"amount":{"amount":%d,"currency":"EUR"}}`, method, amount)}
+		}
+		return w.prepaid(amount)
+	case amount > 0 && property.OneIn(w, 12):
+		return tender{method: sandbox, options: []byte(`{"method":"sandbox","outcome":"decline"}`), declined: true}
+	}
+	return tender{method: sandbox, options: []byte(`{"method":"sandbox"}`)}
+}
+
+// prepaid is money that the shop has taken. It names the amount, so the engine rejects any other price.
+func (w *world) prepaid(amount int64) tender {
+	const form = `{"method":"external","reference":"%s","amount":{"amount":%d,"currency":"EUR"}}`
+	return tender{method: external, options: fmt.Appendf(nil, form, w.unique("receipt"), amount)}
+}
+
+// bank is the sandbox with books of its own. It outlives the engines of a run.
+type bank struct {
+	*payment.Sandbox
+	down     atomic.Bool // it fails all refunds
+	mu       sync.Mutex
+	payments map[string]payment.Payment // those that were captured, by id
+}
+
+func (b *bank) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	return b.note(ctx, c, b.Sandbox.Capture)
+}
+
+func (b *bank) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
+	if b.down.Load() {
+		return payment.Payment{}, errors.New("the bank is down")
+	}
+	return b.note(ctx, c, b.Sandbox.Refund)
+}
+
+func (b *bank) note(ctx context.Context, c payment.Call, step func(context.Context, payment.Call) (payment.Payment, error)) (payment.Payment, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	p, err := step(ctx, c)
+	if err == nil {
+		b.payments[p.ID] = p
+	}
+	return p, err
+}
+
+func (b *bank) total() (sum books) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, p := range b.payments {
+		sum.paid, sum.refunded = sum.paid+p.Amount.Amount, sum.refunded+p.Refunded
+	}
+	return sum
+}

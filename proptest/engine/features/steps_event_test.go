@@ -1,0 +1,158 @@
+package features
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/internal/property"
+)
+
+func (w *world) changeEvent(n *night, change func(*engine.EventSpec)) engine.Event {
+	r := engine.EventChange{EventID: n.id, IdempotencyKey: w.unique("key"), Change: func(s *engine.EventSpec) error {
+		change(s)
+		return nil
+	}}
+	ev, _ := send(staff, w, "change of settings", (*engine.Engine).ChangeEvent, r, nil)
+	return ev
+}
+
+// changeSettings changes the prices or a rule. What has been held or booked stays as it is.
+func (w *world) changeSettings() {
+	n := w.pickNight()
+	if n.cancelled {
+		return
+	}
+	switch w.Roll(4) {
+	case 0:
+		n.limit = property.Pick(w, 0, 3, 5)
+	case 1:
+		n.childRule = !n.childRule
+	default:
+		n.prices = randomPrices(w)
+	}
+	w.sendSettings(n)
+}
+
+// raiseBookingFee makes orders more expensive, but none of their tickets. Random prices almost never do that.
+func (w *world) raiseBookingFee(n *night) {
+	if n.cancelled {
+		return
+	}
+	n.prices = new(*n.prices) // orders keep the list of their sale
+	n.prices.bookingFee += 50
+	w.sendSettings(n)
+}
+
+func (w *world) sendSettings(n *night) {
+	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, prices %+v", n.id, n.limit, n.childRule, *n.prices))
+	w.changeEvent(n, n.apply)
+}
+
+// changeChart renames a place, lets two seats swap their ids, adds a row, or removes a seat. With the first, all categories get new
+// names, and with the second, two swap theirs.
+func (w *world) changeChart() {
+	n := w.pickNight()
+	next, called := maps.Clone(n.layout), names{}
+	maps.Copy(called, n.names)
+	stalls := where(next.places(), func(p *place) bool { return p.row == "A" })
+	a, b := property.Pick(w, stalls...), property.Pick(w, stalls...)
+	var why reasons
+	why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
+	switch w.Roll(4) {
+	case 0:
+		p := property.Pick(w, next.places()...)
+		next[p] = w.unique(p.name)
+		for _, category := range categories {
+			called[category] = category + " since " + next[p]
+		}
+	case 1:
+		next[a], next[b] = next[b], next[a]
+		called["circle"], called["pit"] = called.of("pit"), called.of("circle")
+	case 2:
+		for _, p := range where(hall, func(p *place) bool { return p.row == lateRow && next[p] == "" }) {
+			next[p] = p.name
+		}
+	case 3:
+		if len(stalls) > 3 {
+			delete(next, a)
+			why.add(n.taken(a, held, valid, listed) > 0, "taken", engine.ErrSeatsUnavailable)
+		}
+	}
+	if maps.Equal(next, n.layout) {
+		return
+	}
+	r := engine.ChartChange{EventID: n.id, ChartID: w.store(next.chart(called)), Renamed: make(map[string]string), IdempotencyKey: w.unique("key")}
+	for p, id := range n.layout {
+		if next[p] != "" && next[p] != id {
+			r.Renamed[id] = next[p]
+		}
+	}
+	r.RenamedCategories = make(map[string]string)
+	for _, category := range categories {
+		if was, is := n.names.of(category), called.of(category); was != is {
+			r.RenamedCategories[was] = is
+		}
+	}
+	if _, ok := send(staff, w, "change of chart", (*engine.Engine).ChangeChart, r, why); ok {
+		w.seen["category renamed while a party waits"] += len(where(w.active(n), func(p *party) bool {
+			return p.offer == nil && called.of(p.category) != n.names.of(p.category)
+		}))
+		n.layout, n.names = next, called
+	}
+}
+
+// endNight ends a sale or cancels an event, but seldom, since little can happen afterwards.
+func (w *world) endNight() {
+	n := property.Pick(w, w.nights...)
+	switch {
+	case n.cancelled || !property.OneIn(w, 4):
+	case w.closed(n) == nil && (len(w.active(n)) > 0 || property.OneIn(w, 2)):
+		w.endSale(n)
+	default:
+		w.cancelEvent(n)
+	}
+}
+
+func (w *world) endSale(n *night) {
+	at := w.clock.Now().Add(time.Minute).Truncate(time.Second)
+	w.log("the sale ends in a minute", n.id)
+	w.changeEvent(n, func(s *engine.EventSpec) { s.OffsaleAt = &at })
+	n.offsale = at
+	w.seen["sale ends while a party waits"] += len(where(w.active(n), func(p *party) bool { return p.offer == nil }))
+	w.pass(time.Minute)
+}
+
+// cancelEvent cancels a night with its holds and bookings, including their tickets for the other night.
+func (w *world) cancelEvent(n *night) {
+	w.log("cancel the event", n.id)
+	must(w.e.CancelEvent(staff, engine.EventCancellation{EventID: n.id, Reason: "flood"}))
+	n.cancelled = true
+	orders := where(w.orders, func(o *order) bool {
+		return slices.ContainsFunc(o.tickets, func(t *ticket) bool { return t.night == n })
+	})
+	// The scans come first, while the cancellation is still on its way to the other night. It travels when the engine next polls,
+	// so with inBubble they always win.
+	for _, o := range where(orders, (*order).isBooked) {
+		for _, t := range where(o.with(valid), func(t *ticket) bool { return t.night != n }) {
+			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})
+			need(err != nil, "a ticket of the cancelled booking %s admits to %s", o.bookingID, t.night.id)
+		}
+	}
+	for _, o := range orders {
+		if o.hold == engine.HoldHeld {
+			if slices.ContainsFunc(o.tickets, (*ticket).isRemote) { // a hold that another group decides outlasts the event
+				check(w.e.Release(buyer(o.holder), engine.ReleaseRequest{HoldID: o.holdID}))
+			}
+			o.endHold(engine.HoldReleased, w.clock.Now())
+		}
+		if !o.isBooked() {
+			continue
+		}
+		w.saw("event ends", o)
+		o.cancel()
+	}
+	w.pass(time.Minute)
+}

@@ -1,0 +1,158 @@
+package features
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/proptest/internal/property"
+)
+
+// keep picks how much of an amount a cancellation keeps.
+func (w *world) keep(r *engine.CancelRequest, most int64) int64 {
+	switch {
+	case most == 0 || !property.OneIn(w, 3):
+		return 0
+	case property.OneIn(w, 2):
+		r.KeepAll = true
+		return most
+	}
+	r.Keep = new(euros(min(most, 700)))
+	return r.Keep.Amount
+}
+
+func (w *world) cancelTickets() {
+	o, tickets, ok := w.pickBooking(valid)
+	if !ok {
+		return
+	}
+	s, tickets := w.choose(o, tickets)
+	r := engine.CancelRequest{
+		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed,
+		Override: property.OneIn(w, 2), IdempotencyKey: w.unique("key"),
+	}
+	before, after := o.with(valid), without(o.with(valid), tickets)
+	last, refund := len(o.with(valid, listed)) == len(tickets), amountOf(tickets)
+	if last { // the fee of the booking goes with its last ticket
+		refund = o.refundable()
+	}
+	kept := w.keep(&r, refund)
+	var why reasons
+	if !r.Override {
+		why = splitTables(before, after)
+	}
+	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
+	if !ok {
+		return
+	}
+	o.keep(kept)
+	w.saw("cancel", o, tickets...)
+	end(tickets)
+	o.refund(refund - kept)
+	o.cancelled = last
+	w.warned(len(b.Warnings), o.night().broken(before, after), o)
+}
+
+func (w *world) cancelBooking() {
+	o, ok := pick(w, where(w.orders, (*order).isBooked))
+	if !ok {
+		return
+	}
+	r := engine.CancelRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
+	o.keep(w.keep(&r, o.refundable()))
+	send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, nil)
+	w.saw("cancel", o, o.with(valid)...)
+	o.cancel()
+}
+
+// payOut records that staff have paid what a buyer is owed.
+func (w *world) payOut() {
+	o, ok := pick(w, where(w.orders, func(o *order) bool { return o.owed() > 0 }))
+	if !ok {
+		return
+	}
+	send(staff, w, "pay out", (*engine.Engine).PayOut, engine.PayoutRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, nil)
+	o.paidOut += o.owed()
+}
+
+// dispute opens a chargeback of a sale, or decides one.
+func (w *world) dispute() {
+	candidates := where(w.orders, func(o *order) bool { return o.bookingID != "" && o.payments[0].dispute == payment.DisputeOpen })
+	status := property.Pick(w, payment.DisputeWon, payment.DisputeLost)
+	if len(candidates) == 0 {
+		status, candidates = payment.DisputeOpen, where(w.orders, func(o *order) bool {
+			return o.bookingID != "" && o.payments[0].paid > 0 && *o.payments[0] == charge{method: sandbox, paid: o.payments[0].paid, kept: o.payments[0].kept}
+		})
+		if rare := where(candidates, func(o *order) bool { return len(o.terms) > 1 || o.kept() > 0 }); len(rare) > 0 {
+			candidates = rare
+		}
+	}
+	o, ok := pick(w, candidates)
+	if !ok {
+		return
+	}
+	r := ledger.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
+	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
+	w.saw("dispute", o)
+	o.payments[0].dispute = status
+	cancels := func(t *ticket) bool {
+		return t.night.onDispute == status || t.night.onDispute != "" && status == payment.DisputeLost
+	}
+	if o.isBooked() && slices.ContainsFunc(o.tickets, cancels) {
+		if !cancels(o.tickets[0]) {
+			w.seen["the second night cancels on a dispute"]++
+		}
+		o.cancel()
+	}
+}
+
+// refundKept refunds some or all of what cancellations have kept.
+func (w *world) refundKept() {
+	o, ok := pick(w, where(w.orders, func(o *order) bool { return o.kept() > 0 && o.payments[0].dispute != payment.DisputeOpen }))
+	if !ok {
+		return
+	}
+	r, left := ledger.KeptRefund{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, o.kept()
+	if property.OneIn(w, 2) {
+		left = min(left, 300)
+		r.Amount = new(euros(left))
+	}
+	send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
+	w.saw("refund kept", o)
+	for _, c := range slices.Backward(o.payments) {
+		if part := min(left, c.kept); !c.isChargedBack() {
+			c.kept, c.refunded, left = c.kept-part, c.refunded+part, left-part
+		}
+	}
+}
+
+// correctTender changes a sale from cash to card, or back.
+func (w *world) correctTender() {
+	other := map[string]string{cash: card, card: cash}
+	o, ok := pick(w, where(w.orders, func(o *order) bool { return o.bookingID != "" && other[o.payments[0].method] != "" }))
+	if !ok {
+		return
+	}
+	o.payments[0].method = other[o.payments[0].method]
+	r := ledger.TenderCorrection{BookingID: o.bookingID, Method: o.payments[0].method, IdempotencyKey: w.unique("key")}
+	send(staff, w, "correct tender", (*engine.Engine).CorrectTender, r, nil)
+	w.saw("correct tender", o)
+}
+
+// changesNoFigure returns a step that also checks that the reports by ticket stay as they are.
+func changesNoFigure(take func(*world)) func(*world) {
+	return func(w *world) {
+		figures := func() (text string) {
+			for _, by := range byTicket {
+				text += fmt.Sprintln(must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})))
+			}
+			return text
+		}
+		before := figures()
+		take(w)
+		same(figures(), before, "the reports")
+	}
+}

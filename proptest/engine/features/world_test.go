@@ -1,0 +1,250 @@
+package features
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/proptest/internal/property"
+)
+
+// world is an engine beside its model.
+type world struct {
+	property.Dice
+	t     *testing.T
+	e     *engine.Engine
+	clock *enginetest.Clock
+	bank  *bank
+	dir   string // empty while the engine is in memory
+
+	nights   []*night
+	orders   []*order
+	codes    map[string]*ticket // by every ticket_id that was ever issued
+	checkins []*checkin
+	requests []*request
+	feed     feedCopy
+
+	field int // the capacity of an area that the model does not know; 0: there is none
+
+	verified int // how many steps
+	serial   int
+	history  []string
+	seen     property.Tally
+}
+
+const zone = "America/New_York"
+
+// start is the evening before daylight saving time begins in zone.
+var start = time.Date(2030, 3, 9, 22, 0, 0, 0, time.UTC)
+
+var holders = []string{"ada", "bob", "cy", "dee", "eve", "fay"}
+
+var sellers = []string{"", "ann", "=1+1"}
+
+// retention is how long the engine remembers idempotency keys, ended holds, parties that have left and undone check-ins.
+const retention = 24 * time.Hour
+
+var staff = engine.WithCaller(context.Background(), engine.Caller{Name: "desk", Identity: &access.Identity{Role: access.Admin, Name: "desk"}})
+
+func buyer(holder string) context.Context {
+	return engine.WithCaller(context.Background(), engine.Caller{
+		Name: "web/" + holder, Holder: holder, Identity: &access.Identity{Role: access.Buyer, Name: "web", Holder: holder},
+	})
+}
+
+func newWorld(t *testing.T, d property.Dice) *world {
+	return &world{
+		Dice: d, t: t, clock: enginetest.NewClock(start),
+		bank:  &bank{Sandbox: payment.NewSandbox(0), payments: make(map[string]payment.Payment)},
+		codes: make(map[string]*ticket), seen: property.Tally{},
+	}
+}
+
+func (w *world) options() []enginetest.Option {
+	providers := map[string]payment.Provider{
+		sandbox: w.bank, external: must(payment.NewExternal()), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
+	}
+	return []enginetest.Option{enginetest.WithConfig(engine.Config{Dir: w.dir, Groups: 2, Payments: providers}), enginetest.WithClock(w.clock)}
+}
+
+// open creates two nights. Those of a series are in one group and share a waiting room; others are in two groups.
+func (w *world) open() {
+	w.e = enginetest.Open(w.t, w.options()...)
+	series := property.Pick(w, "", "run")
+	var shared *room
+	if property.OneIn(w, 2) {
+		shared = &room{used: make(map[string]bool)}
+		if property.OneIn(w, 2) {
+			shared.invited = make(map[string]int)
+		}
+	}
+	for _, date := range []string{"2030-05-20", "2030-05-21"} {
+		n := &night{layout: firstLayout(), prices: randomPrices(w), limit: property.Pick(w, 0, 3, 5), childRule: property.OneIn(w, 2), series: series}
+		n.onDispute = property.Pick(w, "", "", payment.DisputeOpen, payment.DisputeLost)
+		if series != "" || len(w.nights) == 0 {
+			n.room = shared
+		}
+		w.create(n, engine.EventSpec{EventDate: date, Series: series, CancelOnDispute: n.onDispute}, n.apply)
+	}
+	if shared != nil && shared.invited != nil {
+		for _, holder := range holders {
+			shared.invited[holder] = property.Pick(w, 2, 4, 0)
+			list := []engine.Invitation{{Code: invitationOf(holder), Seats: shared.invited[holder]}}
+			must(w.e.Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list}))
+		}
+		w.log("invitations", shared.invited)
+	}
+}
+
+func invitationOf(holder string) string { return "GUEST-" + holder }
+
+func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSpec)) {
+	s.VenueID, s.ShowTime, s.Timezone, s.ChartID = "hall", "20:00", zone, w.store(n.layout.chart(n.names))
+	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
+	s.Vouchers = make(map[string]engine.Voucher)
+	for _, v := range vouchers {
+		s.Vouchers[v.code] = v.setting()
+	}
+	if n.room != nil {
+		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 100, NewPerMinute: 60_000, InvitedOnly: n.room.invited != nil}
+	}
+	change(&s)
+	w.log("create", s)
+	ev := must(w.e.CreateEvent(staff, s))
+	n.id, n.offsale = ev.EventID, *ev.OffsaleAt
+	w.nights = append(w.nights, n)
+}
+
+// apply writes the settings that can change.
+func (n *night) apply(s *engine.EventSpec) {
+	n.prices.apply(s, n.names)
+	s.Limits, s.TicketRules = nil, nil
+	if n.limit > 0 {
+		s.Limits = &engine.Limits{PerHolder: n.limit}
+	}
+	if n.childRule {
+		s.TicketRules = map[string]engine.TicketRule{child: {}}
+	}
+}
+
+func (w *world) store(c *chart.Chart) (chartID string) {
+	if w.field > 0 {
+		unwanted := c.Categories[slices.Index(categories, "table")].Name // by waiting parties
+		c.Areas = append(c.Areas, chart.Area{AreaID: "field", Name: "field", Category: unwanted, Capacity: w.field})
+	}
+	chartID = w.unique("chart")
+	_, _, err := w.e.PutChart(staff, chartID, c)
+	check(err)
+	return chartID
+}
+
+func (w *world) unique(prefix string) string {
+	w.serial++
+	return fmt.Sprint(prefix, "-", w.serial)
+}
+
+// inTurn varies a detail that decides nothing, and so needs no dice.
+func (w *world) inTurn(values ...string) string { return values[w.serial%len(values)] }
+
+// close frees the engine and its directory at once, since a test makes many runs.
+func (w *world) close() {
+	if w.e == nil {
+		return
+	}
+	if err := w.e.Close(); err != nil {
+		w.t.Error(err)
+	}
+	if err := os.RemoveAll(w.dir); err != nil {
+		w.t.Error(err)
+	}
+}
+
+// reopen continues on another engine with the same data. The model does not change.
+func (w *world) reopen() {
+	how := "restore"
+	if w.dir != "" {
+		how = property.Pick(w, "restart", "recover", "restore")
+	}
+	w.log(how, nil)
+	w.seen[how]++
+	dir := filepath.Join(w.t.TempDir(), "data")
+	switch how {
+	case "restart":
+		if property.OneIn(w, 2) {
+			check(enginetest.Snapshot(w.e))
+		}
+		check(w.e.Close())
+		w.e = enginetest.OpenOnDisk(w.t, w.options()...)
+		return
+	case "recover":
+		check(w.e.Close())
+		must(engine.Recover(staff, w.dir, dir, engine.RestoreOptions{}))
+	case "restore":
+		var backup bytes.Buffer
+		check(w.e.Backup(staff, &backup))
+		must(engine.Restore(staff, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{}))
+	}
+	w.close()
+	w.dir, w.feed = dir, feedCopy{} // a reader of the feed begins again after a restore
+	w.e = enginetest.OpenOnDisk(w.t, w.options()...)
+}
+
+func (w *world) letTimePass() {
+	if property.OneIn(w, 15) {
+		w.seen["a day passes"]++
+		w.pass(retention + time.Hour)
+		return
+	}
+	w.pass(property.Pick(w, time.Minute, 5*time.Minute, 10*time.Minute))
+}
+
+func (w *world) pass(d time.Duration) {
+	w.log("time passes", d.String())
+	w.clock.Advance(d)
+	w.catchUp()
+}
+
+// catchUp waits for the engine's background work, and notes what has happened without a request.
+func (w *world) catchUp() {
+	enginetest.Drain(w.t, w.e)
+	for _, o := range w.orders {
+		if o.hold == engine.HoldHeld && w.isPast(o.expires) {
+			o.endHold(engine.HoldExpired, o.expires)
+		}
+	}
+	for _, n := range w.nights {
+		w.noteOffers(n)
+	}
+}
+
+func (w *world) isPast(t time.Time) bool { return !w.clock.Now().Before(t) }
+
+// mayForget reports whether the engine may have forgotten something that ended at t. The zero time means that it has not ended.
+func (w *world) mayForget(t time.Time) bool { return !t.IsZero() && w.isPast(t.Add(retention)) }
+
+// pick returns false if there is nothing to pick.
+func pick[T any](d property.Dice, from []T) (one T, ok bool) {
+	if len(from) == 0 {
+		return one, false
+	}
+	return property.Pick(d, from...), true
+}
+
+// pickSome returns at least one element of a list that is not empty.
+func pickSome[T comparable](d property.Dice, from []T) []T {
+	sure := property.Pick(d, from...)
+	return where(from, func(one T) bool { return one == sure || property.OneIn(d, 3) })
+}
+
+// pickNight prefers the first night, so that it fills up.
+func (w *world) pickNight() *night { return w.nights[property.Pick(w, 0, 0, 0, 1)] }

@@ -1,0 +1,150 @@
+package boxoffice
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// spot is a seat, or one place of an area.
+type spot struct {
+	code  uint32 // the seat's number, or the area's code for one place
+	off   bool   // not on general sale, or will not be when it comes back
+	label inventory.LotLabel
+	age   int // places that were blocked under one label have the same; higher is newer
+	owner *blockOrder
+}
+
+// blockOrder is a hold, or the booking that it has become.
+type blockOrder struct {
+	hold, booking uint32
+	expires       int64
+	spots         []*spot // those of a channel first, in the order in which they were taken
+	channel       string  // whose key it has used
+	ofChannel     int     // how many of the spots were taken from the channel
+}
+
+type blockModel struct {
+	spots    []*spot
+	orders   []*blockOrder
+	channels map[string]bool
+	ages     int
+}
+
+func isPlace(code uint32) bool { _, _, inArea := inventory.SplitCode(code); return inArea }
+
+// singleCodes returns a code for each seat and place of a list.
+func singleCodes(list []uint32) (codes []uint32) {
+	for _, code := range list {
+		if area, n, inArea := inventory.SplitCode(code); inArea {
+			codes = append(codes, slices.Repeat([]uint32{inventory.AreaCode(area, 1)}, int(n))...)
+		} else {
+			codes = append(codes, code)
+		}
+	}
+	return codes
+}
+
+func listOf(spots []*spot) (list []uint32) {
+	for _, s := range spots {
+		list = inventory.Union(list, []uint32{s.code})
+	}
+	return list
+}
+
+func (s *spot) open() { s.off, s.label = false, inventory.LotLabel{} }
+
+func (s *spot) end() int64 {
+	if !s.off {
+		return math.MaxInt64
+	}
+	return cmp.Or(s.label.Until, math.MaxInt64-1)
+}
+
+// where returns the spots that match.
+func (m *blockModel) where(match func(*spot) bool) []*spot {
+	return slices.DeleteFunc(slices.Clone(m.spots), func(s *spot) bool { return !match(s) })
+}
+
+// find returns the spots that a buyer of a channel ("": none) gets: the channel's that end first, then those on general sale.
+// It returns false if there are too few.
+func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool) {
+	for _, code := range singleCodes(list) {
+		free := m.where(func(s *spot) bool {
+			return s.code == code && s.owner == nil && (!s.off || channel != "" && s.label.Channel == channel) && !slices.Contains(found, s)
+		})
+		if len(free) == 0 {
+			return nil, false
+		}
+		found = append(found, slices.MinFunc(free, func(a, b *spot) int { return cmp.Or(cmp.Compare(a.end(), b.end()), a.age-b.age) }))
+	}
+	return found, true
+}
+
+func (o *blockOrder) take(spots []*spot) {
+	for _, s := range spots {
+		if s.owner = o; s.off {
+			o.spots = slices.Insert(o.spots, o.ofChannel, s)
+			o.ofChannel++
+		} else {
+			o.spots = append(o.spots, s)
+		}
+	}
+}
+
+// give gives seats and places back: first places from the general sale, then those that were taken last.
+func (o *blockOrder) give(list []uint32) {
+	for _, code := range singleCodes(list) {
+		for i, s := range slices.Backward(o.spots) {
+			if s.code != code {
+				continue
+			}
+			if s.owner, o.spots = nil, slices.Delete(o.spots, i, i+1); i < o.ofChannel {
+				o.ofChannel--
+			}
+			break
+		}
+	}
+}
+
+func (m *blockModel) remove(o *blockOrder) {
+	o.give(listOf(o.spots))
+	m.orders = slices.DeleteFunc(m.orders, func(other *blockOrder) bool { return other == o })
+}
+
+// setAside takes spots off general sale.
+func (m *blockModel) setAside(spots []*spot, label inventory.LotLabel) {
+	for _, s := range spots {
+		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {
+			s.age = same[0].age
+		} else {
+			m.ages++
+			s.age = m.ages
+		}
+		s.off, s.label = true, label
+	}
+}
+
+// release opens the newest free spot with this code that matches, and reports whether there was one.
+func (m *blockModel) release(code uint32, match func(inventory.LotLabel) bool) bool {
+	kept := m.where(func(s *spot) bool { return s.code == code && s.off && s.owner == nil && match(s.label) })
+	if len(kept) > 0 {
+		slices.MaxFunc(kept, func(a, b *spot) int { return a.age - b.age }).open()
+	}
+	return len(kept) > 0
+}
+
+// pass ends the holds, blocks and allotments whose time has come.
+func (m *blockModel) pass(now int64, seen map[string]int) {
+	for _, o := range slices.Clone(m.orders) {
+		if o.booking == 0 && o.expires <= now {
+			m.remove(o)
+		}
+	}
+	for _, s := range m.where(func(s *spot) bool { return s.end() <= now }) {
+		seen[map[bool]string{false: "a seat", true: "a place"}[isPlace(s.code)]+map[bool]string{false: " ended free", true: " ended taken"}[s.owner != nil]]++
+		s.open()
+	}
+}

@@ -1,0 +1,285 @@
+package boxoffice
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
+func (h *BlockHouse) Actions() map[string]func() error {
+	return map[string]func() error{
+		"block": h.block, "block too": h.block, "unblock": h.unblock, "end a channel": h.endChannel, "change chart": h.changeChart,
+		"claim": h.claim, "claim too": h.claim, "change a hold": h.changeHold, "book": h.book, "move": h.move, "give up": h.giveUp,
+		"time passes": h.wait, "restart": h.Restart, "shrink a hold": h.shrinkHold, "exchange": h.exchange,
+	}
+}
+
+// some returns at least one seat or place.
+func (h *BlockHouse) some() (seatsOf, placesOf []uint32) {
+	kind := h.Roll(5)
+	if kind < 3 {
+		seatsOf = []uint32{uint32(h.Roll(blockSeats))}
+	}
+	if kind > 0 {
+		placesOf = []uint32{inventory.AreaCode(uint32(h.Roll(3)/2), uint32(1+h.Roll(3)))}
+	}
+	return seatsOf, placesOf
+}
+
+func (h *BlockHouse) someLabel() inventory.LotLabel {
+	label := inventory.LotLabel{Channel: property.Pick(h.Dice, "", "fans", "fans", "press"), Reason: property.Pick(h.Dice, "", "house")}
+	if h.Roll(3) > 0 {
+		label.Until = h.now + int64(h.Roll(8))*minute
+	}
+	return label
+}
+
+func channelKeyOf(channel string) (hash [16]byte) {
+	copy(hash[:], channel)
+	return hash
+}
+
+func (h *BlockHouse) someSeatIsTaken(list []uint32) bool {
+	return slices.ContainsFunc(list, func(seat uint32) bool { return h.spots[seat].owner != nil })
+}
+
+func (h *BlockHouse) block() error {
+	c := &shard.Restrict{Label: h.someLabel(), Key: h.NewKey()}
+	if c.Seats, c.Places = h.some(); h.Roll(4) > 0 {
+		c.Hash = channelKeyOf(c.Label.Channel)
+	}
+	spots, enough := h.find(c.Places, "")
+	var want error
+	switch {
+	case c.Label.Until == h.now:
+		want = inventory.ErrBadRequest
+	case c.Label.Channel != "" && c.Hash == [16]byte{} && !h.channels[c.Label.Channel]:
+		want = inventory.ErrUnknownChannel
+	case h.someSeatIsTaken(c.Seats) || !enough:
+		want = inventory.ErrSeatsUnavailable
+	}
+	out, done, err := h.expect(want, c)
+	if !done {
+		return err
+	}
+	changed := len(spots)
+	for _, seat := range c.Seats {
+		if spots = append(spots, h.spots[seat]); !h.spots[seat].off {
+			changed++
+		}
+	}
+	h.setAside(spots, c.Label)
+	h.channels[c.Label.Channel] = true
+	return h.retry(c, &out, changed)
+}
+
+func (h *BlockHouse) unblock() error {
+	c := &shard.Restrict{Unblock: true, Label: property.Pick(h.Dice, h.spots...).label, Key: h.NewKey()}
+	c.Seats, c.Places = h.some()
+	var want error
+	if h.someSeatIsTaken(c.Seats) {
+		want = inventory.ErrSeatsUnavailable
+	}
+	out, done, err := h.expect(want, c)
+	if !done {
+		return err
+	}
+	changed := 0
+	for _, code := range singleCodes(slices.Concat(c.Seats, c.Places)) {
+		if h.release(code, func(l inventory.LotLabel) bool { return l == c.Label || !isPlace(code) }) ||
+			h.release(code, func(l inventory.LotLabel) bool { return l.Channel == c.Label.Channel }) {
+			changed++
+		}
+	}
+	return h.retry(c, &out, changed)
+}
+
+// retry checks the count of a command's result, and of its retry, which must change nothing.
+func (h *BlockHouse) retry(c *shard.Restrict, first *shard.Result, changed int) error {
+	again, _, err := h.expect(nil, c)
+	if err == nil && (first.Changed() != changed || again.Changed() != changed) {
+		err = fmt.Errorf("%+v has changed %d, and its retry %d, want %d", c, first.Changed(), again.Changed(), changed)
+	}
+	return err
+}
+
+// someChannel returns a channel that exists, or "".
+func (h *BlockHouse) someChannel() string {
+	if name := property.Pick(h.Dice, "", "fans", "fans", "press"); h.channels[name] {
+		return name
+	}
+	return ""
+}
+
+func (h *BlockHouse) endChannel() error {
+	name := h.someChannel()
+	if name == "" || !property.OneIn(h.Dice, 3) {
+		return nil
+	}
+	for _, s := range h.where(func(s *spot) bool { return s.label.Channel == name }) {
+		s.open()
+	}
+	delete(h.channels, name)
+	h.Seen["channel ended"]++
+	_, _, err := h.expect(nil, &boxoffice.ChangeEvent{Meta: []byte("1"), Channels: inventory.ChannelChanges{{Name: name, End: true}}, Key: h.NewKey()})
+	return err
+}
+
+// changeChart gives the first area another capacity. Places on general sale go first, then the newest of the others.
+func (h *BlockHouse) changeChart() error {
+	place, capacity := inventory.AreaCode(0, 1), 3+h.Roll(5)
+	inArea := func(s *spot) bool { return s.code == place }
+	chart, plan, err := h.PutChart(h.now, blockSeats, blockSeats, uint32(capacity), blockPlaces)
+	if err != nil {
+		return err
+	}
+	var want error
+	if len(h.where(func(s *spot) bool { return inArea(s) && s.owner != nil })) > capacity {
+		want = inventory.ErrSeatsUnavailable
+	}
+	key := h.NewKey()
+	if _, done, err := h.expect(want, &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("1"), Key: key}); !done {
+		return err
+	}
+	for len(h.where(inArea)) < capacity {
+		h.spots = append(h.spots, &spot{code: place})
+	}
+	for len(h.where(inArea)) > capacity {
+		if i := slices.IndexFunc(h.spots, func(s *spot) bool { return inArea(s) && s.owner == nil && !s.off }); i >= 0 {
+			h.spots = slices.Delete(h.spots, i, i+1)
+		} else if h.release(place, func(inventory.LotLabel) bool { return true }) {
+			h.Seen["blocked places taken out"]++
+		}
+	}
+	return nil
+}
+
+func (h *BlockHouse) claim() error {
+	o := &blockOrder{channel: h.someChannel(), expires: h.now + 5*minute}
+	list := slices.Concat(h.some())
+	spots, enough := h.find(list, o.channel)
+	c := &shard.Claim{Items: []inventory.Item{{Seats: list, Channel: channelKeyOf(o.channel)}}, TTL: 5 * minute, Holder: []byte("buyer")}
+	out, done, err := h.expect(unavailableUnless(enough), c)
+	if done {
+		o.hold = out.Number
+		o.take(spots)
+		h.orders = append(h.orders, o)
+		if len(spots) > 2 && spots[1].off && !spots[2].off {
+			h.Seen["more places than the channel has"]++
+		}
+	}
+	return err
+}
+
+func unavailableUnless(enough bool) error {
+	if enough {
+		return nil
+	}
+	return inventory.ErrSeatsUnavailable
+}
+
+// someOrder returns a hold or a booking, or nil.
+func (h *BlockHouse) someOrder(booked bool) *blockOrder {
+	orders := slices.DeleteFunc(slices.Clone(h.orders), func(o *blockOrder) bool { return (o.booking != 0) != booked })
+	if len(orders) == 0 {
+		return nil
+	}
+	return property.Pick(h.Dice, orders...)
+}
+
+// changeHold gives a hold other places. It keeps its seats, and uses the key that it was made with.
+func (h *BlockHouse) changeHold() error {
+	o := h.someOrder(false)
+	if o == nil || o.channel != "" && !h.channels[o.channel] {
+		return nil
+	}
+	_, list := h.some()
+	if list = slices.Concat(slices.DeleteFunc(listOf(o.spots), isPlace), list); len(list) == 0 {
+		return nil
+	}
+	dropped, added := inventory.Difference(listOf(o.spots), list)
+	spots, enough := h.find(added, o.channel)
+	out, done, err := h.expect(unavailableUnless(enough), &boxoffice.ChangeHold{Hold: o.hold, Seats: list, Channel: channelKeyOf(o.channel), Key: h.NewKey()})
+	if done {
+		h.Seen["a channel's hold changed"] += min(o.ofChannel, 1)
+		o.hold = out.Number
+		o.give(dropped)
+		o.take(spots)
+	}
+	return err
+}
+
+func (h *BlockHouse) book() error {
+	o := h.someOrder(false)
+	if o == nil {
+		return nil
+	}
+	out, _, err := h.expect(nil, &shard.Book{Hold: o.hold})
+	o.booking = out.Number
+	return err
+}
+
+// move moves a booking's seat to one on general sale, which gives the booking another hold.
+func (h *BlockHouse) move() error {
+	o, to := h.someOrder(true), h.spots[h.Roll(blockSeats)]
+	if o == nil || h.isListed(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
+		return nil
+	}
+	from := listOf(o.spots)[:1]
+	c := &boxoffice.MoveBooking{Booking: o.booking, Hold: h.event().Booking(o.booking).Hold, Settings: h.Second.Office.SettingsVersion(0), Key: h.NewKey()}
+	c.Pairs = []boxoffice.Pair{{From: from[0], To: to.code}}
+	o.give(from)
+	o.take([]*spot{to})
+	for _, code := range listOf(o.spots) {
+		area, n, inArea := inventory.SplitCode(code)
+		if !inArea {
+			c.Places = append(c.Places, boxoffice.Place{Seat: code})
+			continue
+		}
+		for ordinal := range n {
+			c.Places = append(c.Places, boxoffice.Place{Seat: inventory.AreaCode(area, ordinal+1)})
+		}
+	}
+	h.Seen["moved with a channel's places"] += min(o.ofChannel, 1)
+	_, _, err := h.expect(nil, c)
+	return err
+}
+
+// giveUp releases a hold, or cancels one seat or place of a booking.
+func (h *BlockHouse) giveUp() (err error) {
+	switch o := h.someOrder(h.Roll(3) > 0); {
+	case o == nil:
+	case o.booking == 0:
+		_, _, err = h.expect(nil, &shard.Release{Hold: o.hold})
+		h.remove(o)
+	default:
+		one := []uint32{property.Pick(h.Dice, o.spots...).code}
+		if h.isListed(o) {
+			_, _, err = h.expect(nil, h.changeOf(o, boxoffice.ActionCancel, one[0]))
+		} else {
+			_, _, err = h.expect(nil, &shard.CancelSeats{Booking: o.booking, Seats: one})
+		}
+		if o.give(one); len(o.spots) == 0 {
+			h.remove(o)
+		}
+	}
+	return err
+}
+
+// wait lets time pass. The restored replica is the leader, which proposes only what it knows to be due.
+func (h *BlockHouse) wait() (err error) {
+	h.now += int64(1+h.Roll(3)) * minute
+	h.pass(h.now, h.Seen)
+	if h.Second.State.NextDue() <= h.now {
+		_, _, err = h.expect(nil, &shard.Expire{Limit: shard.ExpireLimit})
+	}
+	if due := h.Second.State.NextDue(); err == nil && due <= h.now {
+		err = fmt.Errorf("something is still due at %d, so the leader would sweep forever", due)
+	}
+	return err
+}

@@ -1,0 +1,97 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// shrinkHold gives back one seat or place of a hold, without a key. Now and then it tries to add some instead.
+func (h *BlockHouse) shrinkHold() error {
+	o := h.someOrder(false)
+	if o == nil || len(o.spots) < 2 {
+		return nil
+	}
+	one := []uint32{property.Pick(h.Dice, o.spots...).code}
+	c := &boxoffice.ChangeHold{Hold: o.hold, Shrink: true, Key: h.NewKey()}
+	var want error
+	if c.Seats, _ = inventory.Without(listOf(o.spots), one); property.OneIn(h.Dice, 4) {
+		c.Seats, want = inventory.Union(listOf(o.spots), []uint32{inventory.AreaCode(1, 1)}), inventory.ErrBadRequest
+	}
+	out, done, err := h.expect(want, c)
+	if done {
+		o.hold = out.Number
+		o.give(one)
+	}
+	return err
+}
+
+// exchange moves a ticket to any seat or area, which may be a channel's, with or without a payment.
+func (h *BlockHouse) exchange() error {
+	o, to := h.someOrder(true), []uint32{property.Pick(h.Dice, h.spots...).code}
+	if o == nil {
+		return nil
+	}
+	from := property.Pick(h.Dice, o.spots...).code
+	if from == to[0] || !isPlace(to[0]) && slices.Contains(listOf(o.spots), to[0]) {
+		return nil
+	}
+	c := h.changeOf(o, boxoffice.ActionExchange, from)
+	c.Changes[0].Seat, c.Channel = to[0], h.someChannel()
+	spots, enough := h.find(to, c.Channel)
+	if enough && spots[0].off || !isPlace(to[0]) && c.Channel != "" && h.spots[to[0]].label.Channel == c.Channel {
+		c.FromChannel = 1
+	}
+	want := unavailableUnless(enough)
+	if property.OneIn(h.Dice, 8) { // it was priced before the channel changed
+		c.FromChannel, want = 1-c.FromChannel, boxoffice.ErrBookingChanged
+	}
+	if property.OneIn(h.Dice, 2) {
+		c.Payment = boxoffice.Payment{Amount: 100, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), TTL: minute}
+	}
+	_, done, err := h.expect(want, c)
+	if done && c.Payment.Amount > 0 {
+		done, err = h.settle(&c.Payment)
+	}
+	if done {
+		h.Seen["moved into a channel"] += int(c.FromChannel)
+		o.give([]uint32{from})
+		o.take(spots)
+	}
+	return err
+}
+
+// settle ends the newest payment, and reports whether it has succeeded.
+func (h *BlockHouse) settle(p *boxoffice.Payment) (paid bool, err error) {
+	c := &shard.Settle{Checkout: h.Second.State.Checkouts(), Word: shard.ReportDeclined, Amount: p.Amount, Currency: p.Currency}
+	if paid = !property.OneIn(h.Dice, 4); paid {
+		c.Word, c.Payment = shard.ReportCaptured, []byte("payment")
+	}
+	_, _, err = h.expect(nil, c)
+	return paid, err
+}
+
+// isListed reports whether a booking's tickets are listed, so that positional commands no longer change it.
+func (h *BlockHouse) isListed(o *blockOrder) bool {
+	return h.Second.Office.Tickets(0, o.booking).Revision != 0
+}
+
+// changeOf returns a command for one of a booking's tickets for a seat or an area.
+func (h *BlockHouse) changeOf(o *blockOrder, action boxoffice.Action, place uint32) *boxoffice.ChangeTickets {
+	tickets := h.Second.Office.Tickets(0, o.booking)
+	if !h.isListed(o) {
+		before := make(map[uint32]uint32)
+		for _, code := range singleCodes(listOf(o.spots)) {
+			tickets.List = append(tickets.List, boxoffice.SoldTicket(code+before[code]))
+			before[code]++
+		}
+	}
+	i := slices.IndexFunc(tickets.List, func(t boxoffice.Ticket) bool { return t.Seat == place && !t.Ended })
+	return &boxoffice.ChangeTickets{
+		Booking: o.booking, Action: action, Settings: h.Second.Office.SettingsVersion(0), Hold: h.event().Booking(o.booking).Hold,
+		From: tickets, Changes: []boxoffice.TicketChange{{Index: uint32(i)}}, Key: h.NewKey(),
+	}
+}

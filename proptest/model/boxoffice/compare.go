@@ -1,0 +1,160 @@
+package boxoffice
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Verify checks what must hold after each step. It reads from the second replica, which may have to go to its archive for that.
+func (h *House) Verify() error {
+	if err := h.Check(); err != nil {
+		return err
+	}
+	if v := h.Second.Office.SettingsVersion(0); v != h.settings {
+		return fmt.Errorf("the settings have version %d, want %d", v, h.settings)
+	}
+	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
+}
+
+// compareBookings checks that exactly the model's bookings stand.
+func (h *House) compareBookings(m *machine.Seats) error {
+	e, shown := m.State.Event(0), 0
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		if e.Booking(n).State != inventory.BookingBooked || !m.State.BookingIsShown(0, n) {
+			continue
+		}
+		shown++
+		b := h.bookings[n]
+		if b == nil || !slices.Equal(codes(b.tickets), e.BookingSeats(n)) {
+			return fmt.Errorf("booking %d has the seats %v, want %+v", n, e.BookingSeats(n), b)
+		}
+		if err := h.compareBooking(m.Office, n, b); err != nil {
+			return fmt.Errorf("booking %d: %w", n, err)
+		}
+	}
+	if shown != len(h.bookings) {
+		return fmt.Errorf("%d bookings stand, want %d", shown, len(h.bookings))
+	}
+	return nil
+}
+
+func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error {
+	want := places(b.tickets)
+	if has, listed := o.Places(0, n); listed && !slices.Equal(has, want) {
+		return fmt.Errorf("it has paid for %v, want %v", has, want)
+	}
+	for i, p := range want {
+		if name := o.NameOn(boxoffice.TicketRef{Booking: n, Code: p.Seat}); name != b.tickets[i].name {
+			return fmt.Errorf("seat %d has the name %q, want %q", p.Seat, name, b.tickets[i].name)
+		}
+	}
+	order := o.Order(0, n)
+	if dated := order.TermsAt > 0 && order.TermsAt <= h.now; order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || !order.Imported && dated != (b.terms != nil) {
+		return fmt.Errorf("its order is %+v, want the buyer %q and the terms %v", order, b.buyer, b.terms)
+	}
+	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil), boxoffice.OrderAt{Booking: n}) {
+		return fmt.Errorf("its buyer %q is not found", b.buyer)
+	}
+	if b.order != "" {
+		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil)
+		if !slices.Equal(found, []boxoffice.OrderAt{{Booking: n}}) {
+			return fmt.Errorf("its order %q is found in %v", b.order, found)
+		}
+	}
+	var open []ticket
+	takenBack := make(map[uint32]int)
+	for _, r := range o.Resales(0, n) {
+		if r.Status == boxoffice.ResaleOpen {
+			open = append(open, ticket{seat: r.Seat, paid: r.Amount})
+		}
+		if r.Status != boxoffice.ResaleTakenBack {
+			continue
+		}
+		if takenBack[r.Seat]++; takenBack[r.Seat] > b.takenBack[r.Seat] {
+			return fmt.Errorf("seat %d is listed as taken back more than %d times", r.Seat, b.takenBack[r.Seat])
+		}
+	}
+	given := h.givenBack(n)
+	if !slices.EqualFunc(open, given, func(a, b ticket) bool { return a.seat == b.seat && a.paid == b.paid }) {
+		return fmt.Errorf("it has %v for resale, want %v", open, given)
+	}
+	return nil
+}
+
+func (h *House) compareDoors(o *boxoffice.Office) error {
+	for _, c := range h.checkins {
+		if has, ok := o.Checkin(0, c.number); !ok || has.Ticket != c.TicketRef || has.Undone != 0 {
+			return fmt.Errorf("check-in %d is %+v, want that of %+v", c.number, has, c.TicketRef)
+		}
+	}
+	came, inside := make(map[boxoffice.TicketRef]bool), 0
+	for _, c := range h.checkins {
+		if !c.exit && !came[c.TicketRef] {
+			if came[c.TicketRef] = true; h.isInside(c.TicketRef) {
+				inside++
+			}
+		}
+	}
+	atDoors := 0
+	for _, n := range o.Doors(0) {
+		atDoors += int(n)
+	}
+	if atDoors != len(came) || o.Inside(0) != inside {
+		return fmt.Errorf("%d people have come and %d are inside, want %d and %d", atDoors, o.Inside(0), len(came), inside)
+	}
+	return nil
+}
+
+// compareWaiting checks who waits, and that the free seats suit none of them, unless the queue holds the list up.
+func (h *House) compareWaiting() error {
+	for _, p := range h.First.Office.Parties(0, 0, boxoffice.MaxWaiting) {
+		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
+			return fmt.Errorf("the office has %+v; in the model it waits: %v", p, waits)
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
+		p := h.parties[n]
+		if h.isHeldUp(p) {
+			break
+		}
+		if !h.over && h.suits(p.quantity) {
+			return fmt.Errorf("party %d waits for %d seats, and %+v and %+v are free", n, p.quantity, h.event().Counts(), h.event().Area(0))
+		}
+	}
+	return nil
+}
+
+// Thaw completes all payments, and compares the money with the tickets.
+func (h *House) Thaw() error {
+	if err := h.settleAll(); err != nil {
+		return err
+	}
+	want := int64(0)
+	for n, b := range h.bookings {
+		owed := total(b.tickets) + total(h.givenBack(n)) // the organizer has the money for a seat until it is resold
+		if has := h.paidFor(n); has != owed {
+			return fmt.Errorf("%d are paid for booking %d, want %d", has, n, owed)
+		}
+		want += owed
+	}
+	if kept := h.provider.kept(); kept != want {
+		return fmt.Errorf("the tickets have cost %d, and %d were kept", want, kept)
+	}
+	return errors.Join(h.Verify(), h.twins.Thaw())
+}
+
+// paidFor returns what the records of a booking and of its extra payments say that Usher has kept.
+func (h *House) paidFor(n uint32) (sum int64) {
+	for _, record := range append(h.First.State.ExtraPayments(0, n), n) {
+		if b := h.event().Booking(record); b.Money != inventory.MoneyElsewhere {
+			sum += b.Amount - b.Refunded
+		}
+	}
+	return sum
+}

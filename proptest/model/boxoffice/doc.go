@@ -1,0 +1,29 @@
+// Package boxoffice compares what a box office does with three models: of an event's sales, of its blocks, and of venues.
+//
+// Each applies its commands to two replicas, as a log would (twins.go). The model says beforehand what each command will return, and
+// after each step both replicas must agree with it.
+//
+// # Sales
+//
+// A [House] mixes sales with vouchers, imports, moves, resale, the waiting list and the queue before it, check-ins, erasures, and
+// changes of prices, of the chart and of the end of the sale, up to a cancellation. Its second replica archives the event as soon as it
+// can. The model knows each ticket, with its price, its name and whether somebody has come in with it. A simulated provider takes and
+// returns the money, and sometimes declines or fails. At the end all payments are completed. Then the money that was kept must be what
+// the model's tickets have cost: no cent and no seat is lost or doubled.
+//
+// Which seats are free, and when holds end, is tested by package seats, and is read from the replica here.
+//
+// Begin with house.go and model.go. The files that begin with steps have what can happen.
+//
+// # Blocks
+//
+// A [BlockHouse] has blocks and channels of seats and standing places, with and without an end. They are mixed with claims, changes of
+// holds, sales, moves, cancellations, the end of a channel, and changes of the chart. Usher only counts the places of an area. The
+// model knows each one, and treats it much like a seat. Begin with blocks_model.go.
+//
+// # Venues
+//
+// [Venues] tests who owns charts, drafts and series, what quotas allow, and what deletions leave behind. Several organizers store and
+// delete charts and drafts, and create, sell and delete events. Each creation and each deletion takes several steps, with other
+// commands in between, and old commands arrive again at any time. Begin with venues.go.
+package boxoffice

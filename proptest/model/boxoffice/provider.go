@@ -1,0 +1,130 @@
+package boxoffice
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+)
+
+// provider is the payment provider. It knows payments by its own ids, as real ones do.
+type provider struct {
+	payments []*payment
+}
+
+type payment struct {
+	id                           string
+	checkout                     uint32 // that made it; refunds may have others
+	reserved, captured, returned int64
+}
+
+// kept returns how much of everybody's money the organizer has.
+func (p *provider) kept() (sum int64) {
+	for _, m := range p.payments {
+		sum += m.captured - m.returned
+	}
+	return sum
+}
+
+func (p *provider) captured(checkout uint32) int64 {
+	if i := slices.IndexFunc(p.payments, func(m *payment) bool { return m.checkout == checkout }); i >= 0 {
+		return p.payments[i].captured
+	}
+	return 0
+}
+
+// luck says how a step at the provider goes.
+type luck int
+
+const (
+	declined luck = iota // or, for a capture, it fails permanently
+	failed
+	takenAtOnce
+	usual // this and all higher numbers
+)
+
+// answer takes the next step of a checkout, and returns what the provider reports.
+func (p *provider) answer(c *shard.CheckoutInfo, l luck) (shard.Settle, error) {
+	r := shard.Settle{Checkout: c.Number, Payment: []byte(c.Payment), Amount: c.Amount, Currency: c.Currency}
+	m := &payment{}
+	if i := slices.IndexFunc(p.payments, func(m *payment) bool { return m.id == c.Payment }); i >= 0 {
+		m = p.payments[i]
+	}
+	switch {
+	case c.State == shard.CheckoutPaying, c.State == shard.CheckoutLapsed:
+		p.begin(&r, l)
+	case c.State == shard.CheckoutBooked && l == declined:
+		m.reserved, r.Word = 0, shard.ReportUncollected
+	case c.State == shard.CheckoutBooked:
+		m.captured, m.reserved, r.Word = m.reserved, 0, shard.ReportCaptured
+	case c.State == shard.CheckoutUnwinding && c.Taken:
+		m.returned, r.Word, r.Step = m.captured, shard.ReportRefunded, c.Returned
+	case c.State == shard.CheckoutUnwinding:
+		m.reserved, r.Word = 0, shard.ReportVoided
+	case c.State == shard.CheckoutRefunding:
+		m.returned, r.Word, r.Step = m.returned+c.Refunding, shard.ReportRefunded, c.Returned
+	default:
+		return r, fmt.Errorf("checkout %d is open in state %d", c.Number, c.State)
+	}
+	if m.returned > m.captured {
+		return r, fmt.Errorf("checkout %d returns %d of %d", c.Number, m.returned, m.captured)
+	}
+	return r, nil
+}
+
+func (p *provider) begin(r *shard.Settle, l luck) {
+	m := &payment{id: fmt.Sprint("pay", len(p.payments)), checkout: r.Checkout}
+	switch l {
+	case declined:
+		r.Word = shard.ReportDeclined
+		return
+	case failed:
+		r.Word = shard.ReportFailed
+		return
+	case takenAtOnce:
+		m.captured, r.Word = r.Amount, shard.ReportCaptured
+	default:
+		m.reserved, r.Word = r.Amount, shard.ReportAuthorized
+	}
+	p.payments, r.Payment = append(p.payments, m), []byte(m.id)
+}
+
+// provide lets the provider answer about one open checkout.
+func (h *House) provide() error {
+	open := slices.Collect(h.First.State.OpenCheckouts(0))
+	if len(open) == 0 {
+		return nil
+	}
+	c := property.Pick(h.Dice, open...)
+	return h.report(&c, luck(h.Roll(10)))
+}
+
+func (h *House) report(c *shard.CheckoutInfo, l luck) error {
+	r, err := h.provider.answer(c, l)
+	if err != nil {
+		return err
+	}
+	if r.Word == shard.ReportUncollected {
+		h.end(c.Booking)
+	}
+	if _, err := h.must(command.Envelope{Cmd: &r}); err != nil {
+		return err
+	}
+	return h.follow()
+}
+
+// settleAll completes all payments.
+func (h *House) settleAll() error {
+	for range 1000 {
+		open := slices.Collect(h.First.State.OpenCheckouts(0))
+		if len(open) == 0 {
+			return nil
+		}
+		if err := h.report(&open[0], usual); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("%d payments do not end", h.First.State.CountOpenCheckouts())
+}

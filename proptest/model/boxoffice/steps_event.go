@@ -1,0 +1,108 @@
+package boxoffice
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// changePrices changes the price of all seats that are held from now on.
+func (h *House) changePrices() error { return h.change(int64(500+500*h.Roll(4)), h.over) }
+
+// endOrGoOn now and then ends the sale, and soon lets it go on.
+func (h *House) endOrGoOn() error {
+	if !h.over && !property.OneIn(h.Dice, 4) {
+		return nil
+	}
+	return h.change(h.base, !h.over)
+}
+
+func (h *House) change(base int64, over bool) error {
+	c := &boxoffice.ChangeEvent{IfVersion: h.settings, Meta: []byte{byte(base / 100)}, Priced: base != h.base, Key: h.NewKey()}
+	c.DropOverrides = c.Priced
+	if over {
+		c.OffsaleAt = h.now
+	}
+	var want error
+	switch {
+	case h.cancelled:
+		want = boxoffice.ErrEventCancelled
+	case h.settings > 1 && property.OneIn(h.Dice, 8):
+		c.IfVersion, want = h.settings-1, boxoffice.ErrSettingsChanged
+	}
+	if _, done, err := h.expect(want, c); !done {
+		return err
+	}
+	if h.base, h.over = base, over; c.DropOverrides {
+		h.rewriteVouchers()
+	}
+	h.settings++
+	return h.follow()
+}
+
+// changeChart takes the last seats and some places out of the chart, or puts them in again.
+func (h *House) changeChart() error {
+	count, capacity := uint32(seats-h.Roll(3)), uint32(standing-h.Roll(2))
+	chart, plan, err := h.PutChart(h.now, count, seats, capacity)
+	if err != nil {
+		return err
+	}
+	var want error
+	switch {
+	case h.cancelled:
+		want = boxoffice.ErrEventCancelled
+	case h.needsMoreThan(count, capacity):
+		want = inventory.ErrSeatsUnavailable
+	}
+	key := h.NewKey()
+	if _, done, err := h.expect(want, &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("chart"), Key: key}); !done {
+		return err
+	}
+	if count < h.inChart {
+		h.Seen["seats taken out"]++
+	}
+	h.inChart = count
+	h.settings++
+	return h.follow()
+}
+
+// needsMoreThan reports whether somebody would lose a seat or a place in a chart of this size.
+func (h *House) needsMoreThan(count, capacity uint32) bool {
+	a := h.event().Area(0)
+	forResale := uint32(0)
+	for _, r := range h.resale {
+		if r.seat == place {
+			forResale++
+		} else if r.seat >= count {
+			return true
+		}
+	}
+	for seat := count; seat < seats; seat++ {
+		if st := h.event().Status(seat); st == inventory.Held || st == inventory.Booked {
+			return true
+		}
+	}
+	return a.Booked+max(a.Held, forResale) > capacity
+}
+
+// cancelEvent cancels the event, seldom, because little can happen after that.
+func (h *House) cancelEvent() error {
+	if !h.cancelled && !property.OneIn(h.Dice, 12) {
+		return nil
+	}
+	refund := property.OneIn(h.Dice, 2)
+	if _, _, err := h.expect(nil, &boxoffice.CancelEvent{Reason: "storm", Refund: refund}); err != nil {
+		return err
+	}
+	h.cancelled, h.over = true, true
+	if refund {
+		for _, n := range slices.Collect(maps.Keys(h.bookings)) {
+			h.end(n)
+			h.Seen["refunded with the event"]++
+		}
+	}
+	return h.follow()
+}

@@ -1,0 +1,93 @@
+package boxoffice
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// queue is the model of the event's waiting room, as far as the waiting list depends on it. Claims need no admission here, and
+// nobody's time runs out. Package rooms tests the rest, and invitations.
+type queue struct {
+	state    waitroom.State
+	newest   uint32   // ticket
+	visitors []uint32 // the tickets that wait or are admitted
+}
+
+func (h *House) openRoom() error {
+	cfg := waitroom.Config{MaxActive: 1, NewPerMinute: 60, FirstUse: minute, Session: minute}
+	_, err := h.must(command.Envelope{Cmd: &waitroom.OpenRoom{ID: "event/scala", Config: cfg}})
+	return err
+}
+
+func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
+
+func (h *House) upgrade() error {
+	_, err := h.must(command.Envelope{Cmd: &shard.Upgrade{Version: shard.IsolationVersion}})
+	return err
+}
+
+func (q *queue) takesVisitors() bool { return q.state == waitroom.Open || q.state == waitroom.Paused }
+
+// visit lets somebody join the queue, and returns the ticket; 0: there is none.
+func (h *House) visit(id [16]byte) (uint32, error) {
+	if _, err := h.must(command.Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: id}}}}); err != nil || h.over || !h.queue.takesVisitors() {
+		return 0, err
+	}
+	h.queue.newest++
+	h.queue.visitors = append(h.queue.visitors, h.queue.newest)
+	return h.queue.newest, nil
+}
+
+// moveQueue lets a visitor come or go, or changes the state of the room.
+func (h *House) moveQueue() (err error) {
+	q := &h.queue
+	switch {
+	case q.state != waitroom.Open || property.OneIn(h.Dice, 6):
+		q.state = property.Pick(h.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)
+		_, err = h.must(command.Envelope{Cmd: &waitroom.Set{Mask: waitroom.SetState, State: q.state}})
+	case len(q.visitors) == 0 || property.OneIn(h.Dice, 4):
+		_, err = h.visit(h.NewKey().Hash)
+	default:
+		i := h.Roll(len(q.visitors))
+		_, err = h.must(command.Envelope{Cmd: &waitroom.Leave{Ticket: q.visitors[i]}})
+		q.visitors = slices.Delete(q.visitors, i, i+1)
+	}
+	return errors.Join(err, h.follow())
+}
+
+// isHeldUp reports whether a party must get no offer because of the waiting room.
+func (h *House) isHeldUp(p *party) bool {
+	return h.isolated() && (h.queue.state == waitroom.Paused || h.queue.state == waitroom.Closed ||
+		slices.ContainsFunc(h.queue.visitors, func(ticket uint32) bool { return ticket <= p.behind && ticket != p.ticket }))
+}
+
+// finishRound continues the offers to the waiting list if they were interrupted, and checks that no claim comes in between. The
+// house is too small for that, unless a mutant lowers the work that an entry may do.
+func (h *House) finishRound() error {
+	for steps := 0; h.First.Office.IsOffering(0); steps++ {
+		if steps > 2*len(h.parties) {
+			return fmt.Errorf("the offers to %d parties take more than %d steps", len(h.parties), steps)
+		}
+		out, err := h.Apply(h.now, command.Envelope{Cmd: &shard.Hold{Seats: h.some(1), TTL: minute, Holder: []byte("quick")}})
+		if err == nil && !errors.Is(out.Err, boxoffice.ErrOffering) {
+			err = fmt.Errorf("a claim during the offers is answered with %v", out.Err)
+		}
+		if err == nil && property.OneIn(h.Dice, 3) {
+			err = h.Restart()
+		}
+		if err == nil {
+			_, err = h.Apply(h.now, command.Envelope{Cmd: &boxoffice.Step{Limit: 100}})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

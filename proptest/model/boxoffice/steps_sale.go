@@ -1,0 +1,219 @@
+package boxoffice
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+const (
+	voucher          = "SUMMER"
+	voucherMayBeUsed = 2 // by so many holds and bookings at a time
+)
+
+// some returns so many different seats and standing places, as a booking lists them. Mostly they are free.
+func (h *House) some(count int) (list []uint32) {
+	var from []uint32
+	anyOfThem := property.OneIn(h.Dice, 5)
+	for seat := range uint32(seats) {
+		if anyOfThem || h.event().Status(seat) == inventory.Available {
+			from = append(from, seat)
+		}
+	}
+	from = append(from, slices.Repeat([]uint32{place}, max(count-len(from), 3))...)
+	for range count {
+		i := h.Roll(len(from))
+		list, from = inventory.Union(list, from[i:i+1]), slices.Delete(from, i, i+1)
+	}
+	return list
+}
+
+// areFree reports whether seats and places can be had. Every expired hold has been swept.
+func (h *House) areFree(codes []uint32) bool {
+	a := h.event().Area(0)
+	return !slices.ContainsFunc(codes, func(code uint32) bool {
+		if code < seats {
+			return h.event().Status(code) != inventory.Available
+		}
+		return a.Held+a.Booked+inventory.People([]uint32{code}) > a.Capacity
+	})
+}
+
+func (h *House) isHeld(hold uint32) bool {
+	info, ok := h.event().Hold(hold)
+	return ok && info.State() == inventory.HoldHeld
+}
+
+func (h *House) hold() error {
+	_, err := h.claim()
+	return err
+}
+
+// claim claims some seats, now and then with the voucher, and returns the hold; 0: it was refused.
+func (h *House) claim() (uint32, error) {
+	b := &booking{tickets: h.priced(h.some(1 + h.Roll(3))), voucher: property.OneIn(h.Dice, 3)}
+	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.NewKey()}}
+	var want error
+	if b.voucher {
+		c.Terms, want = h.voucherTerms(len(b.tickets), 0)
+		b.discount = c.Terms.Events[0].Discount
+	}
+	switch {
+	case want != nil:
+		h.Seen[want.Error()]++
+	case h.over:
+		want = inventory.ErrSaleOver
+	case !h.areFree(c.Cmd.(*shard.Hold).Seats):
+		want = inventory.ErrSeatsUnavailable
+	}
+	out, err := h.apply(c)
+	switch {
+	case err != nil:
+		return 0, err
+	case !errors.Is(out.Err, want):
+		return 0, fmt.Errorf("the claim of %+v is answered with %v, and the model says %v", *b, out.Err, want)
+	case want != nil:
+		return 0, nil
+	case out.Count+1 != h.settings:
+		return 0, fmt.Errorf("hold %d is to cost what version %d of the settings says, want %d", out.Number, out.Count+1, h.settings)
+	}
+	h.holds[out.Number] = b
+	return out.Number, h.follow()
+}
+
+// someHold returns a hold that is neither being paid nor ended; 0: there is none.
+func (h *House) someHold() uint32 {
+	open := slices.DeleteFunc(slices.Sorted(maps.Keys(h.holds)), func(n uint32) bool {
+		info, _ := h.event().Hold(n)
+		return !h.isHeld(n) || info.Paying()
+	})
+	if len(open) == 0 {
+		return 0
+	}
+	return property.Pick(h.Dice, open...)
+}
+
+// buy holds seats and pays for them, and mostly lets all payments end.
+func (h *House) buy() error {
+	n, err := h.claim()
+	if err == nil {
+		err = h.payHold(n)
+	}
+	if err != nil || property.OneIn(h.Dice, 4) {
+		return err
+	}
+	return h.settleAll()
+}
+
+func (h *House) pay() error { return h.payHold(h.someHold()) }
+
+// payHold begins the payment of a hold, at the price that it was made with, and mostly with an order.
+func (h *House) payHold(n uint32) error {
+	if n == 0 {
+		return nil
+	}
+	b := h.holds[n]
+	c := &boxoffice.PayOrder{Pay: shard.Pay{Hold: n, Amount: total(b.tickets), Currency: euro, Method: []byte("bank"), Grace: minute, Key: h.NewKey()}}
+	c.Order = h.newOrder(b, !property.OneIn(h.Dice, 4))
+	if _, _, err := h.expect(nil, c); err != nil {
+		return err
+	}
+	return h.follow()
+}
+
+// newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms, or none.
+func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
+	if b.order, b.buyer, b.terms = "", "", nil; wanted {
+		b.order, b.buyer, b.terms = fmt.Sprint("order ", h.Keys), fmt.Sprint("buyer", h.Keys), []string{fmt.Sprint("/terms/", h.settings)}
+	}
+	for i := range b.tickets {
+		t := &b.tickets[i]
+		if t.name = ""; wanted && t.seat != place {
+			t.name = fmt.Sprint("guest ", i, " of ", b.order)
+			order.Names = append(order.Names, boxoffice.SeatName{Seat: t.seat, Name: t.name})
+		}
+	}
+	order.Reference, order.BuyerName, order.Terms = b.order, b.buyer, b.terms
+	return order
+}
+
+func (h *House) release() error {
+	n := h.someHold()
+	if n == 0 {
+		return nil
+	}
+	if _, err := h.must(command.Envelope{Cmd: &shard.Release{Hold: n, Key: h.NewKey()}}); err != nil {
+		return err
+	}
+	return h.follow()
+}
+
+// importBooking stores a booking of another system. Usher has none of its money.
+func (h *House) importBooking() error {
+	if !property.OneIn(h.Dice, 3) {
+		return nil
+	}
+	b := &booking{tickets: h.priced(h.some(1 + h.Roll(2)))}
+	item := boxoffice.ImportedBooking{Import: shard.Import{Seats: codes(b.tickets), Holder: []byte("old"), Sale: inventory.Sale{Amount: total(b.tickets), Currency: euro}}}
+	h.NewKey() // for another reference
+	item.Order = h.newOrder(b, true)
+	for i := range b.tickets {
+		b.tickets[i].paid = 0
+	}
+	var want error
+	if h.cancelled {
+		want = boxoffice.ErrEventCancelled
+	}
+	free := h.areFree(item.Seats)
+	out, done, err := h.expect(want, &boxoffice.ImportBookings{Items: []boxoffice.ImportedBooking{item}})
+	if !done {
+		return err
+	}
+	n := out.Granted[0].Hold
+	if free != (n != 0) {
+		return fmt.Errorf("%v are imported as booking %d; they were free: %v", item.Seats, n, free)
+	}
+	if free {
+		h.holds[h.event().Booking(n).Hold] = b
+		h.Seen["imported"]++
+	}
+	return h.follow()
+}
+
+// cancel cancels a booking, or some of its tickets.
+func (h *House) cancel() error {
+	n, b := h.someBooking()
+	if b == nil {
+		return nil
+	}
+	c := &shard.CancelSeats{Booking: n, Key: h.NewKey()}
+	var staying []ticket
+	if len(b.tickets) > 0 && !property.OneIn(h.Dice, 3) {
+		var going []ticket
+		going, staying = h.split(b.tickets)
+		c.Seats, c.Refund = codes(going), total(going)
+	}
+	cmd := command.Envelope{Cmd: c}
+	if len(c.Seats) > 0 && property.OneIn(h.Dice, 2) {
+		if _, _, err := h.expect(boxoffice.ErrBookingChanged, &boxoffice.CancelPlaces{Cancel: *c, Has: codes(staying)}); err != nil {
+			return err
+		}
+		cmd = command.Envelope{Cmd: &boxoffice.CancelPlaces{Cancel: *c, Has: codes(b.tickets)}}
+	}
+	if b.tickets = staying; len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
+		h.end(n)
+	} else {
+		h.Seen["some tickets cancelled"]++
+	}
+	if _, err := h.must(cmd); err != nil {
+		return err
+	}
+	return h.follow()
+}

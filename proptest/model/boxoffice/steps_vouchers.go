@@ -1,0 +1,184 @@
+package boxoffice
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+const (
+	voucherLimit   = 2 // how many entries the voucher list may have
+	voucherTickets = 4 // how many tickets may have the voucher, unless the list says otherwise
+)
+
+// changeVoucher changes or withdraws the voucher of the settings, which claims use, or one that only the list has.
+func (h *House) changeVoucher() error {
+	v := boxoffice.Voucher{Code: property.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: voucherMayBeUsed}
+	v.InSettings, v.Withdrawn = v.Code == voucher, property.OneIn(h.Dice, 4)
+	v.Limits = boxoffice.VoucherLimits{Until: property.Pick(h.Dice, 0, 0, h.now, h.now+10*minute), Tickets: uint32(h.Roll(5)), PerUse: uint32(h.Roll(4))}
+	c := &boxoffice.ChangeVouchers{IfVersion: h.settings, Limit: voucherLimit, List: []boxoffice.Voucher{v}, Key: h.NewKey()}
+	was, listed := h.vouchers[v.Code]
+	var want error
+	switch {
+	case property.OneIn(h.Dice, 8):
+		c.IfVersion, want = h.settings+1, boxoffice.ErrSettingsChanged
+	case !listed && !v.InSettings && !v.Withdrawn && len(h.vouchers) >= voucherLimit:
+		want = boxoffice.ErrTooManyVouchers
+	}
+	out, done, err := h.expect(want, c)
+	if !done {
+		return err
+	}
+	if wasValid := listed && !was.Withdrawn || !listed && v.InSettings; (out.Count == 1) != (wasValid == v.Withdrawn) {
+		return fmt.Errorf("%+v adds or withdraws %d codes, and the code was valid: %v", v, out.Count, wasValid)
+	}
+	if h.vouchers[v.Code] = v; v.InSettings {
+		h.settings++
+	} else if v.Withdrawn {
+		delete(h.vouchers, v.Code)
+	}
+	return h.follow()
+}
+
+// rewriteVouchers notes that the settings have taken over what the list said about their voucher.
+func (h *House) rewriteVouchers() {
+	delete(h.vouchers, voucher)
+	for _, p := range h.parties {
+		p.voucher = min(p.voucher, fromList)
+	}
+}
+
+// usage returns what uses the voucher, except for one hold.
+func (h *House) usage(except uint32) (u boxoffice.Usage) {
+	for n, b := range h.holds {
+		if b.voucher && h.isHeld(n) && n != except {
+			u.Uses, u.Tickets = u.Uses+1, u.Tickets+uint32(len(b.tickets))
+		}
+	}
+	for n, b := range h.bookings {
+		if b.voucher {
+			u.Uses, u.Tickets = u.Uses+1, u.Tickets+uint32(len(b.tickets)+len(h.givenBack(n)))
+		}
+	}
+	return u
+}
+
+// currentTerms returns the terms for so many tickets with the voucher, and why the log must reject them. They replace a hold; 0:
+// none.
+func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms, error) {
+	t := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: voucherMayBeUsed}
+	v, listed := h.vouchers[voucher]
+	if t.Limits.Tickets = voucherTickets; listed {
+		t.Discount, t.Limits = boxoffice.Discount{Listed: true, Percent: v.Percent}, v.Limits
+	}
+	t.SetTickets(uint32(tickets))
+	switch used, l := h.usage(replaced), t.Limits; {
+	case v.Withdrawn:
+		return t, boxoffice.ErrSettingsChanged
+	case l.Until != 0 && h.now >= l.Until:
+		return t, boxoffice.ErrVoucherExpired
+	case used.Uses == voucherMayBeUsed, l.Tickets > 0 && used.Tickets >= l.Tickets:
+		return t, boxoffice.ErrVoucherUsedUp
+	case l.Tickets > 0 && used.Tickets+t.Tickets > l.Tickets, l.PerUse > 0 && t.Tickets > l.PerUse:
+		return t, boxoffice.ErrVoucherTooSmall
+	}
+	return t, nil
+}
+
+// voucherTerms is currentTerms for a command, whose terms are now and then outdated.
+func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, error) {
+	t, want := h.currentTerms(tickets, replaced)
+	switch {
+	case !property.OneIn(h.Dice, 10):
+	case t.Discount.Listed && property.OneIn(h.Dice, 2):
+		t.Limits.Until, want = t.Limits.Until+1, boxoffice.ErrSettingsChanged
+	default:
+		t.Discount, want = boxoffice.Discount{Listed: true, Percent: t.Discount.Percent + 1}, boxoffice.ErrSettingsChanged
+	}
+	return &boxoffice.Terms{Events: []boxoffice.EventTerms{t}}, want
+}
+
+// partyVoucher says where the voucher of a party that waits may come from. Each value allows what the lower ones do.
+type partyVoucher int
+
+const (
+	noVoucher partyVoucher = iota
+	fromList
+	fromSettings
+)
+
+// setPartyVoucher gives a party that waits or has an offer the voucher, or takes it away.
+func (h *House) setPartyVoucher() error {
+	open := slices.DeleteFunc(h.First.Office.Parties(0, 0, boxoffice.MaxWaiting), func(p boxoffice.Party) bool {
+		return p.Status != boxoffice.PartyWaiting && p.Status != boxoffice.PartyOffered
+	})
+	if len(open) == 0 || h.over {
+		return nil
+	}
+	p := property.Pick(h.Dice, open...)
+	c, source := &boxoffice.SetPartyTerms{Party: p.Number, Key: h.NewKey()}, noVoucher
+	var want error
+	if !property.OneIn(h.Dice, 5) {
+		terms, refusal := h.voucherTerms(int(p.Wish.Quantity), p.Hold)
+		if c.Terms, want, source = *terms, refusal, fromSettings; terms.Events[0].Discount.Listed {
+			source = fromList
+		}
+	}
+	was, _ := h.event().HoldInfo(p.Hold)
+	if hold, ok := h.event().Hold(p.Hold); ok && hold.Paying() {
+		want = shard.ErrPaymentOpen
+	}
+	if _, done, err := h.expect(want, c); !done {
+		return err
+	}
+	if p.Hold == 0 {
+		h.parties[p.Number].voucher = source
+		return nil
+	}
+	p, _ = h.First.Office.Party(0, p.Number)
+	if is, _ := h.event().HoldInfo(p.Hold); h.isHeld(was.Number) || !slices.Equal(is.Seats, was.Seats) || is.Expires != was.Expires {
+		return fmt.Errorf("the offer %+v is replaced by %+v", was, is)
+	}
+	h.holds[p.Hold] = h.offerOf(was.Seats, source)
+	h.Seen["offered again"]++
+	return h.follow()
+}
+
+// offerOf returns what a new offer would become. It has the party's voucher if a claim would get that now.
+func (h *House) offerOf(codes []uint32, source partyVoucher) *booking {
+	b := &booking{tickets: h.priced(codes)}
+	if source == noVoucher {
+		return b
+	}
+	if t, err := h.currentTerms(len(b.tickets), 0); err == nil && (t.Discount.Listed || source == fromSettings) {
+		b.voucher, b.discount = true, t.Discount
+		h.Seen["offered with the voucher"]++
+	} else {
+		h.Seen["offered without the voucher"]++
+	}
+	return b
+}
+
+// compareVouchers checks the voucher list, the voucher's usage, and that each hold keeps the discount that it was made with.
+func (h *House) compareVouchers(o *boxoffice.Office) error {
+	got := map[string]boxoffice.Voucher{}
+	for _, v := range o.Vouchers(0, 0) {
+		got[v.Code] = *v
+	}
+	if !maps.Equal(got, h.vouchers) {
+		return fmt.Errorf("the vouchers are %+v, want %+v", got, h.vouchers)
+	}
+	if used := o.VoucherUsage(0, voucher); used != h.usage(0) || used.Uses > voucherMayBeUsed {
+		return fmt.Errorf("the voucher's usage is %+v, want %+v", used, h.usage(0))
+	}
+	for n, b := range h.holds {
+		if d := o.PriceTerms(0, n).Discount; h.isHeld(n) && d != b.discount {
+			return fmt.Errorf("hold %d has the discount %+v, want %+v", n, d, b.discount)
+		}
+	}
+	return nil
+}

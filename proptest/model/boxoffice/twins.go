@@ -1,0 +1,138 @@
+package boxoffice
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/command/commandtest"
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// twins are two replicas of one group. The second is now and then restored from its snapshot, and the two must never differ.
+type twins[M machine.Machine] struct {
+	property.Freezer // has the first replica as it was at the last restart
+	First, Second    M
+	Keys             uint32 // how many idempotency keys were made
+
+	newSecond func() M
+	due       [2]shard.DueCache // as a leader keeps one, also while its state is replaced
+}
+
+// newTwins calls newSecond for the second replica, and again at each restart.
+func newTwins[M machine.Machine](first M, newSecond func() M) *twins[M] {
+	return &twins[M]{First: first, Second: newSecond(), newSecond: newSecond}
+}
+
+// Apply encodes a command as a log entry, and applies it to both replicas. A rejection is no error: it is in the result.
+func (p *twins[M]) Apply(now int64, c command.Envelope) (shard.Result, error) {
+	if !commandtest.Fits(c) {
+		return shard.Result{}, fmt.Errorf("%T%+v cannot be proposed", c.Cmd, c.Cmd)
+	}
+	entry := commandtest.Entry(now, []command.Envelope{c})
+	var results [2]command.Result
+	for i, m := range []M{p.First, p.Second} {
+		stamp, cmds, err := commandtest.ReadEntry(entry)
+		if err != nil {
+			return shard.Result{}, err
+		}
+		if !m.Apply(m.Advance(stamp), &cmds[0], &results[i]) {
+			return shard.Result{}, fmt.Errorf("the machine does not know %T", c.Cmd)
+		}
+		if err := checkDue(m, &p.due[i]); err != nil {
+			return shard.Result{}, fmt.Errorf("replica %d after %T: %w", i+1, c.Cmd, err)
+		}
+	}
+	a, b := results[0].Result, results[1].Result
+	if fmt.Sprint(a.Err) != fmt.Sprint(b.Err) || a.Number != b.Number || a.Count != b.Count {
+		return a, fmt.Errorf("%T: one replica returns %+v, the other %+v", c.Cmd, a, b)
+	}
+	return a, nil
+}
+
+// Expect applies a command that must be rejected with want, or succeed if that is nil.
+func (p *twins[M]) Expect(now int64, want error, c command.Command) (shard.Result, error) {
+	out, err := p.Apply(now, command.Envelope{Cmd: c})
+	if err == nil && !errors.Is(out.Err, want) {
+		err = fmt.Errorf("%T%+v returns %v, and the model says %v", c, c, out.Err, want)
+	}
+	return out, err
+}
+
+// Check checks the invariants of the first replica, and that the second has the same digest.
+func (p *twins[M]) Check() error {
+	if a, b := p.First.Digest(), p.Second.Digest(); a != b {
+		return fmt.Errorf("the replicas differ: %016x and %016x", a, b)
+	}
+	return errors.Join(p.First.Check(), checkDue(p.Second, &p.due[1])) // it may have been restored, or have evicted events
+}
+
+// checkDue compares the cached due times of a shard group with a walk over all its events.
+func checkDue(of machine.Machine, cache *shard.DueCache) error {
+	m, ok := of.(*machine.Seats)
+	if !ok {
+		return nil
+	}
+	now := m.Now()
+	want := shard.DueTimes{Seats: m.State.NextDue(), Rooms: now, Office: m.Office.NextDue()}
+	if !m.Rooms.Due(now) {
+		want.Rooms = max(m.Rooms.NextDue(now), now+1)
+	}
+	if got := m.NextDue(cache, now); got != want {
+		return fmt.Errorf("at %d the cached due times are %+v, want %+v", now, got, want)
+	}
+	return nil
+}
+
+// Restart replaces the second replica by one that was restored from its snapshot, which must equal that of the first.
+func (p *twins[M]) Restart() error {
+	var a, b bytes.Buffer
+	_, errA := p.First.Freeze().WriteTo(&a)
+	_, errB := p.Second.Freeze().WriteTo(&b)
+	if err := errors.Join(errA, errB, p.Thaw(), p.Keep(bytes.NewReader(a.Bytes()), p.First.Freeze())); err != nil {
+		return err
+	}
+	if !bytes.Equal(a.Bytes(), b.Bytes()) {
+		return errors.New("the snapshots of the replicas differ")
+	}
+	p.Second = p.newSecond()
+	return p.Second.Restore(&b)
+}
+
+// NewKey returns an unused idempotency key.
+func (p *twins[M]) NewKey() (k inventory.Key) {
+	p.Keys++
+	binary.BigEndian.PutUint32(k.Hash[:], p.Keys)
+	return k
+}
+
+// PutChart stores a chart with one row of seats and areas of these capacities, and its plan. had is 0 for a new event.
+// For a change of chart, it is how many seats the event began with.
+func (p *twins[M]) PutChart(now int64, seats, had uint32, capacities ...uint32) (chart, plan [32]byte, err error) {
+	spec := seating.PlanSpec{Categories: 1, Sections: 1}
+	for _, n := range capacities {
+		spec.Areas = append(spec.Areas, seating.PlanArea{Capacity: n})
+	}
+	var numbers []uint32
+	for i := range seats {
+		spec.Seats, numbers = append(spec.Seats, seating.PlanSeat{Row: i == 0, X: int32(i) * 10}), append(numbers, i)
+	}
+	if had > 0 {
+		spec.Numbers = seating.NumbersOf(had, numbers)
+	}
+	var sums [2][32]byte
+	for i, doc := range [][]byte{fmt.Append(nil, "chart ", seats, capacities), spec.Encode()} {
+		sums[i] = sha256.Sum256(doc)
+		if _, err := p.Expect(now, nil, &shard.ChartChunk{Sum: sums[i], Blob: sums[i], Seats: seats, Size: uint32(len(doc)), Data: doc}); err != nil {
+			return chart, plan, err
+		}
+	}
+	return sums[0], sums[1], nil
+}

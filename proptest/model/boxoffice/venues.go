@@ -1,0 +1,171 @@
+package boxoffice
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard"
+)
+
+var (
+	venueIDs = []string{"a", "a.b", "c", "d"}
+	// callerScopes are the scopes of the callers. The first has all venues.
+	callerScopes = []directory.Scope{nil, {"a"}, {"a.b"}, {"c", "d"}}
+	// chartVenues has the ids of the charts, with their venues.
+	chartVenues = map[string]string{"a": "a", "a.x": "a", "a.b": "a.b", "a.b.x": "a.b", "c": "c"}
+)
+
+// Venues is a directory and a group, with their model.
+type Venues struct {
+	property.Dice
+	replicas [2]*twins[machine.Machine] // by group
+	now      int64
+
+	charts    map[string][]uint32            // the seats of each version, the current one last
+	drafts    map[string]*draft              // by chart id
+	saves     []*directory.SaveDraft         // all that were made
+	discarded map[*directory.SaveDraft]int64 // when the draft of a first save was deleted
+	events    map[string]*venueEvent         // those that the directory has
+	all       []*venueEvent                  // also the deleted ones
+	limits    map[string]directory.Amounts
+	created   byte
+	Seen      property.Tally
+}
+
+// venueEvent is the model of one event, from its placement on.
+type venueEvent struct {
+	place     directory.PlaceEvent
+	venue     string
+	nonce     [16]byte
+	no        uint32
+	series    *venueEvent // the first event of its series
+	seats     int64       // with what was reserved
+	inGroup   bool
+	active    bool // in the directory
+	booked    bool
+	deleted   bool  // in its group
+	removedAt int64 // from the directory
+}
+
+// NewVenues returns a world in which a.b has a key, and nothing else exists.
+func NewVenues(d property.Dice) (*Venues, error) {
+	w := &Venues{
+		Dice: d, now: 1_800_000_000_000, Seen: make(property.Tally),
+		charts: make(map[string][]uint32), events: make(map[string]*venueEvent), limits: make(map[string]directory.Amounts),
+		drafts: make(map[string]*draft), discarded: make(map[*directory.SaveDraft]int64),
+	}
+	for group := range w.replicas {
+		w.replicas[group] = newTwins(machine.New(group, 1), func() machine.Machine { return machine.New(group, 1) })
+	}
+	_, err := w.expect(0, nil, &directory.PutKey{ID: "key_b", Name: "shop", Role: "shop", Venues: []string{"a.b"}})
+	return w, err
+}
+
+func (w *Venues) directory() *directory.Directory {
+	return w.replicas[0].First.(*machine.Directory).Dir
+}
+func (w *Venues) group() *machine.Seats { return w.replicas[1].First.(*machine.Seats) }
+
+// expect applies a command to both replicas of a group. It must be rejected with want, or succeed if that is nil.
+func (w *Venues) expect(group int, want error, c command.Command) (shard.Result, error) {
+	if want != nil {
+		w.Seen[want.Error()]++
+	}
+	return w.replicas[group].Expect(w.now, want, c)
+}
+
+// restart replaces the second replicas by ones that were restored from their snapshots.
+func (w *Venues) restart() error {
+	return errors.Join(w.replicas[0].Restart(), w.replicas[1].Restart())
+}
+
+// used returns the events, seats, versions of charts and drafts that a venue has.
+func (w *Venues) used(venue string) (n directory.Amounts) {
+	for _, e := range w.events {
+		if e.venue == venue {
+			n[directory.Events]++
+			n[directory.Seats] += e.seats
+		}
+	}
+	for id, versions := range w.charts {
+		if chartVenues[id] == venue {
+			n[directory.Charts] += int64(len(slices.Compact(slices.Sorted(slices.Values(versions)))))
+		}
+	}
+	for id := range w.drafts {
+		if chartVenues[id] == venue {
+			n[directory.Charts]++
+		}
+	}
+	return n
+}
+
+// exceeds returns ErrQuotaExceeded if a caller may not add so much to a venue.
+func (w *Venues) exceeds(venue string, by directory.Scope, r directory.Resource, more int64) error {
+	limit, total := w.limit(venue, r), w.used(venue)[r]+more
+	if limit == directory.Default {
+		if limit = directory.Defaults[r]; len(by) == 0 {
+			return nil
+		}
+		for _, other := range by {
+			if other != venue && w.limit(other, r) == directory.Default {
+				total += w.used(other)[r]
+			}
+		}
+	}
+	if more > 0 && total > limit {
+		w.Seen[fmt.Sprint(r, " of a key with ", len(by), " venues, default: ", limit == directory.Defaults[r])]++
+		return directory.ErrQuotaExceeded
+	}
+	return nil
+}
+
+func (w *Venues) limit(venue string, r directory.Resource) int64 {
+	if limits, ok := w.limits[venue]; ok {
+		return limits[r]
+	}
+	return directory.Default
+}
+
+// Verify compares the replicas with each other and with the model.
+func (w *Venues) Verify() error {
+	if err := errors.Join(w.replicas[0].Check(), w.replicas[1].Check()); err != nil {
+		return err
+	}
+	d := w.directory()
+	for _, venue := range venueIDs {
+		got, _ := d.Usage(venue, nil)
+		want := w.used(venue)
+		if got[directory.Events] != want[directory.Events] || got[directory.Seats] != want[directory.Seats] || got[directory.Charts] != want[directory.Charts] {
+			return fmt.Errorf("%s uses %v, and the model says %v", venue, got, want)
+		}
+	}
+	for id, e := range w.events {
+		if d.Chart(e.place.Create.Chart) == nil {
+			return fmt.Errorf("%s has lost its chart", id)
+		}
+		if _, found := w.group().State.Find(id); found != (e.inGroup && !e.deleted) {
+			return fmt.Errorf("the group has %s: %v", id, found)
+		}
+		if active := d.Listed(id).Active; active != e.active {
+			return fmt.Errorf("%s is active: %v", id, active)
+		}
+		for other, o := range w.events {
+			if same := d.Listed(id).SeriesNo == d.Listed(other).SeriesNo; same != (e.series == o.series) {
+				return fmt.Errorf("%s and %s are in one series: %v", id, other, same)
+			}
+		}
+	}
+	if left := w.group().Office.UnusedCharts(); len(left) > 0 {
+		return fmt.Errorf("the group keeps %d charts that no event needs", len(left))
+	}
+	return w.verifyDrafts()
+}
+
+// Thaw implements property.Run.
+func (w *Venues) Thaw() error { return w.restart() }

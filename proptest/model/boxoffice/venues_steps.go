@@ -1,0 +1,282 @@
+package boxoffice
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
+func (w *Venues) Actions() map[string]func() error {
+	return map[string]func() error{
+		"store a chart": w.storeChart, "delete a chart": w.deleteChart, "set a quota": w.setQuota,
+		"place": w.place, "place too": w.place, "place again": w.withEvent(w.placeAgain), "create": w.withEvent(w.create), "create too": w.withEvent(w.create),
+		"sell": w.withEvent(w.sell), "grow": w.withEvent(w.grow), "delete": w.withEvent(w.delete), "delete too": w.withEvent(w.delete),
+		"remove": w.withEvent(w.remove), "remove too": w.withEvent(w.remove), "activate": w.withEvent(w.activate),
+		"save": w.saveDraft, "save again": w.saveAgain, "delete a draft": w.deleteDraft, "sweep": w.sweep,
+		"time passes": func() error { w.now += int64(w.Roll(9)) * 3_600_000; return nil }, "restart": w.restart,
+	}
+}
+
+// withEvent returns a step on one of the last events that were placed. It may be deleted: the command is then a late one.
+func (w *Venues) withEvent(step func(*venueEvent) error) func() error {
+	return func() error {
+		if len(w.all) == 0 {
+			return nil
+		}
+		return step(property.Pick(w, w.all[max(0, len(w.all)-5):]...))
+	}
+}
+
+// chartDocument returns the only chunk of the chart with so many seats.
+func chartDocument(seats uint32) *shard.ChartChunk {
+	data := fmt.Append(nil, "chart ", seats)
+	sum := sha256.Sum256(data)
+	return &shard.ChartChunk{Sum: sum, Blob: sum, Seats: seats, Size: uint32(len(data)), Data: data}
+}
+
+func inScope(by directory.Scope, venue string) bool {
+	return len(by) == 0 || slices.Contains(by, venue)
+}
+
+// pickChart returns a caller, a chart's id, and the error if the id is not the caller's.
+func (w *Venues) pickChart() (directory.Scope, string, error) {
+	by, id := property.Pick(w, callerScopes...), property.Pick(w, slices.Sorted(maps.Keys(chartVenues))...)
+	if !inScope(by, chartVenues[id]) {
+		return by, id, directory.ErrForeignChart
+	}
+	return by, id, nil
+}
+
+func (w *Venues) storeChart() error {
+	by, id, want := w.pickChart()
+	doc := chartDocument(uint32(1 + w.Roll(3)))
+	c := &directory.NameChart{ChartID: id, Sum: doc.Sum, By: by, Dated: property.OneIn(w, 2), Conditional: property.OneIn(w, 4)}
+	var expected, current uint32 // seats; 0: no chart
+	if versions := w.charts[id]; len(versions) > 0 {
+		current = versions[len(versions)-1]
+	}
+	if expected = uint32(w.Roll(4)); c.Conditional && expected > 0 {
+		c.If = chartDocument(expected).Sum
+	}
+	if want == nil && c.Conditional && current != expected && current != doc.Seats {
+		want = directory.ErrChartReplaced
+	}
+	if want == nil && !slices.Contains(w.charts[id], doc.Seats) {
+		want = w.exceeds(chartVenues[id], by, directory.Charts, 1)
+	}
+	if _, err := w.expect(0, nil, doc); err != nil {
+		return err
+	}
+	if want == nil {
+		w.charts[id] = append(w.charts[id], doc.Seats)
+	}
+	_, err := w.expect(0, want, c)
+	return err
+}
+
+func (w *Venues) deleteChart() error {
+	by, id, want := w.pickChart()
+	c := &directory.DeleteChart{ChartID: id, By: by, OldVersions: property.OneIn(w, 2)}
+	versions := w.charts[id]
+	inUse := func(seats uint32) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Values(w.events)), func(e *venueEvent) bool {
+			return e.place.ChartID == id && inScope(by, e.venue) && (seats == 0 || e.place.Create.Chart == chartDocument(seats).Sum)
+		})
+	}
+	switch {
+	case want != nil:
+	case len(versions) == 0 && (c.OldVersions || w.drafts[id] == nil):
+		want = directory.ErrUnknownChart
+	case c.OldVersions:
+		w.charts[id] = slices.DeleteFunc(slices.Clone(versions), func(v uint32) bool { return v != versions[len(versions)-1] && !inUse(v) })
+	case inUse(0):
+		want = directory.ErrChartInUse
+	default:
+		delete(w.charts, id)
+		w.discard(id)
+	}
+	_, err := w.expect(0, want, c)
+	return err
+}
+
+func (w *Venues) setQuota() error {
+	c := &directory.SetQuota{Venue: property.Pick(w, venueIDs...)}
+	limits := directory.Amounts{}
+	for r := range directory.Resources {
+		c.Limits[r], limits[r] = directory.Unchanged, w.limit(c.Venue, r)
+	}
+	r := property.Pick(w, directory.Events, directory.Seats, directory.Charts)
+	c.Limits[r] = property.Pick[int64](w, directory.Default, directory.Default, 1, 3)
+	limits[r] = c.Limits[r]
+	w.limits[c.Venue] = limits
+	_, err := w.expect(0, nil, c)
+	return err
+}
+
+// place places a new event. All events name one series.
+func (w *Venues) place() error {
+	if len(w.charts) == 0 {
+		return nil
+	}
+	by, chart := property.Pick(w, callerScopes...), property.Pick(w, slices.Sorted(maps.Keys(w.charts))...)
+	e := &venueEvent{venue: property.Pick(w, venueIDs...)}
+	if len(by) > 0 {
+		e.venue = property.Pick(w, by...)
+	}
+	w.created++
+	doc := chartDocument(w.charts[chart][len(w.charts[chart])-1])
+	create := shard.CreateEvent{ID: fmt.Sprint(e.venue, ":", w.Roll(2)), Chart: doc.Sum, Epoch: [16]byte{w.created}, Secret: [32]byte{w.created}}
+	e.place, e.seats = directory.PlaceEvent{Series: "summer", ChartID: chart, Create: create, By: by}, int64(doc.Seats)
+	return w.admit(e)
+}
+
+// placeAgain is the retry of a creation. Once its deletion is forgotten, it counts as a new one, which the model leaves out.
+func (w *Venues) placeAgain(e *venueEvent) error {
+	var want error
+	if e.removedAt != 0 {
+		if want = shard.ErrEventDeleted; e.removedAt+inventory.Retention <= w.now {
+			return nil
+		}
+	}
+	_, err := w.expect(0, want, &e.place)
+	return err
+}
+
+func (w *Venues) admit(e *venueEvent) error {
+	id, by := e.place.Create.ID, e.place.By
+	want := shard.ErrEventExists
+	if w.events[id] == nil {
+		want = cmp.Or(w.exceeds(e.venue, by, directory.Events, 1), w.exceeds(e.venue, by, directory.Seats, e.seats))
+	}
+	if _, err := w.expect(0, want, &e.place); err != nil || want != nil {
+		return err
+	}
+	if slices.ContainsFunc(w.all, func(old *venueEvent) bool { return old.place.Create.ID == id }) {
+		w.Seen["id used again"]++
+	}
+	e.nonce, e.series = w.directory().Listed(id).Nonce, cmp.Or(w.seriesFor(e.venue, by), e)
+	w.events[id], w.all = e, append(w.all, e)
+	return nil
+}
+
+// seriesFor returns the series that a new event joins, or nil.
+func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
+	live := slices.DeleteFunc(slices.Clone(w.all), func(e *venueEvent) bool { return e.removedAt != 0 })
+	if at := slices.IndexFunc(live, func(e *venueEvent) bool { return e.venue == venue }); at >= 0 {
+		return live[at].series
+	}
+	for _, e := range live {
+		mine, invited := true, false
+		for _, o := range live {
+			if o.series == e.series {
+				mine, invited = mine && inScope(by, o.venue), invited || inScope(o.place.By, venue)
+			}
+		}
+		if len(by) > 0 && mine || len(by) == 0 && invited {
+			w.Seen["tour"]++
+			return e.series
+		}
+	}
+	return nil
+}
+
+func (w *Venues) create(e *venueEvent) error {
+	if e.deleted {
+		_, err := w.expect(1, shard.ErrEventDeleted, &e.place.Create)
+		return err
+	}
+	c := w.directory().Chart(e.place.Create.Chart)
+	if _, err := w.expect(1, nil, chartDocument(c.Seats)); err != nil {
+		return err
+	}
+	out, err := w.expect(1, nil, &e.place.Create)
+	e.inGroup, e.no = true, out.Event
+	return err
+}
+
+// activate is the last step of a creation. If it comes late, it must leave the next event with the id alone.
+func (w *Venues) activate(e *venueEvent) error {
+	if !e.inGroup {
+		return nil
+	}
+	id := e.place.Create.ID
+	var want error
+	if e.active = e.removedAt == 0; !e.active {
+		if want = shard.ErrUnknownEvent; w.events[id] != nil {
+			w.Seen["late activation"]++
+		}
+	}
+	_, err := w.expect(0, want, &directory.ActivateEvent{EventID: id, Placement: e.nonce})
+	return err
+}
+
+// sell holds the first seat, and books or releases it.
+func (w *Venues) sell(e *venueEvent) error {
+	if !e.inGroup || e.booked {
+		return nil
+	}
+	var want error
+	if e.deleted {
+		want = shard.ErrUnknownEvent
+	}
+	h, err := w.expect(1, want, &shard.Hold{Event: e.no, Seats: []uint32{0}, TTL: inventory.MaxTTL, Holder: []byte("ada")})
+	if err != nil || e.deleted {
+		return err
+	}
+	if e.booked = property.OneIn(w, 3); e.booked {
+		_, err = w.expect(1, nil, &shard.Book{Event: e.no, Hold: h.Number})
+	} else {
+		_, err = w.expect(1, nil, &shard.Release{Event: e.no, Hold: h.Number})
+	}
+	return err
+}
+
+// grow reserves seats for a change, so many that two venues of a key can exceed the default together.
+func (w *Venues) grow(e *venueEvent) error {
+	c := &directory.Reserve{By: e.place.By}
+	c.ID, c.Placement, c.Seats = e.place.Create.ID, e.nonce, property.Pick[uint32](w, 3, 6_000_000)
+	want := shard.ErrUnknownEvent
+	if e.removedAt == 0 {
+		want = w.exceeds(e.venue, c.By, directory.Seats, int64(c.Seats)-e.seats)
+	}
+	if want == nil {
+		e.seats = max(e.seats, int64(c.Seats))
+	}
+	_, err := w.expect(0, want, c)
+	return err
+}
+
+func (w *Venues) delete(e *venueEvent) error {
+	var want error
+	switch {
+	case !e.inGroup:
+		want = shard.ErrUnknownEvent
+	case e.booked:
+		want = shard.ErrEventInUse
+	default:
+		e.deleted = true
+	}
+	_, err := w.expect(1, want, &boxoffice.DeleteEvent{ID: e.place.Create.ID, Placement: e.nonce})
+	return err
+}
+
+func (w *Venues) remove(e *venueEvent) error {
+	if !e.deleted {
+		return nil
+	}
+	if e.removedAt == 0 {
+		e.removedAt = w.now
+		delete(w.events, e.place.Create.ID)
+	}
+	_, err := w.expect(0, nil, &directory.RemoveEvent{ID: e.place.Create.ID, Placement: e.nonce})
+	return err
+}

@@ -1,0 +1,302 @@
+package checkout
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// someSeats returns one to three of an event's seats, and now and then places in its area.
+func (x *Run) someSeats(event uint32) (seats []uint32) {
+	n := x.house.Event(event).Seats()
+	mask := 1 + x.Roll(1<<n-1)
+	for seat := range n {
+		if mask>>seat&1 == 1 && (len(seats) == 0 || x.Roll(2) == 0) {
+			seats = append(seats, seat)
+		}
+	}
+	if x.area && x.Roll(2) == 0 {
+		if x.Roll(2) == 0 {
+			seats = seats[:0]
+		}
+		seats = append(seats, inventory.AreaCode(0, uint32(1+x.Roll(2))))
+	}
+	return seats
+}
+
+// hold claims seats of one night, or of both.
+func (x *Run) hold() error {
+	holder, ttl := []byte(property.Pick(x.Dice, "ann", "bob", "cid")), property.Pick[int64](x.Dice, 1_000, 20_000, 60_000)
+	event := uint32(x.Roll(x.events))
+	if x.events == 1 || x.Roll(4) > 0 {
+		c := &shard.Hold{Event: event, Seats: x.someSeats(event), TTL: ttl, Holder: holder}
+		_, err := x.do(c)
+		return err
+	}
+	c := &shard.Claim{TTL: ttl, Holder: holder, Items: []inventory.Item{{Event: event, Seats: x.someSeats(event)}, {Event: 1 - event, Seats: x.someSeats(1 - event)}}}
+	_, err := x.do(c)
+	return err
+}
+
+// someHold returns a random hold that is held, mostly one that a caller may use directly.
+func (x *Run) someHold() (event uint32, h inventory.HoldInfo, ok bool) {
+	event = uint32(x.Roll(x.events))
+	e := x.house.Event(event)
+	var all []inventory.HoldInfo
+	for n := uint32(1); ; n++ {
+		h, ok := e.HoldInfo(n)
+		if !ok {
+			break
+		}
+		if h.State == inventory.HoldHeld && x.house.CheckUsable(x.now, event, n, 0) == nil || x.Roll(16) == 0 {
+			all = append(all, h)
+		}
+	}
+	if len(all) == 0 {
+		return 0, h, false
+	}
+	return event, property.Pick(x.Dice, all...), true
+}
+
+// pay starts a checkout.
+func (x *Run) pay() error {
+	event, h, ok := x.someHold()
+	if !ok {
+		return nil
+	}
+	c := &shard.Pay{Event: event, Hold: h.Number, Method: []byte("till"), Options: []byte("{}"), Grace: property.Pick[int64](x.Dice, 0, 5_000, 30_000)}
+	c.Amount, c.Currency = property.Pick[int64](x.Dice, 12_50, 12_50, 7, 0), [3]byte{'E', 'U', 'R'}
+	if c.Amount == 0 && x.Roll(2) == 0 {
+		c.Currency = [3]byte{}
+	}
+	if h.Bundle != 0 && x.Roll(4) > 0 {
+		part := int64(x.Roll(int(c.Amount) + 1))
+		c.Parts = []int64{part, c.Amount - part}
+	}
+	if x.Roll(3) > 0 {
+		c.Key = x.key(1000 + len(x.purchases))
+	}
+	return x.startCheckout(c)
+}
+
+func (x *Run) key(n int) (k inventory.Key) {
+	binary.LittleEndian.PutUint32(k.Hash[:], uint32(n))
+	k.Print[0] = 1
+	return k
+}
+
+func (x *Run) startCheckout(c *shard.Pay) error {
+	before := x.house.Checkouts()
+	out, err := x.do(c)
+	if err != nil || out.Err != nil || out.Replayed {
+		return err
+	}
+	if out.Number != before+1 {
+		return fmt.Errorf("a new checkout has the number %d, though there were %d before", out.Number, before)
+	}
+	info, ok := x.house.Checkout(out.Number)
+	if !ok || info.Hold != c.Hold || info.Event != c.Event {
+		return fmt.Errorf("the new checkout %d is not for the hold that is paid: %+v", out.Number, info)
+	}
+	x.addPurchase(out.Number, &purchase{event: c.Event, hold: c.Hold, try: info.Try, amount: c.Amount, currency: c.Currency, key: c.Key})
+	x.tally["pay"]++
+	if info.Try > 0 {
+		x.tally["try again"]++
+	}
+	return nil
+}
+
+// addPurchase records the purchase of a checkout. No two checkouts may have the same charge.
+func (x *Run) addPurchase(n uint32, p *purchase) {
+	p.charge = saga.ChargeKey(holdName(p.event, p.hold), p.try)
+	for uint32(len(x.purchases)) < n {
+		x.purchases = append(x.purchases, nil)
+	}
+	if other, _ := x.checkoutOf(p.charge); other != 0 {
+		x.provider.fail("checkouts %d and %d have the charge %s", other, n, p.charge)
+	}
+	x.purchases[n-1] = p
+}
+
+// payAgain retries a request with its key. The response must be the same checkout or its result.
+func (x *Run) payAgain() error {
+	if len(x.purchases) == 0 {
+		return nil
+	}
+	n := uint32(1 + x.Roll(len(x.purchases)))
+	p := x.purchases[n-1]
+	info, ok := x.house.Checkout(n)
+	if p == nil || !ok || p.key.IsZero() || info.Began+inventory.Retention/2 <= x.now {
+		return nil
+	}
+	c := &shard.Pay{Event: p.event, Hold: p.hold, Amount: p.amount, Currency: p.currency, Method: []byte("till"), Key: p.key}
+	before := x.digest()
+	switch {
+	case info.State == shard.CheckoutPaying && x.house.CheckUsable(x.now, p.event, p.hold, 0) == nil:
+		out, err := x.do(c)
+		if err == nil && (out.Err != nil || out.Number != n || !out.Replayed || x.house.Digest() != before) {
+			err = fmt.Errorf("a repeated payment must return the same checkout %d, but returned %+v", n, out)
+		}
+		return err
+	case info.Booking != 0 && !info.Late:
+		out, err := x.do(c)
+		if err == nil && (out.Err != nil || out.Number != info.Booking || !out.Replayed || x.house.Digest() != before) {
+			err = fmt.Errorf("a repeated payment must return the same booking %d, but returned %+v", info.Booking, out)
+		}
+		return err
+	case info.State == shard.CheckoutDeclined:
+		out, err := x.do(c)
+		if err == nil && (out.Err != nil || out.Count != 1 || !out.Replayed) {
+			err = fmt.Errorf("a repeated payment must be declined again, but returned %+v", out)
+		}
+		return err
+	}
+	return nil
+}
+
+func (x *Run) release() error {
+	event, h, ok := x.someHold()
+	if !ok {
+		return nil
+	}
+	c := &shard.Release{Event: event, Hold: h.Number}
+	out, err := x.do(c)
+	if info, ok := x.house.CheckoutOf(event, h.Number); ok && h.Paying && out.Err == nil && h.Expires > x.now {
+		x.purchases[info.Number-1].released = true
+		x.tally["released while paying"]++
+	}
+	return err
+}
+
+// extend extends a hold, which must fail while it is being paid.
+func (x *Run) extend() error {
+	event, h, ok := x.someHold()
+	if !ok {
+		return nil
+	}
+	c := &shard.Extend{Event: event, Hold: h.Number, TTL: 5_000}
+	out, err := x.do(c)
+	if err == nil && h.Paying && out.Err == nil {
+		err = fmt.Errorf("hold %d was extended while it is being paid", h.Number)
+	}
+	return err
+}
+
+// bookOld books as versions without checkouts in the log did: the money was captured before.
+func (x *Run) bookOld() error {
+	event, h, ok := x.someHold()
+	if !ok || h.Bundle != 0 {
+		return nil
+	}
+	x.oldBookings++
+	d := &deposit{
+		charge: fmt.Sprint("old-", x.oldBookings), id: fmt.Sprint("old_", x.oldBookings), amount: payment.Money{Amount: 5_00, Currency: "EUR"},
+		captures: map[string]bool{"at once": true}, refunds: map[string]*refund{}, reserved: true,
+	}
+	c := &shard.Book{Event: event, Hold: h.Number, Amount: 5_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("till:" + d.id)}
+	out, err := x.do(c)
+	if err != nil || out.Err != nil {
+		return err
+	}
+	if h.Paying {
+		return fmt.Errorf("hold %d was booked without its checkout, though it is being paid", h.Number)
+	}
+	x.provider.captureMoney(d)
+	x.provider.deposits = append(x.provider.deposits, d)
+	return nil
+}
+
+// cancel cancels a booking or some of its seats.
+func (x *Run) cancel() error {
+	event := uint32(x.Roll(x.events))
+	e := x.house.Event(event)
+	if e.Bookings() == 0 {
+		return nil
+	}
+	b, _ := e.BookingInfo(uint32(1 + x.Roll(int(e.Bookings()))))
+	c := &shard.CancelSeats{Event: event, Booking: b.Number}
+	if x.Roll(3) > 0 && len(b.Seats) > 0 {
+		c.Seats = []uint32{property.Pick(x.Dice, b.Seats...)}
+		if area, n, ok := inventory.SplitCode(c.Seats[0]); ok && n > 1 {
+			c.Seats[0] = inventory.AreaCode(area, 1)
+		}
+		c.Refund = property.Pick(x.Dice, 0, 1, 1, b.Amount/3, b.Amount/2, b.Amount-b.Refunded, b.Amount+1)
+	}
+	if x.Roll(8) == 0 {
+		old := &shard.Cancel{Event: event, Booking: b.Number}
+		if b.Checkout == 0 {
+			return nil // the old command knows nothing of this booking's money
+		}
+		_, err := x.do(old)
+		return err
+	}
+	out, err := x.cancelSeats(c)
+	if err != nil || out.Err != nil {
+		return err
+	}
+	x.tally["cancelled"]++
+	x.addRefund(event, b.Number)
+	return nil
+}
+
+// cancelSeats cancels, and records the refund that the buyer is promised.
+func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
+	b, _ := x.house.Event(c.Event).BookingInfo(c.Booking)
+	out, err := x.do(c)
+	if err == nil && out.Err == nil && b.State == inventory.BookingBooked && len(c.Seats) > 0 {
+		x.promised[[2]uint32{c.Event, c.Booking}] += c.Refund
+	}
+	return out, err
+}
+
+// addRefund records a checkout that was created from an old booking.
+func (x *Run) addRefund(event, booking uint32) {
+	b, _ := x.house.Event(event).BookingInfo(booking)
+	info, ok := x.house.Checkout(b.Checkout)
+	if !ok || int(info.Number) <= len(x.purchases) && x.purchases[info.Number-1] != nil {
+		return
+	}
+	x.tally["of before"]++
+	x.addPurchase(info.Number, &purchase{event: info.Event, hold: info.Hold, try: info.Try, amount: info.Amount, currency: info.Currency, toldState: shard.CheckoutCaptured})
+}
+
+func (x *Run) block() error {
+	event := uint32(x.Roll(x.events))
+	c := &shard.Block{Event: event, Seats: []uint32{uint32(x.Roll(int(x.house.Event(event).Seats())))}, Unblock: x.Roll(3) > 0}
+	_, err := x.do(c)
+	return err
+}
+
+func (x *Run) sweep() error {
+	_, err := x.do(&shard.Expire{Limit: 1000})
+	return err
+}
+
+// wait lets time pass. No call is on its way for more than some minutes, and a former leader learns within
+// the same time that another node leads.
+func (x *Run) wait() error {
+	by := property.Pick[int64](x.Dice, 1, 60, 60, 1_000, 1_000, 5_000, 30_000, 30_000)
+	if x.Roll(30) == 0 {
+		by = 600_000
+	}
+	if x.Roll(60) == 0 {
+		by = 25 * 3_600_000
+	}
+	if by >= 600_000 {
+		for len(x.pendingCalls) > 0 {
+			if err := x.arrive(); err != nil {
+				return err
+			}
+		}
+		if len(x.leaders) > 1 {
+			x.crash(x.leaders[0])
+		}
+	}
+	x.now += by
+	return nil
+}

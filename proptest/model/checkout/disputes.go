@@ -1,0 +1,113 @@
+package checkout
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+)
+
+// allowDisputes upgrades the house to the version that records disputes.
+func (x *Run) allowDisputes() error {
+	x.disputes = true
+	_, err := x.do(&shard.Upgrade{Version: shard.TicketsVersion})
+	return err
+}
+
+// disputePayment opens the dispute of a captured payment, decides it, reverses a loss, or repeats the first report late.
+func (x *Run) disputePayment() error {
+	if !x.disputes || len(x.purchases) == 0 {
+		return nil
+	}
+	info, ok := x.house.Checkout(uint32(1 + x.Roll(len(x.purchases))))
+	d := x.provider.find("", info.Payment)
+	if !ok || info.Payment == "" || d == nil || d.captured == 0 || d.hasFailedRefund() || info.Booking == 0 && (!info.Taken || d.chargeback.Booking != 0) {
+		return nil
+	}
+	switch d.chargeback.Status {
+	case 0:
+		d.chargeback = shard.DisputeReport{DisputedPayment: shard.DisputedPayment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: property.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
+		if info.Booking == 0 {
+			d.chargeback.Hold, d.chargeback.Try = info.Hold, info.Try
+		}
+		if err := x.recordDispute(d, shard.DisputeOpen); err != nil || x.Roll(2) == 0 {
+			return err
+		}
+		fallthrough
+	case shard.DisputeOpen:
+		return x.decideDispute(d, property.Pick(x.Dice, shard.DisputeWon, shard.DisputeLost, shard.DisputeLost))
+	case shard.DisputeLost:
+		if x.Roll(2) == 0 {
+			return x.decideDispute(d, shard.DisputeWon)
+		}
+	}
+	late, before := &shard.RecordDispute{DisputeReport: d.chargeback}, x.digest()
+	late.Status = shard.DisputeOpen
+	if _, err := x.do(late); err != nil || x.digest() == before {
+		return err
+	}
+	return fmt.Errorf("a late report has reopened the dispute of %s", d.id)
+}
+
+// decideDispute closes a dispute. That takes days, so no call or report is still on its way.
+func (x *Run) decideDispute(d *deposit, to shard.DisputeStatus) error {
+	x.leaders = []*process{{since: x.now}}
+	if _, err := x.deliverCalls(true); err != nil {
+		return err
+	}
+	return x.recordDispute(d, to)
+}
+
+func (x *Run) recordDispute(d *deposit, to shard.DisputeStatus) error {
+	d.chargeback.Status = to
+	c := &shard.RecordDispute{DisputeReport: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
+	out, err := x.do(c)
+	if err == nil && out.Err != nil {
+		err = fmt.Errorf("the dispute of %s was refused: %w", d.id, out.Err)
+	}
+	x.tally[fmt.Sprint("dispute ", to)]++
+	for _, j := range x.leader().jobs {
+		x.wake(j.n)
+	}
+	return err
+}
+
+// closeDisputes decides all open disputes.
+func (x *Run) closeDisputes() error {
+	for _, d := range x.provider.deposits {
+		if d.chargeback.Status == shard.DisputeOpen {
+			if err := x.decideDispute(d, property.Pick(x.Dice, shard.DisputeWon, shard.DisputeLost)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// covered returns how much of a payment's refunds the log has replaced by its chargeback.
+func (x *Run) covered(d *deposit) int64 {
+	return x.house.Disputes().Totals(d.chargeback.DisputedPayment).Covered
+}
+
+// refuseDisputed judges a new refund. After a loss the provider would make it, so only Usher prevents paying twice.
+func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
+	switch c := &d.chargeback; {
+	case c.Status == shard.DisputeOpen:
+		return payment.ErrDisputed
+	case c.Status == shard.DisputeLost && t.x.covered(d) < c.Amount:
+		t.fail("payment %s is refunded, though only %d of its chargeback of %d were deducted", d.id, t.x.covered(d), c.Amount)
+	case c.Status == shard.DisputeLost && d.refunded+d.returning+amount+c.Amount > d.captured:
+		t.fail("payment %s of %d is paid back twice: %d is refunded, after refunds of %d and a chargeback of %d", d.id, d.captured, amount, d.refunded+d.returning, c.Amount)
+	}
+	return nil
+}
+
+func (d *deposit) hasFailedRefund() bool {
+	for _, r := range d.refunds {
+		if r.state == refundFailed {
+			return true
+		}
+	}
+	return false
+}

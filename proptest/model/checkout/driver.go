@@ -1,0 +1,213 @@
+package checkout
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+)
+
+// process is a process that executes the checkouts, perhaps without knowing that another one leads.
+type process struct {
+	since int64 // log time when it began to lead
+	jobs  []*job
+}
+
+// jobPhase is the phase of a worker's step for a checkout. The process may crash between any two phases.
+type jobPhase uint8
+
+const (
+	jobIdle     jobPhase = iota
+	jobAsked             // the provider was called
+	jobAnswered          // the provider has answered
+	jobSettling          // its response is proposed to the log
+)
+
+// job is a process's work on one checkout.
+type job struct {
+	n          uint32
+	memory     saga.Memory
+	info       shard.CheckoutInfo // as it was last read
+	phase      jobPhase
+	step       saga.Step
+	answer     saga.Answer
+	report     shard.Settle
+	mustLookUp bool // the result of the last call is unknown, or the process has just become the leader
+}
+
+// leader returns the present leader.
+func (x *Run) leader() *process { return x.leaders[len(x.leaders)-1] }
+
+// takeOver makes another process the leader. The previous one may not know that.
+func (x *Run) takeOver() error {
+	before := x.leader()
+	x.leaders = append(x.leaders[:0], &process{since: x.now})
+	if x.Roll(2) == 0 {
+		x.leaders = append([]*process{before}, x.leaders...)
+	}
+	x.tally["take over"]++
+	return nil
+}
+
+// crash ends a process. Its memory is lost, but its calls are still on their way.
+func (x *Run) crash(l *process) {
+	led := l == x.leader()
+	x.leaders = slices.DeleteFunc(x.leaders, func(o *process) bool { return o == l })
+	for _, w := range x.pendingCalls {
+		if w.job != nil && slices.Contains(l.jobs, w.job) {
+			w.job = nil
+		}
+	}
+	if led {
+		x.leaders = append(x.leaders, &process{since: x.now})
+	}
+	x.tally["died"]++
+}
+
+// wake tells the leader that a checkout has changed.
+func (x *Run) wake(n uint32) {
+	for _, j := range x.leader().jobs {
+		if j.n == n && j.phase == jobIdle {
+			j.memory.Wake()
+		}
+	}
+}
+
+// drive lets a process make one step for one checkout.
+func (x *Run) drive() error {
+	l := x.leader()
+	if len(x.leaders) > 1 && x.Roll(3) == 0 {
+		l = x.leaders[0]
+	}
+	jobs := l.jobs
+	if l == x.leader() {
+		jobs = x.openJobs(l)
+	}
+	if len(jobs) == 0 {
+		return nil
+	}
+	_, err := x.advance(l, property.Pick(x.Dice, jobs...))
+	return err
+}
+
+// openJobs returns a job for each open checkout, like the engine's worker.
+func (x *Run) openJobs(l *process) []*job {
+	l.jobs = slices.DeleteFunc(l.jobs, func(j *job) bool {
+		info, ok := x.house.Checkout(j.n)
+		return j.phase == jobIdle && (!ok || !info.Busy())
+	})
+	for info := range x.house.OpenCheckouts(0) {
+		if slices.ContainsFunc(l.jobs, func(j *job) bool { return j.n == info.Number }) {
+			continue
+		}
+		j := &job{n: info.Number, memory: saga.New(), info: info, mustLookUp: true}
+		if info.State == shard.CheckoutPaying && info.Began > l.since {
+			j.memory, j.mustLookUp = saga.Fresh(), false
+			x.tally["fresh"]++
+		}
+		l.jobs = append(l.jobs, j)
+	}
+	return l.jobs
+}
+
+// advance makes one step. moved reports whether it changed anything.
+func (x *Run) advance(l *process, j *job) (moved bool, err error) {
+	if x.fails(x.rates.death) {
+		x.tally["died at phase "+string('0'+rune(j.phase))]++
+		x.crash(l)
+		return true, nil
+	}
+	switch j.phase {
+	case jobIdle:
+		return x.begin(l, j), nil
+	case jobAsked:
+		if x.fails(2) { // no response in time; the call is still on its way
+			for _, w := range x.pendingCalls {
+				if w.job == j {
+					w.job = nil
+				}
+			}
+			j.answer, j.phase = saga.Answer{Err: errNoAnswer}, jobAnswered
+		}
+		return false, nil
+	case jobAnswered:
+		if nothing := (*payment.NotDoneError)(nil); !errors.As(j.answer.Err, &nothing) { // a call that was certainly not executed does not change unsure
+			j.mustLookUp = j.answer.Err == errNoAnswer
+		}
+		v := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())
+		j.phase = jobIdle
+		if v.Settled {
+			j.report, j.phase = v.Settle, jobSettling
+			if err := x.reserveAgain(j); err != nil {
+				return true, err
+			}
+		}
+		if v.Alarm != "" {
+			x.tally["alarm"]++
+		}
+		return true, nil
+	}
+	j.phase = jobIdle
+	return true, x.propose(j.report)
+}
+
+// begin reads the checkout, unless the process is behind, and asks saga for the next step.
+func (x *Run) begin(l *process, j *job) bool {
+	if l == x.leader() || !x.fails(2) {
+		info, ok := x.house.Checkout(j.n)
+		if !ok {
+			return false
+		}
+		// If the record has changed, the result of the last call is known.
+		j.mustLookUp = j.mustLookUp && info.State == j.info.State && info.Returned == j.info.Returned && info.Taken == j.info.Taken
+		j.info = info
+	}
+	j.step = saga.Next(holdName(j.info.Event, j.info.Hold), &j.info, &j.memory, x.times())
+	if j.step.Ask == saga.None {
+		return false
+	}
+	if j.mustLookUp && j.step.Ask != saga.Lookup && j.step.Ask != saga.Void {
+		x.provider.fail("checkout %d, %s: %v is asked without a look at what there is", j.n, checkoutNames[j.info.State], j.step.Ask)
+	}
+	// The provider refuses such a refund while the dispute is open, but would make it if the dispute were lost meanwhile.
+	if d := j.info.Disputes; j.step.Ask == saga.Refund && (d.Open || d.Credit > 0) {
+		x.provider.fail("checkout %d, %s: a refund is sent, though the log has a dispute: %+v", j.n, checkoutNames[j.info.State], d)
+	}
+	x.tally[j.step.Ask.String()+" in "+checkoutNames[j.info.State]]++
+	x.call(j)
+	return true
+}
+
+// propose writes a provider's report to the log: now, later, both, or never.
+func (x *Run) propose(w shard.Settle) error {
+	if !x.fails(x.rates.report) {
+		_, err := x.settle(w)
+		return err
+	}
+	switch x.Roll(4) {
+	case 0:
+		x.tally["report lost"]++
+		return nil
+	case 1:
+		x.reports = append(x.reports, w)
+		return nil
+	case 2:
+		x.reports = append(x.reports, w)
+	default:
+		if _, err := x.settle(w); err != nil {
+			return err
+		}
+	}
+	_, err := x.settle(w)
+	return err
+}
+
+// checkoutNames are the names of the checkout's states.
+var checkoutNames = [...]string{
+	shard.CheckoutPaying: "paying", shard.CheckoutBooked: "booked", shard.CheckoutCaptured: "captured", shard.CheckoutLapsed: "lapsed",
+	shard.CheckoutUnwinding: "unwinding", shard.CheckoutDeclined: "declined", shard.CheckoutFailed: "failed", shard.CheckoutVoided: "voided",
+	shard.CheckoutRefunding: "refunding", shard.CheckoutRefunded: "refunded", shard.CheckoutUncollected: "uncollected",
+}

@@ -1,0 +1,228 @@
+package checkout
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// pendingCall is a call on its way to the provider.
+type pendingCall struct {
+	step saga.Step
+	job  *job // the job that waits for the response; nil: none
+}
+
+// fate is what happens to a call.
+type fate uint8
+
+const (
+	fateAnswered   fate = iota
+	fateLost            // it never arrived; the caller gets no response
+	fateUnanswered      // it was executed; the caller gets no response
+	fateSlow            // it arrives later, and the caller may still wait
+	fateStray           // it arrives later, and the caller has given up
+	fateTwice           // it was executed and answered, and arrives once more
+	fateRefused         // the provider refuses it now
+	fateNotDone         // it was not executed, and the caller knows that
+)
+
+// call sends the call of a job's present step.
+func (x *Run) call(j *job) {
+	j.phase = jobAsked
+	x.calls++
+	f := fateAnswered
+	switch {
+	case x.chooseFate != nil:
+		f = x.chooseFate(j.step.Ask)
+	case x.fails(x.rates.forCall(j.step.Ask)):
+		f = fate(1 + x.Roll(7))
+	}
+	if f != fateAnswered {
+		x.tally[fmt.Sprint("fate ", f, " of ", j.step.Ask)]++
+	}
+	switch f {
+	case fateAnswered:
+		x.answer(j, j.step)
+	case fateUnanswered:
+		_, _ = x.provider.do(j.step)
+		j.setAnswer(payment.Payment{}, errNoAnswer)
+	case fateSlow:
+		x.pendingCalls = append(x.pendingCalls, &pendingCall{j.step, j})
+	case fateStray:
+		x.pendingCalls = append(x.pendingCalls, &pendingCall{step: j.step})
+		j.setAnswer(payment.Payment{}, errNoAnswer)
+	case fateTwice:
+		x.pendingCalls = append(x.pendingCalls, &pendingCall{step: j.step})
+		x.answer(j, j.step)
+	case fateRefused:
+		j.setAnswer(payment.Payment{}, x.refusal(j.step))
+	case fateNotDone:
+		j.setAnswer(payment.Payment{}, &payment.NotDoneError{After: time.Duration(x.Roll(3)) * time.Second, Err: errNoAnswer})
+	default:
+		j.setAnswer(payment.Payment{}, errNoAnswer)
+	}
+}
+
+// refusal returns the error for a call that the provider refuses. A refusal must stay true. So the provider
+// does not answer if it may still execute the call later, as with a charge, or the void of a payment that
+// is not authorized.
+func (x *Run) refusal(s saga.Step) error {
+	d := x.provider.find(s.Call.Charge, s.Call.PaymentID)
+	if s.Ask == saga.Authorize || s.Ask == saga.Void && (d == nil || d.status != payment.Authorized) {
+		return errNoAnswer
+	}
+	return payment.ErrRejected
+}
+
+func (x *Run) answer(j *job, s saga.Step) {
+	p, err := x.provider.do(s)
+	j.setAnswer(p, err)
+}
+
+func (j *job) setAnswer(p payment.Payment, err error) {
+	j.answer, j.phase = saga.Answer{Payment: p, Err: err}, jobAnswered
+}
+
+// arrive lets a random pending call arrive.
+func (x *Run) arrive() error {
+	if len(x.pendingCalls) == 0 {
+		return nil
+	}
+	i := x.Roll(len(x.pendingCalls))
+	w := x.pendingCalls[i]
+	x.pendingCalls = slices.Delete(x.pendingCalls, i, i+1)
+	x.tally["landed"]++
+	if w.job == nil || w.job.phase != jobAsked {
+		_, _ = x.provider.do(w.step) // nobody waits for the response
+		return nil
+	}
+	if x.fails(4) {
+		_, _ = x.provider.do(w.step)
+		w.job.setAnswer(payment.Payment{}, errNoAnswer)
+		return nil
+	}
+	x.answer(w.job, w.step)
+	return nil
+}
+
+// reportLate lets a response reach the log that was proposed long ago.
+func (x *Run) reportLate() error {
+	if len(x.reports) == 0 {
+		return nil
+	}
+	i := x.Roll(len(x.reports))
+	w := x.reports[i]
+	x.reports = slices.Delete(x.reports, i, i+1)
+	x.tally["late report"]++
+	_, err := x.settle(w)
+	return err
+}
+
+// pendingNotice is a webhook on its way. With sure, nobody would learn of the change without it.
+type pendingNotice struct {
+	payment.Notice
+	sure bool
+}
+
+// deliverNotice delivers one of the provider's webhooks, not always the oldest. It may come again or get lost. Now
+// and then there is a webhook about an unknown payment.
+func (x *Run) deliverNotice() error {
+	if x.fails(10) {
+		return x.recordNotice(&payment.Notice{ID: "evt_other", Charge: property.Pick(x.Dice, "", "h9-9", "h0-1.7", "x")})
+	}
+	if len(x.notices) == 0 {
+		return nil
+	}
+	i := x.Roll(len(x.notices))
+	n := x.notices[i]
+	switch x.Roll(6) {
+	case 0: // it will come again
+	case 1:
+		if !n.sure {
+			x.notices = slices.Delete(x.notices, i, i+1)
+			return nil
+		}
+	default:
+		if x.fails(x.rates.call) {
+			return nil // the provider gets an error, and keeps the webhook
+		}
+		x.notices = slices.Delete(x.notices, i, i+1)
+	}
+	return x.recordNotice(&n.Notice)
+}
+
+// recordNotice does what engine.PaymentNotice does: it looks the payment up and records its state.
+func (x *Run) recordNotice(n *payment.Notice) error {
+	no, p := x.checkoutOf(n.Charge)
+	if p == nil {
+		return nil
+	}
+	var key inventory.Key
+	key.Print = sha256.Sum256([]byte(n.ID))
+	copy(key.Hash[:], key.Print[:])
+	var seen shard.Result
+	if x.house.Replay(x.now, p.event, &key, &seen) {
+		x.tally["notice again"]++
+		return nil
+	}
+	info, ok := x.house.Checkout(no)
+	if !ok {
+		return nil
+	}
+	got, err := x.provider.do(saga.Look(holdName(p.event, p.hold), &info))
+	if err != nil {
+		return nil
+	}
+	v := saga.JudgePayment(&info, got)
+	if !v.Settled {
+		return nil
+	}
+	if refused := saga.RefusedFirst(&info, &v.Settle); refused != nil {
+		x.tally["notice of another sum"]++
+		if _, err := x.settle(*refused); err != nil {
+			return err
+		}
+	}
+	v.Settle.Key = key
+	x.tally["notice"]++
+	if x.fails(x.rates.report) { // it reaches the log later, additionally or only then
+		x.reports = append(x.reports, v.Settle)
+		if x.Roll(2) == 0 {
+			x.notices = append(x.notices, pendingNotice{*n, true})
+			return nil
+		}
+	}
+	_, err = x.settle(v.Settle)
+	return err
+}
+
+// otherPayment sends a report about another payment than the checkout's. It must change nothing.
+func (x *Run) otherPayment() error {
+	if len(x.purchases) == 0 {
+		return nil
+	}
+	n := uint32(1 + x.Roll(len(x.purchases)))
+	info, ok := x.house.Checkout(n)
+	if !ok || info.Payment == "" {
+		return nil
+	}
+	switch info.State {
+	case shard.CheckoutBooked, shard.CheckoutCaptured, shard.CheckoutRefunding, shard.CheckoutRefunded, shard.CheckoutUncollected:
+	default:
+		return nil
+	}
+	before := x.digest()
+	w := shard.Settle{Checkout: n, Word: property.Pick(x.Dice, shard.ReportAuthorized, shard.ReportCaptured, shard.ReportVoided, shard.ReportRefunded), Payment: []byte("pi_other"), Amount: info.Amount, Currency: info.Currency, Step: info.Returned}
+	out, err := x.settle(w)
+	if err == nil && (out.Err != shard.ErrOtherPayment || x.house.Digest() != before) {
+		err = fmt.Errorf("a report (%d) about another payment must be refused without effect, but the error is %v, and the state has changed: %v", w.Word, out.Err, x.house.Digest() != before)
+	}
+	return err
+}

@@ -1,0 +1,150 @@
+package rooms
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Actions returns all possible actions by name.
+func (x *Run) Actions() map[string]func() error {
+	return map[string]func() error{
+		"join": x.join, "join again": x.join, "join many": x.joinMany, "leave": x.leave, "enter": x.enter, "enter more": x.enter,
+		"take": x.grantHold, "take many": x.grantMany, "book": x.book, "book more": x.book, "holds end": x.holdsEnd, "sell": x.sell,
+		"set": x.set, "set state": x.setState, "announce": x.announce, "open more": x.openMore, "time": x.wait, "time more": x.wait,
+		"step": x.step, "step more": x.step, "settle": x.runUntilIdle, "crash": x.crash, "crash in the draw": x.crashInDraw,
+		"invite": x.invite, "withdraw": x.withdraw, "party": x.party, "freeze": x.freeze, "thaw": x.Thaw, "restore": x.restore,
+	}
+}
+
+// Play creates waiting rooms and makes a number of steps.
+func Play(d property.Dice, steps int) error {
+	x, err := NewRun(d)
+	if err == nil {
+		err = x.Verify()
+	}
+	if err != nil {
+		return err
+	}
+	return property.Play(steps, property.Stepper(x), x.Thaw)
+}
+
+// people is the number of people, small enough that they join again.
+const people = 60
+
+// holderIDs has the hashes of their names.
+var holderIDs = func() (ids [people][16]byte) {
+	for n := range ids {
+		sum := sha256.Sum256([]byte(holderName(n)))
+		ids[n] = [16]byte(sum[:16])
+	}
+	return ids
+}()
+
+func holderName(n int) string { return "person " + strconv.Itoa(n) }
+
+func (x *Run) entrant(m *Model) waitroom.Entrant {
+	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)]}
+	lanes, events := 4, 1
+	if m != nil {
+		lanes, events = len(m.Lanes), len(m.Events)
+	}
+	e.Lane = uint8(x.Roll(lanes))
+	if property.OneIn(x.Dice, 40) {
+		e.Lane = uint8(lanes + x.Roll(200))
+	}
+	if x.Roll(2) == 0 {
+		return e
+	}
+	var nights []int
+	for range 1 + x.Roll(events) {
+		if n := x.Roll(events); !slices.Contains(nights, n) {
+			nights = append(nights, n)
+		}
+	}
+	e.Nights, _ = waitroom.Prefer(nights...)
+	if property.OneIn(x.Dice, 30) {
+		e.Nights ^= 1 << x.Roll(32)
+	}
+	return e
+}
+
+func (x *Run) join() error { return x.joinSome(1 + x.Roll(5)) }
+
+func (x *Run) joinMany() error { return x.joinSome(10 + x.Roll(60)) }
+
+func (x *Run) joinSome(n int) error {
+	no, m := x.room()
+	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) {
+		return x.joinGuests(no, m, n)
+	}
+	c := &waitroom.Join{Room: no}
+	for range n {
+		c.Entrants = append(c.Entrants, x.entrant(m))
+	}
+	type result struct {
+		list []waitroom.Joined
+		err  error
+	}
+	a, b := both(x, func(rs *waitroom.Rooms) result { list, err := rs.Join(x.now, c); return result{list, err} })
+	want := result{err: waitroom.ErrUnknownRoom}
+	if m != nil {
+		want.list, want.err = m.Join(x.now, c.Entrants)
+	}
+	if a.err != want.err || b.err != want.err || !slices.Equal(a.list, want.list) || !slices.Equal(b.list, want.list) {
+		return fmt.Errorf("joining as %v\nreturned %v\nreplica  %v\nmodel    %v", c.Entrants, a, b, want)
+	}
+	return nil
+}
+
+// ticket returns the number of a ticket, often of one in one of these states.
+func (x *Run) ticket(m *Model, in ...waitroom.TicketState) uint32 {
+	if m == nil {
+		return uint32(x.Roll(5))
+	}
+	var list []uint32
+	for _, t := range m.Tickets {
+		if slices.Contains(in, t.State) {
+			list = append(list, t.No)
+		}
+	}
+	if len(list) == 0 || x.Roll(6) == 0 {
+		return uint32(x.Roll(len(m.Tickets) + 2))
+	}
+	return property.Pick(x.Dice, list...)
+}
+
+func (x *Run) leave() error {
+	no, m := x.room()
+	c := &waitroom.Leave{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.InShop)}
+	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Leave(x.now, c) })
+	want := waitroom.ErrUnknownRoom
+	if m != nil {
+		want = m.Leave(x.now, c.Ticket)
+	}
+	return sameErrors(a, b, want, "ticket %d leaves", c.Ticket)
+}
+
+func sameErrors(a, b, want error, format string, args ...any) error {
+	if a != want || b != want {
+		return fmt.Errorf("%s: error %v, on the replica %v, model %v", fmt.Sprintf(format, args...), a, b, want)
+	}
+	return nil
+}
+
+func (x *Run) openMore() error {
+	c := x.randomRoom("series/run", uint32(x.Roll(seriesNights)))
+	switch x.Roll(6) {
+	case 0:
+		c.ID = "event/one"
+	case 1:
+		c.ID, c.Event = "", 99
+	case 2:
+		c.ID, c.Event, c.Config.MaxActive = "event/none", 98, 0
+	}
+	return x.open(c)
+}

@@ -1,0 +1,92 @@
+package rooms
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// party lets somebody join the waiting list of an event whose sale is not over, as the box office would.
+func (x *Run) party() error {
+	m := property.Pick(x.Dice, x.models...)
+	event, who := property.Pick(x.Dice, m.Events...), x.Roll(people)
+	holder, code := holderName(who), property.Pick(x.Dice, "", x.code(), fmt.Sprintf("guest%02d", who%codes))
+	if x.stock.Ended[event] {
+		return nil
+	}
+	a, b := both(x, func(rs *waitroom.Rooms) (r partyResult) {
+		if r.seats, r.err = rs.RefuseParty(event, []byte(holder), code); r.err == nil {
+			r.newest, r.own = rs.AddParty(x.now, event, holderIDs[who], []byte(holder), code)
+		}
+		return r
+	})
+	if want := m.addParty(x.now, holderIDs[who], holder, code); a != want || b != want {
+		return fmt.Errorf("%s joins a waiting list with code %q: %+v, on the replica %+v, model %+v", holder, code, a, b, want)
+	}
+	return nil
+}
+
+type partyResult struct {
+	seats, newest, own uint32
+	err                error
+}
+
+// addParty uses a party's code, if the room would let its holder in.
+func (m *Model) addParty(now int64, id [16]byte, holder, code string) (r partyResult) {
+	v := m.invitation(code)
+	switch {
+	case m.Cfg.Invited && code == "" && !m.isInvited(holder):
+		return partyResult{err: waitroom.ErrInvitationRequired}
+	case m.Cfg.Invited && code != "" && v == nil:
+		return partyResult{err: waitroom.ErrUnknownInvitation}
+	case v != nil && v.Holder != "" && v.Holder != holder:
+		return partyResult{err: waitroom.ErrInvitationUsed}
+	case m.State == waitroom.Closed || m.State == waitroom.Draining:
+		return partyResult{err: waitroom.ErrRoomClosed}
+	case v != nil && v.Holder == "":
+		m.openIfDue(now)
+		got := m.join(&waitroom.Entrant{ID: id})
+		if v.Holder, v.Ticket = holder, got.Ticket; got.New {
+			m.giveUp(now, m.ticket(got.Ticket))
+		}
+	}
+	if t := m.newest(id); t != nil {
+		r.own = t.No
+	}
+	r.seats, r.newest = m.seatsAllowed(holder), uint32(len(m.Tickets))
+	return r
+}
+
+func (m *Model) isInvited(holder string) bool {
+	return !m.Cfg.Invited || slices.ContainsFunc(m.Invitations, func(v *Invitation) bool { return v.Holder == holder })
+}
+
+// compareParties checks for each event who holds up a party: one that has joined now or some tickets ago, as a stranger or as
+// the holder of the first ticket in its way.
+func (m *Model) compareParties(rs *waitroom.Rooms) error {
+	for night, event := range m.Events {
+		var ahead []uint32
+		for _, t := range m.Tickets {
+			if t.live() && (t.Nights.Set() == 0 || t.Nights.Set()>>night&1 == 1) {
+				ahead = append(ahead, t.No)
+			}
+		}
+		front := append([]uint32{0}, ahead[:min(len(ahead), 2)]...)
+		for _, newest := range append(front, uint32(len(m.Tickets)/2), uint32(len(m.Tickets))) {
+			for _, own := range front {
+				want := m.State == waitroom.Paused || m.State == waitroom.Closed || slices.ContainsFunc(ahead, func(n uint32) bool { return n <= newest && n != own })
+				if own <= newest && rs.HoldsUp(event, newest, own) != want {
+					return fmt.Errorf("the model says %v to whether tickets %v hold up a party of event %d behind ticket %d, with ticket %d", want, ahead, event, newest, own)
+				}
+			}
+		}
+	}
+	for who := range holderIDs {
+		if name := holderName(who); rs.IsInvited(m.Events[0], []byte(name)) != m.isInvited(name) {
+			return fmt.Errorf("the model says %v to whether %s is invited", m.isInvited(name), name)
+		}
+	}
+	return nil
+}

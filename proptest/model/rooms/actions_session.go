@@ -1,0 +1,179 @@
+package rooms
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/waitroom"
+)
+
+func (x *Run) enter() error {
+	no, m := x.room()
+	pass := waitroom.Pass{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
+	event := uint32(x.Roll(seriesNights))
+	if m != nil && x.Roll(8) > 0 {
+		event = property.Pick(x.Dice, m.Events...)
+	}
+	type result struct {
+		until int64
+		err   error
+	}
+	a, b := both(x, func(rs *waitroom.Rooms) result { until, err := rs.Enter(x.now, pass, event); return result{until, err} })
+	want := result{err: waitroom.ErrUnknownRoom}
+	if m != nil {
+		want.until, want.err = m.Enter(x.now, pass.Ticket, event)
+	}
+	if a != want || b != want {
+		return fmt.Errorf("entering with ticket %d for event %d returned %v, on the replica %v, model %v", pass.Ticket, event, a, b, want)
+	}
+	return nil
+}
+
+// grantHold gives a hold to a session. Now and then it does so twice, as for a repeated answer.
+func (x *Run) grantHold() error { x.grantOne(x.room()); return nil }
+
+func (x *Run) grantOne(no uint32, m *Model) {
+	n := x.ticket(m, waitroom.InShop)
+	h := Hold{uint32(x.Roll(seriesNights)), x.holds}
+	if m != nil {
+		h.Event = property.Pick(x.Dice, m.Events...)
+	}
+	switch {
+	case x.holds > 0 && property.OneIn(x.Dice, 8):
+		h.Hold = uint32(x.Roll(int(x.holds)))
+	default:
+		x.holds++
+		x.stock.Kept[h] = true
+	}
+	x.noteHold(no, m, n, h)
+}
+
+func (x *Run) noteHold(no uint32, m *Model, n uint32, h Hold) {
+	both(x, func(rs *waitroom.Rooms) int {
+		rs.NoteHold(waitroom.Pass{Room: no, Ticket: n}, h.Event, h.Hold)
+		return 0
+	})
+	if m != nil {
+		m.NoteHold(n, h)
+	}
+}
+
+// grantMany gives one session more holds than a waiting room remembers.
+func (x *Run) grantMany() error {
+	no, m := x.room()
+	if m == nil || x.Roll(4) > 0 {
+		return nil
+	}
+	n := x.ticket(m, waitroom.InShop)
+	for range 60 + x.Roll(10) {
+		h := Hold{m.Events[0], x.holds}
+		x.holds++
+		x.stock.Kept[h] = true
+		x.noteHold(no, m, n, h)
+	}
+	return nil
+}
+
+// heldHolds returns the holds that are still held, in order.
+func (x *Run) heldHolds() (list []Hold) {
+	for h := range x.stock.Kept {
+		list = append(list, h)
+	}
+	slices.SortFunc(list, func(a, b Hold) int { return int(a.Hold) - int(b.Hold) })
+	return list
+}
+
+// book books one hold, or all holds of its session.
+func (x *Run) book() error {
+	list := x.heldHolds()
+	if len(list) == 0 {
+		return nil
+	}
+	h := property.Pick(x.Dice, list...)
+	all := []Hold{h}
+	for _, m := range x.models {
+		for _, t := range m.Tickets {
+			if slices.Contains(t.Holds, h) && x.Roll(2) == 0 {
+				all = slices.Clone(t.Holds)
+			}
+		}
+	}
+	for _, h := range all {
+		delete(x.stock.Kept, h)
+		both(x, func(rs *waitroom.Rooms) int { rs.NoteBooking(x.now, h.Event, h.Hold); return 0 })
+		for _, m := range x.models {
+			if slices.Contains(m.Events, h.Event) {
+				m.NoteBooking(x.now, h)
+			}
+		}
+	}
+	return nil
+}
+
+// holdsEnd lets some holds expire, without telling the waiting rooms.
+func (x *Run) holdsEnd() error {
+	for _, h := range x.heldHolds() {
+		if x.Roll(3) == 0 {
+			delete(x.stock.Kept, h)
+		}
+	}
+	return nil
+}
+
+// sell sells an event out, or makes it available again. It may also end a sale or restart it, which waiting
+// rooms must handle too.
+func (x *Run) sell() error {
+	e := property.Pick(x.Dice, property.Pick(x.Dice, x.models...).Events...)
+	if x.stock.Ended[e] || x.Roll(4) == 0 {
+		x.stock.Ended[e] = !x.stock.Ended[e]
+		return nil
+	}
+	x.stock.SoldOut[e] = !x.stock.SoldOut[e]
+	return nil
+}
+
+func (x *Run) setState() error {
+	no, m := x.room()
+	c := &waitroom.Set{Room: no, Mask: waitroom.SetState, State: property.Pick(x.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)}
+	if c.State == waitroom.Paused {
+		c.Reason = "the stage is being built"
+	}
+	return x.setTo(m, c)
+}
+
+func (x *Run) set() error {
+	no, m := x.room()
+	c := &waitroom.Set{
+		Room: no, Mask: uint8(x.Roll(34)), MaxActive: property.Pick[uint32](x.Dice, 0, 1, 2, 9, 40, 1000, waitroom.MaxCount, waitroom.MaxCount+1),
+		NewPerMinute: property.Pick[uint32](x.Dice, 0, 1, 5, 60, 90, 600, 60_000, waitroom.MaxCount, waitroom.MaxCount+1),
+		Pace:         property.Pick[uint32](x.Dice, 0, 1, 6, 59, 60, 600, waitroom.MaxCount, waitroom.MaxCount+1), State: waitroom.State(x.Roll(6)),
+	}
+	if c.State > waitroom.Draining+1 {
+		c.State = waitroom.Open
+	}
+	if property.OneIn(x.Dice, 4) {
+		c.Reason = "why not"
+	}
+	return x.setTo(m, c)
+}
+
+// announce sends or withdraws a message, at times together with another change.
+func (x *Run) announce() error {
+	no, m := x.room()
+	c := &waitroom.Set{Room: no, Announce: true, Message: property.Pick(x.Dice, "", "the stalls are sold out", strings.Repeat("x", 500), strings.Repeat("x", 501))}
+	if property.OneIn(x.Dice, 4) {
+		c.Mask, c.MaxActive = waitroom.SetMaxActive, property.Pick[uint32](x.Dice, 0, 9, 40)
+	}
+	return x.setTo(m, c)
+}
+
+func (x *Run) setTo(m *Model, c *waitroom.Set) error {
+	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Set(x.now, c) })
+	want := waitroom.ErrUnknownRoom
+	if m != nil {
+		want = m.Set(x.now, c)
+	}
+	return sameErrors(a, b, want, "%+v", c)
+}

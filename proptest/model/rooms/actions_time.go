@@ -1,0 +1,193 @@
+package rooms
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// wait lets time pass: not at all, a little, until about the moment when something is due, or hours.
+func (x *Run) wait() error {
+	to := x.now
+	switch x.Roll(16) {
+	case 0:
+		to += 3_600_000 * int64(1+x.Roll(30))
+	case 1:
+		to += 59_800 + int64(x.Roll(400))
+	case 2, 3, 4, 5:
+		to = x.moment() + int64(x.Roll(3)) - 1
+	case 6, 7, 8:
+		to += int64(x.Roll(5_000))
+	default:
+		to += int64(x.Roll(300))
+	}
+	x.now = max(x.now, to)
+	return nil
+}
+
+// moment returns one of the next three times at which a deadline ends, a room opens, or an admission is a
+// minute old.
+func (x *Run) moment() int64 {
+	var at []int64
+	for _, m := range x.models {
+		at = append(at, m.Cfg.OpensAt)
+		for _, t := range m.Tickets {
+			at = append(at, t.Deadline)
+		}
+		for _, t := range m.Admissions {
+			at = append(at, t+60_000)
+		}
+	}
+	at = slices.DeleteFunc(at, func(t int64) bool { return t < x.now })
+	if len(at) == 0 {
+		return x.now
+	}
+	slices.Sort(at)
+	return at[x.Roll(min(3, len(at)))]
+}
+
+func (x *Run) step() error { return x.stepBy(property.Pick(x.Dice, 1, 1, 2, 5, 30, 200)) }
+
+// stepBy does what is due. The model learns from the waiting rooms how far the draw is, and checks that it
+// advances.
+func (x *Run) stepBy(limit int) error {
+	type result struct {
+		admitted uint32
+		more     bool
+	}
+	a, b := both(x, func(rs *waitroom.Rooms) result { n, more := rs.Step(x.now, limit); return result{n, more} })
+	want := result{}
+	for i, m := range x.models {
+		drawing := m.Phase == waitroom.Drawing
+		want.admitted += uint32(m.Step(x.now, limit, max(m.Drawn, x.countDrawn(m))))
+		want.more = want.more || m.due(x.now)
+		if drawing {
+			x.steps[i]++
+		}
+		if m.Phase == waitroom.Drawing && x.steps[i] > 2*len(m.Tickets)+2 {
+			return fmt.Errorf("the draw does not end: after %d steps only %d of %d have a place", x.steps[i], m.Drawn, len(m.Order))
+		}
+	}
+	if a.admitted != want.admitted || b.admitted != want.admitted || want.more && !(a.more && b.more) {
+		return fmt.Errorf("%d admitted, on the replica %d; more is due: %v, on the replica %v; model %v", a.admitted, b.admitted, a.more, b.more, want)
+	}
+	return nil
+}
+
+// countDrawn returns how many participants of the draw have a place.
+func (x *Run) countDrawn(m *Model) (n int) {
+	r := x.rooms.Room(m.No)
+	// Holders that were just listed are not in the model's list before its draw begins.
+	for i := uint32(1); ; i++ {
+		t, ok := r.Ticket(i, x.now)
+		if !ok {
+			return n
+		}
+		if t.Place > 0 && (m.DrawAt == 0 && t.State == waitroom.InLobby || slices.Contains(m.Listed, i)) {
+			n++
+		}
+	}
+}
+
+// runUntilIdle does everything that is due. That must end, and then nobody else can be admitted.
+func (x *Run) runUntilIdle() error {
+	for range 2000 {
+		if !x.rooms.Due(x.now) && !x.replica.Due(x.now) {
+			for _, m := range x.models {
+				if m.due(x.now) {
+					return fmt.Errorf("nothing is due, but in the model something is due in room %s", m.ID)
+				}
+			}
+			return nil
+		}
+		if err := x.stepBy(50); err != nil {
+			return err
+		}
+		if err := x.Verify(); err != nil {
+			return err
+		}
+	}
+	return errors.New("after 2000 steps something is still due")
+}
+
+// crash restores the waiting rooms or the replica from a snapshot.
+func (x *Run) crash() error {
+	at := &x.replica
+	if x.Roll(3) == 0 {
+		at = &x.rooms
+	}
+	b, err := snapshotOf(*at)
+	if err != nil {
+		return err
+	}
+	sum := (*at).Digest()
+	in := bytes.NewReader(append(slices.Clone(b), "behind it"...))
+	if *at, err = waitroom.Restore(in, x.stock, nil, nil); err != nil {
+		return err
+	}
+	again, err := snapshotOf(*at)
+	if err == nil && (!bytes.Equal(again, b) || (*at).Digest() != sum || in.Len() != len("behind it")) {
+		err = fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(b), in.Len())
+	}
+	return err
+}
+
+// crashInDraw crashes if a draw is in progress.
+func (x *Run) crashInDraw() error {
+	for _, m := range x.models {
+		if m.Phase == waitroom.Drawing {
+			return x.crash()
+		}
+	}
+	return nil
+}
+
+func (x *Run) freeze() error { return x.Keep(x.rooms.Freeze(), x.rooms.Freeze()) }
+
+// restore either makes a backup, or returns to the last one and begins a new era.
+func (x *Run) restore() error {
+	if x.saved == nil || x.Roll(4) > 0 {
+		b, err := snapshotOf(x.rooms)
+		x.saved = &backup{bytes: b, now: x.now}
+		for _, m := range x.models {
+			x.saved.m = append(x.saved.m, m.clone(x.stock))
+		}
+		return err
+	}
+	x.eras++
+	before := x.epochs()
+	x.models, x.now, x.watch, x.steps = nil, max(x.now, x.saved.now), watch{}, make([]int, len(x.saved.m))
+	for _, at := range []**waitroom.Rooms{&x.rooms, &x.replica} {
+		rs, err := waitroom.Restore(bytes.NewReader(x.saved.bytes), x.stock, nil, nil)
+		if err == nil {
+			err = rs.BeginEra([32]byte{byte(x.eras), 1})
+		}
+		if err != nil {
+			return err
+		}
+		*at = rs
+	}
+	for _, m := range x.saved.m {
+		m = m.clone(x.stock)
+		m.Eras = append(m.Eras, uint32(len(m.Tickets)+1))
+		x.models = append(x.models, m)
+	}
+	for epoch := range x.epochs() {
+		if before[epoch] {
+			return fmt.Errorf("a restore must give every room a new epoch, but one still has %x", epoch)
+		}
+	}
+	return nil
+}
+
+func (x *Run) epochs() map[[16]byte]bool {
+	all := map[[16]byte]bool{}
+	for no := range uint32(x.rooms.Len()) {
+		all[x.rooms.Room(no).Info(x.now).Epoch] = true
+	}
+	return all
+}

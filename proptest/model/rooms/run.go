@@ -1,0 +1,144 @@
+package rooms
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// Run has the waiting rooms of a group, a replica that gets the same commands and crashes at other times, and
+// their models. Every action changes all of them, and returns an error that says how they differ.
+type Run struct {
+	property.Dice
+	property.Freezer
+	stock   *Stock
+	rooms   *waitroom.Rooms
+	replica *waitroom.Rooms
+	models  []*Model
+	now     int64
+
+	holds uint32 // number of holds made so far
+	steps []int  // number of steps in the draw of each room
+	watch watch
+	due   [2]cachedDue
+	saved *backup
+	eras  int
+}
+
+// backup has the waiting rooms at one moment. Later changes may be lost.
+type backup struct {
+	bytes []byte
+	m     []*Model
+	now   int64
+}
+
+// Numbers of the rooms' events: from 0 the nights of a series, from singleEvent single events.
+const (
+	singleEvent  = 10
+	startTime    = int64(1_700_000_000_000)
+	seriesNights = 4
+)
+
+// NewRun creates a waiting room for a series of one to four nights, and often one for a single event.
+func NewRun(d property.Dice) (*Run, error) {
+	stock := NewStock()
+	x := &Run{Dice: d, stock: stock, now: startTime, rooms: waitroom.New(stock), replica: waitroom.New(stock)}
+	c := x.randomRoom("series/run", 0)
+	for night := range uint32(1 + x.Roll(seriesNights)) {
+		n := *c
+		n.Event = night
+		if err := x.open(&n); err != nil {
+			return x, err
+		}
+	}
+	if x.Roll(2) == 0 {
+		return x, nil
+	}
+	return x, x.open(x.randomRoom("event/one", singleEvent))
+}
+
+// randomRoom returns a waiting room with random and partly extreme settings.
+func (x *Run) randomRoom(id string, event uint32) *waitroom.OpenRoom {
+	c := &waitroom.OpenRoom{ID: id, Event: event, Secret: [32]byte{7}, Epoch: [16]byte{1, byte(event)}}
+	binary.LittleEndian.PutUint32(c.Seed[3:], uint32(x.Roll(1<<16)))
+	c.Config = waitroom.Config{
+		MaxActive: property.Pick[uint32](x.Dice, 1, 3, 8, 30, 1000), NewPerMinute: property.Pick[uint32](x.Dice, 1, 7, 60, 61, 600, 6000),
+		FirstUse: property.Pick[int64](x.Dice, 1, 900, 5_000, 120_000), Session: property.Pick[int64](x.Dice, 1, 2_000, 20_000, 600_000),
+		OpensAt: property.Pick[int64](x.Dice, 0, startTime, startTime+500, startTime+20_000), Lobby: x.Roll(4) > 0, Auto: x.Roll(2) == 0, Invited: x.Roll(4) == 3,
+	}
+	for _, name := range []string{"gold", "platinum", "vip"}[:x.Roll(4)] {
+		ratio := property.Pick(x.Dice, [2]uint16{1, 1}, [2]uint16{3, 1}, [2]uint16{2, 3}, [2]uint16{7, 5}, [2]uint16{13, 4}, [2]uint16{1000, 1}, [2]uint16{1, 1000})
+		c.Config.Tiers = append(c.Config.Tiers, waitroom.Tier{Name: name, General: ratio[0], Lane: ratio[1]})
+	}
+	return c
+}
+
+func (x *Run) open(c *waitroom.OpenRoom) error {
+	no, err := x.rooms.Open(x.now, c)
+	no2, err2 := x.replica.Open(x.now, c)
+	want, wantErr := x.openModel(c)
+	if no != want || no2 != want || err != wantErr || err2 != wantErr {
+		return fmt.Errorf("opening room %s for event %d returned room %d (error: %v), on the replica %d (%v), model %d (%v)", c.ID, c.Event, no, err, no2, err2, want, wantErr)
+	}
+	return nil
+}
+
+func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
+	for _, m := range x.models {
+		for _, e := range m.Events {
+			if e == c.Event && m.ID == c.ID {
+				return m.No, nil
+			} else if e == c.Event {
+				return 0, waitroom.ErrBadRequest
+			}
+		}
+	}
+	for _, m := range x.models {
+		if m.ID == c.ID {
+			if len(m.Events) == waitroom.MaxNights {
+				return 0, waitroom.ErrTooManyNights
+			}
+			m.Events = append(m.Events, c.Event)
+			return m.No, nil
+		}
+	}
+	if c.ID == "" || c.Config.MaxActive == 0 {
+		return 0, waitroom.ErrBadRequest
+	}
+	x.models = append(x.models, newModelRoom(uint32(len(x.models)), x.stock, x.now, c))
+	x.steps = append(x.steps, 0)
+	return uint32(len(x.models) - 1), nil
+}
+
+// both runs a command on the rooms and on the replica.
+func both[T any](x *Run, do func(*waitroom.Rooms) T) (a, b T) { return do(x.rooms), do(x.replica) }
+
+// room returns the number of a waiting room, now and then of one that does not exist.
+func (x *Run) room() (uint32, *Model) {
+	no := x.Roll(len(x.models))
+	if x.Roll(40) == 39 {
+		return uint32(len(x.models) + no), nil
+	}
+	return uint32(no), x.models[no]
+}
+
+func snapshotOf(rs *waitroom.Rooms) ([]byte, error) { return property.Snapshot(rs.Freeze()) }
+
+// Verify compares everything that can be read.
+func (x *Run) Verify() error {
+	if a, b := x.rooms.Digest(), x.replica.Digest(); a != b {
+		return fmt.Errorf("the rooms and their replica must have the same digest, but have %016x and %016x", a, b)
+	}
+	for i, rs := range []*waitroom.Rooms{x.rooms, x.replica} {
+		if err := rs.Check(); err != nil {
+			return fmt.Errorf("copy %d fails its own check: %w", i, err)
+		}
+		if err := errors.Join(x.compare(rs), x.due[i].check(x, rs)); err != nil {
+			return fmt.Errorf("copy %d: %w", i, err)
+		}
+	}
+	return x.watch.check(x)
+}

@@ -1,0 +1,160 @@
+package seats
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+)
+
+func load(snapshot []byte) (*shard.State, error) {
+	return shard.Restore(bytes.NewReader(snapshot), nil, 0)
+}
+
+// backup is the state at one moment. Later changes may be lost.
+type backup struct {
+	bytes []byte
+	m     *Model
+	now   int64
+}
+
+// tokensGiven has the highest fencing tokens ever given, by event id, including those that a restore has
+// lost.
+type tokensGiven struct {
+	highest map[string]uint64
+	floor   map[string]uint64 // highest, at the last restore
+}
+
+const (
+	// newSlot is the least time in ms between two restores of the same backup.
+	newSlot = 20 * 60 * 1000
+	slot0   = int64(1_767_225_600_000) // 2026-01-01
+)
+
+// restore either makes a backup, or returns to the last one and begins a new era.
+func (x *Run) restore() error {
+	if x.highest == nil {
+		return nil
+	}
+	if x.saved == nil || x.Roll(5) > 0 {
+		b, err := property.Snapshot(x.state.Freeze())
+		x.saved = &backup{b, x.m.clone(), x.now}
+		return err
+	}
+	x.restores++
+	seed := [32]byte{9}
+	binary.LittleEndian.PutUint64(seed[1:], uint64(x.restores))
+	at := slot0 + int64(1<<20+x.restores)*newSlot // beyond the highest base of a new event
+	epochs := x.epochs()
+	s, err := load(x.saved.bytes)
+	if err == nil {
+		err = s.BeginEra(seed, at)
+	}
+	if err != nil {
+		return err
+	}
+	x.state, x.m, x.now = s, x.saved.m.clone(), x.saved.now
+	for _, e := range x.m.Events {
+		e.restored(at)
+	}
+	for epoch, id := range x.epochs() {
+		if _, old := epochs[epoch]; old {
+			return fmt.Errorf("a restore must give every event a new epoch, but event %s has an old one", id)
+		}
+	}
+	x.raiseFloor()
+	return x.newEra()
+}
+
+func (x *Run) epochs() map[[16]byte]string {
+	all := make(map[[16]byte]string)
+	s := x.state
+	for no := range uint32(s.Events()) {
+		all[s.Event(no).Epoch()] = s.Event(no).ID()
+	}
+	return all
+}
+
+// restored begins a new era. Its tokens are higher than those of all earlier holds, including lost ones,
+// and than those of other restores of the same backup.
+func (e *ModelEvent) restored(at int64) {
+	base := max(e.base()+1<<32, uint64((at-slot0)/newSlot)<<32)
+	e.Eras = append(e.Eras[:len(e.Eras):len(e.Eras)], ModelEra{len(e.Holds), base})
+}
+
+// raiseFloor sets the lowest allowed tokens after a restore. It skips events that the restore has lost:
+// whoever creates them again must choose their first tokens.
+func (x *Run) raiseFloor() {
+	x.floor = make(map[string]uint64)
+	for _, e := range x.m.Events {
+		if top, ok := x.highest[e.Create.ID]; ok {
+			x.floor[e.Create.ID] = top
+		}
+	}
+}
+
+// holds returns the number of holds ever made.
+func (m *Model) holds() (n int) {
+	for _, e := range m.Events {
+		n += len(e.Holds)
+	}
+	return n
+}
+
+// checkTokens checks that every new grant has a higher token than all grants before the last restore.
+func (x *Run) checkTokens(op Op, out *shard.Result) error {
+	if out.Err != nil || out.Replayed || x.highest == nil {
+		return nil
+	}
+	switch c := op.(type) {
+	case *shard.Hold:
+		return x.checkToken(out.Event, out.Token)
+	case *shard.Settle:
+		if x.m.holds() > x.holdsBefore {
+			e := x.m.Events[out.Event]
+			return x.checkToken(out.Event, e.token(uint32(len(e.Holds))))
+		}
+	case *shard.Claim:
+		for _, g := range out.Granted {
+			if err := x.checkToken(g.Event, g.Token); err != nil && c.Txn == (shard.Txn{}) {
+				return err // a bundle's token may have been given before the restore
+			}
+		}
+	}
+	return nil
+}
+
+func (x *Run) checkToken(event uint32, token uint64) error {
+	id := x.m.Events[event].Create.ID
+	x.highest[id] = max(x.highest[id], token)
+	if token <= x.floor[id] {
+		return fmt.Errorf("event %s: a new hold has fencing token %d, which is not higher than those before the last restore (up to %d)", id, token, x.floor[id])
+	}
+	return nil
+}
+
+// reload restores a snapshot, and checks that the digest and the bytes stay the same.
+func (x *Run) reload() error {
+	digest := x.state.Digest()
+	before, err := property.Snapshot(x.state.Freeze())
+	if err != nil {
+		return err
+	}
+	if x.state, err = load(before); err != nil {
+		return err
+	}
+	if got := x.state.Digest(); got != digest {
+		return fmt.Errorf("a restored snapshot must have the digest %016x, but has %016x", digest, got)
+	}
+	after, err := property.Snapshot(x.state.Freeze())
+	if err == nil && !bytes.Equal(before, after) {
+		err = errors.New("a restored state must write the snapshot that it was read from, but its bytes differ")
+	}
+	return err
+}
+
+// freeze takes a snapshot that is written later.
+func (x *Run) freeze() error { return x.Keep(x.state.Freeze(), x.state.Freeze()) }

@@ -1,0 +1,180 @@
+package seats
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+)
+
+// BundleRun has several shard groups, each with its own clock and its own model, and holds over them. A
+// coordinator makes one step at a time, and may crash between any two. Its commands may arrive twice, late,
+// or after its crash. A driver finishes what is left, as the leader of a group does.
+type BundleRun struct {
+	property.Dice
+	runs         []*Run // group n is runs[n-1]
+	coordinators []*coordinator
+	delayed      []pendingCommand
+	made         int            // number of coordinators so far
+	tally        map[string]int // counts what has occurred
+
+	accounts map[checkoutKey]*providerAccount // at the provider
+}
+
+// pendingCommand is a command on its way to a group.
+type pendingCommand struct {
+	to uint16
+	op Op
+}
+
+// NewBundleRun creates two or three groups with one or two events each.
+func NewBundleRun(d property.Dice) (*BundleRun, error) {
+	x := &BundleRun{Dice: d, tally: map[string]int{}, accounts: map[checkoutKey]*providerAccount{}}
+	for range 2 + d.Roll(2) {
+		r, err := NewGroup(d, int64(d.Roll(3))*700, 1+d.Roll(2))
+		if err != nil {
+			return nil, err
+		}
+		x.runs = append(x.runs, r)
+	}
+	return x, nil
+}
+
+func (x *BundleRun) state(group uint16) *shard.State { return x.runs[group-1].State() }
+
+// send sends a command to a group. The command may be lost and arrive later, or arrive now and once more
+// later. answered is false if the sender does not know the result.
+func (x *BundleRun) send(to uint16, op Op) (out shard.Result, answered bool, err error) {
+	switch x.Roll(14) {
+	case 0:
+		x.delayed = append(x.delayed, pendingCommand{to, op})
+		return out, false, nil
+	case 1:
+		x.delayed = append(x.delayed, pendingCommand{to, op})
+	case 2:
+		return out, false, x.runs[to-1].Do(op) // the command arrived, but its result was lost
+	}
+	return x.sendReliably(to, op)
+}
+
+// sendReliably sends a command to a group and returns its result, without failures.
+func (x *BundleRun) sendReliably(to uint16, op Op) (out shard.Result, answered bool, err error) {
+	err = x.runs[to-1].Do(op)
+	return x.runs[to-1].Last(), true, err
+}
+
+// deliver lets one of the delayed commands arrive.
+func (x *BundleRun) deliver() error {
+	if len(x.delayed) == 0 {
+		return nil
+	}
+	i := x.Roll(len(x.delayed))
+	l := x.delayed[i]
+	if x.Roll(3) > 0 { // otherwise it arrives once more later
+		x.delayed = slices.Delete(x.delayed, i, i+1)
+	}
+	x.tally["late "+CommandName(l.op)]++
+	return x.runs[l.to-1].Do(l.op)
+}
+
+// Step makes a random step, and checks what must hold at any time.
+func (x *BundleRun) Step() error {
+	r := x.runs[x.Roll(len(x.runs))]
+	var err error
+	switch x.Roll(21) {
+	case 16, 17, 18:
+		err = x.collect()
+	case 0:
+		err = x.start()
+	case 1, 2, 3, 4, 5, 6:
+		err = x.coordinate()
+	case 7, 8:
+		err = x.drive()
+	case 9:
+		err = x.deliver()
+	case 10, 11, 19, 20:
+		err = x.useHold()
+	case 12:
+		err = r.Wait()
+	default:
+		name := property.Pick(x.Dice, groupActions...)
+		if err = r.Actions()[name](); err != nil {
+			err = fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	if err == nil {
+		err = r.Verify()
+	}
+	if err == nil {
+		err = x.Check()
+	}
+	return err
+}
+
+// groupActions lists the actions that concern a single group.
+var groupActions = []string{
+	"claim", "claim", "choose", "choose", "extend", "release", "book", "pay", "pay again", "cancel", "trim", "deliver", "block", "allot", "expire", "sweep", "time",
+	"clock back", "retry", "reload", "reload", "freeze", "thaw", "grind", "grind bundles",
+}
+
+// useHold does what the holder of a complete hold may do: extend it, pay for it, release it, or cancel the
+// booking.
+func (x *BundleRun) useHold() error {
+	home := uint16(1 + x.Roll(len(x.runs)))
+	s := x.state(home)
+	r := x.runs[home-1]
+	var standing []*ModelBundle
+	for _, b := range r.Model().Bundles {
+		if b.FirstHold() != nil && (b.State != shard.BundleEnded || property.OneIn(x.Dice, 16)) {
+			standing = append(standing, b)
+		}
+	}
+	if len(standing) == 0 {
+		return nil
+	}
+	b := standing[len(standing)-1-x.Roll(min(3, len(standing)))]
+	p := b.Parts[0]
+	token := s.Event(p.Event).Token(p.Part.Hold)
+	var amounts []int64
+	for i := range b.Parts {
+		amounts = append(amounts, int64(100+i))
+	}
+	switch x.Roll(10) {
+	case 0:
+		return r.Do(&shard.Extend{Event: p.Event, Hold: p.Part.Hold, Token: token, TTL: r.TTL()})
+	case 1:
+		return r.Do(&shard.Release{Event: p.Event, Hold: p.Part.Hold, Token: token})
+	case 2:
+		return r.Do(&shard.Cancel{Event: p.Event, Booking: p.Booking})
+	case 3:
+		return r.Do(&shard.CancelSeats{Event: p.Event, Booking: p.Booking})
+	case 4, 5, 6:
+		return r.Do(x.payFor(p, token, amounts))
+	}
+	return r.Do(&shard.Book{
+		Event: p.Event, Hold: p.Part.Hold, Token: token, Amount: amounts[0], Parts: amounts,
+		Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("pay_1"),
+	})
+}
+
+// payFor returns the payment for all parts of a hold.
+func (x *BundleRun) payFor(p ModelPart, token uint64, amounts []int64) Op {
+	c := &shard.Pay{
+		Event: p.Event, Hold: p.Part.Hold, Token: token, Parts: amounts, Currency: Euros, Method: []byte("sandbox"), Grace: property.Pick[int64](x.Dice, 0, 900, 30_000),
+	}
+	for _, a := range amounts {
+		c.Amount += a
+	}
+	return c
+}
+
+// playBundles creates groups, makes a number of steps, and checks that everything can be finished. It returns the
+// counts of what has occurred.
+func playBundles(d property.Dice, steps int) (property.Tally, error) {
+	x, err := NewBundleRun(d)
+	if err != nil {
+		return nil, err
+	}
+	return x.tally, property.Play(steps, x.Step, x.Finish)
+}

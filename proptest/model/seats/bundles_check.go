@@ -1,0 +1,150 @@
+package seats
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// allowedStates lists the allowed states of a bundle in another group, by its state in the home group. The other
+// group may be behind, but never ahead.
+var allowedStates = map[shard.BundleState][]shard.BundleState{
+	shard.BundleOpen:      {shard.BundleOpen},
+	shard.BundleHeld:      {shard.BundleOpen, shard.BundleHeld},
+	shard.BundleBooked:    {shard.BundleOpen, shard.BundleHeld, shard.BundleBooked},
+	shard.BundleEnded:     {shard.BundleOpen, shard.BundleHeld, shard.BundleEnded},
+	shard.BundleCancelled: {shard.BundleOpen, shard.BundleHeld, shard.BundleBooked, shard.BundleEnded, shard.BundleCancelled},
+}
+
+// bundlesOf returns all bundles that a group knows.
+func (x *BundleRun) bundlesOf(group uint16) (list []shard.BundleInfo) {
+	for n := range len(x.runs[group-1].Model().Bundles) {
+		if b, ok := x.state(group).Bundle(uint32(n + 1)); ok {
+			list = append(list, b)
+		}
+	}
+	return list
+}
+
+// Check tests what must hold at any time: no group is ahead of a bundle's home group, and all parts of a
+// complete bundle are held or booked in every group.
+func (x *BundleRun) Check() error {
+	for i := range x.runs {
+		group := uint16(i + 1)
+		for _, b := range x.bundlesOf(group) {
+			var err error
+			if b.Home == 0 {
+				err = x.checkHome(group, b)
+			} else {
+				err = x.checkGuest(b)
+			}
+			if err != nil {
+				return fmt.Errorf("group %d: %+v: %w", group, b, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (x *BundleRun) checkGuest(b shard.BundleInfo) error {
+	home, ok := x.state(b.Home).Bundle(b.At)
+	if !ok {
+		home.State = shard.BundleEnded // it has ended and was forgotten
+	}
+	if !slices.Contains(allowedStates[home.State], b.State) {
+		return fmt.Errorf("at home it is in state %d", home.State)
+	}
+	return nil
+}
+
+func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
+	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
+		return nil
+	}
+	for _, p := range b.Parts {
+		at := p.Group
+		if at == 0 {
+			at = group
+		}
+		h, ok := x.state(at).Event(p.Event).HoldInfo(p.Hold)
+		if p.Group != 0 {
+			if j, joined := x.state(at).JoinedBundle(shard.Txn{Home: group, Bundle: b.Number}); !joined || ok && h.Bundle != j.Number {
+				return fmt.Errorf("its part %+v is missing in that group, which has %+v", p, j)
+			}
+		}
+		booked := !ok || h.State == inventory.HoldBooked // the hold is forgotten, but a booking stays
+		if !booked && h.State != inventory.HoldHeld || booked && b.State == shard.BundleHeld {
+			return fmt.Errorf("all parts of a complete bundle must be held or booked, but the hold of %+v is %+v", p, h)
+		}
+	}
+	return nil
+}
+
+// checkAgreed tests what must hold once all groups have been told: the parts of each bundle have the same
+// state.
+func (x *BundleRun) checkAgreed() error {
+	for i := range x.runs {
+		for _, b := range x.bundlesOf(uint16(i + 1)) {
+			if err := x.checkTold(b); err != nil {
+				return fmt.Errorf("after all groups were told, group %d: %+v: %w", i+1, b, err)
+			}
+		}
+	}
+	return x.Check()
+}
+
+func (x *BundleRun) checkTold(b shard.BundleInfo) error {
+	if b.State == shard.BundleOpen || len(b.Pending) > 0 {
+		return fmt.Errorf("the driver has not finished this bundle")
+	}
+	x.tally[fmt.Sprintf("ended as %d", b.State)]++
+	if b.Home == 0 {
+		return nil
+	}
+	home, ok := x.state(b.Home).Bundle(b.At)
+	if !ok {
+		home.State = shard.BundleEnded
+	}
+	alike := home.State == b.State || home.State == shard.BundleCancelled && b.State == shard.BundleEnded
+	if !alike {
+		return fmt.Errorf("at home it is in state %d", home.State)
+	}
+	if b.State == shard.BundleBooked {
+		return x.checkPrices(home, b)
+	}
+	return nil
+}
+
+// checkPrices checks that the prices of another group's bookings are those that were paid in the home
+// group.
+func (x *BundleRun) checkPrices(home, guest shard.BundleInfo) error {
+	for _, p := range guest.Parts {
+		ok := slices.ContainsFunc(home.Parts, func(q shard.Part) bool {
+			return q.Group != 0 && q.Event == p.Event && q.Hold == p.Hold && q.Amount == p.Amount
+		})
+		if !ok {
+			return fmt.Errorf("the price of %+v differs from what was paid in the home group: %+v", p, home.Parts)
+		}
+	}
+	return nil
+}
+
+// checkNothingHeld checks that no seat is held after the end of all holds.
+func (x *BundleRun) checkNothingHeld() error {
+	for i, r := range x.runs {
+		s := r.State()
+		for no := range uint32(s.Events()) {
+			e := s.Event(no)
+			held := e.Counts().Held
+			for a := range e.Areas() {
+				held += e.Area(a).Held
+			}
+			if held > 0 {
+				return fmt.Errorf("no seat may be held after all holds have ended, but group %d, event %d has %d", i+1, no, held)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,216 @@
+package seats
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// coordinator makes one hold over several groups, one command a step: begin in the home group, prepare in
+// all groups in ascending order, commit or give up, and tell the other groups.
+type coordinator struct {
+	home   uint16
+	send   sender
+	begin  *shard.Begin
+	wanted []wanted // by group, ascending
+	claim  shard.Claim
+	bundle uint32
+	parts  []shard.Part // prepared parts, those of the home group first
+	next   int          // index of the next group to prepare
+	failed bool
+	unsent []pendingCommand // commands that still have to be sent and acknowledged
+	step   coordinatorStep
+}
+
+type wanted struct {
+	group uint16
+	items []inventory.Item
+}
+
+type coordinatorStep int
+
+const (
+	stepBegin coordinatorStep = iota
+	stepPrepare
+	stepDecide
+	stepTell
+)
+
+// start begins a hold over at least two groups.
+func (x *BundleRun) start() error {
+	if len(x.coordinators) >= 3 {
+		return nil
+	}
+	x.made++
+	c := &coordinator{home: uint16(1 + x.Roll(len(x.runs))), send: x.send}
+	home := x.runs[c.home-1]
+	c.begin = &shard.Begin{Wait: 1 + int64(x.Roll(4_000)), Key: inventory.Key{Hash: [16]byte{7, byte(x.made), byte(x.made >> 8)}}}
+	if property.OneIn(x.Dice, 5) {
+		c.begin.Key = inventory.Key{}
+	}
+	c.claim = shard.Claim{TTL: home.TTL(), Holder: home.Holder(), Admitted: home.Admitted(), Lease: property.OneIn(x.Dice, 6)}
+	for i, r := range x.runs {
+		group := uint16(i + 1)
+		if group != c.home && len(x.runs) > 2 && x.Roll(3) == 0 {
+			continue
+		}
+		w := wanted{group: group}
+		for no, e := range r.Model().Events {
+			if no == 0 || x.Roll(2) == 0 {
+				w.items = append(w.items, inventory.Item{Event: uint32(no), Seats: r.Places(e, 2)})
+			}
+		}
+		c.wanted = append(c.wanted, w)
+		if group != c.home {
+			c.begin.Groups = append(c.begin.Groups, group)
+		}
+	}
+	x.coordinators = append(x.coordinators, c)
+	return nil
+}
+
+// coordinate lets one coordinator make its next step. It may crash before or after the step.
+func (x *BundleRun) coordinate() error {
+	if len(x.coordinators) == 0 {
+		return x.start()
+	}
+	i := x.Roll(len(x.coordinators))
+	c := x.coordinators[i]
+	done, err := x.advance(c)
+	if err != nil {
+		return fmt.Errorf("coordinator of bundle %d with home group %d, step %d: %w", c.bundle, c.home, c.step, err)
+	}
+	if dies := property.OneIn(x.Dice, 12); done || dies {
+		x.coordinators = slices.Delete(x.coordinators, i, i+1)
+		if dies && !done {
+			x.tally[fmt.Sprintf("died at step %d", c.step)]++
+		}
+		if dies && x.Roll(2) == 0 { // the caller may retry the request with the same key
+			x.coordinators = append(x.coordinators, &coordinator{home: c.home, send: c.send, begin: c.begin, claim: c.claim, wanted: c.wanted})
+		}
+	}
+	return nil
+}
+
+// advance sends one command. Without a result, it sends the command again next time.
+func (x *BundleRun) advance(c *coordinator) (done bool, err error) {
+	switch c.step {
+	case stepBegin:
+		out, ok, err := c.send(c.home, c.begin)
+		if ok {
+			c.bundle, c.step = out.Number, stepPrepare
+			done = out.Err != nil || out.Bundle != shard.BundleOpen // or it was decided before
+		}
+		return done, err
+	case stepPrepare:
+		return false, x.prepare(c)
+	case stepDecide:
+		return false, x.decide(c)
+	}
+	return x.tellNext(c)
+}
+
+func (x *BundleRun) prepare(c *coordinator) error {
+	w := c.wanted[c.next]
+	claim := c.claim
+	claim.Items, claim.Txn = w.items, shard.Txn{Home: c.home, Bundle: c.bundle}
+	if w.group == c.home {
+		claim.Txn.Home = 0
+	}
+	out, ok, err := c.send(w.group, &claim)
+	if err != nil || !ok {
+		return err
+	}
+	if out.Err != nil {
+		x.tally["prepare refused"]++
+		c.failed, c.step = true, stepDecide
+		return nil
+	}
+	var parts []shard.Part
+	for _, g := range out.Granted {
+		p := shard.Part{Group: w.group, Event: g.Event, Hold: g.Hold}
+		if w.group == c.home {
+			p.Group = 0
+		}
+		parts = append(parts, p)
+	}
+	if w.group == c.home {
+		c.parts = append(parts, c.parts...)
+	} else {
+		c.parts = append(c.parts, parts...)
+	}
+	if c.next++; c.next == len(c.wanted) {
+		c.step = stepDecide
+	}
+	return nil
+}
+
+func (x *BundleRun) decide(c *coordinator) error {
+	d := &shard.Decide{Bundle: c.bundle, Commit: !c.failed, TTL: c.claim.TTL, Parts: c.parts}
+	out, ok, err := c.send(c.home, d)
+	if err != nil || !ok {
+		return err
+	}
+	switch {
+	case out.Err == inventory.ErrIdempotencyFull:
+		c.failed = true // there is no room for the key's result, so give up
+		return nil
+	case out.Err == shard.ErrBundleEnded:
+		x.tally["commit too late"]++
+	case out.Err != nil:
+		return fmt.Errorf("commit: %w", out.Err)
+	default:
+		x.tally[fmt.Sprintf("decided %d", out.Bundle)]++
+	}
+	c.step = stepTell
+	for _, g := range c.begin.Groups {
+		c.unsent = append(c.unsent, x.stateCommand(c.home, c.bundle, g))
+	}
+	return nil
+}
+
+// stateCommand returns the command that tells a group the present state of a bundle.
+func (x *BundleRun) stateCommand(home uint16, n uint32, group uint16) pendingCommand {
+	r := &shard.Resolve{Txn: shard.Txn{Home: home, Bundle: n}, State: shard.BundleEnded}
+	s := x.state(home)
+	b, ok := s.Bundle(n)
+	if !ok {
+		return pendingCommand{group, r} // forgotten, so it ended long ago
+	}
+	r.State = b.State
+	for _, p := range b.Parts {
+		if p.Group == group {
+			r.Parts = append(r.Parts, p)
+		}
+	}
+	if len(b.Parts) == 0 || b.Parts[0].Group != 0 {
+		return pendingCommand{group, r}
+	}
+	first := b.Parts[0]
+	h, _ := s.Event(first.Event).HoldInfo(first.Hold)
+	r.Expired = h.State == inventory.HoldExpired
+	if k, ok := s.Event(first.Event).BookingInfo(first.Booking); ok {
+		r.Currency, r.Payment = k.Currency, []byte(k.Payment)
+	}
+	return pendingCommand{group, r}
+}
+
+// tellNext sends the next command to another group, and acknowledges it in the home group.
+func (x *BundleRun) tellNext(c *coordinator) (done bool, err error) {
+	if len(c.unsent) == 0 {
+		return true, nil
+	}
+	l := c.unsent[0]
+	_, ok, err := c.send(l.to, l.op)
+	if err != nil || !ok {
+		return false, err
+	}
+	c.unsent = c.unsent[1:]
+	if r, ok := l.op.(*shard.Resolve); ok {
+		c.unsent = append(c.unsent, pendingCommand{c.home, &shard.Ack{Bundle: c.bundle, Group: l.to, State: r.State}})
+	}
+	return len(c.unsent) == 0, nil
+}

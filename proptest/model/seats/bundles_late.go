@@ -1,0 +1,68 @@
+package seats
+
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// reserveAgain reserves the seats of a late payment in several groups again, and sets the result in the
+// provider's report. If send loses commands, it may give up on the way; then the report has no result.
+func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *shard.Settle, send sender) error {
+	old := x.runs[group-1].Model().Events[c.Event].Find(c.Hold)
+	if old == nil || old.Bundle == nil {
+		return nil
+	}
+	if old.Bundle.Forgotten {
+		report.Gone = true
+		return nil
+	}
+	for _, to := range old.Bundle.Pending { // in these groups the old holds are still held
+		if err := x.tellAndAck(group, old.Bundle.Number, to, x.sendReliably); err != nil {
+			return err
+		}
+	}
+	a := x.repeatHold(group, old, send)
+	for range 60 {
+		done, err := x.advance(a)
+		if err != nil {
+			return err
+		}
+		if done {
+			break
+		}
+	}
+	b, _ := x.state(group).Bundle(a.bundle)
+	switch {
+	case a.step != stepTell:
+		x.tally["late seats: gave up"]++
+	case b.State == shard.BundleHeld:
+		x.tally["late seats: reserved again"]++
+		report.Anew = a.parts[0].Hold
+	default:
+		x.tally["late seats: gone"]++
+		report.Gone = true
+	}
+	return nil
+}
+
+// repeatHold returns a coordinator for the same seats that a hold and its bundle had.
+func (x *BundleRun) repeatHold(home uint16, old *ModelHold, send sender) *coordinator {
+	a := &coordinator{home: home, send: send, begin: &shard.Begin{Wait: 4_000}}
+	a.claim = shard.Claim{TTL: 60_000, Holder: []byte(old.Holder), Admitted: true, Lease: old.Lease}
+	for i := range x.runs {
+		w := wanted{group: uint16(i + 1)}
+		for _, p := range old.Bundle.Parts {
+			if at := p.Group; at == w.group || at == 0 && w.group == home {
+				w.items = append(w.items, inventory.Item{Event: p.Event, Seats: x.runs[i].Model().Events[p.Event].Find(p.Part.Hold).Seats})
+			}
+		}
+		if len(w.items) == 0 {
+			continue
+		}
+		a.wanted = append(a.wanted, w)
+		if w.group != home {
+			a.begin.Groups = append(a.begin.Groups, w.group)
+		}
+	}
+	return a
+}

@@ -1,0 +1,199 @@
+package seats
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+)
+
+// providerAccount is the provider's state of one checkout. It gives the same result to a repeated call, because
+// calls have keys, and its results are true.
+type providerAccount struct {
+	outcome  shard.Report // answer to the charge; 0: never asked
+	amount   int64        // the amount that it charges
+	reserved bool
+	taken    bool // captured; the amount may be 0
+	captured int64
+	refunded int64
+	steps    map[int64]bool // keys of the refunds: the amount that was refunded before
+}
+
+type checkoutKey struct {
+	group    uint16
+	checkout uint32
+}
+
+// account returns the account of a checkout. A checkout created from an old booking was paid before.
+func (x *BundleRun) account(group uint16, c *shard.CheckoutInfo) *providerAccount {
+	at := checkoutKey{group, c.Number}
+	if x.accounts[at] == nil {
+		a := &providerAccount{amount: c.Amount, steps: map[int64]bool{}}
+		if !x.runs[group-1].Model().Checkouts[c.Number-1].Paid {
+			a.outcome, a.taken, a.captured, a.refunded = shard.ReportCaptured, true, c.Amount, c.Returned
+		}
+		x.accounts[at] = a
+	}
+	return x.accounts[at]
+}
+
+// collect handles one open checkout of a random group.
+func (x *BundleRun) collect() error {
+	group := uint16(1 + x.Roll(len(x.runs)))
+	open := slices.Collect(x.state(group).OpenCheckouts(0))
+	if len(open) == 0 || property.OneIn(x.Dice, 5) { // the provider does not answer
+		return nil
+	}
+	return x.callProvider(group, &open[x.Roll(len(open))], x.send)
+}
+
+// callProvider makes the provider's call that a checkout needs next, and sends the result to the group.
+func (x *BundleRun) callProvider(group uint16, c *shard.CheckoutInfo, send sender) error {
+	a := x.account(group, c)
+	report := &shard.Settle{Checkout: c.Number, Payment: []byte(fmt.Sprintf("pi_%d_%d", group, c.Number)), Step: c.Returned}
+	if c.Payment != "" {
+		report.Payment = []byte(c.Payment)
+	}
+	switch c.State {
+	case shard.CheckoutPaying:
+		report.Word = x.charge(a, c)
+		if r := x.runs[group-1]; property.OneIn(x.Dice, 10) { // the provider needs longer than the hold lasts
+			r.WaitUntil(c.Until)
+		}
+	case shard.CheckoutBooked:
+		report.Word = x.capture(a)
+	case shard.CheckoutLapsed:
+		if report.Word = a.outcome; !a.reserved && !a.taken {
+			report.Word = a.void()
+		}
+	case shard.CheckoutUnwinding:
+		report.Word = a.giveUp()
+	case shard.CheckoutRefunding:
+		report.Word = a.refund(c.Returned, c.Refunding)
+	}
+	report.Amount, report.Currency = a.amount, c.Currency
+	if c.State == shard.CheckoutLapsed && (a.reserved || a.taken) && a.amount == c.Amount {
+		if err := x.reserveAgain(group, c, report, send); err != nil {
+			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", c.Number, group, err)
+		}
+	}
+	x.tally[PairName(c.State, report.Word)]++
+	_, _, err := send(group, report)
+	return err
+}
+
+// charge returns the result of a payment, which never changes.
+func (x *BundleRun) charge(a *providerAccount, c *shard.CheckoutInfo) shard.Report {
+	if a.outcome != 0 {
+		return a.outcome
+	}
+	if property.OneIn(x.Dice, 12) {
+		a.amount++
+	}
+	switch x.Roll(8) {
+	case 0:
+		a.outcome = shard.ReportDeclined
+	case 1:
+		a.outcome = shard.ReportFailed
+	case 2:
+		a.outcome, a.taken, a.captured = shard.ReportCaptured, true, a.amount
+	default:
+		a.outcome, a.reserved = shard.ReportAuthorized, true
+	}
+	return a.outcome
+}
+
+// capture captures the reserved money. Now and then the reservation has ended.
+func (x *BundleRun) capture(a *providerAccount) shard.Report {
+	if !a.reserved && !a.taken {
+		return shard.ReportUncollected
+	}
+	if a.reserved && property.OneIn(x.Dice, 8) {
+		a.reserved = false
+		return shard.ReportUncollected
+	}
+	if a.reserved {
+		a.reserved, a.taken, a.captured, a.outcome = false, true, a.amount, shard.ReportCaptured
+	}
+	return shard.ReportCaptured
+}
+
+func (a *providerAccount) void() shard.Report {
+	a.outcome, a.reserved = shard.ReportVoided, false
+	return shard.ReportVoided
+}
+
+// giveUp returns all the money that the provider has.
+func (a *providerAccount) giveUp() shard.Report {
+	if !a.taken {
+		return a.void()
+	}
+	a.refunded = a.captured
+	return shard.ReportRefunded
+}
+
+func (a *providerAccount) refund(step, amount int64) shard.Report {
+	if !a.steps[step] {
+		a.steps[step] = true
+		a.refunded += amount
+	}
+	return shard.ReportRefunded
+}
+
+// finishCheckouts handles open checkouts until none is left. In its first rounds commands may be lost, in the
+// last ones none: a fuzzer's dice that are used up would otherwise lose every command.
+func (x *BundleRun) finishCheckouts() error {
+	for round := range 20 {
+		send := x.send
+		if round >= 10 {
+			send = x.sendReliably
+		}
+		left := 0
+		for i := range x.runs {
+			group := uint16(i + 1)
+			for _, c := range slices.Collect(x.state(group).OpenCheckouts(0)) {
+				left++
+				if err := x.callProvider(group, &c, send); err != nil {
+					return err
+				}
+			}
+		}
+		if left == 0 {
+			return nil
+		}
+	}
+	for i := range x.runs {
+		for c := range x.state(uint16(i + 1)).OpenCheckouts(0) {
+			return fmt.Errorf("after 20 rounds with the provider no checkout may be open, but group %d still has %+v; the provider has %+v", i+1, c, *x.account(uint16(i+1), &c))
+		}
+	}
+	return nil
+}
+
+// checkMoney checks the accounts when no checkout is open: the provider has exactly the price of the seats
+// that are booked with each checkout, and nothing is reserved.
+func (x *BundleRun) checkMoney() error {
+	for at, a := range x.accounts {
+		m := x.runs[at.group-1].Model()
+		k := m.Checkouts[at.checkout-1]
+		want := int64(0)
+		if k.Booking != 0 {
+			b := m.Events[k.Event].Bookings[k.Booking-1]
+			if b.Checkout != k.Number {
+				continue // another checkout has replaced it after it was forgotten
+			}
+			if !b.Cancelled {
+				want = k.Amount - k.Returned
+			}
+			if sum := b.Price(); sum != k.Amount {
+				return fmt.Errorf("group %d: the amount of a checkout must be the price of its bookings, but the bookings of %+v cost %d", at.group, *k, sum)
+			}
+		}
+		if a.reserved || a.captured-a.refunded != want {
+			return fmt.Errorf("group %d: for checkout %+v the provider has %+v, but it should have %d and nothing reserved", at.group, *k, *a, want)
+		}
+		x.tally[fmt.Sprintf("paid %d", k.State)]++
+	}
+	return nil
+}

@@ -1,0 +1,38 @@
+// Package seats compares the state machine of a shard group with a model of it.
+//
+// [Model] describes what the events of a group must be. It consists of lists and maps, follows the API's
+// contract, and answers every question by a search through everything.
+//
+// A [Run] has the real state machine and the model side by side. It gives both the same
+// random commands at the same times. After each command it compares the results and everything that can be
+// read: seats, counts, versions, packed maps, the changes since any version, holds, bookings, reasons and
+// due times. It also calls the state's own Check.
+//
+// Now and then a run loses everything since a backup and continues from there; no fencing token may then be
+// given twice. A simulated reader learns of checkouts only through notifications, and must still know all
+// of them.
+//
+//	TestShardAgainstModel          with rapid, which shrinks failures
+//	TestShardFromSeeds             longer runs, from seeds, whose commands must have every outcome
+//	TestBuyersAgainstModel         the same with buyers, and events that limit holds
+//	FuzzShard                      the same with a fuzzer, which follows code coverage
+//	TestTinyWorldEverySequence     2 seats, 3 buyers: every sequence of 4 moves
+//	TestTinyWorldEveryState        the same from every distinct situation, 8 moves deep
+//	TestTinyCheckoutEveryState     one payment: every result and command from every distinct situation
+//
+// [Replicas] simulates a leader and its followers in one goroutine: one log, random batches, snapshots
+// written while commands run, crashes, replays from old snapshots, and snapshots sent to other replicas. It
+// compares digests at every index and all bytes at the end. TestReplicas repeats a run from its seed.
+//
+// A [SearchRun] sells charts that are too large for the model, random and real ones. It compares the searches that
+// keep rankings with those that start from nothing.
+//
+// A [BundleRun] tests holds over two or three groups, each with its own clock and its own model. Coordinators may crash between
+// any two steps. Commands come twice, late or never; holders extend, pay and cancel; and a driver finishes what is left. After each
+// step, no group may be ahead of the home group of a bundle, and no complete hold may lack a part. At the end the parts of every
+// bundle must have the same state, nothing may be open, and the provider must have exactly the price of the booked seats.
+//
+//	TestGroupsAgainstModel, TestGroupsFromSeeds, FuzzGroups
+//
+// Begin with run.go. Files named model* are the model; gen* and actions* create the commands; bundles* have the BundleRun.
+package seats

@@ -1,0 +1,198 @@
+package seats
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// Entry is an entry of the log: a batch of commands with the leader's timestamp.
+type Entry struct {
+	Stamp int64
+	Ops   []Op
+}
+
+// Run has the state machine and its model side by side. Every action changes both, and returns an error that says
+// how they differ.
+type Run struct {
+	gen
+	state *shard.State
+	now   int64 // time of the last command
+	stamp int64 // the leader's clock; behind now after a failover
+	last  shard.Result
+	out   shard.Result
+
+	// OnOp, if set, gets each command with its timestamp before it runs. OnResult gets each command with its
+	// result.
+	OnOp     func(stamp int64, op Op)
+	OnResult func(op Op, out shard.Result)
+
+	versionBefore int // version of a claim's event before the claim
+	holdsBefore   int // number of holds before the command
+	oldBookings   int // bookings to make before the first payment in the log
+
+	property.Freezer
+	saved    *backup
+	restores int
+	tokensGiven
+
+	watcher
+	era  uint64          // of the feed
+	eras map[uint64]bool // all eras that the feed has had
+}
+
+// Model returns the model.
+func (x *Run) Model() *Model { return x.m }
+
+// State returns the state machine.
+func (x *Run) State() *shard.State { return x.state }
+
+// Time returns when the next command runs.
+func (x *Run) Time() int64 { return max(x.now, x.stamp) }
+
+// WaitUntil moves the time to t, unless it is later already.
+func (x *Run) WaitUntil(t int64) { x.stamp = max(x.stamp, t) }
+
+// Last returns the result of the last command.
+func (x *Run) Last() shard.Result { return x.last }
+
+// Do runs one command on both sides and compares the results. Before a claim it also calls the check that a
+// proposer makes before it writes a claim to the log.
+func (x *Run) Do(op Op) error {
+	if x.OnOp != nil {
+		x.OnOp(x.stamp, op)
+	}
+	x.now = max(x.now, x.stamp)
+	now := x.state.Advance(x.stamp)
+	if now != x.now {
+		return fmt.Errorf("the command runs at time %d, model %d", now, x.now)
+	}
+	known := x.asKnown(now, op)
+	asked := x.readBefore(now, known)
+	x.holdsBefore = x.m.holds()
+	sum := x.sumBefore(known)
+	Apply(x.state, now, op, &x.out)
+	want := x.m.Apply(now, op)
+	x.last = want
+	x.remember(op)
+	if x.OnResult != nil {
+		x.OnResult(op, want)
+	}
+	if err := asked.compare(known, want); err != nil {
+		return fmt.Errorf("a read before the command contradicts its result: %w", err)
+	}
+	if err := x.checkTokens(known, &x.out); err != nil {
+		return err
+	}
+	if err := sum.compare(x); err != nil {
+		return err
+	}
+	return CompareResult(known, x.out, want)
+}
+
+// knownBefore is what reads say about a command before it runs: whether its key is known, and whether the
+// result of a claim is certain already.
+type knownBefore struct {
+	known, certain     bool
+	mustBeCertain      bool // a refusal of this claim must be certain beforehand
+	recalled, answered shard.Result
+}
+
+func (x *Run) readBefore(now int64, op Op) (f knownBefore) {
+	if no, ok := eventOf(op); ok && int(no) < x.state.Events() {
+		f.known = x.state.Replay(now, no, keyOf(op), &f.recalled)
+	}
+	switch c := op.(type) {
+	case *shard.Hold:
+		f.certain = x.state.RefuseHold(now, c, &f.answered)
+		f.mustBeCertain = !c.Buyer && x.m.dependsOnSeatsOnly(c.Event, c.Seats)
+	case *shard.Claim:
+		f.certain = x.state.RefuseClaim(now, c, &f.answered)
+		f.mustBeCertain = !c.Buyer && len(c.Items) == 1 && !searches(&c.Items[0]) && !c.Same && c.Items[0].Orphans == seating.OrphansAllow &&
+			c.Txn == shard.Txn{} && x.m.dependsOnSeatsOnly(c.Items[0].Event, c.Items[0].Seats)
+	default:
+		return f
+	}
+	x.versionBefore = int(f.answered.Version)
+	return f
+}
+
+// dependsOnSeatsOnly reports whether a claim depends only on its own seats. Other refusals cannot always be known
+// beforehand, because the check neither searches for orphans nor ends expired holds.
+func (m *Model) dependsOnSeatsOnly(event uint32, seats []uint32) bool {
+	return int(event) >= len(m.Events) || !m.Events[event].needsWholeEvent(seats)
+}
+
+func (f *knownBefore) compare(op Op, want shard.Result) error {
+	if _, begin := op.(*shard.Begin); keyOf(op) == nil || begin && want.Bundle == shard.BundleOpen {
+		return nil // it has no key, or only the open bundle knows the key
+	}
+	if f.isException(op, &want) {
+		return nil
+	}
+	invalid := false
+	if c, ok := op.(*shard.Claim); ok {
+		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull)           // only the log checks the room for keys
+		invalid = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{} // checked before the key
+	}
+	if known := want.Replayed || want.Err == inventory.ErrIdempotencyMismatch; f.known != known && !invalid {
+		return fmt.Errorf("%s\nits key is known: %v, model %v", show(op), f.known, known)
+	}
+	if f.known && !invalid {
+		f.recalled.Event = want.Event // for a claim with AnyOf only the claim knows the event
+		if err := CompareResult(op, f.recalled, want); err != nil {
+			return err
+		}
+	}
+	if refused := want.Err != nil || want.Replayed; f.mustBeCertain && f.certain != refused || f.certain && !refused {
+		return fmt.Errorf("%s\nthe read says that it will be refused: %v, model %v", show(op), f.certain, refused)
+	}
+	if f.certain {
+		return CompareResult(op, f.answered, want)
+	}
+	return nil
+}
+
+// isException reports commands whose result has more than the table of keys knows: the key of a payment in
+// flight is in the checkout, and a checkout's present state comes from the log.
+func (f *knownBefore) isException(op Op, want *shard.Result) bool {
+	switch op.(type) {
+	case *shard.Settle:
+		return true
+	case *shard.CancelSeats:
+		f.recalled.Checkout = want.Checkout
+	case *shard.Pay:
+		return !f.known
+	}
+	return false
+}
+
+// Verify compares everything that can be read.
+func (x *Run) Verify() error {
+	if err := Compare(x.state, x.m); err != nil {
+		return fmt.Errorf("the state differs from its model: %w", err)
+	}
+	if err := x.follow(x.state); err != nil {
+		return err
+	}
+	return errors.Join(x.compareEra(), x.compareUsable())
+}
+
+// compareUsable compares whether the latest holds of every event can be used now.
+func (x *Run) compareUsable() error {
+	for no, e := range x.m.Events {
+		for n := uint32(max(0, len(e.Holds)-12)); int(n) <= len(e.Holds)+1; n++ {
+			for _, token := range []uint64{0, e.token(n), e.token(n + 1)} {
+				got, want := x.state.CheckUsable(x.now, uint32(no), n, token), e.checkUsable(x.now, n, token)
+				if got != want {
+					return fmt.Errorf("hold %d with token %d: using it returns error %v, model %v", n, token, got, want)
+				}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,48 @@
+package seats
+
+import (
+	"testing"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// TestShardAgainstModel makes random commands, waits, retries and restores on shard and on the model,
+// and compares everything that can be read after each. To run it for longer:
+//
+//	go test ./proptest/model/seats -run ShardAgainstModel -rapid.checks=100000
+func TestShardAgainstModel(t *testing.T) {
+	t.Parallel()
+	property.Check(t, NewRun)
+}
+
+// TestShardFromSeeds is the same without rapid. Its runs are longer, so that holds are forgotten and tables
+// wrap around. It also checks that the random commands have every outcome.
+func TestShardFromSeeds(t *testing.T) {
+	t.Parallel()
+	property.Seeds(t, 5, 200, reach(), playAndCount)
+}
+
+func TestBuyersAgainstModel(t *testing.T) {
+	t.Parallel()
+	reach := property.Tally{answerName("Offer", nil): 5, answerName("Offer", inventory.ErrLimitExceeded): 5, answerName("Extend", inventory.ErrNotExtendable): 5}
+	for _, op := range []string{"Hold", "Claim"} {
+		reach[answerName(op, inventory.ErrHeldLimit)] = 5
+	}
+	for _, op := range []string{"Hold", "Claim", "Extend", "Pay", "Begin"} {
+		reach[answerName(op, inventory.ErrKeyShare)] = 5
+	}
+	property.Seeds(t, 5, 50, reach, func(d property.Dice) (property.Tally, error) {
+		x, err := NewBuyerRun(d)
+		if err != nil {
+			return nil, err
+		}
+		results := property.Tally{}
+		x.OnResult = func(op Op, out shard.Result) { results[answerName(CommandName(op), out.Err)]++ }
+		return results, property.Play(200, property.Stepper(x), x.Thaw)
+	})
+}
+
+// FuzzShard uses the same generators, with a fuzzer that follows code coverage.
+func FuzzShard(f *testing.F) { property.Fuzz(f, NewRun) }

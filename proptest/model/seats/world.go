@@ -1,0 +1,117 @@
+package seats
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+const runStart = int64(1_700_000_000_000)
+
+// NewRun creates a small world. It has two nights of one random house, with areas and rules, and up to two
+// more events of 6 to 40 seats. Some have no plan, and some have extreme settings: few keys, a future sale,
+// high tokens, or limits.
+func NewRun(d property.Dice) (*Run, error) {
+	x := newRun(d)
+	x.highest = make(map[string]uint64)
+	return x, x.addEvents()
+}
+
+// newRun returns a run without events. Unless highest is set it never returns to a backup, which would break a larger simulation.
+func newRun(d property.Dice) *Run {
+	return &Run{gen: gen{Dice: d, m: NewModel()}, state: shard.New(), now: runStart, stamp: runStart}
+}
+
+func (x *Run) addEvents() error {
+	x.oldBookings = property.Pick(x.Dice, 0, 0, 0, 2, 6)
+	err := x.addHouse(0, 2)
+	if more := x.Roll(3); err == nil && more > 0 {
+		err = x.addPlain(2)
+		if err == nil && more > 1 {
+			err = x.addHouse(3, 1)
+		}
+	}
+	return err
+}
+
+// NewGroup creates one of several groups: a house with some nights on sale, and a leader whose clock is
+// some milliseconds ahead. The caller creates the bundles over several groups.
+func NewGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
+	x := newRun(d)
+	x.bundlesByCaller, x.stamp = true, runStart+ahead
+	return x, x.addHouse(0, nights)
+}
+
+func (x *Run) putChart(id byte, seats uint32, doc []byte) ([32]byte, error) {
+	chart := &shard.ChartChunk{Sum: [32]byte{id}, Blob: sha256.Sum256(doc), Seats: seats, Size: uint32(len(doc)), Data: doc}
+	return chart.Sum, x.Do(chart)
+}
+
+// addPlain creates an event without a plan, as older versions did.
+func (x *Run) addPlain(i int) error {
+	chart, err := x.putChart(byte(i+1), uint32(6+x.Roll(35)), fmt.Append(nil, "chart ", i))
+	return errors.Join(err, x.addEvent(i, chart, [32]byte{}, inventory.Rules{PerHolder: property.Pick[uint32](x.Dice, 0, 0, 0, 5)}))
+}
+
+// addHouse creates some events with the same plan.
+func (x *Run) addHouse(i, nights int) error {
+	spec := drawHouse(uint64(x.Roll(1 << 12)))
+	chart, err := x.putChart(byte(i+1), uint32(len(spec.Seats)), fmt.Append(nil, "chart ", i))
+	plan, err2 := x.putChart(byte(i+101), uint32(len(spec.Seats)), spec.Encode())
+	err = errors.Join(err, err2)
+	for n := range nights {
+		rules := inventory.Rules{
+			PerHolder: property.Pick[uint32](x.Dice, 0, 0, 0, 8, 4), Orphans: property.Pick(x.Dice, seating.OrphansAllow, seating.OrphansAllow, seating.OrphansAvoid, seating.OrphansForbid),
+			Gated: property.OneIn(x.Dice, 6),
+		}
+		err = errors.Join(err, x.addEvent(i+n, chart, plan, rules))
+	}
+	return err
+}
+
+func (x *Run) addEvent(i int, chart, plan [32]byte, rules inventory.Rules) error {
+	create := &shard.CreateEvent{
+		ID: fmt.Sprintf("venue-%d:2026-01-01", i), Chart: chart, Epoch: [16]byte{1}, Secret: [32]byte{2},
+		MaxKeys: property.Pick[uint32](x.Dice, 0, 0, 4, 9), Meta: []byte("{}"), Plan: plan, Rules: rules,
+	}
+	if property.OneIn(x.Dice, 5) {
+		create.OnsaleAt = runStart + 2_000
+	}
+	if property.OneIn(x.Dice, 6) {
+		create.OffsaleAt = runStart + property.Pick[int64](x.Dice, 60_000, 600_000, 3_600_000)
+	}
+	if property.OneIn(x.Dice, 3) {
+		create.TokenBase = inventory.MaxToken / 2
+	}
+	return x.Do(create)
+}
+
+// drawHouse returns a small random plan that can have every feature: rows of up to ten seats, aisles, two
+// categories and sections, accessible and companion seats, equal distances, and up to two areas. It has its
+// own random numbers, because a plan needs too many for a fuzzer's input.
+func drawHouse(seed uint64) *seating.PlanSpec {
+	r := rand.New(rand.NewPCG(seed, 7))
+	s := &seating.PlanSpec{Categories: 2, Sections: 2, FocalX: r.Int32N(12), FocalY: r.Int32N(4)}
+	for range r.IntN(3) {
+		s.Areas = append(s.Areas, seating.PlanArea{Capacity: 1 + r.Uint32N(9), Category: uint16(r.IntN(2))})
+	}
+	special := r.IntN(3)
+	for y := range 1 + r.IntN(4) {
+		seat := seating.PlanSeat{Y: int32(y), Section: uint16(r.IntN(2))}
+		for x := range 3 + r.IntN(8) {
+			seat.Row, seat.X, seat.Aisle = x == 0, seat.X+1+r.Int32N(5)/4, x > 0 && r.IntN(6) == 0
+			if r.IntN(5) == 0 {
+				seat.Category = uint16(r.IntN(2))
+			}
+			seat.Accessible, seat.Companion = r.IntN(9) < special, r.IntN(9) < special
+			s.Seats = append(s.Seats, seat)
+		}
+	}
+	return s
+}

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/usherhq/usher/proptest/internal/mutation"
+)
+
+// suite is the tests of one model, which must kill its mutants.
+type suite struct {
+	name  string
+	dir   string // of its package, below proptest
+	tests string // a pattern. None of them uses rapid, which would spend time on shrinking
+	seeds int    // a mutant that passes so many has survived. With the tag slow, the first of the tests plays as many
+	batch int    // seeds per process, so that several tests take turns, and the control plays few
+}
+
+var suites = []suite{
+	{"seats", "model/seats", "ShardFromSeeds|BuyersAgainstModel|SearchesOfRandomCharts|Replicas", 200, 1},
+	{"bundles", "model/seats", "GroupsFromSeeds", 160, 10},
+	{"boxoffice", "model/boxoffice", "OfficeFromSeeds", 200, 20},
+	{"rooms", "model/rooms", "RoomsFromSeeds", 100, 5},
+	{"checkout", "model/checkout", "SagasFromSeeds", 10_000, 200},
+	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
+	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
+	{"features", "engine/features", "FeaturesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
+	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
+}
+
+// mutantsFile is testdata/mutants.diff for the suite that has its package's name, and testdata/NAME_mutants.diff for any other.
+func (s suite) mutantsFile() string {
+	file := "mutants.diff"
+	if s.name != filepath.Base(s.dir) {
+		file = s.name + "_" + file
+	}
+	return filepath.Join("proptest", s.dir, "testdata", file)
+}
+
+// runner runs the mutants of a suite.
+type runner struct {
+	suite
+	bin      string                       // the tests, with all mutants that can be switched
+	ownBuild map[string]map[string][]byte // the changed files of each other mutant
+	passed   map[int]bool                 // the batches that have passed without a mutant, by their first seed
+}
+
+// newRunner builds a suite in the directory dir.
+func newRunner(s suite, dir string, mutants []mutation.Mutant) (*runner, error) {
+	r := &runner{s, filepath.Join(dir, s.name), map[string]map[string][]byte{}, map[int]bool{}}
+	module, err := mutation.Open(".")
+	if err != nil {
+		return nil, err
+	}
+	var switched []mutation.Mutant
+	for _, m := range mutants {
+		if _, err := module.ApplySwitched(m); !errors.Is(err, mutation.ErrNotSwitchable) {
+			switched = append(switched, m)
+		} else if r.ownBuild[m.Name], err = module.Apply(m); err != nil {
+			return nil, err
+		}
+	}
+	changed, err := module.ApplySwitched(switched...)
+	if err != nil {
+		return nil, err
+	}
+	return r, s.build(r.bin, changed)
+}
+
+func (s suite) build(bin string, changed map[string][]byte) error {
+	return mutation.BuildWith(".", changed, bin, "./proptest/"+s.dir, "test", "-c", "-vet=off")
+}
+
+// kill plays seeds until the tests fail with a mutant, and returns how. The same seeds must pass without it.
+func (r *runner) kill(m mutation.Mutant) (how string, err error) {
+	bin := r.bin
+	if changed := r.ownBuild[m.Name]; changed != nil {
+		bin += "-own"
+		if err := r.build(bin, changed); err != nil {
+			return "", err
+		}
+	}
+	for first := 0; first < r.seeds; first += r.batch {
+		if how, err = r.play(bin, m.Name, first); err != nil {
+			return "", err
+		} else if how != "" {
+			return how, r.control(first)
+		}
+	}
+	return "", fmt.Errorf("it has survived %d seeds", r.seeds)
+}
+
+func (r *runner) control(first int) error {
+	if r.passed[first] {
+		return nil
+	}
+	failure, err := r.play(r.bin, "", first)
+	if failure != "" {
+		err = fmt.Errorf("the tests fail without a mutant too: %s", failure)
+	}
+	r.passed[first] = err == nil
+	return err
+}
+
+// play plays a batch of seeds, and returns its verdict. A batch takes seconds: the timeout only ends one that hangs.
+func (s suite) play(bin, mutant string, first int) (failure string, err error) {
+	cmd := exec.Command(bin, "-test.run", "^Test("+s.tests+")$", "-test.failfast", "-test.timeout", "5m")
+	cmd.Env = append(cmd.Environ(), mutation.Switch+"="+mutant,
+		fmt.Sprint("USHER_PROPTEST_SEED=", first), fmt.Sprint("USHER_PROPTEST_SEEDS=", s.batch), fmt.Sprint("USHER_PROPTEST_SALES=", s.batch))
+	return verdict(cmd)
+}
+
+var (
+	errNoVerdict = errors.New("the tests have neither passed nor failed")
+	// unfinished matches what package testing and enginetest.Drain print if tests do not get to a result.
+	unfinished = regexp.MustCompile(`panic: test timed out|no tests to run|does not become idle`)
+	// noise matches all that a failed test prints before its message.
+	noise = regexp.MustCompile(`--- FAIL: |\([\d.]+s\)|\w+\.go:\d+: (USHER_PROPTEST_\w+=\d+)?`)
+)
+
+// verdict runs a test binary, and returns its failure in one line, or "" if it has passed. A timeout or a signal is errNoVerdict: if
+// it counted as a failure, a slow machine would kill every mutant.
+func verdict(cmd *exec.Cmd) (failure string, err error) {
+	out, err := cmd.CombinedOutput()
+	if unfinished.Match(out) || err != nil && !bytes.Contains(out, []byte("--- FAIL: ")) {
+		return "", fmt.Errorf("%w (%v)\n%.1500s", errNoVerdict, err, out)
+	}
+	if err == nil {
+		return "", nil
+	}
+	return strings.Join(strings.Fields(noise.ReplaceAllString(string(out), "")), " "), nil
+}

@@ -1,0 +1,57 @@
+//go:build slow && !race
+
+package released
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/usherhq/usher/proptest/process"
+)
+
+// TestReleasesWorkTogether takes a buyer from the lobby to a hold with each mix of node, gateway and client.
+func TestReleasesWorkTogether(t *testing.T) {
+	t.Parallel()
+	binary, source := newest(t)
+	binaries := map[string]string{"released": binary, "new": process.Binary(t)}
+	sources := map[string]string{"released": source, "new": "../../.."}
+	for _, mix := range []struct{ node, gateway, client string }{
+		{"new", "no", "released"}, {"new", "new", "released"}, {"new", "released", "released"}, {"new", "released", "new"},
+		{"released", "no", "new"}, {"released", "new", "new"}, {"released", "new", "released"},
+	} {
+		t.Run(fmt.Sprintf("%s node, %s gateway, %s client", mix.node, mix.gateway, mix.client), func(t *testing.T) {
+			t.Parallel()
+			const event = "hall:2099-05-01:19:30"
+			c := process.Start(t, process.Config{Alone: true, Shards: 1, Binary: binaries[mix.node]})
+			node, front := c.Nodes[0], c.Nodes[0]
+			room := fmt.Sprintf(`,"onsale_at":%q,"waiting_room":{"max_active":10,"new_per_minute":600}`, time.Now().Add(10*time.Minute).Format(time.RFC3339))
+			for _, r := range append(process.Hall(nil), process.CreateEvent(event, room)) {
+				node.Public().Must(t, 201, r, nil)
+			}
+			shop, key := c.CreateKey("shop"), c.CreateKey("gateway")
+			if c.Binary = binaries[mix.gateway]; c.Binary != "" {
+				front = c.StartGateway(key, node)
+			}
+			token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ada", "events": []string{event}, "exp": time.Now().Add(time.Hour).Unix()})
+			token.Header["kid"] = shop.KeyID
+			signed, err := token.SignedString([]byte(shop.SigningKey))
+			if err != nil {
+				t.Fatal(err)
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+			defer cancel()
+			buyer := exec.CommandContext(ctx, "node", "--no-warnings", "--experimental-websocket", "../../browser/released/buyer.js",
+				filepath.Join(sources[mix.client], "transport/web/dist/usher.js"), node.API, front.API, event, shop.Secret, signed)
+			process.Tie(buyer)
+			if out, err := buyer.CombinedOutput(); err != nil {
+				t.Errorf("%v\n%s", err, out)
+			}
+		})
+	}
+}
