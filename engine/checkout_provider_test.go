@@ -13,8 +13,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
 )
 
 // TestOneProviderHoldsUpNoOther: the most possible checkouts wait for a provider that does not answer.
@@ -165,23 +163,6 @@ func TestRejectedIsPaidAgain(t *testing.T) {
 	if err != nil || b.PaymentID != paid.ID {
 		t.Errorf("%+v paid by %+v, %v", b, paid, err)
 	}
-}
-
-// TestBuyersReadWhatTheyCanDo: when Stripe refuses a payment, the error tells buyers what they can do, and
-// their seats stay held.
-func TestBuyersReadWhatTheyCanDo(t *testing.T) {
-	t.Parallel()
-	e, id, _ := overStripe(t, stripe.Config{APIKey: "sk_test_1"}, fakestripe.Config{})
-	h := hold(t, e, id, "A-1")
-	_, err := e.Book(t.Context(), payStripe(h, "pm_missing"))
-	var failed *engine.PaymentFailedError
-	if !errors.As(err, &failed) || failed.Reason == "" || strings.Contains(failed.Reason, "pm_missing") || failed.Amount != nil {
-		t.Fatal(err)
-	}
-	if got := readHold(t, e, h.HoldID); got.Status != engine.HoldHeld || got.Payment.Reason != failed.Reason {
-		t.Errorf("%+v", got)
-	}
-	wantIs(t, "Book", errOf(e.Book(t.Context(), payStripe(h, "pm_card_visa"))), nil)
 }
 
 // TestRefusalIsLogged: the provider's reason for a refusal is in the log for operators, and not in the

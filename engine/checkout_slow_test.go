@@ -15,8 +15,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
 )
 
 // TestLeadChangesDuringCheckout: another of three replicas becomes the leader at each point of a checkout,
@@ -98,35 +96,4 @@ func TestManyCheckoutsAreFound(t *testing.T) {
 		awaitPayment(t, e, h.HoldID, engine.HoldPaymentSucceeded)
 	}
 	eventually(t, "none is open", func() bool { return oldest() == 0 })
-}
-
-// TestProvidersAreNotAskedTooMuch: all buyers in a rush can pay, and none exceeds the provider's request
-// limits. The fake provider allows twice the rate that Usher sends, because requests can arrive in bursts
-// on a busy machine.
-func TestProvidersAreNotAskedTooMuch(t *testing.T) {
-	t.Parallel()
-	e, _, fake := overStripe(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{Limits: fakestripe.Limits{PerSecond: 160, PerEndpoint: 40}})
-	seat := euros(4500)
-	putChart(t, e, "rows", smallChart(6))
-	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "rush", EventDate: "2027-05-01", ChartID: "rows", Prices: map[string]engine.Money{"stalls": seat, "circle": seat}}))(t)
-	var buyers sync.WaitGroup
-	for _, row := range "ABCDEF" {
-		for n := 1; n <= 10; n++ {
-			h := hold(t, e, ev.EventID, fmt.Sprintf("%c-%d", row, n))
-			buyers.Go(func() {
-				wantIs(t, "Book", errOf(e.Book(t.Context(), payStripe(h, "pm_card_visa"))), nil)
-			})
-		}
-	}
-	buyers.Wait()
-	eventually(t, "all is captured", func() bool {
-		n := 0
-		for _, p := range fake.Payments() {
-			n += p.Captures
-		}
-		return n == 60
-	})
-	if refused := fake.Limited(); len(refused) > 0 {
-		t.Errorf("too many requests: %v", refused)
-	}
 }

@@ -96,12 +96,6 @@ func (eng *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) 
 	return a.rejected(ctx, err)
 }
 
-// LookForFailedRefunds does at once what a node does every 10 minutes.
-func (eng *Engine) LookForFailedRefunds() {
-	e := instanceOf(eng)
-	e.payments.Refunds.Poll(e.ctx)
-}
-
 // Forgotten reports whether a checkout is no longer in its group's log.
 func (eng *Engine) Forgotten(group int, checkout uint32) bool {
 	known := true

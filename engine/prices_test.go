@@ -10,8 +10,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe"
 )
 
 // parts writes a price as people would.
@@ -217,40 +215,5 @@ func TestUnknownCategoryIsHelped(t *testing.T) {
 		if quoted := regexp.MustCompile(`"[^"]*"`).FindAllString(fmt.Sprint(err), -1); strings.Join(quoted, " ") != want {
 			t.Errorf("%v, want %s", err, want)
 		}
-	}
-}
-
-// TestPricesThatNobodyCanCharge: a price that no payment method accepts is refused when the event is
-// created, with an error that says what can be charged.
-func TestPricesThatNobodyCanCharge(t *testing.T) {
-	t.Parallel()
-	// Only its price check is used, which sends no requests.
-	p := must(stripe.New(stripe.Config{APIKey: "sk_test_1", BaseURL: "http://127.0.0.1:1"}))(t)
-	external := must(payment.NewExternal())(t)
-	for name, tt := range map[string]struct {
-		methods map[string]payment.Provider
-		price   engine.Money
-		wants   []string // texts in the error; none: the event is created
-	}{
-		"too little":            {map[string]payment.Provider{"stripe": p}, euros(49), []string{"prices.stalls.amount", "0.49 EUR", "0.50 EUR", "stripe"}},
-		"the least":             {map[string]payment.Provider{"stripe": p}, euros(50), nil},
-		"nothing":               {map[string]payment.Provider{"stripe": p}, engine.Money{Currency: "EUR"}, nil},
-		"not to the last digit": {map[string]payment.Provider{"stripe": p}, engine.Money{Amount: 4501, Currency: "KWD"}, []string{"4.501 KWD"}},
-		"another takes it":      {map[string]payment.Provider{"stripe": p, "external": external}, euros(49), nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			e, _ := open(t, engine.Config{Groups: 1, Payments: tt.methods})
-			_, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "v", EventDate: "2027-03-01", ChartID: "small", Prices: map[string]engine.Money{"stalls": tt.price}})
-			var invalid *engine.InvalidError
-			if (err != nil) != (tt.wants != nil) || err != nil && !errors.As(err, &invalid) {
-				t.Fatal(err)
-			}
-			for _, want := range tt.wants {
-				if !strings.Contains(err.Error(), want) {
-					t.Errorf("%q does not say %q", err, want)
-				}
-			}
-		})
 	}
 }

@@ -22,6 +22,7 @@ embedder() {
 	go mod init example.com/embedder 2>/dev/null
 	go mod edit -require "$MODULE@v0.0.0" -replace "$MODULE=$ROOT"
 	go mod tidy >/dev/null 2>&1 || go mod tidy
+	! grep stripe-go go.sum || { echo "engine, a package that it imports, or one of their tests imports Stripe's library"; return 1; }
 	go vet .
 	go build -o program .
 	./program | tee out

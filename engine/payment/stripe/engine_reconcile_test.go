@@ -1,7 +1,8 @@
-package engine_test
+package stripe_test
 
 import (
 	"bytes"
+	"errors"
 	"net/http/httptest"
 	"path/filepath"
 	"slices"
@@ -42,9 +43,9 @@ func TestPaymentMismatches(t *testing.T) {
 		"till":   payment.NewCounter("till"),
 	}
 	since := time.Now().Add(-time.Minute)
-	e, event := open(t, engine.Config{Groups: 1, Payments: providers})
+	e, event := openHall(t, providers)
 	pay := func(e *engine.Engine, h engine.Hold) engine.Booking {
-		return awaitMoney(t, e, must(e.Book(t.Context(), payStripe(h, "pm_card_visa")))(t).BookingID, engine.PaymentCaptured)
+		return awaitMoney(t, e, must(e.Book(t.Context(), payWith(h, "pm_card_visa")))(t).BookingID, engine.PaymentCaptured)
 	}
 	cancel := func(b engine.Booking, seats ...string) {
 		must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: seats}))(t)
@@ -62,7 +63,7 @@ func TestPaymentMismatches(t *testing.T) {
 	heldLater := hold(t, e, event, "A-7", "A-8")
 	cancel(pay(e, heldLater), "A-7")
 	cancel(pay(e, hold(t, e, event, "A-9"))) // lost, but the buyer has the money back
-	if _, err := e.Book(t.Context(), payStripe(hold(t, e, event, "A-10"), "pm_card_chargeDeclined")); err == nil {
+	if _, err := e.Book(t.Context(), payWith(hold(t, e, event, "A-10"), "pm_card_chargeDeclined")); err == nil {
 		t.Fatal("a declined card has paid")
 	}
 	if got := mismatches(t, e, since); len(got.Items) > 0 || got.Compared != 7 {
@@ -72,7 +73,7 @@ func TestPaymentMismatches(t *testing.T) {
 
 	cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "restored"), Payments: providers}
 	must(engine.Restore(t.Context(), bytes.NewReader(raw), cfg.Dir, engine.RestoreOptions{}))(t)
-	e = start(t, cfg)
+	e = enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg))
 	pay(e, hold(t, e, event, "A-7")) // it gets the number that a lost hold had
 	type row struct {
 		kind                 ledger.MismatchKind
@@ -96,5 +97,27 @@ func TestPaymentMismatches(t *testing.T) {
 	for q, field := range map[ledger.MismatchQuery]string{{}: "since", {Since: since, After: "paypal:"}: "after", {Since: since, After: "stripe:page 2"}: "after"} {
 		_, err := e.PaymentMismatches(t.Context(), q)
 		wantInvalid(t, "a malformed query", err, field)
+	}
+}
+
+func backupOf(t testing.TB, e *engine.Engine) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	enginetest.Eventually(t, "a backup", func() bool { // a backup fails while a group changes its leader
+		b.Reset()
+		err := e.Backup(t.Context(), &b)
+		if err != nil && !errors.Is(err, engine.ErrNoQuorum) {
+			t.Fatal(err)
+		}
+		return err == nil
+	})
+	return b.Bytes()
+}
+
+func wantInvalid(t testing.TB, what string, err error, field string) {
+	t.Helper()
+	var bad *engine.InvalidError
+	if !errors.As(err, &bad) || bad.Field != field || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
+		t.Errorf("%s: %v, want an InvalidError of %s", what, err, field)
 	}
 }
