@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	reports "github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/engine/report"
 )
 
 // roundTrips counts how often a call asks a leader.
@@ -42,6 +42,6 @@ func TestListsAskEachLeaderOnce(t *testing.T) {
 	want("holds", 3, errOf(e.Holds(ctx, engine.HoldQuery{HolderID: "ada"})))
 	want("the feed: for its entries, and for their parts", 6, errOf(e.Feed(ctx, engine.FeedQuery{})))
 	want("events, with the directory", 4, errOf(e.Events(ctx, engine.EventFilter{})))
-	want("ledgers, with the directory", 4, e.Reports().Ledgers(ctx, reports.LedgerQuery{}, func(reports.Share) {}))
+	want("ledgers, with the directory", 4, e.Reports().Ledgers(ctx, report.LedgerQuery{}, func(report.Share) {}))
 	want("open payments", 3, errOf(e.OpenPayments(ctx, engine.PaymentQuery{})))
 }

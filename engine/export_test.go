@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
@@ -94,6 +95,12 @@ func (eng *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) 
 	err = a.checkHold(ctx)
 	happens()
 	return a.rejected(ctx, err)
+}
+
+// NewReports returns a service like that of Reports, with a cache of its own.
+func (eng *Engine) NewReports() *report.Service {
+	e := instanceOf(eng)
+	return report.New(e.catalog, e.checkReady)
 }
 
 // Forgotten reports whether a checkout is no longer in its group's log.

@@ -29,7 +29,7 @@ func contest(t testing.TB, e *engine.Engine, id string) {
 	wantRefusal(t, "a claim of no seat", err, engine.ErrUnknownSeat)
 }
 
-func report(t testing.TB, e *engine.Engine, id string) engine.HeatReport {
+func heatReport(t testing.TB, e *engine.Engine, id string) engine.HeatReport {
 	t.Helper()
 	return must(e.Heat(t.Context(), id, 20))(t)
 }
@@ -40,8 +40,8 @@ func TestHeatCountsClaims(t *testing.T) {
 	began := time.Now()
 	contest(t, e, id)
 	left := func() float64 { return 0.95 * math.Exp2(-time.Since(began).Seconds()/30) } // at least what is left of each count after decay
-	eventually(t, "the claims are counted", func() bool { return report(t, e, id).Lost > 3*left() })
-	r := report(t, e, id)
+	eventually(t, "the claims are counted", func() bool { return heatReport(t, e, id).Lost > 3*left() })
+	r := heatReport(t, e, id)
 	if r.EventID != id || r.HalfLifeSeconds != 30 || r.Won < 2*left() || r.Won > 2 || r.Lost > 3 || len(r.Seats) != 2 {
 		t.Fatalf("report %+v", r)
 	}
@@ -60,7 +60,7 @@ func TestHeatCountsManySeats(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{})
 	hold(t, e, id, seatIDs(1, 10)...)
-	eventually(t, "ten seats are counted", func() bool { return len(report(t, e, id).Seats) == 10 })
+	eventually(t, "ten seats are counted", func() bool { return len(heatReport(t, e, id).Seats) == 10 })
 }
 
 func TestHeatViewers(t *testing.T) {
@@ -79,7 +79,7 @@ func TestHeatViewers(t *testing.T) {
 	one := viewer(engine.Sight{SeatIDs: []string{"B-2", "B-1"}})
 	viewer(engine.Sight{SeatIDs: []string{"B-1"}})
 	viewer(engine.Sight{Section: "main"})
-	r := report(t, e, id)
+	r := heatReport(t, e, id)
 	if r.Viewers != 3 || r.Sections[0].Viewers != 3 || r.Seats[0].SeatID != "B-1" || r.Seats[0].Viewers != 2 || r.Seats[0].Chance != 0.5 {
 		t.Errorf("report %+v", r)
 	}
@@ -97,7 +97,7 @@ func TestHeatViewers(t *testing.T) {
 	wantIs(t, "no section", one.Look(engine.Sight{Section: "no"}), engine.ErrUnknownSection)
 	wantIs(t, "no seat", one.Look(engine.Sight{SeatIDs: []string{"Z"}}), engine.ErrUnknownSeat)
 	one.Close()
-	if r := report(t, e, id); r.Viewers != 2 || r.Seats[0].Viewers != 1 {
+	if r := heatReport(t, e, id); r.Viewers != 2 || r.Seats[0].Viewers != 1 {
 		t.Errorf("after one left: %+v", r)
 	}
 	if c := f.Next(); len(c.Seats) != 1 || c.Seats[0].Class != 0 {
@@ -113,7 +113,7 @@ func TestHeatOffCountsNothing(t *testing.T) {
 	if err != nil || v.Look(engine.Sight{Section: "main"}) != nil {
 		t.Fatal("look", err)
 	}
-	if r := report(t, e, id); r.Viewers != 0 || r.Attempts != 0 || r.Chance != 1 || len(r.Sections) != 1 {
+	if r := heatReport(t, e, id); r.Viewers != 0 || r.Attempts != 0 || r.Chance != 1 || len(r.Sections) != 1 {
 		t.Errorf("report %+v", r)
 	}
 	v.Close()

@@ -1,4 +1,4 @@
-package bookings_test
+package engine_test
 
 import (
 	"testing"
@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-func (h *hall) wantWarning(warnings []chart.Problem, where string) {
+func (h *ticketHall) wantWarning(warnings []chart.Problem, where string) {
 	h.Helper()
 	if len(warnings) != 1 || warnings[0].Where != where {
 		h.Errorf("the warnings are %+v, want one about %s", warnings, where)
@@ -17,10 +17,10 @@ func (h *hall) wantWarning(warnings []chart.Problem, where string) {
 
 func TestRulesHoldAfterResale(t *testing.T) {
 	t.Run("the holder's limit", func(t *testing.T) {
-		h := newHall(t, func(s *engine.EventSpec) { s.Limits = &engine.Limits{PerHolder: 2} })
-		r := engine.ResaleRequest{BookingID: h.buy(seats("A-1", "A-2")).BookingID}
+		h := newTicketHall(t, func(s *engine.EventSpec) { s.Limits = &engine.Limits{PerHolder: 2} })
+		r := engine.ResaleRequest{BookingID: h.buy(namedSeats("A-1", "A-2")).BookingID}
 		must(h.e.GiveBack(t.Context(), r))(h)
-		h.buy(seats("A-3"))
+		h.buy(namedSeats("A-3"))
 		h.want("taking both back", errOf(h.e.TakeBack(t.Context(), r)), engine.ErrLimitExceeded)
 		must(h.e.TakeBack(t.Context(), engine.ResaleRequest{BookingID: r.BookingID, SeatIDs: []string{"A-1"}}))(h)
 
@@ -30,8 +30,8 @@ func TestRulesHoldAfterResale(t *testing.T) {
 		h.wantWarning(must(h.e.TakeBack(t.Context(), r))(h).Warnings, "limits.per_holder")
 	})
 	t.Run("ticket rules", func(t *testing.T) {
-		h := newHall(t, func(s *engine.EventSpec) { s.TicketRules = map[string]engine.TicketRule{"child": {}} })
-		b := h.buy(family)
+		h := newTicketHall(t, func(s *engine.EventSpec) { s.TicketRules = map[string]engine.TicketRule{"child": {}} })
+		b := h.buy(familyInPit)
 		adults := engine.ResaleRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID, b.Tickets[1].TicketID}}
 		h.want("giving the adults back", errOf(h.e.GiveBack(t.Context(), adults)), engine.ErrTicketsMissing)
 		must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}))(h)

@@ -1,4 +1,4 @@
-package erasures_test
+package engine_test
 
 import (
 	"context"
@@ -22,7 +22,7 @@ func (h *theatre) as(venues ...string) context.Context {
 }
 
 func (h *theatre) key(venues ...string) string {
-	return must(h.Access().Create(h.ctx, access.NewKey{Name: "web-shop", Role: access.Shop, Venues: venues})).KeyID
+	return must(h.Access().Create(h.ctx, access.NewKey{Name: "web-shop", Role: access.Shop, Venues: venues}))(h.T).KeyID
 }
 
 // audit records n calls with their results.
@@ -30,11 +30,11 @@ func (h *theatre) audit(n int, e access.AuditEntry, made string) {
 	e.Name = "web-shop"
 	var all sync.WaitGroup
 	for range n {
-		all.Go(func() { h.Access().End(must(h.Access().Begin(h.ctx, e)), 201, made) })
+		all.Go(func() { h.Access().End(must(h.Access().Begin(h.ctx, e))(h.T), 201, made) })
 	}
 	all.Wait()
 	enginetest.Eventually(h.T, "the results", func() bool {
-		for _, e := range must(h.Access().Audit(h.ctx, access.AuditQuery{Limit: n})).Items {
+		for _, e := range must(h.Access().Audit(h.ctx, access.AuditQuery{Limit: n}))(h.T).Items {
 			if e.Status == 0 {
 				return false
 			}
@@ -44,7 +44,7 @@ func (h *theatre) audit(n int, e access.AuditEntry, made string) {
 }
 
 func TestOrganizersHaveTheirOwnIdempotencyKeys(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	r, ids := engine.EraseRequest{HolderID: "42", IdempotencyKey: "erase-42"}, map[string]bool{}
 	for range 2 {
 		for _, ctx := range []context.Context{h.as("hall"), h.as("opera"), h.as("hall", "opera"), h.as()} {
@@ -60,7 +60,7 @@ func TestOrganizersHaveTheirOwnIdempotencyKeys(t *testing.T) {
 }
 
 func TestAnOrganizerCannotTakeAllErasures(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	event := h.event("hall", "18:00")
 	if _, err := h.Book(h.ctx, engine.BookRequest{ // keeps the event's erasures open
 		HoldID: h.hold(event, "zebulon", "A-1").HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"pending","delay_ms":59999}`),
@@ -68,7 +68,7 @@ func TestAnOrganizerCannotTakeAllErasures(t *testing.T) {
 		t.Fatal(err)
 	}
 	first := engine.EraseRequest{EventID: event, IdempotencyKey: "first"}
-	must(h.Erase(h.as("hall"), first))
+	must(h.Erase(h.as("hall"), first))(t)
 	var refused atomic.Int32
 	var all sync.WaitGroup
 	for range 100 {
@@ -100,7 +100,7 @@ func TestErasureDoesNotDecodeOtherOrganizersSales(t *testing.T) {
 		for range 3 {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			must(h.Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))
+			must(h.Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))(t)
 			runtime.ReadMemStats(&after)
 			least = min(least, after.TotalAlloc-before.TotalAlloc)
 		}
@@ -117,10 +117,10 @@ func TestErasureDoesNotDecodeOtherOrganizersSales(t *testing.T) {
 }
 
 func TestErasureFindsItsVenuesInEverybodysAuditEntries(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	event := h.event("hall", "18:00")
 	booking := "/v1/bookings/" + h.buy(event, "ada", "ada@example.org", "A-1").BookingID
-	session := must(h.Access().SignIn(h.ctx, access.Person{Name: "web-shop", Role: access.BoxOffice, Venues: []string{"hall"}}, 0)).SessionID
+	session := must(h.Access().SignIn(h.ctx, access.Person{Name: "web-shop", Role: access.BoxOffice, Venues: []string{"hall"}}, 0))(t).SessionID
 	own, both, all, other := h.key("hall"), h.key("arena", "hall"), h.key(), h.key("opera")
 	var gone []string
 	for i, c := range []struct{ key, path, made string }{
@@ -139,9 +139,9 @@ func TestErasureFindsItsVenuesInEverybodysAuditEntries(t *testing.T) {
 		h.audit(600, access.AuditEntry{KeyID: all, Action: "POST /v1/bookings", HolderID: "ada", Reason: "of no venue"}, "")
 	}
 	h.audit(1, access.AuditEntry{KeyID: other, Action: "POST /v1/bookings", HolderID: "ada", Reason: "of the opera"}, "")
-	h.Access().Reject(must(h.Access().Begin(h.ctx, access.AuditEntry{KeyID: other, Name: "web-shop", Action: "DELETE " + booking, Reason: "wrong key"})), 404)
+	h.Access().Reject(must(h.Access().Begin(h.ctx, access.AuditEntry{KeyID: other, Name: "web-shop", Action: "DELETE " + booking, Reason: "wrong key"}))(t), 404)
 
-	if e := must(h.Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"})); e.Erased.AuditEntries != len(gone)+1 {
+	if e := must(h.Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))(t); e.Erased.AuditEntries != len(gone)+1 {
 		t.Errorf("%+v", e)
 	}
 	h.wantState(h.machines(), append(gone, "wrong key"), []string{"of the opera", "of no venue"})

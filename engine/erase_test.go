@@ -1,4 +1,4 @@
-package erasures_test
+package engine_test
 
 import (
 	"bytes"
@@ -31,7 +31,7 @@ type theatre struct {
 	clock *enginetest.Clock
 }
 
-func open(t *testing.T, change ...func(*engine.Config)) *theatre {
+func newTheatre(t *testing.T, change ...func(*engine.Config)) *theatre {
 	t.Parallel()
 	clock := enginetest.NewClock(time.Now())
 	cfg := engine.Config{Groups: 2}
@@ -41,23 +41,16 @@ func open(t *testing.T, change ...func(*engine.Config)) *theatre {
 	return &theatre{t, enginetest.Open(t, enginetest.WithConfig(cfg), enginetest.WithClock(clock)), t.Context(), clock}
 }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 func (h *theatre) event(venue, showTime string, change ...func(*engine.EventSpec)) string {
 	return enginetest.Hall(h.T, h.Engine, append(change, func(s *engine.EventSpec) { s.VenueID, s.ShowTime = venue, showTime })...)
 }
 
 func (h *theatre) hold(event, holder string, seats ...string) engine.Hold {
-	return must(h.Hold(h.ctx, engine.HoldRequest{EventID: event, HolderID: holder, SeatIDs: seats}))
+	return must(h.Hold(h.ctx, engine.HoldRequest{EventID: event, HolderID: holder, SeatIDs: seats}))(h.T)
 }
 
 func (h *theatre) pay(hold engine.Hold, order engine.OrderDetails) engine.Booking {
-	b := must(h.Book(h.ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox", OrderDetails: order}))
+	b := must(h.Book(h.ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox", OrderDetails: order}))(h.T)
 	enginetest.Drain(h.T, h.Engine)
 	return h.read(b)
 }
@@ -70,7 +63,7 @@ func (h *theatre) buy(event, holder, email, seat string) engine.Booking {
 }
 
 func (h *theatre) read(b engine.Booking) engine.Booking {
-	return must(h.BookingByID(h.ctx, b.BookingID))
+	return must(h.BookingByID(h.ctx, b.BookingID))(h.T)
 }
 
 func (h *theatre) erase(r engine.EraseRequest) engine.Erasure {
@@ -89,12 +82,12 @@ func (h *theatre) machines() []machine.Machine {
 		h.Fatal(err)
 	}
 	dir := filepath.Join(h.TempDir(), "restored")
-	must(engine.Restore(h.ctx, bytes.NewReader(file.Bytes()), dir, engine.RestoreOptions{}))
+	must(engine.Restore(h.ctx, bytes.NewReader(file.Bytes()), dir, engine.RestoreOptions{}))(h.T)
 	return h.machinesIn(dir)
 }
 
 func (h *theatre) machinesIn(dir string) []machine.Machine {
-	folder := must(inspect.Replay(h.ctx, dir))
+	folder := must(inspect.Replay(h.ctx, dir))(h.T)
 	h.Cleanup(func() { folder.Close() })
 	return folder.Machines
 }
@@ -104,7 +97,7 @@ func (h *theatre) wantState(machines []machine.Machine, gone, kept []string) {
 	h.Helper()
 	var state bytes.Buffer
 	for _, m := range machines {
-		must(m.Freeze().WriteTo(&state))
+		must(m.Freeze().WriteTo(&state))(h.T)
 		if err := m.Check(); err != nil {
 			h.Error(err)
 		}
@@ -117,16 +110,16 @@ func (h *theatre) wantState(machines []machine.Machine, gone, kept []string) {
 }
 
 // withoutPerson returns a booking as JSON, without the fields that an erasure may change.
-func withoutPerson(b engine.Booking) string {
+func withoutPerson(t *testing.T, b engine.Booking) string {
 	b.HolderID, b.Email, b.Names, b.Metadata, b.Tickets = "", "", nil, nil, slices.Clone(b.Tickets)
 	for i := range b.Tickets {
 		b.Tickets[i].Name = ""
 	}
-	return string(must(json.Marshal(b)))
+	return string(must(json.Marshal(b))(t))
 }
 
 func TestEraseHolder(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	one := h.event("hall", "18:00", func(s *engine.EventSpec) { s.Limits = &engine.Limits{PerHolder: 5} })
 	two := h.event("hall", "20:00")
 	invited := h.event("hall", "22:00", func(s *engine.EventSpec) {
@@ -134,9 +127,9 @@ func TestEraseHolder(t *testing.T) {
 	})
 	const zeb = "Zebulon Quux"
 	moved, other := h.buy(one, zeb, "zebulon@example.org", "A-1"), h.buy(one, "keepme", "keepme@example.org", "A-2")
-	must(h.MoveBooking(h.ctx, engine.MoveRequest{BookingID: moved.BookingID, Seats: map[string]string{"A-1": "B-1"}}))
+	must(h.MoveBooking(h.ctx, engine.MoveRequest{BookingID: moved.BookingID, Seats: map[string]string{"A-1": "B-1"}}))(t)
 	resold := h.buy(two, zeb, "zebulon@example.org", "A-1")
-	must(h.GiveBack(h.ctx, engine.ResaleRequest{BookingID: resold.BookingID, SeatIDs: []string{"A-1"}}))
+	must(h.GiveBack(h.ctx, engine.ResaleRequest{BookingID: resold.BookingID, SeatIDs: []string{"A-1"}}))(t)
 	held := h.hold(one, zeb, "C-1")
 	if _, err := h.Book(h.ctx, engine.BookRequest{
 		HoldID: h.hold(two, zeb, "C-2").HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"decline"}`),
@@ -145,11 +138,11 @@ func TestEraseHolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.hold(two, "keepme", "C-3")
-	entry := must(h.JoinWaitlist(h.ctx, engine.WaitRequest{EventID: two, HolderID: zeb, Quantity: 30, Category: "seated", Apart: true}))
-	must(h.Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND"}}}))
-	must(h.Join(h.ctx, engine.JoinRequest{EventID: invited, HolderID: zeb, Invitation: "FRIEND"}))
-	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "POST /v1/bookings?holder_id=Zebulon+Quux", HolderID: zeb, Reason: "for Zebulon"}))
-	before, ticket, feed := h.read(moved), must(h.SignedTickets(h.ctx, moved.BookingID))[0], must(h.Feed(h.ctx, engine.FeedQuery{}))
+	entry := must(h.JoinWaitlist(h.ctx, engine.WaitRequest{EventID: two, HolderID: zeb, Quantity: 30, Category: "seated", Apart: true}))(t)
+	must(h.Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND"}}}))(t)
+	must(h.Join(h.ctx, engine.JoinRequest{EventID: invited, HolderID: zeb, Invitation: "FRIEND"}))(t)
+	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "POST /v1/bookings?holder_id=Zebulon+Quux", HolderID: zeb, Reason: "for Zebulon"}))(t)
+	before, ticket, feed := h.read(moved), must(h.SignedTickets(h.ctx, moved.BookingID))(t)[0], must(h.Feed(h.ctx, engine.FeedQuery{}))(t)
 
 	e := h.erase(engine.EraseRequest{HolderID: zeb, IdempotencyKey: "request-1"})
 	if want := (engine.ErasedCounts{Bookings: 2, Holds: 5, WaitlistEntries: 1, Invitations: 1, AuditEntries: 1}); e.Erased != want || e.Status != engine.ErasurePurging {
@@ -157,19 +150,19 @@ func TestEraseHolder(t *testing.T) {
 	}
 	h.wantState(h.machines(), []string{"zebulon", "quux"}, []string{"keepme@example.org", "w-a-1", "friend"})
 	after := h.read(moved)
-	if withoutPerson(after) != withoutPerson(before) || !strings.HasPrefix(after.HolderID, "erased-") || after.HolderID != h.read(resold).HolderID {
+	if withoutPerson(t, after) != withoutPerson(t, before) || !strings.HasPrefix(after.HolderID, "erased-") || after.HolderID != h.read(resold).HolderID {
 		t.Errorf("the booking is %+v, was %+v", after, before)
 	}
-	if got := must(h.HoldByID(h.ctx, held.HoldID)); got.Status != held.Status || got.HolderID != after.HolderID {
+	if got := must(h.HoldByID(h.ctx, held.HoldID))(t); got.Status != held.Status || got.HolderID != after.HolderID {
 		t.Errorf("the hold is %+v", got)
 	}
-	if got := must(h.WaitlistEntry(h.ctx, entry.EntryID)); got.Status == entry.Status {
+	if got := must(h.WaitlistEntry(h.ctx, entry.EntryID))(t); got.Status == entry.Status {
 		t.Errorf("the party still waits: %+v", got)
 	}
-	if changes := must(h.Feed(h.ctx, engine.FeedQuery{After: feed.Next})).Items; len(changes) != 2 || changes[0].Type != "booking.changed" {
+	if changes := must(h.Feed(h.ctx, engine.FeedQuery{After: feed.Next}))(t).Items; len(changes) != 2 || changes[0].Type != "booking.changed" {
 		t.Errorf("the feed has %+v", changes)
 	}
-	must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: ticket.Signed}))
+	must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: ticket.Signed}))(t)
 
 	// The person comes back. Neither a late retry nor the purge touches that.
 	later := h.buy(one, zeb, "zebulon@example.org", "A-5")
@@ -182,7 +175,7 @@ func TestEraseHolder(t *testing.T) {
 	for _, want := range []engine.ErasureStatus{engine.ErasurePurging, engine.ErasureDone} {
 		h.clock.Advance(7 * time.Hour)
 		enginetest.Drain(t, h.Engine)
-		if got := must(h.Erasure(h.ctx, e.ErasureID)); got.Status != want {
+		if got := must(h.Erasure(h.ctx, e.ErasureID))(t); got.Status != want {
 			t.Errorf("%+v, want %s", got, want)
 		}
 	}
@@ -194,17 +187,17 @@ func TestEraseHolder(t *testing.T) {
 }
 
 func TestEraseEmail(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	one, two := h.event("hall", "18:00"), h.event("hall", "20:00") // in different groups
 	both := engine.HoldRequest{HolderID: "Quux", Items: []engine.ItemRequest{{EventID: one, SeatIDs: []string{"B-1"}}, {EventID: two, SeatIDs: []string{"B-1"}}}}
-	h.pay(must(h.Hold(h.ctx, both)), engine.OrderDetails{Email: "ZOË@example.org"})
+	h.pay(must(h.Hold(h.ctx, both))(t), engine.OrderDetails{Email: "ZOË@example.org"})
 	h.buy(one, "keepme", "keepme@example.org", "A-1")
 	h.hold(two, "zoë@EXAMPLE.org", "C-1")
 	must(h.ImportBookings(h.ctx, engine.ImportRequest{Items: []engine.ImportItem{
 		{EventID: two, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "old-17", Email: "Zoë@Example.org"}},
 		{EventID: two, SeatIDs: []string{"A-3"}, OrderDetails: engine.OrderDetails{OrderReference: "zoë@example.org"}},
-	}}))
-	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "DELETE /v1/events/" + one + "/invitations/zo%C3%AB@example.org", Reason: "as <Zoë@example.org> asked."}))
+	}}))(t)
+	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "DELETE /v1/events/" + one + "/invitations/zo%C3%AB@example.org", Reason: "as <Zoë@example.org> asked."}))(t)
 
 	if e := h.erase(engine.EraseRequest{Email: " zoe\u0308@example.ORG "}); e.Erased.Bookings != 3 {
 		t.Errorf("%+v", e)
@@ -213,12 +206,12 @@ func TestEraseEmail(t *testing.T) {
 }
 
 func TestEraseReasonsOfCheckins(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	one, two := h.event("hall", "18:00"), h.event("hall", "20:00")
 	undo := func(b engine.Booking, reason string) {
-		id := must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID})).CheckinID
-		must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "DELETE /v1/checkins/" + id, Reason: reason}))
-		must(h.UndoCheckin(h.ctx, id))
+		id := must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID}))(t).CheckinID
+		must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "DELETE /v1/checkins/" + id, Reason: reason}))(t)
+		must(h.UndoCheckin(h.ctx, id))(t)
 	}
 	undo(h.buy(one, "quux", "quux@example.org", "A-1"), "Zebulon has no ID")
 	undo(h.buy(one, "keepme", "keepme@example.org", "A-2"), "wrong door")
@@ -239,7 +232,7 @@ func TestEraseReasonsOfCheckins(t *testing.T) {
 }
 
 func TestEraseEventAndVenues(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	ours, next, theirs := h.event("hall", "18:00"), h.event("hall", "20:00"), h.event("opera", "20:00")
 	a, b := h.buy(ours, "holder-ann", "ann@example.org", "A-1"), h.buy(ours, "holder-bob", "bob@example.org", "A-2")
 	h.buy(next, "holder-cid", "cid.hall@example.org", "A-1")
@@ -254,7 +247,7 @@ func TestEraseEventAndVenues(t *testing.T) {
 	if _, err := h.Erasure(h.ctx, byAdmin.ErasureID); !errors.Is(err, engine.ErrUnknownErasure) {
 		t.Errorf("an erasure in all venues: %v", err)
 	}
-	must(h.Erasure(h.ctx, h.erase(engine.EraseRequest{EventID: ours}).ErasureID))
+	must(h.Erasure(h.ctx, h.erase(engine.EraseRequest{EventID: ours}).ErasureID))(t)
 	h.erase(engine.EraseRequest{HolderID: "holder-cid"})
 	if h.read(a).HolderID == h.read(b).HolderID {
 		t.Error("two holders have one pseudonym")
@@ -270,7 +263,7 @@ func TestEraseEventAndVenues(t *testing.T) {
 
 // The provider needs the options of a payment in progress, so they stay until it ends. Its order and holder go at once.
 func TestErasePaymentInProgress(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	event := h.event("hall", "18:00")
 	hold := h.hold(event, "zebulon", "A-1")
 	_, err := h.Book(h.ctx, engine.BookRequest{
@@ -283,7 +276,7 @@ func TestErasePaymentInProgress(t *testing.T) {
 	e := h.erase(engine.EraseRequest{Email: "zebulon@example.org"})
 	h.wantState(h.machines(), []string{"zebulon"}, []string{"order-9", "59999"})
 	h.clock.Advance(13 * time.Hour)
-	enginetest.Eventually(t, "the end of the erasure", func() bool { return must(h.Erasure(h.ctx, e.ErasureID)).Status == engine.ErasureDone })
+	enginetest.Eventually(t, "the end of the erasure", func() bool { return must(h.Erasure(h.ctx, e.ErasureID))(t).Status == engine.ErasureDone })
 	h.wantState(h.machines(), []string{"zebulon", "59999"}, nil)
 }
 
@@ -295,7 +288,7 @@ func TestRestoreErasesAgain(t *testing.T) {
 		}
 		return nil
 	})
-	h := open(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
+	h := newTheatre(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
 	flush := func() time.Time {
 		if err := h.FlushBackup(h.ctx); err != nil {
 			t.Fatal(err)
@@ -314,7 +307,7 @@ func TestRestoreErasesAgain(t *testing.T) {
 
 	restore := func(at time.Time, want int) []machine.Machine {
 		dir := filepath.Join(t.TempDir(), "restored")
-		if r := must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: store, At: at}, dir, engine.RestoreOptions{})); r.Erasures != want || len(r.Warnings) > 0 {
+		if r := must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: store, At: at}, dir, engine.RestoreOptions{}))(t); r.Erasures != want || len(r.Warnings) > 0 {
 			t.Errorf("%+v, want %d erasures", r, want)
 		}
 		return h.machinesIn(dir)
@@ -334,15 +327,15 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 	shipTo := func(store *storetest.Memory) *engine.ContinuousBackup {
 		return &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
 	}
-	h := open(t, func(c *engine.Config) { c.Backup = shipTo(first) })
+	h := newTheatre(t, func(c *engine.Config) { c.Backup = shipTo(first) })
 	flush := func() time.Time {
-		must(0, h.FlushBackup(h.ctx))
+		noError(t, h.FlushBackup(h.ctx))
 		defer h.clock.Advance(time.Second)
 		return h.clock.Now().Add(time.Millisecond)
 	}
-	key := must(h.Access().Create(h.ctx, access.NewKey{Name: "leaked", Role: access.Shop}))
+	key := must(h.Access().Create(h.ctx, access.NewKey{Name: "leaked", Role: access.Shop}))(t)
 	nights := []engine.ItemRequest{{EventID: h.event("hall", "18:00"), SeatIDs: []string{"A-1"}}, {EventID: h.event("hall", "21:00"), SeatIDs: []string{"A-1"}}}
-	hold := must(h.Hold(h.ctx, engine.HoldRequest{HolderID: "zebulon", Items: nights}))
+	hold := must(h.Hold(h.ctx, engine.HoldRequest{HolderID: "zebulon", Items: nights}))(t)
 	moments := []time.Time{flush()}
 	if _, err := h.Book(h.ctx, engine.BookRequest{
 		HoldID: hold.HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"pending","delay_ms":50}`),
@@ -355,26 +348,26 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 	enginetest.Eventually(t, "the booking", func() bool {
 		h.clock.Advance(time.Second)
 		enginetest.Drain(t, h.Engine)
-		booking = must(h.HoldByID(h.ctx, hold.HoldID)).BookingID
+		booking = must(h.HoldByID(h.ctx, hold.HoldID))(t).BookingID
 		return booking != ""
 	})
 	moments = append(moments, flush())
 	h.buy(nights[0].EventID, "keepme", "keepme@example.org", "A-2")
 	moments = append(moments, flush())
 
-	must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: first, At: moments[2]}, dir, engine.RestoreOptions{Replace: true}))
+	must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: first, At: moments[2]}, dir, engine.RestoreOptions{Replace: true}))(t)
 	stale := t.TempDir()
-	must(0, os.CopyFS(stale, os.DirFS(dir)))
+	noError(t, os.CopyFS(stale, os.DirFS(dir)))
 	h.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Dir: dir, Backup: shipTo(second)}), enginetest.WithClock(h.clock))
-	must(h.ChangeBooking(h.ctx, engine.BookingChange{BookingID: booking, Email: new("right@example.org")}))
+	must(h.ChangeBooking(h.ctx, engine.BookingChange{BookingID: booking, Email: new("right@example.org")}))(t)
 	h.buy(nights[0].EventID, "zebulon", "right@example.org", "A-2") // under the numbers that keepme has in the first location
 	h.erase(engine.EraseRequest{Email: "right@example.org"})
-	must(h.Access().Revoke(h.ctx, key.KeyID))
+	must(h.Access().Revoke(h.ctx, key.KeyID))(t)
 	flush()
 
 	for i, at := range moments {
 		dir = t.TempDir()
-		r := must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: first, At: at, ErasuresFrom: []objectstore.Store{second, second}}, dir, engine.RestoreOptions{}))
+		r := must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: first, At: at, ErasuresFrom: []objectstore.Store{second, second}}, dir, engine.RestoreOptions{}))(t)
 		if r.Erasures != 1 || !slices.Equal(r.RevokedKeys, []string{key.KeyID}) || len(r.Warnings) > 0 || (len(r.Unfinished) == 1) != (i == 1) {
 			t.Errorf("moment %d: %+v", i, r)
 		}
@@ -385,7 +378,7 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 		h.wantState(h.machinesIn(dir), []string{"zebulon", "typo"}, kept)
 	}
 	dir = t.TempDir()
-	must(engine.RecoverWith(h.ctx, stale, dir, engine.RestoreOptions{}, engine.BackupSource{Store: second}))
+	must(engine.RecoverWith(h.ctx, stale, dir, engine.RestoreOptions{}, engine.BackupSource{Store: second}))(t)
 	h.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Dir: dir}))
 	if h.wantState(h.machines(), []string{"zebulon", "typo"}, nil); h.Access().CheckKey(key.KeyID) == nil {
 		t.Error("the key works after a recovery")
@@ -393,9 +386,9 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 
 	released := second.Clone() // as cluster version 16 has left it
 	for _, name := range released.Names("records/") {
-		must(0, released.Delete(h.ctx, name))
+		noError(t, released.Delete(h.ctx, name))
 	}
-	if r := must(engine.VerifyFrom(h.ctx, engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{released}})); len(r.Warnings) != 1 {
+	if r := must(engine.VerifyFrom(h.ctx, engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{released}}))(t); len(r.Warnings) != 1 {
 		t.Errorf("an erasure without its records: %+v", r)
 	}
 }

@@ -1,4 +1,4 @@
-package till_test
+package engine_test
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// office is an engine with a hall, where seats cost 60.00 and places in the pit 30.00. Each of its actions takes a second.
-type office struct {
+// tillOffice is an engine with a hall, where seats cost 60.00 and places in the pit 30.00. Each of its actions takes a second.
+type tillOffice struct {
 	*testing.T
 	*engine.Engine
 	tills *till.Service
@@ -26,19 +26,19 @@ type office struct {
 	event string
 }
 
-func open(t *testing.T) *office {
+func newTillOffice(t *testing.T) *tillOffice {
 	clock := enginetest.NewClock(time.Now())
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{
 		"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
 	}}), enginetest.WithClock(clock))
-	return &office{t, e, till.New(e.Reports(), e.Access()), clock, enginetest.Hall(t, e)}
+	return &tillOffice{t, e, till.New(e.Reports(), e.Access()), clock, enginetest.Hall(t, e)}
 }
 
-func (o *office) as(name string, venues ...string) context.Context {
+func (o *tillOffice) as(name string, venues ...string) context.Context {
 	return engine.WithCaller(o.Context(), engine.Caller{Identity: &access.Identity{Role: access.BoxOffice, Name: name, Venues: venues}})
 }
 
-func (o *office) ok(_ any, err error) {
+func (o *tillOffice) ok(_ any, err error) {
 	o.Helper()
 	if err != nil {
 		o.Fatal(err)
@@ -47,24 +47,22 @@ func (o *office) ok(_ any, err error) {
 	o.clock.Advance(time.Second)
 }
 
-func options(method string) []byte { return fmt.Appendf(nil, `{"method":%q}`, method) }
-
-func (o *office) sell(ctx context.Context, method string, r engine.HoldRequest) string {
+func (o *tillOffice) sell(ctx context.Context, method string, r engine.HoldRequest) string {
 	o.Helper()
 	r.HolderID = "ada"
 	h, err := o.Hold(ctx, r)
 	o.ok(h, err)
-	b, err := o.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: options(method)})
+	b, err := o.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: methodOptions(method)})
 	o.ok(b, err)
 	return b.BookingID
 }
 
-func (o *office) seats(ids ...string) engine.HoldRequest {
+func (o *tillOffice) seats(ids ...string) engine.HoldRequest {
 	return engine.HoldRequest{EventID: o.event, SeatIDs: ids}
 }
 
 // want compares the items of the open span, each as "method currency tickets paid paid-out net".
-func (o *office) want(ctx context.Context, seller string, items ...string) till.Report {
+func (o *tillOffice) want(ctx context.Context, seller string, items ...string) till.Report {
 	o.Helper()
 	r, err := o.tills.Report(ctx, till.Span{Seller: seller})
 	o.ok(r, err)
@@ -78,18 +76,18 @@ func (o *office) want(ctx context.Context, seller string, items ...string) till.
 	return r
 }
 
-func counted(r till.Report, cash int64) till.CloseRequest {
+func closingWith(r till.Report, cash int64) till.CloseRequest {
 	return till.CloseRequest{Span: r.Span, Counts: []till.Count{{Method: "cash", Currency: "EUR", Counted: cash}}}
 }
 
 func TestMoneyCountsWhereAndWhenItMoves(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	ann, bob := o.as("ann"), o.as("bob")
 	cash := o.sell(ann, "cash", o.seats("A-1", "A-2", "A-3"))
-	o.ok(o.tills.Close(ann, counted(o.want(ann, "", "cash EUR 3 18000 0 18000"), 18000)))
+	o.ok(o.tills.Close(ann, closingWith(o.want(ann, "", "cash EUR 3 18000 0 18000"), 18000)))
 
 	card := o.sell(ann, "card", engine.HoldRequest{EventID: o.event, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
-	o.ok(o.MoveBooking(bob, engine.MoveRequest{BookingID: card, Seats: map[string]string{"pit": "B-1"}, PaymentMethod: "cash", PaymentOptions: options("cash")}))
+	o.ok(o.MoveBooking(bob, engine.MoveRequest{BookingID: card, Seats: map[string]string{"pit": "B-1"}, PaymentMethod: "cash", PaymentOptions: methodOptions("cash")}))
 	online := o.sell(ann, "sandbox", o.seats("B-2"))
 	for _, r := range []engine.CancelRequest{{BookingID: cash, SeatIDs: []string{"A-1"}}, {BookingID: cash, SeatIDs: []string{"A-2"}}, {BookingID: card}, {BookingID: online}} {
 		o.ok(o.CancelBooking(ann, r))
@@ -105,7 +103,7 @@ func TestMoneyCountsWhereAndWhenItMoves(t *testing.T) {
 }
 
 func TestSpansLeaveNoGap(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	ann := o.as("ann")
 	o.sell(ann, "cash", o.seats("A-1"))
 	first := o.want(ann, "", "cash EUR 1 6000 0 6000")
@@ -114,25 +112,25 @@ func TestSpansLeaveNoGap(t *testing.T) {
 	if _, err := o.tills.Close(ann, till.CloseRequest{Span: first.Span}); !errors.As(err, new(*engine.InvalidError)) {
 		t.Errorf("a closing without a count: %v", err)
 	}
-	c, err := o.tills.Close(ann, counted(first, 5950))
+	c, err := o.tills.Close(ann, closingWith(first, 5950))
 	if o.ok(c, err); c.ClosedBy != "ann" || c.Items[0].Difference != -50 {
 		t.Errorf("the closing is %+v", c)
 	}
 	second := o.want(ann, "", "cash EUR 2 12000 0 12000")
 	for _, shift := range []time.Duration{-time.Millisecond, time.Millisecond} {
-		r := counted(second, 12000)
+		r := closingWith(second, 12000)
 		r.From = r.From.Add(shift)
 		if _, err := o.tills.Close(ann, r); !errors.Is(err, till.ErrClosed) {
 			t.Errorf("a span that is off by %v: %v", shift, err)
 		}
 	}
-	future := counted(second, 12000)
+	future := closingWith(second, 12000)
 	future.To = future.To.Add(time.Hour)
 	if _, err := o.tills.Close(ann, future); !errors.As(err, new(*engine.InvalidError)) {
 		t.Errorf("a span that has not ended: %v", err)
 	}
-	o.ok(o.tills.Close(ann, counted(second, 12000)))
-	if again, err := o.tills.Close(ann, counted(first, 5950)); err != nil || !again.ClosedAt.Equal(c.ClosedAt) {
+	o.ok(o.tills.Close(ann, closingWith(second, 12000)))
+	if again, err := o.tills.Close(ann, closingWith(first, 5950)); err != nil || !again.ClosedAt.Equal(c.ClosedAt) {
 		t.Errorf("a late retry got %+v: %v", again, err)
 	}
 	o.want(ann, "")
@@ -143,13 +141,13 @@ func TestSpansLeaveNoGap(t *testing.T) {
 }
 
 func TestSharedTillIsClosedOnce(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	o.sell(o.as("till 1"), "cash", o.seats("A-1"))
 	r := o.want(o.as("ann"), "till 1", "cash EUR 1 6000 0 6000")
 	errs := make([]error, 8)
 	var all sync.WaitGroup
 	for i := range errs {
-		all.Go(func() { _, errs[i] = o.tills.Close(o.as(fmt.Sprint("clerk ", i)), counted(r, 6000)) })
+		all.Go(func() { _, errs[i] = o.tills.Close(o.as(fmt.Sprint("clerk ", i)), closingWith(r, 6000)) })
 	}
 	all.Wait()
 	winner := slices.Index(errs, nil)
@@ -163,9 +161,9 @@ func TestSharedTillIsClosedOnce(t *testing.T) {
 
 // TestClosingWaitsForTheEndOfItsSpan: the span may come from a node whose clock is ahead.
 func TestClosingWaitsForTheEndOfItsSpan(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	ann := o.as("ann")
-	r := counted(o.want(ann, ""), 6000)
+	r := closingWith(o.want(ann, ""), 6000)
 	r.To = o.clock.Now().Add(3 * time.Second)
 	short, cancel := context.WithTimeout(ann, 50*time.Millisecond)
 	defer cancel()
@@ -182,8 +180,8 @@ func TestClosingWaitsForTheEndOfItsSpan(t *testing.T) {
 
 // TestCallerOfSomeEventsHasNoTill: a till covers whole venues.
 func TestCallerOfSomeEventsHasNoTill(t *testing.T) {
-	o := open(t)
-	r := counted(o.want(o.as("ann"), ""), 0)
+	o := newTillOffice(t)
+	r := closingWith(o.want(o.as("ann"), ""), 0)
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.BoxOffice, Name: "ann", Events: []string{o.event}}})
 	_, reading := o.tills.Report(ctx, till.Span{})
 	_, listing := o.tills.Closings(ctx, "ann")
@@ -196,20 +194,20 @@ func TestCallerOfSomeEventsHasNoTill(t *testing.T) {
 }
 
 func TestOrganizersHaveTheirOwnTills(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	other := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })
 	hall, arena, both := o.as("till 1", access.VenueOf(o.event)), o.as("till 1", "arena"), o.as("till 1")
 	o.sell(hall, "cash", o.seats("A-1"))
 	o.sell(both, "cash", engine.HoldRequest{Items: []engine.ItemRequest{{EventID: o.event, SeatIDs: []string{"B-1"}}, {EventID: other, SeatIDs: []string{"B-1"}}}})
 	o.want(both, "", "cash EUR 3 18000 0 18000")
-	o.ok(o.tills.Close(hall, counted(o.want(hall, "", "cash EUR 2 12000 0 12000"), 12000)))
+	o.ok(o.tills.Close(hall, closingWith(o.want(hall, "", "cash EUR 2 12000 0 12000"), 12000)))
 	r := o.want(arena, "", "cash EUR 1 6000 0 6000")
 	if list, _ := o.tills.Closings(arena, ""); len(list) > 0 || r.LastClosing != nil {
 		t.Errorf("the arena sees the hall's closing")
 	}
-	o.ok(o.tills.Close(arena, counted(r, 6000)))
+	o.ok(o.tills.Close(arena, closingWith(r, 6000)))
 
-	o.ok(o.tills.Close(both, counted(o.want(both, ""), 0)))
+	o.ok(o.tills.Close(both, closingWith(o.want(both, ""), 0)))
 	if list, _ := o.tills.Closings(arena, ""); len(list) != 1 || o.want(arena, "").LastClosing != nil {
 		t.Errorf("the arena sees a closing over all venues: %+v", list)
 	}
@@ -219,7 +217,7 @@ func TestOrganizersHaveTheirOwnTills(t *testing.T) {
 func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
 	for name, venues := range map[string][]string{"all venues": nil, "two venues": {"arena", "club"}} {
 		t.Run(name, func(t *testing.T) {
-			o := open(t)
+			o := newTillOffice(t)
 			at := func(venue string) func(...string) engine.HoldRequest {
 				event := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = venue })
 				return func(ids ...string) engine.HoldRequest { return engine.HoldRequest{EventID: event, SeatIDs: ids} }
@@ -228,9 +226,9 @@ func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
 			for _, seats := range [][]string{{"A-1", "A-2", "A-3"}, {"B-1", "B-2", "B-3"}} { // at first the club was never closed
 				o.sell(wide, "cash", inClub(seats[:2]...))
 				o.sell(arena, "cash", inArena(seats[0]))
-				o.ok(o.tills.Close(arena, counted(o.want(arena, "", "cash EUR 1 6000 0 6000"), 6000)))
+				o.ok(o.tills.Close(arena, closingWith(o.want(arena, "", "cash EUR 1 6000 0 6000"), 6000)))
 				o.sell(wide, "cash", inClub(seats[2]))
-				c, err := o.tills.Close(wide, counted(o.want(wide, "", "cash EUR 3 18000 0 18000"), 18000))
+				c, err := o.tills.Close(wide, closingWith(o.want(wide, "", "cash EUR 3 18000 0 18000"), 18000))
 				if o.ok(c, err); c.Items[0].Difference != 0 {
 					t.Errorf("the closing is %+v", c)
 				}
@@ -245,7 +243,7 @@ func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
 }
 
 func TestLimitKeepsTheNewestEntries(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	ann, events := o.as("ann"), []string{o.event, enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })}
 	for i := range 12 { // the ledgers are read by event, and not by time
 		o.sell(ann, "cash", engine.HoldRequest{EventID: events[i%2], SeatIDs: []string{fmt.Sprint("A-", 1+i/2)}})
@@ -261,9 +259,9 @@ func TestLimitKeepsTheNewestEntries(t *testing.T) {
 
 // TestUnconfirmedClosingLosesToAnotherVenue: the node that has written a closing of two venues stops before it can reject it.
 func TestUnconfirmedClosingLosesToAnotherVenue(t *testing.T) {
-	o := open(t)
+	o := newTillOffice(t)
 	arena, club := o.as("ann", "arena"), o.as("ann", "club")
-	o.ok(o.tills.Close(arena, counted(o.want(arena, ""), 0)))
+	o.ok(o.tills.Close(arena, closingWith(o.want(arena, ""), 0)))
 	note := fmt.Sprintf(`{"seller":"ann","to":%q,"venues":["arena","club"]}`, o.clock.Now().Format(time.RFC3339Nano))
 	o.ok(o.Access().BeginNote(t.Context(), access.AuditEntry{Action: "POST /v1/till/closings", Note: note}))
 	if r := o.want(club, ""); !r.ClosedUntil.IsZero() {

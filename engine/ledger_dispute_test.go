@@ -1,4 +1,4 @@
-package ledger_test
+package engine_test
 
 import (
 	"errors"
@@ -11,12 +11,12 @@ import (
 )
 
 // dispute records a dispute of a booking's sale.
-func (o *office) dispute(id, dispute string, status payment.DisputeStatus, cents int64) {
+func (o *ledgerOffice) dispute(id, dispute string, status payment.DisputeStatus, cents int64) {
 	o.Helper()
-	o.ok(o.RecordDispute(o.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: dispute, Status: status, Amount: euros(cents)}))
+	o.ok(o.RecordDispute(o.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: dispute, Status: status, Amount: new(euros(cents))}))
 }
 
-func (o *office) cancel(id string, seats ...string) {
+func (o *ledgerOffice) cancel(id string, seats ...string) {
 	o.Helper()
 	o.ok(o.CancelBooking(o.Context(), engine.CancelRequest{BookingID: id, SeatIDs: seats}))
 	enginetest.Drain(o, o.Engine)
@@ -24,7 +24,7 @@ func (o *office) cancel(id string, seats ...string) {
 
 // TestRefundsMatchTheProvidersAfterAChargeback: the chargeback stays with the refund that it has replaced.
 func TestRefundsMatchTheProvidersAfterAChargeback(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("sandbox", "A-1", "A-2")
 	o.dispute(id, "case-1", payment.DisputeLost, 4000)
 	o.cancel(id, "A-1")
@@ -46,9 +46,9 @@ func TestChargebackOfASaleWithAMove(t *testing.T) {
 		net    int64
 	}{
 		{engine.CancelRequest{Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}, 3000},
-		{engine.CancelRequest{Keep: euros(2000)}, 2000},
+		{engine.CancelRequest{Keep: new(euros(2000))}, 2000},
 	} {
-		o := open(t)
+		o := newLedgerOffice(t)
 		h, err := o.Hold(t.Context(), engine.HoldRequest{EventID: o.event, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}})
 		o.ok(h, err)
 		id := o.book(t.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox"})
@@ -64,7 +64,7 @@ func TestChargebackOfASaleWithAMove(t *testing.T) {
 
 // TestShopIsNotToldToRefundAChargeback: shops that know no ledger pay what is in Refunded.
 func TestShopIsNotToldToRefundAChargeback(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("cash", "A-1")
 	o.cancel(id)
 	o.dispute(id, "case-1", payment.DisputeLost, 4000)
@@ -73,7 +73,7 @@ func TestShopIsNotToldToRefundAChargeback(t *testing.T) {
 
 // TestChargebacksAreSplitByEvent: none is lost, and each event's share adds up.
 func TestChargebacksAreSplitByEvent(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	later := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.ShowTime = "22:00" })
 	h, err := o.Hold(t.Context(), engine.HoldRequest{HolderID: "ada", Items: []engine.ItemRequest{
 		{EventID: o.event, SeatIDs: []string{"A-1"}}, {EventID: later, SeatIDs: []string{"A-1"}},
@@ -97,14 +97,14 @@ func TestChargebacksAreSplitByEvent(t *testing.T) {
 
 // TestMoneyThatIsNotDueIsRejected: the shop learns that it must return it.
 func TestMoneyThatIsNotDueIsRejected(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	r := engine.MoveRequest{
 		BookingID: o.sell("cash", "A-1"), Seats: map[string]string{"A-1": "A-2"}, IdempotencyKey: "k",
 		PaymentMethod: "cash", PaymentOptions: []byte(`{"method":"cash","amount":{"amount":700,"currency":"EUR"}}`),
 	}
 	for range 2 {
 		_, err := o.MoveBooking(t.Context(), r)
-		if wrong, ok := errors.AsType[*payment.AmountError](err); !ok || wrong.Paid != *euros(700) || !errors.Is(err, engine.ErrPaymentFailed) {
+		if wrong, ok := errors.AsType[*payment.AmountError](err); !ok || wrong.Paid != euros(700) || !errors.Is(err, engine.ErrPaymentFailed) {
 			t.Errorf("the move: %v", err)
 		}
 	}

@@ -1,4 +1,4 @@
-package bookings_test
+package engine_test
 
 import (
 	"testing"
@@ -9,7 +9,7 @@ import (
 )
 
 func TestCountTakesUnusedTickets(t *testing.T) {
-	h := newHall(t)
+	h := newTicketHall(t)
 	b := h.buy(engine.HoldRequest{Areas: pit(4)})
 	h.want("the last ticket", h.scan(b.Tickets[3]), nil)
 	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1)}))(h)
@@ -25,7 +25,7 @@ func TestCountTakesUnusedTickets(t *testing.T) {
 }
 
 func TestStandingTicketsAreIndividuals(t *testing.T) {
-	h := newHall(t)
+	h := newTicketHall(t)
 	for what, name := range map[string]func(engine.Booking) engine.CancelRequest{
 		"by id": func(b engine.Booking) engine.CancelRequest {
 			return engine.CancelRequest{TicketIDs: []string{b.Tickets[1].TicketID}}
@@ -34,7 +34,7 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 			return engine.CancelRequest{Tickets: []engine.TicketRequest{{AreaID: "pit"}}}
 		},
 	} {
-		b := h.buy(family, pairs{"pit#1": "Ada", "pit#2": "Bo", "pit#3": "Cy"})
+		b := h.buy(familyInPit, pairs{"pit#1": "Ada", "pit#2": "Bo", "pit#3": "Cy"})
 		r := name(b)
 		r.BookingID = b.BookingID
 		left := h.read(must(h.e.CancelBooking(t.Context(), r))(h))
@@ -62,15 +62,15 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 }
 
 func TestEndedTicketsStayEnded(t *testing.T) {
-	h := newHall(t)
-	b := h.buy(seats("A-1", "A-2"))
+	h := newTicketHall(t)
+	b := h.buy(namedSeats("A-1", "A-2"))
 	h.move(b, pairs{"A-1": "A-3"}, nil)
 	h.move(b, pairs{"A-3": "A-1"}, nil)
 	h.want("after moving back", h.scan(b.Tickets[0]), engine.ErrTicketEnded)
 
-	seller := h.buy(seats("A-5", "A-6"))
+	seller := h.buy(namedSeats("A-5", "A-6"))
 	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: seller.BookingID, SeatIDs: []string{"A-5"}}))(h)
-	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: h.buy(seats("A-5")).BookingID}))(h)
+	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: h.buy(namedSeats("A-5")).BookingID}))(h)
 	h.move(seller, pairs{"A-6": "A-5"}, nil)
 	h.want("a resold ticket whose seat the booking has again", h.scan(seller.Tickets[0]), engine.ErrTicketEnded)
 
@@ -89,7 +89,7 @@ func TestEndedTicketsStayEnded(t *testing.T) {
 
 // TestPrintedTicketsSurviveResale: a listing only suspends a ticket. Shops do not send it again when the buyer takes it back.
 func TestPrintedTicketsSurviveResale(t *testing.T) {
-	h := newHall(t)
+	h := newTicketHall(t)
 	b := h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Areas: pit(3)})
 	seat, cancelled, place := b.Tickets[0], b.Tickets[2], b.Tickets[3]
 	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, TicketIDs: []string{seat.TicketID, place.TicketID}}))(h)
@@ -102,8 +102,8 @@ func TestPrintedTicketsSurviveResale(t *testing.T) {
 }
 
 func TestOfflineScanCountsForTheSuccessor(t *testing.T) {
-	h := newHall(t)
-	b := h.buy(seats("A-1", "A-2"))
+	h := newTicketHall(t)
+	b := h.buy(namedSeats("A-1", "A-2"))
 	moved := h.move(b, pairs{"A-1": "A-3"}, nil)
 	in := must(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, ScannedAt: time.Now()}))(h)
 	if in.SeatID != "A-3" || in.TicketID != moved.Tickets[1].TicketID {
@@ -113,8 +113,8 @@ func TestOfflineScanCountsForTheSuccessor(t *testing.T) {
 }
 
 func TestReissue(t *testing.T) {
-	h := newHall(t)
-	b := h.buy(seats("A-1", "A-2", "A-3"), pairs{"A-1": "Ada"})
+	h := newTicketHall(t)
+	b := h.buy(namedSeats("A-1", "A-2", "A-3"), pairs{"A-1": "Ada"})
 	r := engine.ReissueRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID, b.Tickets[1].TicketID}, IdempotencyKey: "lost"}
 	next := must(h.e.ReissueTickets(t.Context(), r))(h)
 	again := must(h.e.ReissueTickets(t.Context(), r))(h)
@@ -133,7 +133,7 @@ func TestReissue(t *testing.T) {
 
 // TestReissueOfSeveralNights: a request that one night rejects changes none, and a cancelled night does not stop the others.
 func TestReissueOfSeveralNights(t *testing.T) {
-	h := newHall(t)
+	h := newTicketHall(t)
 	later := enginetest.Hall(t, h.e, func(s *engine.EventSpec) { s.ShowTime = "22:00" })
 	held := must(h.e.Hold(t.Context(), engine.HoldRequest{HolderID: "ada", Items: []engine.ItemRequest{
 		{EventID: h.event, SeatIDs: []string{"A-1"}}, {EventID: later, SeatIDs: []string{"A-1"}},

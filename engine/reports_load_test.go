@@ -1,4 +1,4 @@
-package report_test
+package engine_test
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 )
 
 // stadium creates an event with so many seats, and sells each to a booking of its own.
-func (s *shop) stadium(seats int) (bookings []string) {
+func (s *reportShop) stadium(seats int) (bookings []string) {
 	ctx := s.t.Context()
 	_, _, err := s.PutChart(ctx, "stadium", enginetest.Chart(enginetest.Layout{
 		Seats: seats, PerRow: 50, PerSection: 1000, Areas: []chart.Area{{AreaID: "pit", Capacity: 1000, Category: "silver"}},
@@ -24,7 +24,7 @@ func (s *shop) stadium(seats int) (bookings []string) {
 			seat.SeatID, seat.Category = fmt.Sprint("s", i), []string{"gold", "silver"}[i%2]
 		},
 	}))
-	must(0, err)
+	noError(s.t, err)
 	s.event = s.newEvent("2030-06-01", withFees, func(s *engine.EventSpec) { s.ChartID = "stadium" })
 	bookings = make([]string, seats)
 	var sellers sync.WaitGroup
@@ -58,7 +58,7 @@ func during(work func()) (stop func()) {
 func TestAReportIsOfOneMoment(t *testing.T) {
 	t.Parallel()
 	const seats = 3000
-	s := newShop(t)
+	s := newReportShop(t)
 	bookings, resold := s.stadium(seats), 0
 	stop := during(func() {
 		i := resold % seats
@@ -69,9 +69,9 @@ func TestAReportIsOfOneMoment(t *testing.T) {
 	defer stop()
 	for round, refunds := 0, int64(0); round < 20 || refunds < 200*6510; round++ {
 		if round%2 == 0 {
-			s.Reports().Forget()
+			s.forget()
 		}
-		total := must(s.Reports().Event(t.Context(), report.EventQuery{EventID: s.event})).Total
+		total := must(s.Reports().Event(t.Context(), report.EventQuery{EventID: s.event}))(t).Total
 		missing := seats/2*(6510+2510) - total.Net.Amount
 		if total.Tickets == seats && missing != 0 || total.Tickets != seats && (total.Tickets != seats-1 || missing != 6510 && missing != 2510) {
 			t.Fatalf("there never were %d tickets with %v", total.Tickets, total.Net)
@@ -84,26 +84,26 @@ func TestAReportIsOfOneMoment(t *testing.T) {
 func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
 	t.Parallel()
 	const seats = 60
-	s, ctx := newShop(t), t.Context()
+	s, ctx := newReportShop(t), t.Context()
 	_, _, err := s.PutChart(ctx, "house", enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: seats}))
-	must(0, err)
+	noError(t, err)
 	inSeries := func(spec *engine.EventSpec) { spec.ChartID, spec.Series, spec.Prices = "house", "season", nil }
 	first, second := s.newEvent("2030-06-01", inSeries), s.newEvent("2030-06-02", inSeries)
 	var tickets []engine.SignedTicket
 	for i := range seats {
 		seat := []string{fmt.Sprint("A-", i+1)}
 		booking := s.sellAs(engine.HoldRequest{Items: []engine.ItemRequest{{EventID: first, SeatIDs: seat}, {EventID: second, SeatIDs: seat}}})
-		tickets = append(tickets, must(s.SignedTickets(ctx, booking))[1])
+		tickets = append(tickets, must(s.SignedTickets(ctx, booking))(t)[1])
 	}
 	checkedIn := func() int {
-		return must(s.Reports().Attendance(ctx, report.EventQuery{EventID: second})).Total.CheckedIn
+		return must(s.Reports().Attendance(ctx, report.EventQuery{EventID: second}))(t).Total.CheckedIn
 	}
 	for i, ticket := range tickets {
 		stop := during(func() {
-			s.Reports().Forget()
+			s.forget()
 			checkedIn()
 		})
-		must(s.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed}))
+		must(s.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed}))(t)
 		if stop(); checkedIn() != i+1 {
 			t.Fatalf("%d tickets are checked in, and the report has %d", i+1, checkedIn())
 		}
@@ -112,7 +112,7 @@ func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
 
 // BenchmarkReports measures a venue with 3,000 events of two bookings, and one of 50,000.
 func BenchmarkReports(b *testing.B) {
-	s := newShop(b)
+	s := newReportShop(b)
 	for i := range 3000 {
 		s.event = s.newEvent(time.Date(2031, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly))
 		s.sell("A-1", "A-2")
@@ -120,12 +120,14 @@ func BenchmarkReports(b *testing.B) {
 	}
 	bookings := s.stadium(50_000)
 	ofEvent := func() {
-		must(s.Reports().Event(b.Context(), report.EventQuery{EventID: s.event, By: report.BySection}))
+		must(s.Reports().Event(b.Context(), report.EventQuery{EventID: s.event, By: report.BySection}))(b)
 	}
-	ofVenue := func() { must(s.Reports().Venue(b.Context(), report.VenueQuery{VenueID: "hall", By: report.ByEvent})) }
+	ofVenue := func() {
+		must(s.Reports().Venue(b.Context(), report.VenueQuery{VenueID: "hall", By: report.ByEvent}))(b)
+	}
 	anew := func(read func()) func() {
 		return func() {
-			s.Reports().Forget()
+			s.forget()
 			read()
 		}
 	}
@@ -150,15 +152,15 @@ func BenchmarkReports(b *testing.B) {
 }
 
 // compareClaims measures claims of the event alone and beside reports. Both take turns, so that a busy machine slows both alike.
-func (s *shop) compareClaims(b *testing.B, read func()) {
+func (s *reportShop) compareClaims(b *testing.B, read func()) {
 	var alone, beside []time.Duration
 	claim := func(into *[]time.Duration) {
 		for range 200 {
 			time.Sleep(100 * time.Microsecond) // buyers arrive at any point of a report
 			began := time.Now()
-			hold := must(s.Hold(b.Context(), engine.HoldRequest{EventID: s.event, HolderID: "bob", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}))
+			hold := must(s.Hold(b.Context(), engine.HoldRequest{EventID: s.event, HolderID: "bob", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}))(b)
 			*into = append(*into, time.Since(began))
-			must(0, s.Release(b.Context(), engine.ReleaseRequest{HoldID: hold.HoldID}))
+			noError(b, s.Release(b.Context(), engine.ReleaseRequest{HoldID: hold.HoldID}))
 		}
 	}
 	for b.Loop() {

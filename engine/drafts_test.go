@@ -1,4 +1,4 @@
-package draft_test
+package engine_test
 
 import (
 	"context"
@@ -20,7 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/quota"
 )
 
-var plan = map[string]string{"plan": "data:image/png;base64,AAAA"}
+var planPictures = map[string]string{"plan": "data:image/png;base64,AAAA"}
 
 // editor calls an engine as one caller.
 type editor struct {
@@ -29,7 +29,7 @@ type editor struct {
 	ctx context.Context
 }
 
-func open(t *testing.T, options ...enginetest.Option) editor {
+func newEditor(t *testing.T, options ...enginetest.Option) editor {
 	t.Parallel()
 	return editor{t, enginetest.Open(t, options...), t.Context()}
 }
@@ -102,10 +102,10 @@ func (x editor) used(name quota.Name) int64 {
 }
 
 func TestSavesReplaceEachOther(t *testing.T) {
-	x := open(t).as("hall")
+	x := newEditor(t).as("hall")
 	x.want("no draft yet", x.tryGet("hall"), draft.ErrUnknown)
 	r := design("hall", "", 1)
-	r.Name, r.Seats, r.Edited, r.BaseSHA256, r.Pictures = "Hall", 7, true, strings.Repeat("ab", 32), plan
+	r.Name, r.Seats, r.Edited, r.BaseSHA256, r.Pictures = "Hall", 7, true, strings.Repeat("ab", 32), planPictures
 	first := x.save(r)
 	want := draft.Draft{ChartID: "hall", Revision: first.Revision, BaseSHA256: r.BaseSHA256, Name: "Hall", Seats: 7, Edited: true, SavedAt: first.SavedAt, SavedBy: "Ada"}
 	if got := x.get("hall"); first != want || got.Draft != want || string(got.Design) != `{"n":1}` || time.Since(first.SavedAt) > time.Hour {
@@ -117,7 +117,7 @@ func TestSavesReplaceEachOther(t *testing.T) {
 	x.want("a second first save", x.trySave(design("hall", "", 2)), draft.ErrChanged)
 
 	second := x.save(design("hall", first.Revision, 2))
-	if got := x.get("hall"); second.Revision == first.Revision || string(got.Design) != `{"n":2}` || !maps.Equal(got.Pictures, plan) {
+	if got := x.get("hall"); second.Revision == first.Revision || string(got.Design) != `{"n":2}` || !maps.Equal(got.Pictures, planPictures) {
 		t.Errorf("after a save without pictures: %+v", got)
 	}
 	x.want("another editor's save", x.trySave(design("hall", first.Revision, 3)), draft.ErrChanged)
@@ -132,7 +132,7 @@ func TestSavesReplaceEachOther(t *testing.T) {
 }
 
 func TestOneOfConcurrentSavesWins(t *testing.T) {
-	x := open(t)
+	x := newEditor(t)
 	from := x.save(design("hall", "", 0)).Revision
 	var all sync.WaitGroup
 	var winners, winner atomic.Int32
@@ -153,7 +153,7 @@ func TestOneOfConcurrentSavesWins(t *testing.T) {
 }
 
 func TestDeletionsAndLateRetries(t *testing.T) {
-	x := open(t)
+	x := newEditor(t)
 	create := design("hall", "", 1)
 	create.IdempotencyKey = "create"
 	first := x.save(create)
@@ -174,7 +174,7 @@ func TestDeletionsAndLateRetries(t *testing.T) {
 }
 
 func TestDraftIsDeletedWithItsChart(t *testing.T) {
-	x := open(t)
+	x := newEditor(t)
 	_, _, err := x.e.PutChart(x.ctx, "hall", enginetest.Chart(enginetest.Layout{Seats: 3}))
 	x.want("storing", err, nil)
 	for _, id := range []string{"hall", "hall.new"} {
@@ -189,7 +189,7 @@ func TestDraftIsDeletedWithItsChart(t *testing.T) {
 }
 
 func TestOrganizersHaveTheirOwnDrafts(t *testing.T) {
-	x := open(t)
+	x := newEditor(t)
 	arena, berlin := x.as("arena", "club"), x.as("arena.berlin")
 	named := design("arena.berlin.seated", "", 1)
 	named.Name = "Große Bühne"
@@ -221,7 +221,7 @@ func TestOrganizersHaveTheirOwnDrafts(t *testing.T) {
 }
 
 func TestDraftsCountAgainstQuotas(t *testing.T) {
-	x := open(t)
+	x := newEditor(t)
 	_, err := x.e.Quotas().Set(x.ctx, quota.Change{VenueID: "hall", Limits: map[quota.Name]int64{quota.Charts: 1, quota.ChartBytes: 9}})
 	x.want("setting quotas", err, nil)
 	revision := ""
@@ -232,7 +232,7 @@ func TestDraftsCountAgainstQuotas(t *testing.T) {
 		t.Errorf("a draft counts as %d charts of %d bytes", charts, bytes)
 	}
 	pictured := design("hall", revision, 3)
-	pictured.Pictures = plan
+	pictured.Pictures = planPictures
 	for name, r := range map[quota.Name]draft.Save{quota.Charts: design("hall.x", "", 1), quota.ChartBytes: pictured} {
 		if exceeded, ok := errors.AsType[*quota.Error](x.trySave(r)); !ok || exceeded.Quota != name {
 			t.Errorf("%s: %v", name, exceeded)
@@ -247,13 +247,13 @@ func TestDraftsCountAgainstQuotas(t *testing.T) {
 // TestDraftIsNoChart: the two stay apart even with equal bytes, and the sweep of unused documents leaves a draft's.
 func TestDraftIsNoChart(t *testing.T) {
 	clock := enginetest.NewClock(time.Now())
-	x := open(t, enginetest.WithClock(clock))
+	x := newEditor(t, enginetest.WithClock(clock))
 	c := enginetest.Chart(enginetest.Layout{Seats: 3})
 	_, err := engine.CheckChart("hall", c)
 	x.want("laying out", err, nil)
 	canonical := c.Encode()
 	sum := sha256.Sum256(canonical)
-	x.save(draft.Save{ChartID: "hall", Design: canonical, Pictures: plan})
+	x.save(draft.Save{ChartID: "hall", Design: canonical, Pictures: planPictures})
 	for _, version := range []string{"", hex.EncodeToString(sum[:])} {
 		_, _, err = x.e.Chart(x.ctx, "hall", version)
 		x.want("reading a draft as a chart", err, engine.ErrUnknownChart)
@@ -266,16 +266,16 @@ func TestDraftIsNoChart(t *testing.T) {
 		clock.Advance(time.Minute)
 		enginetest.Drain(t, x.e)
 	}
-	if got := x.get("hall"); string(got.Design) != string(canonical) || !maps.Equal(got.Pictures, plan) {
+	if got := x.get("hall"); string(got.Design) != string(canonical) || !maps.Equal(got.Pictures, planPictures) {
 		t.Errorf("the draft is %+v", got)
 	}
 }
 
 func TestInvalidSaves(t *testing.T) {
-	x := open(t)
+	x := newEditor(t)
 	many := make(map[string]string)
 	for n := range draft.MaxPictures + 1 {
-		many[fmt.Sprint(n)] = plan["plan"]
+		many[fmt.Sprint(n)] = planPictures["plan"]
 	}
 	picture := func(name, url string) func(*draft.Save) {
 		return func(r *draft.Save) { r.Pictures = map[string]string{name: url} }
@@ -295,8 +295,8 @@ func TestInvalidSaves(t *testing.T) {
 		{"design", func(r *draft.Save) { r.Design = []byte(`{"a":`) }},
 		{"design", func(r *draft.Save) { r.Design = []byte("{" + strings.Repeat(" ", draft.MaxDesignBytes) + "}") }},
 		{"pictures", func(r *draft.Save) { r.Pictures = many }},
-		{"pictures", picture("", plan["plan"])},
-		{"pictures", picture("a", plan["plan"]+strings.Repeat("A", draft.MaxPicturesBytes))},
+		{"pictures", picture("", planPictures["plan"])},
+		{"pictures", picture("a", planPictures["plan"]+strings.Repeat("A", draft.MaxPicturesBytes))},
 		{"pictures.a", picture("a", "https://example.com/plan.png")},
 		{"pictures.a", picture("a", "data:image/svg+xml;base64,AAAA")},
 		{"pictures.a", picture("a", "data:image/png;base64,<>")},

@@ -1,4 +1,4 @@
-package ledger_test
+package engine_test
 
 import (
 	"encoding/json"
@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-func (o *office) report(by report.By) report.Report {
+func (o *ledgerOffice) report(by report.By) report.Report {
 	o.Helper()
 	enginetest.Drain(o, o.Engine)
 	r, err := o.Reports().Event(o.Context(), report.EventQuery{EventID: o.event, By: by})
@@ -24,7 +24,7 @@ func (o *office) report(by report.By) report.Report {
 	return r
 }
 
-func (o *office) wantKept(id string, net, kept int64) {
+func (o *ledgerOffice) wantKept(id string, net, kept int64) {
 	o.Helper()
 	if l := o.read(id).Ledger; l.Net != net || l.Kept != kept {
 		o.Errorf("the ledger is %+v, want net %d and kept %d", l, net, kept)
@@ -32,7 +32,7 @@ func (o *office) wantKept(id string, net, kept int64) {
 }
 
 // anotherNight creates an event like the first.
-func (o *office) anotherNight(change func(*engine.EventSpec)) engine.Event {
+func (o *ledgerOffice) anotherNight(change func(*engine.EventSpec)) engine.Event {
 	o.Helper()
 	first, err := o.Event(o.Context(), o.event)
 	o.ok(first, err)
@@ -43,7 +43,7 @@ func (o *office) anotherNight(change func(*engine.EventSpec)) engine.Event {
 	return ev
 }
 
-func (o *office) sellNights(method, seat string, events ...string) string {
+func (o *ledgerOffice) sellNights(method, seat string, events ...string) string {
 	o.Helper()
 	r := engine.HoldRequest{HolderID: "ada"}
 	for _, id := range events {
@@ -56,14 +56,14 @@ func (o *office) sellNights(method, seat string, events ...string) string {
 
 func TestKeptFollowsAChargeback(t *testing.T) {
 	for _, method := range []string{"sandbox", "cash"} {
-		o := open(t)
+		o := newLedgerOffice(t)
 		id := o.sell(method, "A-1")
 		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, KeepAll: true}))
 		for _, c := range []struct {
 			status       payment.DisputeStatus
 			amount, kept int64
 		}{{payment.DisputeOpen, 6000, 0}, {payment.DisputeWon, 6000, 6000}, {payment.DisputeLost, 6000, 0}, {payment.DisputeLost, 2000, 4000}} {
-			o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: c.status, Amount: euros(c.amount)}))
+			o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: c.status, Amount: new(euros(c.amount))}))
 			o.wantKept(id, c.kept, c.kept)
 			o.wantMoney("the report's kept", new(o.report("").Total.Kept), c.kept)
 		}
@@ -73,9 +73,9 @@ func TestKeptFollowsAChargeback(t *testing.T) {
 
 		// This chargeback is used up by the refund of the cancellation.
 		id = o.sell(method, "A-2")
-		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: euros(2000)}))
-		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: euros(1500)}))
-		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: euros(500)}))
+		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: new(euros(2000))}))
+		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(1500))}))
+		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: new(euros(500))}))
 		o.wantKept(id, 1000, 1000)
 		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeWon}))
 		o.wantKept(id, 1000, 1000)
@@ -85,23 +85,23 @@ func TestKeptFollowsAChargeback(t *testing.T) {
 // After a day the checkout is forgotten, and the first night's record knows only its own share of the refunds.
 func TestKeptMoneyOfTwoNightsIsRefundedLate(t *testing.T) {
 	clock := enginetest.NewClock(time.Now())
-	o := open(t, enginetest.WithClock(clock))
+	o := newLedgerOffice(t, enginetest.WithClock(clock))
 	id := o.sellNights("cash", "A-1", o.event, o.anotherNight(func(*engine.EventSpec) {}).EventID)
-	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: euros(1000)}))
+	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(1000))}))
 	for _, left := range []int64{500, 0} {
 		clock.Advance(72 * time.Hour)
 		enginetest.Drain(t, o.Engine)
-		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: euros(500)}))
+		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: new(euros(500))}))
 		o.wantKept(id, left, left)
 	}
-	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: euros(12000)}))
+	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: new(euros(12000))}))
 	if b := o.read(id); b.PaymentStatus != engine.PaymentRefunded {
 		t.Errorf("the payment is %s", b.PaymentStatus)
 	}
 }
 
 func TestDisputeActsOnEveryEvent(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	gala := o.anotherNight(func(s *engine.EventSpec) { s.CancelOnDispute = payment.DisputeLost }).EventID
 	for _, id := range []string{o.sellNights("sandbox", "A-1", gala, o.event), o.sellNights("sandbox", "A-2", o.event, gala)} {
 		for i, status := range []payment.DisputeStatus{payment.DisputeOpen, payment.DisputeLost} {
@@ -117,7 +117,7 @@ func TestDisputeActsOnEveryEvent(t *testing.T) {
 }
 
 func TestErasureRemovesTheNotesOfChargebacks(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	notes, ids := []string{"Cy Marchbank lost his card", "the card is of CY@example.org.", "fraudulent"}, []string{}
 	for i, seat := range []string{"A-1", "A-2", "A-3"} {
 		r := o.request("cash", seat)
@@ -138,7 +138,7 @@ func TestErasureRemovesTheNotesOfChargebacks(t *testing.T) {
 }
 
 func TestReissueChangesNoFigure(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("cash", "A-1", "A-2")
 	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-2": "pit"}}))
 	before := o.report(report.ByCategory)
@@ -150,7 +150,7 @@ func TestReissueChangesNoFigure(t *testing.T) {
 
 func TestOneTillInAnyLetterCase(t *testing.T) {
 	clock := enginetest.NewClock(time.Now())
-	o := open(t, enginetest.WithClock(clock))
+	o := newLedgerOffice(t, enginetest.WithClock(clock))
 	var id string
 	for _, seller := range []string{"Große Kasse", "große  kasse", "GROSSE KASSE"} {
 		r := o.request("cash")
@@ -174,7 +174,7 @@ func TestOneTillInAnyLetterCase(t *testing.T) {
 }
 
 func TestDinarsCanBeCharged(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	dinars := func(fils int64) engine.Money { return engine.Money{Amount: fils, Currency: "KWD"} }
 	o.event = o.anotherNight(func(s *engine.EventSpec) {
 		for category := range s.Prices {
@@ -211,16 +211,16 @@ func TestDinarsCanBeCharged(t *testing.T) {
 }
 
 func TestPreviewKeepsNothingThatIsChargedBack(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("sandbox", "A-1")
-	o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: euros(2000)}))
+	o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: new(euros(2000))}))
 	if p, err := o.PreviewCancel(t.Context(), engine.CancelRequest{BookingID: id, KeepAll: true}); p.Kept != 4000 || p.Covered != 2000 {
 		t.Errorf("the preview is %+v, %v", p, err)
 	}
 }
 
 func TestNewChartKeepsTheCurrencyOfSales(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	o.sell("sandbox", "A-1")
 	ev, err := o.Event(t.Context(), o.event)
 	o.ok(ev, err)
@@ -233,10 +233,10 @@ func TestNewChartKeepsTheCurrencyOfSales(t *testing.T) {
 }
 
 func TestMoveIntoAChannelCanBeUndone(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	o.event = o.anotherNight(func(s *engine.EventSpec) {
 		s.Channels = map[string]engine.Channel{"fans": {Key: "key-of-the-fans", SeatIDs: []string{"A-1"}}}
-		s.ChannelPrices = map[string]engine.ChannelPrices{"fans": {Prices: map[string]engine.Money{o.report(report.ByCategory).Items[0].Key: *euros(2000)}}}
+		s.ChannelPrices = map[string]engine.ChannelPrices{"fans": {Prices: map[string]engine.Money{o.report(report.ByCategory).Items[0].Key: euros(2000)}}}
 	}).EventID
 	id := o.sell("cash", "A-2")
 	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-2": "A-1"}, Channel: "fans"}))

@@ -1,4 +1,4 @@
-package watch_test
+package engine_test
 
 import (
 	"encoding/json"
@@ -14,15 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/watch"
 )
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
-// world has an event of 8 seats, so that it often sells out, and a second one for holds over both.
-type world struct {
+// holdingsWorld has an event of 8 seats, so that it often sells out, and a second one for holds over both.
+type holdingsWorld struct {
 	*testing.T
 	e            *engine.Engine
 	clock        *enginetest.Clock
@@ -32,8 +25,8 @@ type world struct {
 	seen         map[string][2]string       // by id: its revision, and what a client would read for it
 }
 
-func newWorld(t *testing.T) *world {
-	w := &world{T: t, clock: enginetest.NewClock(time.Now()), told: map[string]engine.Holdings{}, seen: map[string][2]string{}}
+func newHoldingsWorld(t *testing.T) *holdingsWorld {
+	w := &holdingsWorld{T: t, clock: enginetest.NewClock(time.Now()), told: map[string]engine.Holdings{}, seen: map[string][2]string{}}
 	w.e = enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 2}), enginetest.WithClock(w.clock))
 	w.other = enginetest.Hall(t, w.e)
 	for id, seats := range map[string]int{"small": 8, "larger": 9} {
@@ -50,17 +43,17 @@ func newWorld(t *testing.T) *world {
 }
 
 // has returns by id what the lists have of a holder, without what changes by itself.
-func (w *world) has(holder string) (holds []engine.Hold, bookings []engine.Booking, entries []engine.WaitlistEntry) {
-	return must(w.e.Holds(w.Context(), engine.HoldQuery{EventID: w.event, HolderID: holder})).Items,
-		must(w.e.Bookings(w.Context(), engine.BookingQuery{EventID: w.event, HolderID: holder})).Items,
-		must(w.e.WaitlistEntries(w.Context(), engine.EntryQuery{EventID: w.event, HolderID: holder}))
+func (w *holdingsWorld) has(holder string) (holds []engine.Hold, bookings []engine.Booking, entries []engine.WaitlistEntry) {
+	return must(w.e.Holds(w.Context(), engine.HoldQuery{EventID: w.event, HolderID: holder}))(w.T).Items,
+		must(w.e.Bookings(w.Context(), engine.BookingQuery{EventID: w.event, HolderID: holder}))(w.T).Items,
+		must(w.e.WaitlistEntries(w.Context(), engine.EntryQuery{EventID: w.event, HolderID: holder}))(w.T)
 }
 
 // check polls, and compares the watcher's results with the lists: the same ids, and a new revision for all that reads differently.
-func (w *world) check(after string) {
+func (w *holdingsWorld) check(after string) {
 	w.Helper()
 	enginetest.Drain(w.T, w.e)
-	for _, h := range must(w.watcher.Poll(w.Context())) {
+	for _, h := range must(w.watcher.Poll(w.Context()))(w.T) {
 		if _, followed := w.told[h.HolderID]; !followed {
 			w.Fatalf("after %s: %s is reported, but not followed", after, h.HolderID)
 		}
@@ -86,20 +79,20 @@ func (w *world) check(after string) {
 			w.Fatalf("after %s: %s has %v, and was told %v", after, holder, want, told)
 		}
 		for _, item := range got {
-			now := [2]string{item.Revision, string(must(json.Marshal(want[item.ID])))}
+			now := [2]string{item.Revision, string(must(json.Marshal(want[item.ID]))(w.T))}
 			if before := w.seen[item.ID]; want[item.ID] == nil || before[0] == now[0] && before[1] != now[1] {
 				w.Fatalf("after %s: %s of %s was\n%s\nand is\n%s", after, item.ID, holder, before, now)
 			}
 			w.seen[item.ID] = now
 		}
 	}
-	if again := must(w.watcher.Poll(w.Context())); len(again) > 0 {
+	if again := must(w.watcher.Poll(w.Context()))(w.T); len(again) > 0 {
 		w.Fatalf("after %s: nothing has changed, but %v is reported", after, again)
 	}
 }
 
 // actions returns what can be done for a holder. Many are rejected.
-func (w *world) actions(r *rand.Rand, holder string) map[string]func() error {
+func (w *holdingsWorld) actions(r *rand.Rand, holder string) map[string]func() error {
 	ctx, best := w.Context(), &engine.BestRequest{Quantity: 1 + r.IntN(2)}
 	holds, bookings, entries := w.has(holder)
 	bookings = slices.DeleteFunc(bookings, func(b engine.Booking) bool { return b.Status != engine.BookingBooked })
@@ -115,51 +108,49 @@ func (w *world) actions(r *rand.Rand, holder string) map[string]func() error {
 			return nil
 		},
 		"hold": func() error {
-			return only(w.e.Hold(ctx, engine.HoldRequest{EventID: w.event, HolderID: holder, Best: best}))
+			return errOf(w.e.Hold(ctx, engine.HoldRequest{EventID: w.event, HolderID: holder, Best: best}))
 		},
 		"hold both": func() error {
-			return only(w.e.Hold(ctx, engine.HoldRequest{HolderID: holder, Items: []engine.ItemRequest{{EventID: w.other, Best: best}, {EventID: w.event, Best: best}}}))
+			return errOf(w.e.Hold(ctx, engine.HoldRequest{HolderID: holder, Items: []engine.ItemRequest{{EventID: w.other, Best: best}, {EventID: w.event, Best: best}}}))
 		},
 		"extend": func() error {
-			return only(w.e.Extend(ctx, engine.ExtendRequest{HoldID: hold.HoldID, FencingToken: hold.FencingToken, TTL: 9 * time.Minute}))
+			return errOf(w.e.Extend(ctx, engine.ExtendRequest{HoldID: hold.HoldID, FencingToken: hold.FencingToken, TTL: 9 * time.Minute}))
 		},
 		"release": func() error { return w.e.Release(ctx, engine.ReleaseRequest{HoldID: hold.HoldID}) },
 		"expire":  func() error { w.clock.Advance(time.Minute); return nil },
 		"book": func() error {
-			return only(w.e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"}))
+			return errOf(w.e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"}))
 		},
-		"cancel": func() error { return only(w.e.CancelBooking(ctx, engine.CancelRequest{BookingID: booking.BookingID})) },
+		"cancel": func() error { return errOf(w.e.CancelBooking(ctx, engine.CancelRequest{BookingID: booking.BookingID})) },
 		"reissue": func() error {
-			return only(w.e.ReissueTickets(ctx, engine.ReissueRequest{BookingID: booking.BookingID}))
+			return errOf(w.e.ReissueTickets(ctx, engine.ReissueRequest{BookingID: booking.BookingID}))
 		},
 		"rename": func() error {
-			return only(w.e.ChangeBooking(ctx, engine.BookingChange{BookingID: booking.BookingID, OrderReference: &seat}))
+			return errOf(w.e.ChangeBooking(ctx, engine.BookingChange{BookingID: booking.BookingID, OrderReference: &seat}))
 		},
 		"move": func() error {
-			return only(w.e.MoveBooking(ctx, engine.MoveRequest{BookingID: booking.BookingID, Seats: map[string]string{append(booking.SeatIDs, "")[0]: seat}}))
+			return errOf(w.e.MoveBooking(ctx, engine.MoveRequest{BookingID: booking.BookingID, Seats: map[string]string{append(booking.SeatIDs, "")[0]: seat}}))
 		},
-		"give back": func() error { return only(w.e.GiveBack(ctx, engine.ResaleRequest{BookingID: booking.BookingID})) },
-		"take back": func() error { return only(w.e.TakeBack(ctx, engine.ResaleRequest{BookingID: booking.BookingID})) },
+		"give back": func() error { return errOf(w.e.GiveBack(ctx, engine.ResaleRequest{BookingID: booking.BookingID})) },
+		"take back": func() error { return errOf(w.e.TakeBack(ctx, engine.ResaleRequest{BookingID: booking.BookingID})) },
 		"wait": func() error {
-			return only(w.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: w.event, HolderID: holder, Quantity: 4}))
+			return errOf(w.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: w.event, HolderID: holder, Quantity: 4}))
 		},
 		"leave": func() error { return w.e.LeaveWaitlist(ctx, entry.EntryID) },
 		"new epoch": func() error {
-			return only(w.e.ChangeChart(ctx, engine.ChartChange{EventID: w.event, ChartID: []string{"small", "larger"}[r.IntN(2)]}))
+			return errOf(w.e.ChangeChart(ctx, engine.ChartChange{EventID: w.event, ChartID: []string{"small", "larger"}[r.IntN(2)]}))
 		},
 		"erase": func() error {
 			if r.IntN(4) > 0 {
 				return engine.ErrForbidden
 			}
-			return only(w.e.Erase(ctx, engine.EraseRequest{HolderID: holder}))
+			return errOf(w.e.Erase(ctx, engine.EraseRequest{HolderID: holder}))
 		},
 	}
 }
 
-func only[T any](_ T, err error) error { return err }
-
 func TestReportsAgreeWithTheLists(t *testing.T) {
-	w, r := newWorld(t), rand.New(rand.NewPCG(1, 2))
+	w, r := newHoldingsWorld(t), rand.New(rand.NewPCG(1, 2))
 	var names []string
 	for name := range w.actions(r, "ada") {
 		names = append(names, name)
@@ -184,19 +175,19 @@ func TestReportsAgreeWithTheLists(t *testing.T) {
 
 func TestOnlyTheNewestAreKept(t *testing.T) {
 	e := enginetest.Open(t)
-	event := pit(t, e, watch.MaxHoldings+1)
+	event := eventWithPit(t, e, watch.MaxHoldings+1)
 	var newest engine.Hold
 	for range watch.MaxHoldings + 1 {
-		newest = must(e.Hold(t.Context(), onePlace(event, "shop")))
+		newest = must(e.Hold(t.Context(), onePlace(event, "shop")))(t)
 	}
 	w := e.WatchHolders(event)
 	w.Follow("shop")
-	if got := must(w.Poll(t.Context()))[0]; !got.Truncated || len(got.Holds) != watch.MaxHoldings || got.Holds[watch.MaxHoldings-1].ID != newest.HoldID {
+	if got := must(w.Poll(t.Context()))(t)[0]; !got.Truncated || len(got.Holds) != watch.MaxHoldings || got.Holds[watch.MaxHoldings-1].ID != newest.HoldID {
 		t.Errorf("got %+v", got)
 	}
 }
 
-func pit(t testing.TB, e *engine.Engine, places int) (eventID string) {
+func eventWithPit(t testing.TB, e *engine.Engine, places int) (eventID string) {
 	c := enginetest.Chart(enginetest.Layout{Seats: 1, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: places}}})
 	if _, _, err := e.PutChart(t.Context(), "field", c); err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package watch_test
+package engine_test
 
 import (
 	"context"
@@ -14,21 +14,21 @@ import (
 // BenchmarkPoll has 100,000 followers, of whom 5,000 hold a place and 5,000 have booked one.
 func BenchmarkPoll(b *testing.B) {
 	e := enginetest.Open(b)
-	event := pit(b, e, 10_000)
+	event := eventWithPit(b, e, 10_000)
 	w := e.WatchHolders(event)
 	for i := range 100_000 {
 		holder := fmt.Sprint("buyer-", i)
 		if w.Follow(holder); i%10 == 0 {
-			if h := must(e.Hold(b.Context(), onePlace(event, holder))); i%20 == 0 {
-				must(e.Book(b.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox"}))
+			if h := must(e.Hold(b.Context(), onePlace(event, holder)))(b); i%20 == 0 {
+				must(e.Book(b.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox"}))(b)
 			}
 		}
 	}
 	enginetest.Drain(b, e)
-	must(w.Poll(b.Context()))
+	must(w.Poll(b.Context()))(b)
 	b.Run("idle", func(b *testing.B) {
 		for b.Loop() {
-			must(w.Poll(b.Context()))
+			must(w.Poll(b.Context()))(b)
 		}
 	})
 	b.Run("100 newcomers", func(b *testing.B) {
@@ -37,7 +37,7 @@ func BenchmarkPoll(b *testing.B) {
 				w.Unfollow(fmt.Sprint("buyer-", i))
 				w.Follow(fmt.Sprint("buyer-", i))
 			}
-			if n := len(must(w.Poll(b.Context()))); n != 100 {
+			if n := len(must(w.Poll(b.Context()))(b)); n != 100 {
 				b.Fatalf("%d are reported", n)
 			}
 		}
@@ -51,7 +51,7 @@ func BenchmarkFollowedClaims(b *testing.B) {
 	for _, followed := range []int{0, buyers} {
 		b.Run(fmt.Sprint("followed=", followed), func(b *testing.B) {
 			e := enginetest.Open(b)
-			event := pit(b, e, buyers)
+			event := eventWithPit(b, e, buyers)
 			w, claims := e.WatchHolders(event), make([]engine.HoldRequest, buyers)
 			for i := range claims {
 				if claims[i] = onePlace(event, fmt.Sprint("buyer-", i)); i < followed {

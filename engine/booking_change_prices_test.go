@@ -1,4 +1,4 @@
-package bookings_test
+package engine_test
 
 import (
 	"slices"
@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-func prices(b engine.Booking) (each []int64) {
+func ticketPrices(b engine.Booking) (each []int64) {
 	for _, t := range b.Tickets {
 		each = append(each, t.Price.Amount)
 	}
@@ -16,7 +16,7 @@ func prices(b engine.Booking) (each []int64) {
 
 // TestChangedTicketsCostAsIfBought compares each change with a real purchase of its result.
 func TestChangedTicketsCostAsIfBought(t *testing.T) {
-	h := newHall(t, func(s *engine.EventSpec) {
+	h := newTicketHall(t, func(s *engine.EventSpec) {
 		s.Vouchers = map[string]engine.Voucher{"HALF": {Percent: 50_00}, "FIFTY": {Amount: new(euros(5000))}}
 		s.Fees = map[string]engine.Fee{"card": {Per: "booking", Percent: 3_00}, "service": {Per: "ticket", Percent: 7_50}}
 	})
@@ -30,12 +30,12 @@ func TestChangedTicketsCostAsIfBought(t *testing.T) {
 			{to: pairs{"A-1": "pit"}, as: engine.HoldRequest{SeatIDs: []string{"A-6"}, Areas: pit(1)}},
 			{types: pairs{"A-2": "child"}, as: engine.HoldRequest{SeatIDs: []string{"A-6"}, Areas: pit(1), Tickets: child("A-6")}},
 			{to: pairs{"pit": "A-1"}, as: engine.HoldRequest{SeatIDs: []string{"A-5", "A-6"}, Tickets: child("A-6")}},
-			{types: pairs{"A-2": ""}, as: seats("A-5", "A-6")}, // a payment without new seats
+			{types: pairs{"A-2": ""}, as: namedSeats("A-5", "A-6")}, // a payment without new seats
 		} {
 			step.as.Voucher = voucher
 			changed, bought := h.move(b, step.to, step.types), h.buy(step.as)
-			if changed.Ledger.Net != bought.Ledger.Net || !slices.Equal(prices(changed), prices(bought)) {
-				t.Errorf("%q, %v %v: %d for %v, want %d for %v", voucher, step.to, step.types, changed.Ledger.Net, prices(changed), bought.Ledger.Net, prices(bought))
+			if changed.Ledger.Net != bought.Ledger.Net || !slices.Equal(ticketPrices(changed), ticketPrices(bought)) {
+				t.Errorf("%q, %v %v: %d for %v, want %d for %v", voucher, step.to, step.types, changed.Ledger.Net, ticketPrices(changed), bought.Ledger.Net, ticketPrices(bought))
 			}
 			must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: bought.BookingID}))(h)
 		}
@@ -46,7 +46,7 @@ func TestChangedTicketsCostAsIfBought(t *testing.T) {
 }
 
 func TestChangesKeepTheTermsOfTheSale(t *testing.T) {
-	h := newHall(t, func(s *engine.EventSpec) {
+	h := newTicketHall(t, func(s *engine.EventSpec) {
 		s.Vouchers = map[string]engine.Voucher{"HALF": {Percent: 50_00}}
 		s.Fees = map[string]engine.Fee{"service": {Per: "ticket", Amount: new(euros(100))}}
 	})
@@ -66,7 +66,7 @@ func TestChangesKeepTheTermsOfTheSale(t *testing.T) {
 	}
 }
 
-func (h *hall) setPrices(seated, standing int64) {
+func (h *ticketHall) setPrices(seated, standing int64) {
 	h.Helper()
 	must(h.e.ChangeEvent(h.Context(), engine.EventChange{EventID: h.event, Change: func(s *engine.EventSpec) error {
 		s.Prices = map[string]engine.Money{"seated": euros(seated), "standing": euros(standing)}
@@ -74,7 +74,7 @@ func (h *hall) setPrices(seated, standing int64) {
 	}}))(h)
 }
 
-func (h *hall) wantNet(b engine.Booking, want int64) {
+func (h *ticketHall) wantNet(b engine.Booking, want int64) {
 	h.Helper()
 	if l := h.read(b).Ledger; l.Net != want {
 		h.Errorf("the booking has cost %d, want %d: %+v", l.Net, want, l.Entries)
@@ -83,8 +83,8 @@ func (h *hall) wantNet(b engine.Booking, want int64) {
 
 // TestVoucherIsGrantedOnce: whatever happens before a move, a voucher for a fixed amount is worth that amount.
 func TestVoucherIsGrantedOnce(t *testing.T) {
-	sell := func(t *testing.T) (*hall, engine.Booking) {
-		h := newHall(t, func(s *engine.EventSpec) { s.Vouchers = map[string]engine.Voucher{"FIXED": {Amount: new(euros(4500))}} })
+	sell := func(t *testing.T) (*ticketHall, engine.Booking) {
+		h := newTicketHall(t, func(s *engine.EventSpec) { s.Vouchers = map[string]engine.Voucher{"FIXED": {Amount: new(euros(4500))}} })
 		return h, h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Areas: pit(1), Voucher: "FIXED"})
 	}
 	t.Run("resale", func(t *testing.T) {
@@ -110,8 +110,8 @@ func TestVoucherIsGrantedOnce(t *testing.T) {
 
 // TestFeePerBookingFollowsWhatWasPaid: the old seat counts with its price at the sale.
 func TestFeePerBookingFollowsWhatWasPaid(t *testing.T) {
-	h := newHall(t, func(s *engine.EventSpec) { s.Fees = map[string]engine.Fee{"card": {Per: "booking", Percent: 10_00}} })
-	first, second := h.buy(seats("A-1")), h.buy(seats("A-2"))
+	h := newTicketHall(t, func(s *engine.EventSpec) { s.Fees = map[string]engine.Fee{"card": {Per: "booking", Percent: 10_00}} })
+	first, second := h.buy(namedSeats("A-1")), h.buy(namedSeats("A-2"))
 	h.setPrices(20000, 3000)
 	h.wantNet(h.move(first, pairs{"A-1": "pit"}, nil), 3300)
 	h.setPrices(1000, 3000)
@@ -121,7 +121,7 @@ func TestFeePerBookingFollowsWhatWasPaid(t *testing.T) {
 // TestMoveAtTheSamePriceIsFree: it needs no payment, although a sale would round the discount differently, or the old seat had a
 // channel's price.
 func TestMoveAtTheSamePriceIsFree(t *testing.T) {
-	h := newHall(t, func(s *engine.EventSpec) {
+	h := newTicketHall(t, func(s *engine.EventSpec) {
 		s.Prices["seated"], s.SeatPrices = euros(2200), map[string]engine.SeatPrice{"A-2": {Money: euros(1500)}}
 		s.Vouchers = map[string]engine.Voucher{"TEN": {Amount: new(euros(1000))}}
 		s.Fees = map[string]engine.Fee{"service": {Per: "ticket", Percent: 10_00}}
@@ -138,7 +138,7 @@ func TestMoveAtTheSamePriceIsFree(t *testing.T) {
 }
 
 func TestImportedTicketKeepsItsDiscount(t *testing.T) {
-	h := newHall(t)
+	h := newTicketHall(t)
 	item := engine.ImportItem{EventID: h.event, SeatIDs: []string{"A-1"}, Amount: new(euros(1000)), OrderDetails: engine.OrderDetails{OrderReference: "1"}}
 	b := engine.Booking{BookingID: must(h.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(h)[0].BookingID}
 	h.wantNet(h.move(b, pairs{"A-1": "pit"}, nil), 0)
@@ -147,9 +147,9 @@ func TestImportedTicketKeepsItsDiscount(t *testing.T) {
 
 // TestTicketsSwapPlaces: the booking keeps its places, but the child and the adult have other prices there.
 func TestTicketsSwapPlaces(t *testing.T) {
-	h := newHall(t)
+	h := newTicketHall(t)
 	b := h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Areas: pit(1), Tickets: []engine.TicketRequest{{SeatID: "A-1", Type: "child"}}})
-	if got := prices(h.move(b, pairs{"A-1": "pit", "pit": "A-1"}, nil)); !slices.Equal(got, []int64{6000, 500}) {
+	if got := ticketPrices(h.move(b, pairs{"A-1": "pit", "pit": "A-1"}, nil)); !slices.Equal(got, []int64{6000, 500}) {
 		t.Errorf("the tickets cost %v", got)
 	}
 	h.wantNet(b, 6500)

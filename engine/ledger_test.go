@@ -1,4 +1,4 @@
-package ledger_test
+package engine_test
 
 import (
 	"context"
@@ -14,35 +14,33 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// office is an engine with a hall, where seats cost 60.00 and places in the pit 30.00.
-type office struct {
+// ledgerOffice is an engine with a hall, where seats cost 60.00 and places in the pit 30.00.
+type ledgerOffice struct {
 	*testing.T
 	*engine.Engine
 	event string
 }
 
-func open(t *testing.T, more ...enginetest.Option) *office {
+func newLedgerOffice(t *testing.T, more ...enginetest.Option) *ledgerOffice {
 	e := enginetest.Open(t, append([]enginetest.Option{enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{
 		"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"),
 	}})}, more...)...)
-	return &office{t, e, enginetest.Hall(t, e)}
+	return &ledgerOffice{t, e, enginetest.Hall(t, e)}
 }
 
-func (o *office) ok(_ any, err error) {
+func (o *ledgerOffice) ok(_ any, err error) {
 	o.Helper()
 	if err != nil {
 		o.Fatal(err)
 	}
 }
 
-func euros(cents int64) *engine.Money { return &engine.Money{Amount: cents, Currency: "EUR"} }
-
-func as(ctx context.Context, role access.Role, name string) context.Context {
+func withRole(ctx context.Context, role access.Role, name string) context.Context {
 	return engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: role, Name: name, Holder: "ada"}})
 }
 
 // request holds seats, or a place in the pit if there are none, and returns the request that books them.
-func (o *office) request(method string, seats ...string) engine.BookRequest {
+func (o *ledgerOffice) request(method string, seats ...string) engine.BookRequest {
 	o.Helper()
 	r := engine.HoldRequest{EventID: o.event, SeatIDs: seats, HolderID: "ada"}
 	if len(seats) == 0 {
@@ -50,12 +48,12 @@ func (o *office) request(method string, seats ...string) engine.BookRequest {
 	}
 	h, err := o.Hold(o.Context(), r)
 	o.ok(h, err)
-	return engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: options(method)}
+	return engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: methodOptions(method)}
 }
 
-func options(method string) []byte { return fmt.Appendf(nil, `{"method":%q}`, method) }
+func methodOptions(method string) []byte { return fmt.Appendf(nil, `{"method":%q}`, method) }
 
-func (o *office) book(ctx context.Context, r engine.BookRequest) string {
+func (o *ledgerOffice) book(ctx context.Context, r engine.BookRequest) string {
 	o.Helper()
 	b, err := o.Book(ctx, r)
 	o.ok(b, err)
@@ -63,12 +61,12 @@ func (o *office) book(ctx context.Context, r engine.BookRequest) string {
 	return b.BookingID
 }
 
-func (o *office) sell(method string, seats ...string) string {
+func (o *ledgerOffice) sell(method string, seats ...string) string {
 	o.Helper()
 	return o.book(o.Context(), o.request(method, seats...))
 }
 
-func (o *office) read(id string) engine.Booking {
+func (o *ledgerOffice) read(id string) engine.Booking {
 	o.Helper()
 	enginetest.Drain(o, o.Engine)
 	b, err := o.BookingByID(o.Context(), id)
@@ -77,7 +75,7 @@ func (o *office) read(id string) engine.Booking {
 }
 
 // want compares a booking's entries, each as "type reason amount state method".
-func (o *office) want(id string, entries ...string) engine.Booking {
+func (o *ledgerOffice) want(id string, entries ...string) engine.Booking {
 	o.Helper()
 	b := o.read(id)
 	var got []string
@@ -90,18 +88,18 @@ func (o *office) want(id string, entries ...string) engine.Booking {
 	return b
 }
 
-func (o *office) wantMoney(what string, got *engine.Money, want int64) {
+func (o *ledgerOffice) wantMoney(what string, got *engine.Money, want int64) {
 	o.Helper()
-	if got == nil && want != 0 || got != nil && *got != *euros(want) {
+	if got == nil && want != 0 || got != nil && *got != euros(want) {
 		o.Errorf("%s is %v, want %d", what, got, want)
 	}
 }
 
 func TestShopOwesOnlyItsShare(t *testing.T) {
 	for _, methods := range [][2]string{{"cash", "sandbox"}, {"sandbox", "cash"}} {
-		o := open(t)
+		o := newLedgerOffice(t)
 		id := o.sell(methods[0])
-		o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: methods[1], PaymentOptions: options(methods[1]), Seller: "till"}))
+		o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: methods[1], PaymentOptions: methodOptions(methods[1]), Seller: "till"}))
 		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id}))
 		b := o.want(id, "payment sale 3000 succeeded "+methods[0], "payment move 3000 succeeded "+methods[1],
 			"refund cancellation 3000 owed cash", "refund cancellation 3000 succeeded sandbox")
@@ -115,7 +113,7 @@ func TestShopOwesOnlyItsShare(t *testing.T) {
 }
 
 func TestPayOut(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("cash", "A-1", "A-2", "A-3")
 	o.sell("cash", "B-1")
 	owing := func() int {
@@ -127,13 +125,13 @@ func TestPayOut(t *testing.T) {
 	if n := owing(); n != 1 {
 		t.Errorf("%d bookings are owed money", n)
 	}
-	first := engine.PayoutRequest{BookingID: id, Amount: euros(6000), IdempotencyKey: "k"}
-	o.ok(o.PayOut(as(t.Context(), access.BoxOffice, "ann"), first))
-	if _, err := o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: euros(6000)}); !errors.Is(err, engine.ErrBookingChanged) || owing() != 0 {
+	first := engine.PayoutRequest{BookingID: id, Amount: new(euros(6000)), IdempotencyKey: "k"}
+	o.ok(o.PayOut(withRole(t.Context(), access.BoxOffice, "ann"), first))
+	if _, err := o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: new(euros(6000))}); !errors.Is(err, engine.ErrBookingChanged) || owing() != 0 {
 		t.Errorf("a second payout: %v", err)
 	}
 	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-2"}}))
-	o.ok(o.PayOut(as(t.Context(), access.BoxOffice, "ann"), first)) // a retry does not pay the later refund
+	o.ok(o.PayOut(withRole(t.Context(), access.BoxOffice, "ann"), first)) // a retry does not pay the later refund
 	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Method: "imported"}))
 	b := o.want(id, "payment sale 18000 succeeded cash", "refund cancellation 6000 succeeded cash", "refund cancellation 6000 owed cash")
 	if e := b.Ledger.Entries[1]; e.PaidOutBy != "ann" || e.PaidOutAt.IsZero() {
@@ -146,16 +144,16 @@ func TestPayOut(t *testing.T) {
 }
 
 func TestSellers(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	var ids []string
 	sellers := []string{"", "shop", "shop", "till 2", "shop", ""}
 	for _, seller := range sellers {
 		ctx, r := t.Context(), o.request("sandbox")
 		switch seller {
 		case "shop":
-			ctx = as(ctx, access.Buyer, seller)
+			ctx = withRole(ctx, access.Buyer, seller)
 		case "till 2":
-			ctx, r.Seller = as(ctx, access.BoxOffice, "counter"), seller
+			ctx, r.Seller = withRole(ctx, access.BoxOffice, "counter"), seller
 		}
 		ids = append(ids, o.book(ctx, r))
 	}
@@ -164,7 +162,7 @@ func TestSellers(t *testing.T) {
 			t.Errorf("booking %d was sold by %q, want %q", i, b.Seller, sellers[i])
 		}
 	}
-	buyer := as(t.Context(), access.Buyer, "shop")
+	buyer := withRole(t.Context(), access.Buyer, "shop")
 	if b, err := o.BookingByID(buyer, ids[3]); err != nil || b.Seller != "" || b.Ledger.Entries[0].Seller != "" {
 		t.Errorf("a buyer sees %+v, %v", b, err)
 	}
@@ -176,15 +174,15 @@ func TestSellers(t *testing.T) {
 }
 
 func TestKeptMoneyStaysKept(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("sandbox", "A-1", "A-2", "A-3")
-	for _, keep := range []*engine.Money{euros(6001), euros(-1), {Amount: 1, Currency: "USD"}} {
+	for _, keep := range []*engine.Money{new(euros(6001)), new(euros(-1)), {Amount: 1, Currency: "USD"}} {
 		_, err := o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-1"}, Keep: keep})
 		if bad, ok := errors.AsType[*engine.InvalidError](err); !ok || bad.Field != "keep" {
 			t.Errorf("keeping %v: %v", keep, err)
 		}
 	}
-	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-1"}, Keep: euros(500)}))
+	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-1"}, Keep: new(euros(500))}))
 	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-2"}, KeepAll: true}))
 	o.ok(o.CancelEvent(t.Context(), engine.EventCancellation{EventID: o.event, Reason: "ill"}))
 	b := o.want(id, "payment sale 18000 succeeded sandbox", "kept cancellation 500 succeeded sandbox", "refund cancellation 5500 succeeded sandbox",
@@ -197,15 +195,15 @@ func TestKeptMoneyStaysKept(t *testing.T) {
 
 func TestSeveralNightsShareTheLedger(t *testing.T) {
 	for _, keep := range []int64{0, 1000, 7000, 12000} {
-		o := open(t)
+		o := newLedgerOffice(t)
 		second := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.ShowTime = "22:00" })
 		h, err := o.Hold(t.Context(), engine.HoldRequest{HolderID: "ada", Items: []engine.ItemRequest{
 			{EventID: o.event, SeatIDs: []string{"A-1"}}, {EventID: second, SeatIDs: []string{"A-1"}},
 		}})
 		o.ok(h, err)
-		id := o.book(t.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", PaymentOptions: options("sandbox")})
+		id := o.book(t.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", PaymentOptions: methodOptions("sandbox")})
 		for range 2 {
-			o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: euros(keep)}))
+			o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(keep))}))
 		}
 		b := o.read(id)
 		o.wantMoney("refunded", b.Refunded, 12000-keep)
@@ -217,7 +215,7 @@ func TestSeveralNightsShareTheLedger(t *testing.T) {
 	}
 }
 
-func (o *office) bring(it engine.ImportItem) engine.ImportResult {
+func (o *ledgerOffice) bring(it engine.ImportItem) engine.ImportResult {
 	o.Helper()
 	it.EventID, it.OrderReference = o.event, fmt.Sprint(it.SeatIDs)
 	results, err := o.ImportBookings(o.Context(), engine.ImportRequest{Items: []engine.ImportItem{it}})
@@ -226,12 +224,12 @@ func (o *office) bring(it engine.ImportItem) engine.ImportResult {
 }
 
 func TestEarlierSystemOwes(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.bring(engine.ImportItem{
-		SeatIDs: []string{"A-1", "A-2", "A-3"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, Amount: euros(24000),
-		Tickets: []engine.ImportTicket{{SeatID: "A-1", Amount: euros(5000)}, {AreaID: "pit", Amount: euros(1000), TicketType: "child", Name: "Bo"}},
+		SeatIDs: []string{"A-1", "A-2", "A-3"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, Amount: new(euros(24000)),
+		Tickets: []engine.ImportTicket{{SeatID: "A-1", Amount: new(euros(5000))}, {AreaID: "pit", Amount: new(euros(1000)), TicketType: "child", Name: "Bo"}},
 	}).BookingID
-	if pit := o.read(id).Tickets[3]; pit.TicketType != "child" || pit.Price == nil || *pit.Price != *euros(1000) {
+	if pit := o.read(id).Tickets[3]; pit.TicketType != "child" || pit.Price == nil || *pit.Price != euros(1000) {
 		t.Errorf("the standing ticket is %+v", pit)
 	}
 	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-1"}}))
@@ -242,7 +240,7 @@ func TestEarlierSystemOwes(t *testing.T) {
 	}
 	o.sell("sandbox", "A-2")
 	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-3": "pit"}}))
-	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: euros(300)}))
+	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(300))}))
 	b := o.want(id, "payment sale 24000 succeeded imported", "refund cancellation 5000 owed imported", "refund resale 9000 owed imported",
 		"refund move 6000 owed imported", "kept cancellation 300 succeeded imported", "refund cancellation 3700 owed imported")
 	o.wantMoney("to_return", b.ToReturn, 23700)
@@ -252,7 +250,7 @@ func TestEarlierSystemOwes(t *testing.T) {
 }
 
 func TestLedgerHasOneCurrency(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.bring(engine.ImportItem{SeatIDs: []string{"A-1"}, Amount: &engine.Money{Amount: 9000, Currency: "JPY"}}).BookingID
 	_, err := o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-1": "pit"}})
 	if _, ok := errors.AsType[*engine.InvalidError](err); !ok {
@@ -261,14 +259,14 @@ func TestLedgerHasOneCurrency(t *testing.T) {
 }
 
 func TestImportRejectsTicketsThatDoNotFit(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	for field, tickets := range map[string][]engine.ImportTicket{
 		"tickets[0]":        {{SeatID: "B-1"}},
 		"tickets[1]":        {{SeatID: "A-1"}, {SeatID: "A-1"}},
 		"tickets[0].amount": {{SeatID: "A-1", Amount: &engine.Money{Amount: 1, Currency: "USD"}}},
-		"amount":            {{SeatID: "A-1", Amount: euros(101)}},
+		"amount":            {{SeatID: "A-1", Amount: new(euros(101))}},
 	} {
-		err := o.bring(engine.ImportItem{SeatIDs: []string{"A-1", "A-2"}, Amount: euros(100), Tickets: tickets}).Err
+		err := o.bring(engine.ImportItem{SeatIDs: []string{"A-1", "A-2"}, Amount: new(euros(100)), Tickets: tickets}).Err
 		if bad, ok := errors.AsType[*engine.InvalidError](err); !ok || bad.Field != field {
 			t.Errorf("%s: %v", field, err)
 		}
@@ -277,7 +275,7 @@ func TestImportRejectsTicketsThatDoNotFit(t *testing.T) {
 
 // TestFeedHasRelabeledSeats: a seat that keeps its id changes on its ticket, which keeps its id and its price.
 func TestFeedHasRelabeledSeats(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	want := []string{o.sell("sandbox", "A-1"), o.sell("sandbox", "A-2"), o.sell("sandbox", "B-1")}
 	o.sell("sandbox", "A-3")
 	before, err := o.Feed(t.Context(), engine.FeedQuery{})
@@ -306,7 +304,7 @@ func TestFeedHasRelabeledSeats(t *testing.T) {
 
 // TestFeedHasOnlyChangedSeatsOfMany changes more seats than a command can list, and no two of them are neighbours.
 func TestFeedHasOnlyChangedSeatsOfMany(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	move := func(prefix, pit string) {
 		_, _, err := o.PutChart(t.Context(), "large", enginetest.Chart(enginetest.Layout{
 			Seats: 8400, PerRow: 100, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: pit, Capacity: 100}},
@@ -338,7 +336,7 @@ func TestFeedHasOnlyChangedSeatsOfMany(t *testing.T) {
 }
 
 func TestFeedHasRenamedSeats(t *testing.T) {
-	o := open(t)
+	o := newLedgerOffice(t)
 	id := o.sell("sandbox", "A-1")
 	o.sell("sandbox", "A-2")
 	before, err := o.Feed(t.Context(), engine.FeedQuery{})

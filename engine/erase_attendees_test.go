@@ -1,4 +1,4 @@
-package erasures_test
+package engine_test
 
 import (
 	"fmt"
@@ -13,8 +13,8 @@ import (
 func (h *theatre) party(event string, metadata map[string]any) engine.Booking {
 	r := must(h.ImportBookings(h.ctx, engine.ImportRequest{Items: []engine.ImportItem{{EventID: event, SeatIDs: []string{"A-1", "A-2", "A-3"}, OrderDetails: engine.OrderDetails{
 		OrderReference: "7", Email: "pia@example.org", Names: map[string]string{"A-1": "Pia", "A-2": "Gus Harlow", "A-3": "Hal"}, Metadata: metadata,
-	}}}}))[0]
-	return h.read(engine.Booking{BookingID: must(r.BookingID, r.Err)})
+	}}}}))(h.T)[0]
+	return h.read(engine.Booking{BookingID: must(r.BookingID, r.Err)(h.T)})
 }
 
 func TestEraseAttendee(t *testing.T) {
@@ -31,14 +31,14 @@ func TestEraseAttendee(t *testing.T) {
 		"somebody else": {map[string]any{"Guest": "angus@example.org"}, "0 map[A-1:Pia A-2:Gus Harlow A-3:Hal] map[Guest:angus@example.org]"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := open(t)
+			h := newTheatre(t)
 			before := h.party(h.event("hall", "18:00"), c.metadata)
 			e := h.erase(engine.EraseRequest{Email: "gus@example.ORG"})
 			b := h.read(before)
 			if got := fmt.Sprint(e.Erased.Bookings, b.Names, b.Metadata); got != c.want {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
-			if b.Email != before.Email || b.HolderID != before.HolderID || withoutPerson(b) != withoutPerson(before) {
+			if b.Email != before.Email || b.HolderID != before.HolderID || withoutPerson(t, b) != withoutPerson(t, before) {
 				t.Errorf("the buyer's order has changed: %+v", b)
 			}
 		})
@@ -47,26 +47,26 @@ func TestEraseAttendee(t *testing.T) {
 
 func TestRestoreErasesAttendeeAgain(t *testing.T) {
 	store := new(storetest.Memory)
-	h := open(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
+	h := newTheatre(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
 	flush := func() time.Time {
-		must(0, h.FlushBackup(h.ctx))
+		noError(t, h.FlushBackup(h.ctx))
 		defer h.clock.Advance(time.Second)
 		return h.clock.Now().Add(time.Millisecond)
 	}
 	b := h.party(h.event("hall", "18:00"), map[string]any{"Attendee Email": "gus@exampel.org"})
 	mistyped := flush()
-	must(h.ChangeBooking(h.ctx, engine.BookingChange{BookingID: b.BookingID, Metadata: map[string]any{"Attendee Email": "gus@example.org"}}))
+	must(h.ChangeBooking(h.ctx, engine.BookingChange{BookingID: b.BookingID, Metadata: map[string]any{"Attendee Email": "gus@example.org"}}))(t)
 	corrected := flush()
 	h.erase(engine.EraseRequest{Email: "gus@example.org"})
 	for _, at := range []time.Time{mistyped, corrected, flush()} {
 		dir := t.TempDir()
-		must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: store, At: at}, dir, engine.RestoreOptions{}))
+		must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: store, At: at}, dir, engine.RestoreOptions{}))(t)
 		h.wantState(h.machinesIn(dir), []string{"gus@", "harlow"}, []string{"pia@example.org"})
 	}
 }
 
 func TestEraseAttendeeOfExchangedOrder(t *testing.T) {
-	h := open(t)
+	h := newTheatre(t)
 	h.pay(h.hold(h.event("hall", "18:00"), "pia", "A-1"), engine.OrderDetails{
 		Email: "pia@example.org", Names: map[string]string{"A-1": "Gus Harlow"}, Metadata: map[string]any{"Attendee Email": "gus@example.org", "exchanged_from": "K7Q"},
 	})
