@@ -32,7 +32,7 @@ type pendingCommand struct {
 func NewBundleRun(d property.Dice) (*BundleRun, error) {
 	x := &BundleRun{Dice: d, tally: map[string]int{}, accounts: map[checkoutKey]*providerAccount{}}
 	for range 2 + d.Roll(2) {
-		r, err := NewGroup(d, int64(d.Roll(3))*700, 1+d.Roll(2))
+		r, err := newGroup(d, int64(d.Roll(3))*700, 1+d.Roll(2))
 		if err != nil {
 			return nil, err
 		}
@@ -41,7 +41,7 @@ func NewBundleRun(d property.Dice) (*BundleRun, error) {
 	return x, nil
 }
 
-func (x *BundleRun) state(group uint16) *shard.State { return x.runs[group-1].State() }
+func (x *BundleRun) state(group uint16) *shard.State { return x.runs[group-1].state }
 
 // send sends a command to a group. The command may be lost and arrive later, or arrive now and once more
 // later. answered is false if the sender does not know the result.
@@ -61,7 +61,7 @@ func (x *BundleRun) send(to uint16, op Op) (out shard.Result, answered bool, err
 // sendReliably sends a command to a group and returns its result, without failures.
 func (x *BundleRun) sendReliably(to uint16, op Op) (out shard.Result, answered bool, err error) {
 	err = x.runs[to-1].Do(op)
-	return x.runs[to-1].Last(), true, err
+	return x.runs[to-1].last, true, err
 }
 
 // deliver lets one of the delayed commands arrive.
@@ -74,7 +74,7 @@ func (x *BundleRun) deliver() error {
 	if x.Roll(3) > 0 { // otherwise it arrives once more later
 		x.delayed = slices.Delete(x.delayed, i, i+1)
 	}
-	x.tally["late "+CommandName(l.op)]++
+	x.tally["late "+commandName(l.op)]++
 	return x.runs[l.to-1].Do(l.op)
 }
 
@@ -125,7 +125,7 @@ func (x *BundleRun) useHold() error {
 	s := x.state(home)
 	r := x.runs[home-1]
 	var standing []*ModelBundle
-	for _, b := range r.Model().Bundles {
+	for _, b := range r.m.Bundles {
 		if b.FirstHold() != nil && (b.State != shard.BundleEnded || property.OneIn(x.Dice, 16)) {
 			standing = append(standing, b)
 		}
@@ -161,7 +161,7 @@ func (x *BundleRun) useHold() error {
 // payFor returns the payment for all parts of a hold.
 func (x *BundleRun) payFor(p ModelPart, token uint64, amounts []int64) Op {
 	c := &shard.Pay{
-		Event: p.Event, Hold: p.Part.Hold, Token: token, Parts: amounts, Currency: Euros, Method: []byte("sandbox"), Grace: property.Pick[int64](x.Dice, 0, 900, 30_000),
+		Event: p.Event, Hold: p.Part.Hold, Token: token, Parts: amounts, Currency: euros, Method: []byte("sandbox"), Grace: property.Pick[int64](x.Dice, 0, 900, 30_000),
 	}
 	for _, a := range amounts {
 		c.Amount += a

@@ -20,7 +20,7 @@ var allowedStates = map[shard.BundleState][]shard.BundleState{
 
 // bundlesOf returns all bundles that a group knows.
 func (x *BundleRun) bundlesOf(group uint16) (list []shard.BundleInfo) {
-	for n := range len(x.runs[group-1].Model().Bundles) {
+	for n := range len(x.runs[group-1].m.Bundles) {
 		if b, ok := x.state(group).Bundle(uint32(n + 1)); ok {
 			list = append(list, b)
 		}
@@ -134,7 +134,7 @@ func (x *BundleRun) checkPrices(home, guest shard.BundleInfo) error {
 // checkNothingHeld checks that no seat is held after the end of all holds.
 func (x *BundleRun) checkNothingHeld() error {
 	for i, r := range x.runs {
-		s := r.State()
+		s := r.state
 		for no := range uint32(s.Events()) {
 			e := s.Event(no)
 			held := e.Counts().Held

@@ -58,7 +58,7 @@ func (x *BundleRun) start() error {
 			continue
 		}
 		w := wanted{group: group}
-		for no, e := range r.Model().Events {
+		for no, e := range r.m.Events {
 			if no == 0 || x.Roll(2) == 0 {
 				w.items = append(w.items, inventory.Item{Event: uint32(no), Seats: r.Places(e, 2)})
 			}

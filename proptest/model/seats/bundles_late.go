@@ -8,7 +8,7 @@ import (
 // reserveAgain reserves the seats of a late payment in several groups again, and sets the result in the
 // provider's report. If send loses commands, it may give up on the way; then the report has no result.
 func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *shard.Settle, send sender) error {
-	old := x.runs[group-1].Model().Events[c.Event].Find(c.Hold)
+	old := x.runs[group-1].m.Events[c.Event].Find(c.Hold)
 	if old == nil || old.Bundle == nil {
 		return nil
 	}
@@ -53,7 +53,7 @@ func (x *BundleRun) repeatHold(home uint16, old *ModelHold, send sender) *coordi
 		w := wanted{group: uint16(i + 1)}
 		for _, p := range old.Bundle.Parts {
 			if at := p.Group; at == w.group || at == 0 && w.group == home {
-				w.items = append(w.items, inventory.Item{Event: p.Event, Seats: x.runs[i].Model().Events[p.Event].Find(p.Part.Hold).Seats})
+				w.items = append(w.items, inventory.Item{Event: p.Event, Seats: x.runs[i].m.Events[p.Event].Find(p.Part.Hold).Seats})
 			}
 		}
 		if len(w.items) == 0 {

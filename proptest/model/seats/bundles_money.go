@@ -30,7 +30,7 @@ func (x *BundleRun) account(group uint16, c *shard.CheckoutInfo) *providerAccoun
 	at := checkoutKey{group, c.Number}
 	if x.accounts[at] == nil {
 		a := &providerAccount{amount: c.Amount, steps: map[int64]bool{}}
-		if !x.runs[group-1].Model().Checkouts[c.Number-1].Paid {
+		if !x.runs[group-1].m.Checkouts[c.Number-1].Paid {
 			a.outcome, a.taken, a.captured, a.refunded = shard.ReportCaptured, true, c.Amount, c.Returned
 		}
 		x.accounts[at] = a
@@ -78,7 +78,7 @@ func (x *BundleRun) callProvider(group uint16, c *shard.CheckoutInfo, send sende
 			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", c.Number, group, err)
 		}
 	}
-	x.tally[PairName(c.State, report.Word)]++
+	x.tally[pairName(c.State, report.Word)]++
 	_, _, err := send(group, report)
 	return err
 }
@@ -175,7 +175,7 @@ func (x *BundleRun) finishCheckouts() error {
 // that are booked with each checkout, and nothing is reserved.
 func (x *BundleRun) checkMoney() error {
 	for at, a := range x.accounts {
-		m := x.runs[at.group-1].Model()
+		m := x.runs[at.group-1].m
 		k := m.Checkouts[at.checkout-1]
 		want := int64(0)
 		if k.Booking != 0 {

@@ -29,8 +29,8 @@ func TestGroupsFromSeeds(t *testing.T) {
 		"decided 2": 50, "decided 3": 20, "ended as 2": 0, "ended as 3": 50, "ended as 4": 20, "ended as 5": 5, "a guest asked": 5,
 		"prepare refused": 20, "commit too late": 3, "died at step 0": 3, "died at step 1": 5, "died at step 2": 3, "died at step 3": 3,
 		"late Claim": 5, "late Decide": 5, "late Resolve": 5, "late Ack": 5, "late Begin": 5,
-		"late Settle": 5, "late seats: reserved again": 3, "paid 3": 10, "paid 6": 5, "paid 8": 5, "paid 10": 10, "paid 11": 2, PairName(1, 1): 20, PairName(1, 2): 5,
-		PairName(2, 2): 10, PairName(4, 5): 3, PairName(5, 5): 5, PairName(9, 6): 10,
+		"late Settle": 5, "late seats: reserved again": 3, "paid 3": 10, "paid 6": 5, "paid 8": 5, "paid 10": 10, "paid 11": 2, pairName(1, 1): 20, pairName(1, 2): 5,
+		pairName(2, 2): 10, pairName(4, 5): 3, pairName(5, 5): 5, pairName(9, 6): 10,
 	}
 	property.Seeds(t, 30, 160, reach, func(d property.Dice) (property.Tally, error) { return playBundles(d, 300) })
 }

@@ -19,7 +19,7 @@ func (p *tiny) paymentMoves() []move {
 	}
 	if n := p.mine[0]; n != 0 {
 		all = append(all,
-			move{"a pays", 0, &shard.Pay{Hold: n, Amount: 9, Currency: Euros, Method: []byte("m"), Grace: tinyTick, Key: inventory.Key{Hash: [16]byte{byte(n)}}}},
+			move{"a pays", 0, &shard.Pay{Hold: n, Amount: 9, Currency: euros, Method: []byte("m"), Grace: tinyTick, Key: inventory.Key{Hash: [16]byte{byte(n)}}}},
 			move{"a releases", 0, &shard.Release{Hold: n}},
 			move{"a extends", 0, &shard.Extend{Hold: n, TTL: inventory.MinTTL}})
 	}
@@ -27,11 +27,11 @@ func (p *tiny) paymentMoves() []move {
 		for w := shard.ReportAuthorized; w <= shard.ReportUncollected; w++ {
 			c := &shard.Settle{Checkout: k.Number, Word: w, Payment: []byte("p"), Step: k.Returned}
 			if w <= shard.ReportCaptured {
-				c.Amount, c.Currency = 9, Euros
+				c.Amount, c.Currency = 9, euros
 			}
 			all = append(all, move{fmt.Sprintf("report %d", w), -1, c})
 		}
-		all = append(all, move{"report of another amount", -1, &shard.Settle{Checkout: k.Number, Word: shard.ReportCaptured, Payment: []byte("p"), Amount: 8, Currency: Euros}})
+		all = append(all, move{"report of another amount", -1, &shard.Settle{Checkout: k.Number, Word: shard.ReportCaptured, Payment: []byte("p"), Amount: 8, Currency: euros}})
 		if k.Booking == 0 {
 			continue
 		}

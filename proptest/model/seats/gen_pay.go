@@ -12,7 +12,7 @@ import (
 // maxSubscriber is the number of webhooks in the generators, more than a group accepts.
 const maxSubscriber = shard.MaxSubscribers + 3
 
-var Euros = [3]byte{'E', 'U', 'R'}
+var euros = [3]byte{'E', 'U', 'R'}
 
 func (g *gen) pay() Op {
 	no, e, n := g.target()
@@ -28,7 +28,7 @@ func (g *gen) payFor(no uint32, e *ModelEvent, n uint32) *shard.Pay {
 		c.Parts = g.shares(e, n, c)
 	}
 	if c.Amount > 0 || g.Roll(2) == 0 {
-		c.Currency = Euros
+		c.Currency = euros
 	}
 	return c
 }
@@ -108,7 +108,7 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 			c.Amount++
 		}
 	case 1:
-		c.Currency = property.Pick(g.Dice, [3]byte{}, Euros, [3]byte{'U', 'S', 'D'})
+		c.Currency = property.Pick(g.Dice, [3]byte{}, euros, [3]byte{'U', 'S', 'D'})
 	}
 	if late && money && g.Roll(3) == 0 {
 		c.Anew, c.Gone = uint32(max(0, len(g.m.Events[k.Event].Holds)-g.Roll(5))), property.OneIn(g.Dice, 4)

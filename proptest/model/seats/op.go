@@ -62,13 +62,13 @@ var zeros = regexp.MustCompile(`( 0){8,}`)
 // show formats a command for a failure message.
 func show(op Op) string { return zeros.ReplaceAllString(fmt.Sprintf("%T%+v", op, op), " 0…") }
 
-// CommandName returns the type's name without its package, e.g. "Hold" for a *shard.Hold.
-func CommandName(op Op) string { return reflect.TypeOf(op).Elem().Name() }
+// commandName returns the type's name without its package, e.g. "Hold" for a *shard.Hold.
+func commandName(op Op) string { return reflect.TypeOf(op).Elem().Name() }
 
 // answerName names a result of a command, for the counts of what a run has reached.
 func answerName(op string, err error) string { return fmt.Sprintf("%s → %v", op, err) }
 
-// PairName names a provider's report in a state of a checkout, for the counts of what a run has reached.
-func PairName(st shard.CheckoutState, w shard.Report) string {
+// pairName names a provider's report in a state of a checkout, for the counts of what a run has reached.
+func pairName(st shard.CheckoutState, w shard.Report) string {
 	return fmt.Sprintf("report %d in state %d", w, st)
 }

@@ -45,7 +45,7 @@ func init() {
 	}
 	for st := shard.CheckoutPaying; st <= shard.CheckoutUncollected; st++ {
 		for w := shard.ReportAuthorized; w <= shard.ReportUncollected; w++ {
-			outcomes = append(outcomes, PairName(st, w))
+			outcomes = append(outcomes, pairName(st, w))
 		}
 		outcomes = append(outcomes, fmt.Sprintf("checkout ends in state %d", st))
 	}
@@ -133,7 +133,7 @@ func (x *Run) countReport(c *shard.Settle, out shard.Result, was stateBefore, co
 		return
 	}
 	k := x.m.Checkouts[c.Checkout-1]
-	counts[PairName(was.k.State, c.Word)]++
+	counts[pairName(was.k.State, c.Word)]++
 	money := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
 	counts["late payment: seats taken again"] += one(x.m.holds() > was.holds)
 	counts["late payment: sent back"] += one(k.Late && !was.k.Late && k.State == shard.CheckoutUnwinding)

@@ -129,7 +129,7 @@ func one(yes bool) int {
 
 // count counts the outcomes of a command.
 func (x *Run) count(op Op, out shard.Result, counts map[string]int) {
-	counts[answerName(CommandName(op), out.Err)]++
+	counts[answerName(commandName(op), out.Err)]++
 	counts["replays"] += one(out.Replayed)
 	for _, f := range out.Conflicts {
 		counts["undecided conflicts"] += one(f.Undecided)

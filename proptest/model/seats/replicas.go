@@ -176,7 +176,7 @@ func (r *Replicas) CatchUp() error {
 		if err := r.follow(f, len(r.log)); err != nil {
 			return err
 		}
-		if err := Compare(f.s, r.leader.Model()); err != nil {
+		if err := Compare(f.s, r.leader.m); err != nil {
 			return fmt.Errorf("follower %d: %w", f.id, err)
 		}
 		got, err := property.Snapshot(f.s.Freeze())

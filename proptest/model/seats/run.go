@@ -45,20 +45,11 @@ type Run struct {
 	eras map[uint64]bool // all eras that the feed has had
 }
 
-// Model returns the model.
-func (x *Run) Model() *Model { return x.m }
-
-// State returns the state machine.
-func (x *Run) State() *shard.State { return x.state }
-
 // Time returns when the next command runs.
 func (x *Run) Time() int64 { return max(x.now, x.stamp) }
 
 // WaitUntil moves the time to t, unless it is later already.
 func (x *Run) WaitUntil(t int64) { x.stamp = max(x.stamp, t) }
-
-// Last returns the result of the last command.
-func (x *Run) Last() shard.Result { return x.last }
 
 // Do runs one command on both sides and compares the results. Before a claim it also calls the check that a
 // proposer makes before it writes a claim to the log.

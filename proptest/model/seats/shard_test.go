@@ -39,7 +39,7 @@ func TestBuyersAgainstModel(t *testing.T) {
 			return nil, err
 		}
 		results := property.Tally{}
-		x.OnResult = func(op Op, out shard.Result) { results[answerName(CommandName(op), out.Err)]++ }
+		x.OnResult = func(op Op, out shard.Result) { results[answerName(commandName(op), out.Err)]++ }
 		return results, property.Play(200, property.Stepper(x), x.Thaw)
 	})
 }

@@ -40,9 +40,9 @@ func (x *Run) addEvents() error {
 	return err
 }
 
-// NewGroup creates one of several groups: a house with some nights on sale, and a leader whose clock is
+// newGroup creates one of several groups: a house with some nights on sale, and a leader whose clock is
 // some milliseconds ahead. The caller creates the bundles over several groups.
-func NewGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
+func newGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
 	x := newRun(d)
 	x.bundlesByCaller, x.stamp = true, runStart+ahead
 	return x, x.addHouse(0, nights)
